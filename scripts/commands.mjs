@@ -68,6 +68,9 @@ export const COMMANDS = {
     "iceberg-corpus": command("the test tables of duckdb-iceberg", "run test/iceberg/corpus.ts"),
     graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
     sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
+    routes: command("typed rows through RDDs, DataFrames and streams", "vitest run test/schema/routes", {
+      ROUTES_SEEDS: "1-500",
+    }),
     tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",

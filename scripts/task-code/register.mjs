@@ -8,6 +8,7 @@ import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { globSync } from "tinyglobby";
 import { parseSync } from "vite";
 import { LIBRARY_ENTRIES, ROOT } from "../workspace.mjs";
+import { argumentChecksOf } from "./argument-checks.mjs";
 
 /** The module that the added code imports. A slot provides it to the libraries that it loads. */
 export const REGISTRY = "@volley/engine/closure/known-values.js";
@@ -33,10 +34,11 @@ function importsExtend(directory) {
   );
 }
 
-/** Returns the statements to append to the module at `path`, or undefined if it has no task code. */
+/** Returns the statements to append to the module at `path`, or undefined if it has no task code and no public export. */
 export function registrationOf(path, directories) {
   const [library, directory] = [...directories].find(([, root]) => resolve(path).startsWith(root + sep)) ?? [];
-  if (library === undefined || !SOURCE_FILE.test(path)) return undefined;
+  const checks = argumentChecksOf(path, library !== undefined);
+  if (library === undefined || !SOURCE_FILE.test(path)) return checks || undefined;
   const imports = [`import { registerLibraryValues as __register } from "${REGISTRY}";`];
   const nameToVariable = new Map();
   for (const statement of parseSync(path, readFileSync(path, "utf8")).program.body) {
@@ -54,7 +56,7 @@ export function registrationOf(path, directories) {
   if (nameToVariable.size === 0) return undefined;
   const file = relative(directory, path).slice(0, -extname(path).length).replaceAll(sep, "/");
   const values = [...nameToVariable].map(([name, variable]) => `${name}: ${variable}`).join(", ");
-  return `\n${imports.join("\n")}\n__register("${library}", "${file}", { ${values} });\n`;
+  return `${checks}\n${imports.join("\n")}\n__register("${library}", "${file}", { ${values} });\n`;
 }
 
 /** A `let` is left out, because its value in a slot may be another one than on the driver. */

@@ -1,5 +1,6 @@
 /** Lets the column types of a source follow its rows through the operators that do not replace them. */
 
+import type { CallSite } from "@volley/engine/lib/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
@@ -10,6 +11,11 @@ import { combineTypes, isNumeric, type ScalarType, UNKNOWN_TYPE, type ValueType 
 import type { Planner } from "./planner.js";
 
 type FindType = (planner: Planner) => ValueType | PromiseLike<ValueType>;
+
+interface Action {
+  readonly site: CallSite;
+  readonly signal: AbortSignal | undefined;
+}
 
 /** A place in the rows of a node: the rows themselves, or the indexes that lead into nested pairs, outermost first. */
 type Place = readonly [node: RddNode, path: string];
@@ -58,11 +64,12 @@ function refine(declared: ValueType, column: ValueType): ValueType {
 
 /**
  * Returns the declared type of the sources whose rows reach this RDD unchanged, or `unknown` if some rows come from
- * anywhere else.
+ * anywhere else. Outside of planning, `runner` is the action on whose behalf the sources may run jobs.
  *
  * @example const type = await rowTypeOf(rdd.filter((row) => row.total > 0), planner)
  */
-export async function rowTypeOf(rdd: RDD<unknown>, planner: Planner): Promise<ValueType> {
+export async function rowTypeOf(rdd: RDD<unknown>, runner: Planner | Action): Promise<ValueType> {
+  const planner = "site" in runner ? plannerOfAction(runner) : runner;
   const sources = new Set<FindType>();
   const visited = new Set<string>();
   const places: Place[] = [[baseOf(rdd).node, ""]];
@@ -78,6 +85,13 @@ export async function rowTypeOf(rdd: RDD<unknown>, planner: Planner): Promise<Va
   const types: ValueType[] = [];
   for (const find of sources) types.push(await find(planner));
   return types.reduce(commonType);
+}
+
+function plannerOfAction({ site, signal }: Action): Planner {
+  return {
+    collect: (rdd) => site.attribute(() => rdd.collect({ signal })),
+    numPartitions: (rdd) => site.attribute(() => rdd.getNumPartitions({ signal })),
+  };
 }
 
 /** Returns the places in the inputs that the values at `path` come from, or none if a function has made them. */

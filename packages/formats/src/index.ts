@@ -16,8 +16,6 @@ export { csvCharacters } from "./csv/csv-characters.js";
 /** @internal */
 export { deltaHistory } from "./delta/history.js";
 /** @internal */
-export { checkDeltaLogOptions, DELTA_SAVE_OPTIONS } from "./delta/options.js";
-/** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
 export { type DeltaTransaction, deltaTransaction } from "./delta/transaction.js";
@@ -39,7 +37,7 @@ export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
-export { FORMAT_OPTIONS } from "./options.js";
+export { checkFormatOptions, type RouteOptions } from "./options.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
@@ -47,7 +45,9 @@ export { readDelta, readIceberg, readRecordFiles, readRecords } from "./read-rec
 /** @internal */
 export { checkDeltaSave, saveAsDeltaTable, saveDelta, withEncodedDeltaRows } from "./save-delta.js";
 /** @internal */
-export { checkSaveOptions, saveRecords } from "./save-records.js";
+export { saveRecords, saveSettings } from "./save-records.js";
+/** @internal */
+export type { SaveSettings } from "./save-task.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */

@@ -1,86 +1,175 @@
-/** Validates the options of the formats. */
+/**
+ * The options of each format, in one table that RDDs, DataFrames and streams all check against. A route that lacks an option
+ * says so with `without`, and test/schema/options.test.ts has the reason.
+ */
 
-import { Accumulator, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
-import { canonicalEncoding, isZodSchema, showValue, type ZodSchema } from "volley/extend";
-import { csvCharacters } from "./csv/csv-characters.js";
+import {
+  Accumulator,
+  type PartitionSelection,
+  type ReadColumnsOptions,
+  type ReadCsvOptions,
+  type ReadDeltaOptions,
+  type ReadIcebergOptions,
+  type ReadTextRecordsOptions,
+  type SaveCsvOptions,
+  type SaveDeltaOptions,
+  type SaveParquetOptions,
+  type SaveRecordsOptions,
+  VolleyError,
+} from "volley";
+import { canonicalEncoding, checkOptions, isRecord, isZodSchema, type OptionRule, ticksOfTime } from "volley/extend";
 
-const READ_OPTIONS = ["schema", "badRecords"];
-const SAVE_OPTIONS = ["schema", "partitionBy", "compression"];
+type Rules<Options> = Record<keyof Options, OptionRule>;
 
-/** The names of each format's options, apart from `minPartitions`, `mode` and `signal`. */
-export const FORMAT_OPTIONS: Readonly<Record<"read" | "save", Readonly<Record<FileFormat, readonly string[]>>>> = {
+const isLocation = (value: unknown) => value instanceof URL || (typeof value === "string" && value !== "");
+
+const isPartitionValue = (value: unknown) =>
+  value === null || value instanceof Date || ["string", "number", "bigint", "boolean"].includes(typeof value);
+
+function isSelection(value: unknown): value is PartitionSelection {
+  if (!isRecord(value)) return false;
+  return Object.values(value).flat().every(isPartitionValue);
+}
+
+const SELECTION = 'an object with the values of partition columns, such as { day: "2026-01-05" }';
+
+function oneOf(...allowed: string[]): OptionRule {
+  const names = allowed.map((value) => `"${value}"`);
+  return [(value) => allowed.includes(value as string), names.length > 1 ? `one of ${names.join(", ")}` : names.join()];
+}
+
+function areNames(value: unknown): value is string[] {
+  return (
+    Array.isArray(value) && value.every((name) => typeof name === "string") && new Set(value).size === value.length
+  );
+}
+
+function textOf(maxBytes: number, expected: string): OptionRule {
+  return [
+    (value) => typeof value === "string" && !/[\r\n]/.test(value) && Buffer.byteLength(value) <= maxBytes,
+    expected,
+  ];
+}
+
+const FLAG: OptionRule = [(value) => typeof value === "boolean", "true or false"];
+const SCHEMA: OptionRule = [isZodSchema, "a schema of zod 4, such as z.object({ id: z.number() })"];
+const ENCODING: OptionRule = [
+  (value) => typeof value === "string" && canonicalEncoding(value) !== undefined,
+  'the name of an encoding, such as "utf-16" or "windows-1252"',
+];
+const ROOTS: OptionRule = [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"];
+
+/** `csvCharacters` checks how these fit together. */
+const CSV = {
+  header: FLAG,
+  sep: textOf(1, "one ASCII character other than the quote or a line break"),
+  nullValue: textOf(Number.POSITIVE_INFINITY, "a string without separators, quotes and line breaks"),
+};
+
+const READ = {
+  schema: SCHEMA,
+  badRecords: [
+    (value) =>
+      value === "fail" || value === "skip" || (value instanceof Accumulator && Array.isArray(value.copy().value)),
+    '"fail", "skip" or a collectionAccumulator',
+  ],
+  minPartitions: [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"],
+} satisfies Record<string, OptionRule>;
+
+const READ_COLUMNS = {
+  ...READ,
+  columns: [areNames, "an array of distinct names"],
+} satisfies Rules<ReadColumnsOptions<unknown>>;
+
+const SAVE = {
+  schema: SCHEMA,
+  partitionBy: [
+    (value) => areNames([value].flat()) && ![value].flat().includes(""),
+    "a name or an array of distinct names, none of them empty",
+  ],
+  mode: oneOf("errorIfExists", "overwrite", "overwritePartitions", "append", "ignore"),
+  signal: [(value) => value instanceof AbortSignal, "an AbortSignal"],
+} satisfies Record<string, OptionRule>;
+
+const SAVE_FILES = { ...SAVE, compression: oneOf("gzip"), singleFile: FLAG } satisfies Rules<SaveRecordsOptions>;
+
+const RULES = {
   read: {
-    csv: [...READ_OPTIONS, "encoding", "header", "sep", "quote", "escape", "nullValue", "multiLine"],
-    json: [...READ_OPTIONS, "encoding"],
-    parquet: [...READ_OPTIONS, "columns"],
-    arrow: [...READ_OPTIONS, "columns"],
+    csv: {
+      ...READ,
+      ...CSV,
+      encoding: ENCODING,
+      quote: textOf(1, 'one ASCII character, or "" for no quoting'),
+      escape: textOf(1, "one ASCII character other than the separator"),
+      multiLine: FLAG,
+    } satisfies Rules<ReadCsvOptions<unknown>>,
+    json: { ...READ, encoding: ENCODING } satisfies Rules<ReadTextRecordsOptions<unknown>>,
+    parquet: READ_COLUMNS,
+    arrow: READ_COLUMNS,
+    delta: {
+      ...READ_COLUMNS,
+      partitions: [isSelection, SELECTION],
+      version: [(value) => Number.isSafeInteger(value) && (value as number) >= 0, "an integer of at least 0"],
+      timestamp: [(value) => ticksOfTime(value, 1n) !== undefined, "a Date or text in ISO 8601"],
+      allowedRoots: ROOTS,
+    } satisfies Rules<ReadDeltaOptions<unknown>>,
+    iceberg: {
+      ...READ_COLUMNS,
+      // `checkedIcebergOptions` checks it, and keeps its secrets out of messages.
+      catalog: [() => true, "a catalog"],
+      snapshotId: [
+        (value) =>
+          typeof value === "string" ? /^-?\d+$/.test(value) : typeof value === "bigint" || Number.isSafeInteger(value),
+        "a bigint or a string of digits, because a number loses digits above 2^53",
+      ],
+      allowedRoots: ROOTS,
+    } satisfies Rules<ReadIcebergOptions<unknown>>,
   },
   save: {
-    csv: [...SAVE_OPTIONS, "header", "sep", "nullValue"],
-    json: SAVE_OPTIONS,
-    parquet: SAVE_OPTIONS,
-    arrow: SAVE_OPTIONS,
+    csv: { ...SAVE_FILES, ...CSV } satisfies Rules<SaveCsvOptions>,
+    json: SAVE_FILES,
+    parquet: {
+      ...SAVE_FILES,
+      compression: oneOf("snappy", "gzip", "zstd", "none"),
+    } satisfies Rules<SaveParquetOptions>,
+    arrow: SAVE_FILES,
+    delta: {
+      ...SAVE,
+      // Without a column, it would select the whole table.
+      replaceWhere: [(value) => isSelection(value) && Object.keys(value).length > 0, SELECTION],
+      mergeSchema: FLAG,
+    } satisfies Rules<SaveDeltaOptions>,
   },
 };
 
-/** The options that the user passed to `method`. */
-export class GivenOptions {
-  readonly method: string;
-  readonly #values: Readonly<Record<string, unknown>>;
+/** How the options of a route differ from those of the format. */
+export interface RouteOptions {
+  readonly without?: readonly string[];
+  /** The route's own options. The route checks those that have no rule. */
+  readonly own?: Readonly<Record<string, OptionRule | undefined>>;
+}
 
-  constructor(method: string, values: object) {
-    this.method = method;
-    this.#values = values as Record<string, unknown>;
-  }
+/**
+ * Throws INVALID_ARGUMENT unless `options` are valid for reading or saving a format.
+ *
+ * @param method the function that the user called
+ * @example checkFormatOptions("save", "csv", options, "fileSink", { without: ["singleFile"] })
+ */
+export function checkFormatOptions<Direction extends keyof typeof RULES>(
+  direction: Direction,
+  format: keyof (typeof RULES)[Direction],
+  options: object,
+  method: string,
+  { without = [], own }: RouteOptions = {},
+): void {
+  const shared = Object.entries(RULES[direction][format] as Record<string, OptionRule>);
+  checkOptions(options, method, { ...Object.fromEntries(shared.filter(([name]) => !without.includes(name))), ...own });
+  const { version, timestamp } = options as ReadDeltaOptions<unknown>;
+  if (version !== undefined && timestamp !== undefined)
+    throw new VolleyError("INVALID_ARGUMENT", `${method} takes either version or timestamp, not both`);
+}
 
-  schema(): ZodSchema | undefined {
-    const isValid = (value: unknown) => value === undefined || isZodSchema(value);
-    return this.#get("schema", undefined, isValid, "a schema of zod 4, such as z.object({ id: z.number() })");
-  }
-
-  badRecords(): BadRecordsOption {
-    const isValid = (value: unknown) =>
-      value === "fail" || value === "skip" || (value instanceof Accumulator && Array.isArray(value.copy().value));
-    return this.#get<BadRecordsOption>("badRecords", "fail", isValid, '"fail", "skip" or a collectionAccumulator');
-  }
-
-  flag(name: "header" | "multiLine" | "singleFile", fallback = true): boolean {
-    return this.#get(name, fallback, (value) => typeof value === "boolean", "true or false");
-  }
-
-  /** Returns the canonical name, or undefined for UTF-8. */
-  encoding(): string | undefined {
-    const isValid = (value: unknown) => typeof value === "string" && canonicalEncoding(value) !== undefined;
-    const expected = 'the name of an encoding, such as "utf-16" or "windows-1252"';
-    const encoding = canonicalEncoding(this.#get("encoding", "utf-8", isValid, expected));
-    if (encoding === "utf-8") return undefined;
-    this.#get("nullValue", "", (value) => /^\p{ASCII}*$/u.test(String(value)), "ASCII unless the encoding is UTF-8");
-    return encoding;
-  }
-
-  names(name: "columns" | "partitionBy"): readonly string[] | undefined {
-    const isValid = (value: unknown) =>
-      value === undefined ||
-      (Array.isArray(value) && value.every((item) => typeof item === "string") && new Set(value).size === value.length);
-    return this.#get<readonly string[] | undefined>(name, undefined, isValid, "an array of distinct names")?.slice();
-  }
-
-  compression<C extends string>(allowed: readonly C[]): C | undefined {
-    const isValid = (value: unknown) => value === undefined || allowed.includes(value as C);
-    return this.#get("compression", undefined, isValid, allowed.map((compression) => `"${compression}"`).join(" or "));
-  }
-
-  csvCharacters(): { sep: string; quote: string; escape: string; nullValue: string } {
-    return csvCharacters(this.#values, this.method);
-  }
-
-  invalid(problem: string): VolleyError {
-    return new VolleyError("INVALID_ARGUMENT", `${this.method}: ${problem}`);
-  }
-
-  #get<T>(name: string, fallback: T, isValid: (value: unknown) => boolean, expected: string): T {
-    const value = this.#values[name] === undefined ? fallback : this.#values[name];
-    if (isValid(value)) return value as T;
-    throw this.invalid(`${name} must be ${expected}, not ${showValue(value)}`);
-  }
+/** Returns the error for options that are valid one by one, but do not fit together or do not fit the data. */
+export function invalidOptions(method: string, problem: string): VolleyError {
+  return new VolleyError("INVALID_ARGUMENT", `${method}: ${problem}`);
 }

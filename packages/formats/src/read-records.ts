@@ -1,17 +1,18 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
 import {
-  type DeltaLogOptions,
   type FileFormat,
-  type IcebergOptions,
   type RDD,
+  type ReadColumnsOptions,
   type ReadCsvOptions,
+  type ReadDeltaOptions,
+  type ReadIcebergOptions,
   type VolleyContext,
   VolleyError,
 } from "volley";
 import {
   alignCsvRanges,
-  checkOptions,
+  canonicalEncoding,
   createSource,
   declareListings,
   declareRowType,
@@ -28,18 +29,22 @@ import {
   splitFiles,
   typeOfSchema,
   type ValueType,
+  type ZodSchema,
 } from "volley/extend";
-import { checkDeltaLogOptions, DELTA_LOG_OPTIONS } from "./delta/options.js";
+import { csvCharacters } from "./csv/csv-characters.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
-import { checkedIcebergOptions, ICEBERG_OPTIONS } from "./iceberg/options.js";
+import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
-import { FORMAT_OPTIONS, GivenOptions } from "./options.js";
+import { checkFormatOptions, invalidOptions } from "./options.js";
 import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
 import type { TableSnapshot } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
+
+/** The options of any reader, which `checkFormatOptions` has accepted. */
+type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown>;
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -54,7 +59,7 @@ export function readRecords(
   minPartitionsFor: (totalBytes: number) => number,
   options: object,
 ): RDD<unknown> {
-  checkOptions(options, `${format}File`, [...FORMAT_OPTIONS.read[format], "minPartitions"]);
+  checkFormatOptions("read", format, options, `${format}File`);
   return recordSource(context, format, paths, minPartitionsFor, options);
 }
 
@@ -62,7 +67,8 @@ export function readRecords(
  * Reads files that the caller has listed, exactly as `csvFile`, `jsonFile`, `parquetFile` and `arrowFile` do.
  *
  * @param method the function that the user called
- * @throws INVALID_ARGUMENT for an invalid option
+ * @param options accepted by `checkFormatOptions`
+ * @throws INVALID_ARGUMENT for options that do not fit together
  * @example readRecordFiles(vc, "csv", await fileSystem(vc).listFiles("orders"), "readOrders", { schema: Order })
  */
 export function readRecordFiles<T>(
@@ -80,10 +86,10 @@ function recordSource(
   format: FileFormat,
   input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
   minPartitionsFor: (totalBytes: number) => number,
-  options: object,
+  options: ReadOptions,
 ): RDD<unknown> {
-  const given = new GivenOptions("files" in input ? input.method : `${format}File`, options);
-  const settings = readSettings(context, format, given);
+  const method = "files" in input ? input.method : `${format}File`;
+  const settings = readSettings(context, format, method, options);
   let listed: readonly InputFile[] = [];
   const plan = async (planner: Planner) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
@@ -96,7 +102,7 @@ function recordSource(
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
   const rows: RDD<unknown> = createSource(context, plan, readPartition.bind(undefined, settings), {
-    name: given.method,
+    name: method,
     prunesFields: true,
   });
   let type: ValueType | undefined;
@@ -105,7 +111,7 @@ function recordSource(
     type ??= await storedRowType(context, planner, listed, settings);
     return type;
   };
-  return declareRowType(rows, findType, given.schema());
+  return declareRowType(rows, findType, options.schema as ZodSchema | undefined);
 }
 
 /** Implements `VolleyContext.deltaTable`. Call that instead. */
@@ -113,17 +119,12 @@ export function readDelta(
   context: VolleyContext,
   path: string,
   minPartitionsFor: (totalBytes: number) => number,
-  options: DeltaLogOptions,
+  options: ReadDeltaOptions<unknown>,
 ): RDD<unknown> {
-  checkOptions(options, "deltaTable", [
-    ...FORMAT_OPTIONS.read.parquet,
-    ...Object.keys(DELTA_LOG_OPTIONS),
-    "minPartitions",
-  ]);
+  checkFormatOptions("read", "delta", options, "deltaTable");
   const { version, timestamp, allowedRoots, partitions } = options;
   const log = { version, timestamp, allowedRoots, partitions };
-  checkDeltaLogOptions(log, "deltaTable");
-  return readTable(context, new GivenOptions("deltaTable", options), minPartitionsFor, (planner) =>
+  return readTable(context, "deltaTable", options, minPartitionsFor, (planner) =>
     readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd)),
   );
 }
@@ -133,23 +134,23 @@ export function readIceberg(
   context: VolleyContext,
   table: string,
   minPartitionsFor: (totalBytes: number) => number,
-  options: IcebergOptions,
+  options: ReadIcebergOptions<unknown>,
 ): RDD<unknown> {
-  checkOptions(options, "icebergTable", [...FORMAT_OPTIONS.read.parquet, ...ICEBERG_OPTIONS, "minPartitions"]);
-  const { catalog, snapshotId, allowedRoots } = options;
-  const iceberg = checkedIcebergOptions({ catalog, snapshotId, allowedRoots }, "icebergTable");
-  return readTable(context, new GivenOptions("icebergTable", options), minPartitionsFor, (planner) =>
+  checkFormatOptions("read", "iceberg", options, "icebergTable");
+  const iceberg = checkedIcebergOptions(options, "icebergTable");
+  return readTable(context, "icebergTable", options, minPartitionsFor, (planner) =>
     readIcebergSnapshot(context, table, iceberg, (rdd) => planner.collect(rdd)),
   );
 }
 
 function readTable(
   context: VolleyContext,
-  given: GivenOptions,
+  method: string,
+  options: ReadOptions,
   minPartitionsFor: (totalBytes: number) => number,
   readSnapshot: (planner: Planner) => Promise<TableSnapshot & { readonly listing?: InputListing }>,
 ): RDD<unknown> {
-  const settings = readSettings(context, "parquet", given);
+  const settings = readSettings(context, "parquet", method, options);
   let type: ValueType;
   const plan = async (planner: Planner) => {
     const { files, columns, listing } = await readSnapshot(planner);
@@ -160,28 +161,37 @@ function readTable(
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
   const rows: RDD<unknown> = createSource(context, plan, readTablePartition.bind(undefined, settings), {
-    name: given.method,
+    name: method,
     prunesFields: true,
   });
-  return declareRowType(rows, (planner) => planner.numPartitions(rows).then(() => type), given.schema());
+  return declareRowType(
+    rows,
+    (planner) => planner.numPartitions(rows).then(() => type),
+    options.schema as ZodSchema | undefined,
+  );
 }
 
-function readSettings(context: VolleyContext, format: FileFormat, given: GivenOptions): ReadSettings {
-  const schema = given.schema();
+function readSettings(context: VolleyContext, format: FileFormat, method: string, options: ReadOptions): ReadSettings {
+  const { header = true, multiLine = true, badRecords = "fail", nullValue = "" } = options;
+  const schema = options.schema as ZodSchema | undefined;
   const type = schema === undefined ? undefined : typeOfSchema(schema, "in");
   if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
-    throw given.invalid("schema must describe an object, such as z.object({ id: z.number() })");
-  if (format === "csv" && type?.kind === "struct" && !given.flag("header")) {
+    throw invalidOptions(method, "schema must describe an object, such as z.object({ id: z.number() })");
+  if (format === "csv" && type?.kind === "struct" && !header) {
     const names = type.fields.map(({ name }) => name);
     const [key] = reorderedKeys(names);
     if (key !== undefined)
-      throw given.invalid(
+      throw invalidOptions(
+        method,
         `without a header, the schema goes by position, and has the order ${names.join(", ")}. ` +
           `JavaScript moves keys such as "${key}" to the front of an object. Use names such as "y${key}"`,
       );
   }
-  warnOfRepeatedTransforms(schema, "reader", given.method);
-  const named = given.encoding();
+  warnOfRepeatedTransforms(schema, "reader", method);
+  const canonical = canonicalEncoding(options.encoding ?? "utf-8");
+  const named = canonical === "utf-8" ? undefined : canonical;
+  if (named !== undefined && !/^\p{ASCII}*$/u.test(nullValue))
+    throw invalidOptions(method, "nullValue must be ASCII unless the encoding is UTF-8");
   // Text with one byte per character can be split first and decoded later.
   const encoding = named !== undefined && singleByteDecoder(named) !== undefined ? named : undefined;
   return {
@@ -190,13 +200,10 @@ function readSettings(context: VolleyContext, format: FileFormat, given: GivenOp
     transcodedFrom: encoding === undefined ? named : undefined,
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
-    columns: given.names("columns"),
+    columns: options.columns?.slice(),
     isInlined: isOptimized(context, "inlineDecoding"),
-    badRecords: given.badRecords(),
-    csv:
-      format === "csv"
-        ? { ...given.csvCharacters(), encoding, header: given.flag("header"), multiLine: given.flag("multiLine") }
-        : undefined,
+    badRecords,
+    csv: format === "csv" ? { ...csvCharacters(options, method), encoding, header, multiLine } : undefined,
   };
 }
 

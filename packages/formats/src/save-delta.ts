@@ -4,7 +4,6 @@ import { type DeltaCommit, type RDD, type SaveDeltaOptions, StorageLevel } from 
 import {
   type Batch,
   CallSite,
-  checkOptions,
   completeType,
   type Field,
   fieldOf,
@@ -16,13 +15,13 @@ import {
   TypeInference,
   typeOfSchema,
   withCallSite,
+  type ZodSchema,
 } from "volley/extend";
 import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-files.js";
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
-import { DELTA_SAVE_OPTIONS } from "./delta/options.js";
 import { DeltaTransaction } from "./delta/transaction.js";
 import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
-import { GivenOptions } from "./options.js";
+import { checkFormatOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { rowTypeFinder } from "./save-records.js";
@@ -36,11 +35,9 @@ const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 /** The rows of an upsert are passed to SQL as files of about this size. */
 const FILE_BYTES = 4 << 20;
 
-/** Throws INVALID_ARGUMENT for an invalid option, or a schema that Delta cannot store. */
+/** Throws INVALID_ARGUMENT for a schema that Delta cannot store. */
 export function checkDeltaSave(method: string, options: SaveDeltaOptions): void {
-  const given = new GivenOptions(method, options);
-  given.names("partitionBy");
-  const schema = given.schema();
+  const schema = options.schema as ZodSchema | undefined;
   if (schema === undefined) return;
   const type = typeOfSchema(schema, "out");
   requireStorable(method, type, { name: "Delta Lake", holds: "columns" });
@@ -53,7 +50,7 @@ export function checkDeltaSave(method: string, options: SaveDeltaOptions): void 
 /** Implements `RDD.saveAsDeltaTable`. Call that instead. */
 export function saveAsDeltaTable(rdd: RDD<unknown>, path: string, options: SaveDeltaOptions): Promise<DeltaCommit> {
   const method = "saveAsDeltaTable";
-  checkOptions(options, method, { schema: undefined, ...DELTA_SAVE_OPTIONS });
+  checkFormatOptions("save", "delta", options, method);
   return saveDelta({ context: rdd.context, path, site: new CallSite(method), signal: options.signal }, rdd, options);
 }
 
@@ -67,7 +64,7 @@ export async function saveDelta(
   const { site } = call;
   const method = site.operator;
   if (batch === undefined) checkDeltaSave(method, options);
-  const schema = new GivenOptions(method, options).schema();
+  const schema = options.schema as ZodSchema | undefined;
   const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
   const findRowType = rowTypeFinder(rdd, { format: "parquet", schema }, method);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.

@@ -1,8 +1,7 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
-import type { FileFormat, RDD, SaveMode, SaveOptions, VolleyContext } from "volley";
+import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
 import {
-  checkOptions,
   completeType,
   containsKind,
   createSource,
@@ -10,23 +9,27 @@ import {
   type Field,
   mapBatchesAsync,
   type Planner,
-  requireActionOptions,
   requireStorable,
   rowTypeOf,
   type StructType,
   saveFiles,
   typeOfSchema,
   type ValueType,
+  type ZodSchema,
 } from "volley/extend";
 import { ARROW } from "./arrow/arrow-types.js";
+import { csvCharacters } from "./csv/csv-characters.js";
 import { findExistingTable } from "./existing-table.js";
-import { FORMAT_OPTIONS, GivenOptions } from "./options.js";
+import { checkFormatOptions, invalidOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { saveLayout, storedColumns } from "./save-layout.js";
 import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
 import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";
 import { showsDateStyle } from "./write/column-text.js";
+
+/** The options of any writer of files. */
+type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & SaveParquetOptions;
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
   csv: "saveAsCsvFile",
@@ -53,61 +56,47 @@ export async function saveRecords(
   rows: RDD<unknown>,
   format: FileFormat,
   path: string,
-  options: SaveOptions,
+  options: SaveFileOptions,
 ): Promise<void> {
-  checkOptions(options, METHODS[format], [...FORMAT_OPTIONS.save[format], "singleFile", "mode", "signal"]);
-  requireActionOptions({ signal: options.signal }, METHODS[format]);
-  const given = new GivenOptions(METHODS[format], options);
-  const singleFile = given.flag("singleFile", false);
-  const settings = singleFile
-    ? singleFileSettings(saveSettings(format, given), path, given)
-    : saveSettings(format, given);
+  const method = METHODS[format];
+  checkFormatOptions("save", format, options, method);
+  const { singleFile = false } = options;
+  const settings = saveSettings(format, method, options, path);
   // Without the shuffle, the whole last stage would run in one task.
   const rdd = singleFile ? rows.coalesce(1, true) : rows;
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
-    name: given.method,
+    name: method,
     mode: options.mode,
     signal: options.signal,
     singleFile,
-    prepare: layoutFinder(rdd, path, options.mode, settings, given, rows),
+    prepare: layoutFinder(rdd, path, options.mode, settings, method, rows),
   });
 }
 
 /**
- * Checks the values of the options of `saveAsCsvFile` or a sibling, for a library that calls it later.
+ * Fills in the defaults of options that `checkFormatOptions` has accepted.
  *
- * @throws INVALID_ARGUMENT for an invalid option, or a schema that the format cannot store
+ * @throws INVALID_ARGUMENT for options that do not fit together, or a schema that the format cannot store
  */
-export function checkSaveOptions(format: FileFormat, method: string, options: object): void {
-  saveSettings(format, new GivenOptions(method, options));
-}
-
-function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {
-  const { sep, nullValue } = given.csvCharacters();
-  const settings: SaveSettings = {
-    format,
-    schema: given.schema(),
-    partitionBy: given.names("partitionBy") ?? [],
-    compression: given.compression(format === "parquet" ? ["snappy", "gzip", "zstd", "none"] : ["gzip"]),
-    header: given.flag("header"),
-    sep,
-    nullValue,
-  };
-  if (settings.partitionBy.includes("")) throw given.invalid("partitionBy must not contain an empty name");
-  if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, given);
-  warnOfRepeatedTransforms(settings.schema, "writer", given.method);
-  return settings;
+export function saveSettings(format: FileFormat, method: string, options: SaveFileOptions, path: string): SaveSettings {
+  const { sep, nullValue } = csvCharacters(options, method);
+  const { compression, header = true, partitionBy = [] } = options;
+  const schema = options.schema as ZodSchema | undefined;
+  const settings = { format, schema, partitionBy: [partitionBy].flat(), compression, header, sep, nullValue };
+  if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, method);
+  warnOfRepeatedTransforms(settings.schema, "writer", method);
+  return options.singleFile === true ? singleFileSettings(settings, path, method) : settings;
 }
 
 /** Readers tell a compressed text file by its name, so the name decides the compression. */
-function singleFileSettings(settings: SaveSettings, path: string, given: GivenOptions): SaveSettings {
-  if (settings.partitionBy.length > 0) throw given.invalid("singleFile cannot be combined with partitionBy");
+function singleFileSettings(settings: SaveSettings, path: string, method: string): SaveSettings {
+  if (settings.partitionBy.length > 0) throw invalidOptions(method, "singleFile cannot be combined with partitionBy");
   if (settings.format === "parquet") return settings;
   if (/\.(?:bz2|zst)$/i.test(path))
-    throw given.invalid(`${path} names a compression that Volley cannot write; use .gz`);
+    throw invalidOptions(method, `${path} names a compression that Volley cannot write; use .gz`);
   if (/\.gz$/i.test(path)) return { ...settings, compression: "gzip" };
   if (settings.compression !== undefined)
-    throw given.invalid("with singleFile and compression, the path must end in .gz");
+    throw invalidOptions(method, "with singleFile and compression, the path must end in .gz");
   return settings;
 }
 
@@ -120,11 +109,10 @@ function layoutFinder(
   path: string,
   mode: SaveMode | undefined,
   settings: SaveSettings,
-  given: GivenOptions,
+  method: string,
   source: RDD<unknown>,
 ) {
   const context = rdd.context as VolleyContext;
-  const { method } = given;
   const { format } = settings;
   const findRowType = rowTypeFinder(source, settings, method);
   return async (planner: Planner): Promise<SaveLayout | PendingLayout> => {
@@ -181,9 +169,8 @@ function keepsOtherFields(type: ValueType): boolean {
   return type.kind === "list" ? keepsOtherFields(type.item) : type.kind === "map" && keepsOtherFields(type.value);
 }
 
-function requireStorableRows(type: ValueType, settings: SaveSettings, given: GivenOptions): void {
+function requireStorableRows(type: ValueType, settings: SaveSettings, method: string): void {
   const { format, partitionBy } = settings;
-  const { method } = given;
   const fields = type.kind === "struct" ? type.fields : [];
   const isDirectory = ({ name }: Field) => partitionBy.includes(name);
   for (const field of fields.filter(isDirectory)) requireStorable(method, field.type, DIRECTORY_NAME, field.name);

@@ -6,6 +6,7 @@ import {
   requireRdd,
   showValue,
   userFunctionError,
+  withArgumentCheck,
   withRdd,
 } from "volley/extend";
 import { type Counters, type TaskReport, totalCounters } from "./counters.js";
@@ -74,7 +75,7 @@ export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
   options: JobOptions<KIn, VIn, K, V, KOut, VOut>,
 ): Job<KIn, VIn, KOut, VOut> {
   const job = validateOptions(options as Partial<JobDefinition>);
-  return {
+  return withArgumentCheck<Job<KIn, VIn, KOut, VOut>>({
     collect: (input, actionOptions) =>
       withRdd(input as RddLike<Pair>, "collect", actionOptions, async (pairs) => {
         const reports = pairs.context.collectionAccumulator<TaskReport>();
@@ -94,7 +95,7 @@ export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
       return plan(job, input as RDD<unknown> as RDD<Pair>, undefined);
     },
     dryRun: (pairs) => dryRun(job, pairs) as JobResult<KOut, VOut>,
-  };
+  });
 }
 
 /** A job is a map, a shuffle that sorts, and another map. The sort spills to disk, and the reducer streams from it. */

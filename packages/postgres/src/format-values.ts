@@ -1,7 +1,7 @@
 /** Converts values to PostgreSQL's text format. The functions throw TypeError for a value that does not fit. */
 
 import { types } from "node:util";
-import { bytesOf, formatScalar, isUnicode, kindOf, requireStorable, toJsonValue, type ValueType } from "volley/extend";
+import { bytesOf, formatScalar, isUnicode, kindOf, requireStorable, toJsonText, type ValueType } from "volley/extend";
 import { exactFormatter, formatDate } from "./exact-values.js";
 
 const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
@@ -70,5 +70,5 @@ function formatText(value: unknown): string {
 
 /** Writes what `saveAsJsonFile` writes, so that a schema converts the value back. */
 function formatJson(value: unknown): string {
-  return JSON.stringify(toJsonValue(value, (_path, _value, problem) => new TypeError(problem)));
+  return toJsonText(value, (_path, _value, problem) => new TypeError(problem));
 }

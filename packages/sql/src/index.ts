@@ -86,6 +86,12 @@ export type {
 export { type SqlOptions, SqlSession } from "./api/session.js";
 export type { PivotValue } from "./api/summaries.js";
 export { type Udf, type UdfResult, udf } from "./api/udf.js";
-export { DataFrameWriter, type WriteDeltaOptions, type WriteOptions } from "./api/writer.js";
+export {
+  DataFrameWriter,
+  type WriteCsvOptions,
+  type WriteDeltaOptions,
+  type WriteOptions,
+  type WriteParquetOptions,
+} from "./api/writer.js";
 
 defineErrors(ERROR_CODES);

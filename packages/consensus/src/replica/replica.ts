@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import type { Role } from "../core/consensus-node.js";
 import { allMembers } from "../core/membership.js";
 import { messageOf, volleyError } from "../errors.js";
@@ -267,3 +268,5 @@ function encodeCommand(command: unknown): Uint8Array {
   const advice = "store large data elsewhere and replicate a reference to it";
   throw volleyError("INVALID_ARGUMENT", `the command has ${bytes.length} bytes, more than 16 MiB; ${advice}`);
 }
+
+rejectSurplusArguments(HostedReplica);

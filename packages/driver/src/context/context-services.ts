@@ -388,9 +388,10 @@ export class ContextServices implements RddServices {
     return checkedAt(site, () => decodeRows(bytes, this.#classes));
   }
 
-  async runJobAsTable(request: JobRequest, schema: unknown): Promise<Arrow.Table> {
+  async runJobAsTable(request: JobRequest, schema: unknown, rdd: object): Promise<Arrow.Table> {
     // The job is submitted at once, because that captures its variables, but starts only if the schema is valid.
-    const builder = this.formats().tableBuilder(schema, this.importArrow);
+    const source = { rdd, site: request.site, signal: request.options?.signal };
+    const builder = this.formats().tableBuilder(schema, this.importArrow, source);
     const [build, blocks] = await Promise.all([builder, this.#runJobBlocks({ ...request, after: builder })]);
     const decode = (bytes: Uint8Array) => this.#decode(bytes, request);
     function* partitions(): Generator<unknown[]> {

@@ -25,6 +25,7 @@ import type { ClassTable } from "./class-table.js";
 import { type CaptureValues, JobCapture } from "./job-capture.js";
 import { JobDescriptions } from "./job-descriptions.js";
 import { currentEnvironment, withEnvironment } from "./job-environment.js";
+import { JoinKeyTypes } from "./join-key-types.js";
 import type { MetadataStore } from "./metadata-store.js";
 import { RepeatedCalls } from "./repeated-calls.js";
 import { type MapStagePlan, RetainedStages } from "./retained-stages.js";
@@ -67,6 +68,7 @@ export class JobRunner {
   readonly #sources = new WeakSet<RddNode>();
   readonly #sliceEncoder: SliceEncoder;
   readonly #rowsRead: RowsRead;
+  readonly #keyTypes = new JoinKeyTypes();
   readonly #descriptions: JobDescriptions;
   /** Closure captures of actions that run more than one job. */
   readonly #actions = new WeakMap<object, JobCapture>();
@@ -249,9 +251,11 @@ export class JobRunner {
         onResult,
         onAccumulators: this.#dependencies.onAccumulators,
         onWarning: this.#dependencies.onWarning,
+        onKeyTypes: (stageId, types) => this.#keyTypes.add(job, stageId, types),
         isFinal: request.isFinal,
         callTally,
       });
+      for (const message of this.#keyTypes.mismatches(job)) this.#dependencies.onWarning(message);
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);
     } catch (error) {
       forgetCalls();

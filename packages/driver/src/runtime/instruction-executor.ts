@@ -119,6 +119,7 @@ export class InstructionExecutor {
     this.#dependencies.loop.forgetEnd(taskId);
     const jobs = jobIds.map((jobId) => this.#dependencies.jobs.get(jobId)).filter((job) => job !== undefined);
     for (const message of end.warnings ?? []) jobs[0]?.options.onWarning?.(message);
+    if (end.keyTypes !== undefined) jobs[0]?.options.onKeyTypes?.(stageId, end.keyTypes);
     for (const [index, job] of jobs.entries()) {
       try {
         const isResult = job.resultStage.stageId === stageId;

@@ -1,6 +1,7 @@
 import { crc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { KeyType } from "@volley/engine/lib/key-types.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobShape, StageShape } from "../core/events.js";
 import type { CallTally } from "./services/call-tally.js";
@@ -23,6 +24,7 @@ export interface RunJobOptions {
   /** Called with a block of [accumulatorId, value] rows from an accepted task. */
   readonly onAccumulators: (bytes: Uint8Array) => void;
   /** Called with each warning of an accepted task. */
+  readonly onKeyTypes?: ((stageId: number, types: readonly KeyType[]) => void) | undefined;
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Set if handling a result cannot be undone. Each result is then delivered exactly once, or the job fails. */
   readonly isFinal?: boolean | undefined;

@@ -1,3 +1,4 @@
+import type { KeyType } from "@volley/engine/lib/key-types.js";
 import type { FrequentKey } from "@volley/engine/runtime/shuffle/key-sampler.js";
 
 /** The output of a successful task, held until the core accepts or discards it. */
@@ -8,6 +9,7 @@ export interface PendingTaskOutput {
   readonly accumulators?: Uint8Array | undefined;
   readonly runMs: number;
   readonly metrics: Readonly<Record<string, number>>;
+  readonly keyTypes?: readonly KeyType[] | undefined;
   readonly warnings?: readonly string[] | undefined;
   readonly frequentKey?: FrequentKey | undefined;
 }

@@ -27,20 +27,42 @@ export function requireArgumentCount(args: readonly unknown[], max: number, meth
  * its own arguments.
  */
 export function rejectSurplusArguments(...classes: readonly { readonly prototype: object }[]): void {
-  for (const owner of classes.flatMap((type) => [type, type.prototype])) {
-    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
-      if (typeof value === "function" && !UNCHECKED.has(name))
-        Object.defineProperty(owner, name, { value: checked(value as Method, name) });
-    }
+  for (const owner of classes.flatMap((type) => [type, type.prototype])) checkMethods(owner);
+}
+
+/**
+ * Like `rejectSurplusArguments`, for a class, an object with methods, or a function. It changes and returns a class or an
+ * object, and returns a replacement for a function.
+ */
+export function withArgumentCheck<T extends object>(target: T): T {
+  if (typeof target !== "function") checkMethods(target);
+  else if (isClass(target)) rejectSurplusArguments(target);
+  else return checked(target as Method, (target as Method).name, true) as T;
+  return target;
+}
+
+function isClass(value: object): boolean {
+  return /^class\b/.test(Function.prototype.toString.call(value));
+}
+
+function checkMethods(owner: object): void {
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
+    if (typeof value === "function" && !UNCHECKED.has(name))
+      Object.defineProperty(owner, name, { value: checked(value as Method, name) });
   }
 }
 
-function checked(method: Method, name: string): Method {
+/** Whether the arguments are those that `Array.prototype.map` passes, as in `values.map(lit)`. */
+function isArrayCallback([item, index, array, ...others]: readonly unknown[]): boolean {
+  return others.length === 0 && typeof index === "number" && Array.isArray(array) && Object.is(array[index], item);
+}
+
+function checked(method: Method, name: string, mayBeCallback = false): Method {
   const { length } = method;
   let max: number | undefined;
   function call(this: unknown, ...args: unknown[]): unknown {
     // `length` excludes parameters with defaults, so only a longer call needs the exact count.
-    if (args.length > length) {
+    if (args.length > length && !(mayBeCallback && isArrayCallback(args))) {
       max ??= parameterCount(method);
       try {
         requireArgumentCount(args, max, name);
@@ -56,9 +78,10 @@ function checked(method: Method, name: string): Method {
 
 /** The number of declared parameters, including those with defaults; Infinity if there is a rest parameter. */
 function parameterCount(method: Method): number {
-  const source = `{${Function.prototype.toString.call(method)}}`;
+  const source = Function.prototype.toString.call(method);
   const options = { ecmaVersion: "latest", sourceType: "module", checkPrivateFields: false } as const;
-  const [property] = (parseExpressionAt(source, 0, options) as ObjectExpression).properties;
-  const { params } = (property as Property).value as FunctionExpression;
+  const isExpression = /^(async\s*)?(function\b|\(|[\w$]+\s*=>)/.test(source);
+  const object = parseExpressionAt(`{${isExpression ? "name:" : ""}${source}}`, 0, options) as ObjectExpression;
+  const { params } = (object.properties[0] as Property).value as FunctionExpression;
   return params.at(-1)?.type === "RestElement" ? Number.POSITIVE_INFINITY : params.length;
 }

@@ -282,7 +282,7 @@ export abstract class Collecting<T> extends RddBase {
     const { schema, signal } = options;
     requireActionOptions({ signal }, "toArrow");
     const request = { node: this.node, sink: collect(), site: new CallSite("toArrow"), options: { signal } };
-    return this.services.runJobAsTable(request, schema);
+    return this.services.runJobAsTable(request, schema, this);
   }
 }
 

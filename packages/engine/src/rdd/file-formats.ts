@@ -107,7 +107,7 @@ export interface SaveRecordsOptions<Compression = "gzip"> extends SaveOptions {
   /** Validates the rows, and determines the columns and their types. Without it, the first rows determine them. */
   readonly schema?: RowSchema | undefined;
   /** The fields that are stored as `key=value` directories instead of in the files, outermost first. */
-  readonly partitionBy?: readonly string[] | undefined;
+  readonly partitionBy?: string | readonly string[] | undefined;
   /** The compression. Parquet compresses its pages, by default with "snappy". Other files get the extension `.gz`. */
   readonly compression?: Compression | undefined;
   /**
@@ -125,7 +125,7 @@ export interface SaveDeltaOptions extends SaveOptions {
   /** Validates the rows, and gives new columns their types. Without it, the first rows determine those. */
   readonly schema?: RowSchema | undefined;
   /** The partition columns of a new table. An existing table keeps its own, and any others are an error. */
-  readonly partitionBy?: readonly string[] | undefined;
+  readonly partitionBy?: string | readonly string[] | undefined;
   /** With the mode "overwrite", replaces only these partitions, even if they get no rows. All rows must belong to them. */
   readonly replaceWhere?: PartitionSelection | undefined;
   /** Whether fields that the table lacks become new nullable columns, or fields of its structs. The default is false. */
@@ -190,6 +190,7 @@ export interface Formats {
   tableBuilder(
     schema: unknown,
     importArrow: () => Promise<typeof Arrow> | undefined,
+    source: { readonly rdd: object; readonly site: object; readonly signal: AbortSignal | undefined },
   ): Promise<(readPartitions: () => Iterable<readonly unknown[]>) => Arrow.Table>;
   tableRows(table: Arrow.Table): { length: number; slice(start?: number, end?: number): unknown[] };
 }

@@ -197,7 +197,7 @@ export interface RddServices {
   /** Like `runJob`, but passes each partition's result to `onResult` as soon as it arrives. */
   runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void>;
   /** Runs a job and converts the rows of its results to an Arrow Table. Without a schema, one is inferred. */
-  runJobAsTable(request: JobRequest, schema: unknown): Promise<Table>;
+  runJobAsTable(request: JobRequest, schema: unknown, rdd: object): Promise<Table>;
   /** Prepares the node for planning (lists files, samples ranges) and returns its number of partitions. */
   numPartitions(node: RddNode, options?: ActionOptions): Promise<number>;
   /** Returns the preferred hosts or executors for a partition. */

@@ -9,6 +9,7 @@
 
 import type { ErrorDetails } from "../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../lib/errors.js";
+import type { KeyType } from "../lib/key-types.js";
 import type { StorageLevel } from "../lineage/storage-level.js";
 import type { BlockId } from "../wire/block-id.js";
 import type { CallSession, CountInput } from "./calls/call-host.js";
@@ -177,6 +178,7 @@ export interface TaskIo {
   needsNewThread?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
   warnings?: Set<string> | undefined;
+  keyTypes?: KeyType[] | undefined;
 
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;

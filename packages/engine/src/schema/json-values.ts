@@ -1,5 +1,6 @@
 /** The JSON form of values, for JSON files and JSON columns. convert.ts is its inverse. */
 
+import { withExactIntegers } from "../lib/json-integers.js";
 import { formatScalar } from "./text-values.js";
 import { childPath, isRecord, kindOf } from "./values.js";
 
@@ -8,34 +9,38 @@ const DEPTH_MAX = 512;
 
 type Invalid = (path: string, value: unknown, problem: string) => Error;
 
-/**
- * Converts the values that `JSON.stringify` would reject, drop or replace with null. Bigints, Dates, bytes (base64) and
- * numbers that are not finite become strings, Sets become arrays, and Maps become arrays of pairs.
- *
- * @param invalid creates the error for a value that JSON cannot hold, such as a function
- * @example JSON.stringify(toJsonValue(row, (path, value, problem) => new Error(`${path}: ${problem}`)))
- */
-export function toJsonValue(
-  value: unknown,
-  invalid: (path: string, value: unknown, problem: string) => Error,
-): unknown {
-  return toJson(value, "", 0, invalid);
+interface Conversion {
+  readonly invalid: Invalid;
+  readonly placeholderOf: (value: bigint) => unknown;
 }
 
-function toJson(value: unknown, path: string, depth: number, invalid: Invalid): unknown {
+/**
+ * Like `JSON.stringify`, but converts the values that it would reject, drop or replace with null. Bigints become numbers with
+ * all their digits. Dates, bytes (base64) and numbers that are not finite become strings, Sets become arrays, and Maps
+ * become arrays of pairs.
+ *
+ * @param invalid creates the error for a value that JSON cannot hold, such as a function
+ * @example toJsonText(row, (path, value, problem) => new Error(`${path}: ${problem}`))
+ */
+export function toJsonText(value: unknown, invalid: Invalid): string {
+  return withExactIntegers((placeholderOf) => JSON.stringify(toJson(value, "", 0, { invalid, placeholderOf })));
+}
+
+function toJson(value: unknown, path: string, depth: number, conversion: Conversion): unknown {
   if (value === null || value === undefined) return null;
   if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return value;
-  if (depth > DEPTH_MAX) throw invalid(path.split(".")[0]!, value, "it is circular or nested too deeply");
+  if (typeof value === "bigint") return conversion.placeholderOf(value);
+  if (depth > DEPTH_MAX) throw conversion.invalid(path.split(".")[0]!, value, "it is circular or nested too deeply");
   const kind = kindOf(value);
   // A Map becomes a list of pairs, as in saveAsTextFile.
   if (kind === "list" || kind === "map")
-    return Array.from(value as Iterable<unknown>, (item) => toJson(item, path, depth + 1, invalid));
+    return Array.from(value as Iterable<unknown>, (item) => toJson(item, path, depth + 1, conversion));
   const { toJSON } = value as { toJSON?: unknown };
   if (typeof toJSON === "function" && kind !== "date" && kind !== "bytes")
-    return toJson(toJSON.call(value), path, depth + 1, invalid);
-  if (isRecord(value)) return toJsonObject(value, path, depth, invalid);
+    return toJson(toJSON.call(value), path, depth + 1, conversion);
+  if (isRecord(value)) return toJsonObject(value, path, depth, conversion);
   const text = formatScalar(value);
-  if (text === undefined) throw invalid(path, value, "JSON cannot hold it. Convert it with map first");
+  if (text === undefined) throw conversion.invalid(path, value, "JSON cannot hold it. Convert it with map first");
   return text;
 }
 
@@ -43,14 +48,14 @@ function toJsonObject(
   record: Record<string, unknown>,
   path: string,
   depth: number,
-  invalid: Invalid,
+  conversion: Conversion,
 ): Record<string, unknown> {
   // Assigning to a copy also works for a field named __proto__.
   const object = { ...record };
   for (const name of Object.keys(object)) {
     const value = object[name];
     if (value !== undefined && typeof value !== "string" && !Number.isFinite(value))
-      object[name] = toJson(value, childPath(path, name), depth + 1, invalid);
+      object[name] = toJson(value, childPath(path, name), depth + 1, conversion);
   }
   return object;
 }

@@ -29,11 +29,12 @@
 
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
+import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/key-types.js";
 import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 34;
+export const WIRE_VERSION = 35;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -308,6 +309,10 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     accumulators: frameIndex.optional(),
     /** The driver logs each distinct text once. */
     warnings: z.array(z.string().max(WARNING_LENGTH_MAX)).max(TASK_WARNINGS_MAX).optional(),
+    keyTypes: z
+      .array(z.strictObject({ site: count, input: count, type: z.string().max(KEY_TYPE_LENGTH_MAX) }))
+      .max(KEY_TYPES_MAX)
+      .optional(),
     metrics: MetricsSchema,
     runMs: z.number().min(0),
   }),

@@ -9,6 +9,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
+import type { KeyType } from "@volley/engine/lib/key-types.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/stored-files.js";
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
@@ -124,6 +125,7 @@ export interface TaskSuccess {
   readonly mapOutput?: (MapOutput & { readonly shuffleId: number }) | undefined;
   readonly accumulators?: Uint8Array | undefined;
   readonly warnings?: string[] | undefined;
+  readonly keyTypes?: KeyType[] | undefined;
 }
 export type FromSlot =
   | { readonly type: "ready" }

@@ -7,6 +7,7 @@ import { threadId } from "node:worker_threads";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { KeyType } from "@volley/engine/lib/key-types.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
@@ -59,6 +60,7 @@ export class SlotIo implements TaskIo {
   inputFile: string | undefined;
   needsNewThread: boolean | undefined;
   warnings: Set<string> | undefined;
+  keyTypes: KeyType[] | undefined;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;
   readonly cancellation: SlotCancellation;

@@ -346,6 +346,7 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
         : { ...mapOutput, bytes: isBytes(mapOutput.bytes) ? io.shared(mapOutput.bytes) : mapOutput.bytes, shuffleId },
     accumulators: accumulators === undefined ? undefined : io.shared(accumulators),
     warnings: io.warnings && [...io.warnings],
+    keyTypes: io.keyTypes,
   };
 }
 

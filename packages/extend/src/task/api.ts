@@ -1,8 +1,10 @@
 /** The part of `volley/extend` that is available both on the driver and in tasks. */
 
+export { withArgumentCheck } from "@volley/engine/lib/argument-count.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
 export { INT32_MAX } from "@volley/engine/lib/int32.js";
 export { KeyMap } from "@volley/engine/lib/key-map.js";
+export { typeOfKey } from "@volley/engine/lib/key-types.js";
 export { keysEqual } from "@volley/engine/lib/keys-equal.js";
 export { isRemote } from "@volley/engine/lib/locations.js";
 export { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
@@ -25,7 +27,7 @@ export {
 } from "@volley/engine/schema/from-zod.js";
 export { TypeInference } from "@volley/engine/schema/infer.js";
 export { parseIsoDate } from "@volley/engine/schema/iso-date.js";
-export { toJsonValue } from "@volley/engine/schema/json-values.js";
+export { toJsonText } from "@volley/engine/schema/json-values.js";
 export { parseJson } from "@volley/engine/schema/parse-json.js";
 export { simpleChecks } from "@volley/engine/schema/simple-checks.js";
 export { requireStorable } from "@volley/engine/schema/storable.js";

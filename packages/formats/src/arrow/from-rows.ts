@@ -1,8 +1,9 @@
 /** Converts rows to the result of `toArrow`: one Table whose record batches all have the same schema. */
 
 import type { Field, Schema, Table } from "apache-arrow";
-import { VolleyError } from "volley";
+import { type RDD, VolleyError } from "volley";
 import {
+  type CallSite,
   type Field as Column,
   completeType,
   containsKind,
@@ -10,6 +11,7 @@ import {
   isRecord,
   isZodSchema,
   requireStorable,
+  rowTypeOf,
   TypeInference,
   typeOfSchema,
   UNKNOWN_TYPE,
@@ -30,15 +32,26 @@ const VALUE_COLUMN = "value";
 type ReadPartitions = () => Iterable<readonly unknown[]>;
 type BuildTable = (read: ReadPartitions) => Table;
 
+/** The RDD, whose source may know the column types, and the user's call. */
+interface TableSource {
+  readonly rdd: RDD<unknown>;
+  readonly site: CallSite;
+  readonly signal: AbortSignal | undefined;
+}
+
 /**
  * Implements `RDD.toArrow`. Returns the function that converts a job's result, or rejects with INVALID_ARGUMENT if the
  * schema is not supported. To infer types, that function reads the partitions twice.
  */
-export async function tableBuilder(schema: unknown, importArrow: ImportArrow): Promise<BuildTable> {
+export async function tableBuilder(
+  schema: unknown,
+  importArrow: ImportArrow,
+  { rdd, site, signal }: TableSource,
+): Promise<BuildTable> {
   const zod = isZodSchema(schema) ? schema : undefined;
   const arrow = await applicationArrow(zod === undefined ? schema : undefined, importArrow);
   if (zod === undefined && schema !== undefined) return builderFor(arrow, schema as Schema);
-  const declared = zod === undefined ? UNKNOWN_TYPE : declaredType(zod);
+  const declared = zod === undefined ? storedType(await rowTypeOf(rdd, { site, signal })) : declaredType(zod);
   return (given) => {
     const read = zod === undefined ? given : () => validated(zod, given());
     return builderFor(
@@ -46,6 +59,10 @@ export async function tableBuilder(schema: unknown, importArrow: ImportArrow): P
       arrowSchema(arrow, inferColumns(declared, read), arrowLeafTypes(arrow, new arrow.Null())),
     )(read);
   };
+}
+
+function storedType(type: ValueType): ValueType {
+  return type.kind === "struct" ? type : UNKNOWN_TYPE;
 }
 
 function declaredType(schema: ZodSchema): ValueType {

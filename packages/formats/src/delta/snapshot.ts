@@ -1,6 +1,6 @@
 /** Turns the state of a table into the files that a scan reads. */
 
-import type { RDD, VolleyContext } from "volley";
+import type { DeltaLogOptions, RDD, VolleyContext } from "volley";
 import { type DeltaRead, fileSystem } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
@@ -8,7 +8,6 @@ import type { DeletionVector, DeltaSnapshot, TableField } from "../table/table-s
 import { versionAt } from "./commit-times.js";
 import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 import type { FileAction, VectorDescriptor } from "./log-actions.js";
-import type { DeltaSnapshotOptions } from "./options.js";
 import { loggedValues, parseSelection, selectsLogged } from "./partition-values.js";
 import {
   currentFiles,
@@ -19,6 +18,12 @@ import {
   type TableAccess,
   type TableState,
 } from "./table-log.js";
+
+/** What a reader needs of a table's log. */
+interface DeltaSnapshotOptions extends DeltaLogOptions {
+  /** Whether to read the statistics of the data files. */
+  readonly withStatistics?: boolean | undefined;
+}
 
 /** Reads the log in a job that `collect` runs, and returns the schema and the files of a version, by default the latest. */
 export async function readDeltaSnapshot(

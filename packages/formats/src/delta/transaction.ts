@@ -80,7 +80,7 @@ export class DeltaTransaction {
   readonly #call: DeltaCall;
   readonly #table: TableAccess;
   readonly #operation: DeltaOperation;
-  readonly #options: SaveDeltaOptions;
+  readonly #options: SaveDeltaOptions & { readonly partitionBy: readonly string[] };
   readonly #batch: DeltaBatch | undefined;
   readonly #change: Change;
   /** Identifies the commit, in case its writer is told that it has failed although it has not. */
@@ -98,7 +98,8 @@ export class DeltaTransaction {
     this.#call = call;
     this.#table = accessOf(call);
     this.#operation = operation;
-    this.#options = operation.name === "WRITE" ? { ...operation.options } : {};
+    const options = operation.name === "WRITE" ? operation.options : {};
+    this.#options = { ...options, partitionBy: [options.partitionBy ?? []].flat() };
     this.#batch = operation.name === "WRITE" ? operation.batch : undefined;
     const { mode, replaceWhere } = this.#options;
     if (replaceWhere !== undefined && mode !== "overwrite")
@@ -133,7 +134,7 @@ export class DeltaTransaction {
     const { partitionBy } = this.#options;
     const names = state.partitionColumns.map(({ name }) => name);
     if (
-      partitionBy?.length &&
+      partitionBy.length > 0 &&
       (partitionBy.length !== names.length || !partitionBy.every((name, at) => isSameName(name, names[at]!)))
     )
       throw this.#invalid(
@@ -156,7 +157,7 @@ export class DeltaTransaction {
    */
   layoutFor(fields: readonly TableField[]): DeltaFileLayout {
     const [method, { path }] = [this.#call.site.operator, this.#table];
-    const { mode, partitionBy = [], replaceWhere, mergeSchema = false } = this.#options;
+    const { mode, partitionBy, replaceWhere, mergeSchema = false } = this.#options;
     const definition =
       this.#state === undefined
         ? createTable(method, path, fields, partitionBy)

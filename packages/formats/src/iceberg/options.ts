@@ -1,12 +1,9 @@
-/** Checks the options that `icebergTable` and `session.read.iceberg` have in common. */
+/** Checks the catalog of an Iceberg table, after `checkFormatOptions` has checked the other options. */
 
 import { type IcebergCatalog, type IcebergOptions, VolleyError } from "volley";
 import { checkOptions, isRecord, type OptionRule } from "volley/extend";
-import { DELTA_LOG_OPTIONS } from "../delta/options.js";
 
 const isHeaderValue = (value: unknown) => typeof value === "string" && /^[ -~]+$/.test(value);
-const isSnapshotId = (value: unknown) =>
-  typeof value === "string" ? /^-?\d+$/.test(value) : typeof value === "bigint" || Number.isSafeInteger(value);
 
 const TEXT: OptionRule = [(value) => typeof value === "string" && value !== "", "a non-empty string"];
 const HTTP_URL: OptionRule = [
@@ -14,15 +11,8 @@ const HTTP_URL: OptionRule = [
   "an http:// or https:// URL without a user or a query",
 ];
 
-export const ICEBERG_OPTIONS = ["catalog", "snapshotId", "allowedRoots"];
-
 /** Returns a copy of the options. Throws INVALID_ARGUMENT unless they are valid. */
 export function checkedIcebergOptions(options: IcebergOptions, method: string): IcebergOptions {
-  checkOptions(options, method, {
-    catalog: undefined,
-    snapshotId: [isSnapshotId, "a bigint or a string of digits, because a number loses digits above 2^53"],
-    allowedRoots: DELTA_LOG_OPTIONS.allowedRoots,
-  });
   const { catalog, snapshotId, allowedRoots } = options;
   if (catalog !== undefined) checkCatalog(catalog, `${method}: catalog`);
   return { catalog: structuredClone(catalog), snapshotId, allowedRoots: allowedRoots?.map(String) };

@@ -1,4 +1,4 @@
-import { toJsonValue } from "volley/extend";
+import { toJsonText } from "volley/extend";
 import { type FormatWriter, lineWriter, TEXT_BATCH_BYTES, type WriteSettings } from "../write/format-writer.js";
 import { rowMismatch } from "../write/row-mismatch.js";
 
@@ -8,8 +8,7 @@ export function jsonWriter({ partitionBy, compression }: WriteSettings): FormatW
     extension: ".json",
     compression: compression === "gzip" ? compression : undefined,
     batchBytes: TEXT_BATCH_BYTES,
-    encode: (row) =>
-      JSON.stringify(toJsonValue(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch)),
+    encode: (row) => toJsonText(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch),
     open: lineWriter,
   };
 }

@@ -1,5 +1,6 @@
 import type { ActionOptions, RDD } from "volley";
 import type { RddLike } from "volley/extend";
+import { withArgumentCheck } from "volley/extend";
 import { type FitRun, startRun } from "../tasks/run.js";
 
 /** Computes a measure of quality from rows that have the columns `Input`. */
@@ -24,8 +25,8 @@ export function createEvaluator<Input>(
   isLargerBetter: boolean,
   compute: (run: FitRun, rows: RDD<unknown>) => Promise<number>,
 ): Evaluator<Input> {
-  return {
+  return withArgumentCheck<Evaluator<Input>>({
     isLargerBetter,
     evaluate: (rows, options = {}) => startRun(`${name}.evaluate`, rows, options, compute),
-  };
+  });
 }

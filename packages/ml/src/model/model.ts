@@ -1,7 +1,7 @@
 /** The objects that users hold: models, and stages that fit them. Their public types are in `types.ts`. */
 
 import { type RDD, type SaveOptions, type VolleyContext, VolleyError } from "volley";
-import { type RddLike, requireRdd, showValue } from "volley/extend";
+import { type RddLike, requireRdd, showValue, withArgumentCheck } from "volley/extend";
 import { type FitOptions, type FitRun, startRun } from "../tasks/run.js";
 import { readModel, writeModel } from "./directory.js";
 import { decodeModel, encodeModel } from "./format.js";
@@ -45,6 +45,9 @@ class LocalModel extends FittedModel {
   }
 }
 
+withArgumentCheck(FittedModel);
+withArgumentCheck(LocalModel);
+
 /** Wraps data in a model. The caller's return type supplies `M`, since column types do not exist at run time. */
 export function createModel<M>(data: ModelData, context?: VolleyContext): M {
   const model = isLocal(data) ? new LocalModel(data) : new FittedModel(data);
@@ -56,7 +59,7 @@ export function createModel<M>(data: ModelData, context?: VolleyContext): M {
 export function createStage<S>(name: string, train: (run: FitRun, rows: RDD<unknown>) => Promise<ModelData>): S {
   const fit = (input: RddLike<unknown>, options: FitOptions = {}) =>
     startRun(`${name}.fit`, input, options, async (run, rows) => createModel(await train(run, rows), rows.context));
-  return { fit } as S;
+  return withArgumentCheck({ fit }) as S;
 }
 
 /** Fits a stage of a pipeline or a cross-validation. */

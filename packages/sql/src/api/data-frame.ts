@@ -3,6 +3,7 @@ import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley"
 import {
   CallSite,
   checkOptions,
+  declareRowType,
   formatTable,
   isRecord,
   requireInteger,
@@ -14,6 +15,8 @@ import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
 import { declaredIn, type QueryBuilder, type QueryNode, type Resolved } from "../execution/query-builder.js";
 import { arrowSchema } from "../types/arrow-schema.js";
+import { structType } from "../types/sql-type.js";
+import { valueTypeOf } from "../types/value-types.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import {
   Column,
@@ -83,7 +86,7 @@ export class DataFrame<T = Row> {
   select<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Selected<S>>;
   // Overloads are implemented with `unknown`. Comparing two DataFrame types member by member takes the compiler 25 s.
   select(...args: unknown[]): unknown {
-    if (typeof args[0] !== "function") {
+    if (typeof args[0] !== "function" || args.length > 1) {
       requireNames(args, "select", 1);
       return this.#derive("select", (input) => project(input, sql.itemsOf(input, args)), args);
     }
@@ -378,7 +381,7 @@ export class DataFrame<T = Row> {
   orderBy(keys: (c: Columns<T>) => SortKey | readonly SortKey[]): DataFrame<T>;
   orderBy(...args: unknown[]): DataFrame<T> {
     let keys: SortKey[];
-    if (typeof args[0] === "function") {
+    if (typeof args[0] === "function" && args.length === 1) {
       keys = [evaluate(args[0], "orderBy")].flat() as SortKey[];
     } else {
       requireNames(args, "orderBy");
@@ -401,9 +404,14 @@ export class DataFrame<T = Row> {
     return this.#withClause("offset", () => `OFFSET ${n}`);
   }
 
-  /** Appends the rows of the other DataFrame, and keeps duplicates. Columns are matched by name. */
-  union<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<{ [K in keyof T]: T[K] | R[K & keyof R] }> {
-    return this.#setOperation("union", "UNION ALL", other);
+  /** Appends the rows of the other DataFrames, and keeps duplicates. Columns are matched by name. */
+  union<R extends SameColumns<T, R>>(
+    other: DataFrame<R>,
+    ...more: DataFrame<R>[]
+  ): DataFrame<{ [K in keyof T]: T[K] | R[K & keyof R] }> {
+    let united = this.#setOperation<{ [K in keyof T]: T[K] | R[K & keyof R] }, R>("union", "UNION ALL", other);
+    for (const next of more) united = united.#setOperation("union", "UNION ALL", next);
+    return united;
   }
 
   /** Returns the distinct rows that both DataFrames have. Columns are matched by name, and null equals null. */
@@ -522,11 +530,18 @@ export class DataFrame<T = Row> {
     })();
   }
 
-  /** Runs all stages but the last, and resolves with an RDD of the rows. Each action on the RDD runs that last stage. */
+  /**
+   * Runs all stages but the last, and resolves with an RDD of the rows. Each action on the RDD runs that last stage. A save
+   * keeps the column types of rows that no function has replaced, as it does for `parquetFile`.
+   */
   async rdd<const O extends RowOptions = RowOptions>(options?: O): Promise<RDD<RowWith<T, O>>> {
     const { bigints, signal } = rowOptions(options, "rdd");
     return this.#run("rdd", { signal }, (query) =>
-      query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd, { keepsRdd: true }),
+      query.rows(
+        bigints,
+        (rdd: RDD<RowWith<T, O>>) => declareRowType(rdd, () => valueTypeOf(structType(query.columns))),
+        { keepsRdd: true },
+      ),
     );
   }
 
@@ -538,13 +553,13 @@ export class DataFrame<T = Row> {
   }
 
   /**
-   * Returns all rows as an `apache-arrow` table. Columns have the Arrow types of their SQL types, with the precision of
-   * the JavaScript values: decimals are Float64, timestamps have milliseconds, and 128-bit integers must fit in 64 bits.
+   * Returns all rows as an `apache-arrow` table. Columns have the Arrow types of their SQL types, and decimals keep all
+   * digits. Timestamps have milliseconds, like a Date, and 128-bit integers must fit in 64 bits.
    */
   async toArrow(options: ActionOptions = {}): Promise<Arrow.Table> {
     return this.#run("toArrow", options, async (query) => {
       const schema = arrowSchema(requirePeer<typeof Arrow>("apache-arrow", "toArrow"), query.columns);
-      return query.withDefaultValues().rows(true, (rdd) => rdd.toArrow({ schema, signal: options.signal }));
+      return query.withExactValues().rows(true, (rdd) => rdd.toArrow({ schema, signal: options.signal }));
     });
   }
 
@@ -554,6 +569,7 @@ export class DataFrame<T = Row> {
   show(options: ActionOptions): Promise<void>;
   async show(first: number | ActionOptions = 20, second: ActionOptions = {}): Promise<void> {
     const [n, options] = isRecord(first) ? [20, first as ActionOptions] : [first, second];
+    if (isRecord(first) && Object.keys(second).length > 0) throw invalidArgument("show", "one options object", second);
     requireInteger(n, "show", "the number of rows", 0);
     const asStrings = this.limit(n + 1).#derive("show", (input) =>
       sql.selectFrom(

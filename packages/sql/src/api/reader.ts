@@ -2,17 +2,19 @@ import {
   type BadRecordsOption,
   type DeltaLogOptions,
   type IcebergOptions,
+  type RDD,
   type ReadCsvOptions,
   type RowSchema,
   VolleyError,
 } from "volley";
-import { CallSite, canonicalEncoding, checkOptions, isZodSchema, withoutSecrets } from "volley/extend";
-import { checkDeltaLogOptions, checkedIcebergOptions, csvCharacters, readRecordFiles } from "volley/formats";
+import { CallSite, canonicalEncoding, isZodSchema, type OptionRule, withoutSecrets } from "volley/extend";
+import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { icebergTable } from "../sources/iceberg-table.js";
 import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
+import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, Table } from "../sources/table.js";
 import { csvFormat, JSON_LINES } from "../sources/text-formats.js";
@@ -22,6 +24,20 @@ import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
+
+/** A query selects its columns, and the session decides the partitions. */
+const WITHOUT = ["columns", "minPartitions"];
+/** `givenSchema` checks the schema of text files, which may also have type names. */
+const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
+
+const STRPTIME: OptionRule = [
+  (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
+  'a strptime format such as "%m/%d/%Y"',
+];
+const DUCKDB_SEP: OptionRule = [
+  (value) => typeof value === "string" && !/[\r\n]/.test(value) && Buffer.byteLength(value) <= MAX_DUCKDB_SEP_BYTES,
+  `1 to ${MAX_DUCKDB_SEP_BYTES} bytes other than the quote or a line break`,
+];
 
 /** A file, a directory or a glob pattern, or several of them. Each may be local, in a cloud store, or one `http(s)://` file. */
 export type Paths = string | URL | readonly (string | URL)[];
@@ -44,6 +60,8 @@ export interface CsvOptions extends TextOptions {
   readonly escape?: string | undefined;
   /** The text of a null value. The default is the empty field. */
   readonly nullValue?: string | undefined;
+  /** False promises that no quoted field has a line break. With a zod schema, that saves one pass over files that are split. */
+  readonly multiLine?: boolean | undefined;
   /** The `strptime` format of dates, such as "%m/%d/%Y". The default is ISO 8601. Not for a zod schema. */
   readonly dateFormat?: string | undefined;
   /** The `strptime` format of timestamps, such as "%m/%d/%Y %H:%M". The default is ISO 8601. Not for a zod schema. */
@@ -55,6 +73,11 @@ export interface ZodReadOptions<T> {
   /** Picks columns by name, converts and validates their values on the executors, and determines the row type. */
   readonly schema: RowSchema<T>;
   /** What to do with a record that is malformed or that the schema rejects. The default is "fail". */
+  readonly badRecords?: BadRecordsOption | undefined;
+}
+
+interface TableSchemaOptions {
+  readonly schema?: RowSchema | undefined;
   readonly badRecords?: BadRecordsOption | undefined;
 }
 
@@ -98,14 +121,12 @@ export class DataFrameReader {
     paths: Paths,
     options?: { readonly schema?: undefined; readonly mergeSchema?: boolean | undefined },
   ): DataFrame<T>;
-  parquet(
-    paths: Paths,
-    options: SchemaOptions & { readonly mergeSchema?: boolean | undefined } = {},
-  ): DataFrame<unknown> {
-    checkOptions(options, "read.parquet", {
-      schema: [isZodSchema, "a schema of zod 4"],
-      badRecords: undefined,
-      mergeSchema: [(value) => typeof value === "boolean", "true or false"],
+  parquet(paths: Paths, options?: SchemaOptions & { readonly mergeSchema?: boolean | undefined }): DataFrame<unknown> {
+    // Most scripts pass no options, and then need not load the formats.
+    if (options === undefined) return this.#read(PARQUET, paths, {});
+    checkFormatOptions("read", "parquet", options, "read.parquet", {
+      without: WITHOUT,
+      own: { mergeSchema: [(value) => typeof value === "boolean", "true or false"] },
     });
     const { mergeSchema = false, ...others } = options;
     if (mergeSchema && options.schema !== undefined) {
@@ -124,9 +145,9 @@ export class DataFrameReader {
   json<const S extends Schema>(paths: Paths, options: TextOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads one JSON object per line, and infers the types as DuckDB does. The type argument is not checked. */
   json<T = Row>(paths: Paths, options?: TextOptions & { readonly schema?: undefined }): DataFrame<T>;
-  json(paths: Paths, options: SchemaOptions = {}): DataFrame<unknown> {
-    checkOptions(options, "read.json", ["schema", "badRecords", "encoding"]);
-    return this.#read(JSON_LINES, paths, options);
+  json(paths: Paths, options?: SchemaOptions): DataFrame<unknown> {
+    if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
+    return this.#read(JSON_LINES, paths, options ?? {});
   }
 
   /**
@@ -146,30 +167,22 @@ export class DataFrameReader {
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: undefined }): DataFrame<T>;
   csv(paths: Paths, options: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
     const method = "read.csv";
-    checkOptions(options, method, [
-      "schema",
-      "badRecords",
-      "header",
-      "sep",
-      "quote",
-      "escape",
-      "nullValue",
-      "dateFormat",
-      "timestampFormat",
-      "encoding",
-    ]);
+    const isZod = isZodSchema(options?.schema);
+    const own = {
+      ...TEXT_ROUTE.own,
+      dateFormat: STRPTIME,
+      timestampFormat: STRPTIME,
+      ...(!isZod && { sep: DUCKDB_SEP }),
+    };
+    checkFormatOptions("read", "csv", options, method, { without: WITHOUT, own });
     const { header = true } = options;
-    if (typeof header !== "boolean") throw invalidArgument(method, "a boolean as header", header);
-    const characters = csvCharacters(options, method, isZodSchema(options.schema) ? 1 : MAX_DUCKDB_SEP_BYTES);
+    const characters = csvCharacters(options, method);
     // The characters become part of SQL text.
     if (Object.values(characters).some((text) => text.includes("\0")))
       throw invalidArgument(method, "options without the character NUL", characters);
     const { dateFormat, timestampFormat } = options;
     for (const [name, format] of Object.entries({ dateFormat, timestampFormat })) {
-      if (format === undefined) continue;
-      if (typeof format !== "string" || !format.includes("%") || format.includes("\0"))
-        throw invalidArgument(method, `a strptime format such as "%m/%d/%Y" as ${name}`, format);
-      if (isZodSchema(options.schema))
+      if (format !== undefined && isZod)
         throw new VolleyError(
           "INVALID_ARGUMENT",
           `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
@@ -178,6 +191,8 @@ export class DataFrameReader {
     return this.#read(csvFormat({ ...characters, header, dateFormat, timestampFormat }), paths, options);
   }
 
+  /** Reads the columns of a Delta Lake table that a zod schema names. Only the option `partitions` skips files. */
+  delta<T>(path: string | URL, options: DeltaLogOptions & ZodReadOptions<T>): DataFrame<T>;
   /**
    * Reads a Delta Lake table, on disk or in S3. Every action reads the log, and sees the latest version unless `version`
    * or `timestamp` selects an earlier one. The type argument is not checked. Actions fail like those of `vc.deltaTable`.
@@ -185,18 +200,20 @@ export class DataFrameReader {
    * @example session.read.delta<{ id: number; total: number }>("s3://shop/orders", { version: 12 })
    * @see docs/guide/delta-lake.md
    */
-  delta<T = Row>(path: string | URL, options: DeltaLogOptions = {}): DataFrame<T> {
+  delta<T = Row>(path: string | URL, options?: DeltaLogOptions & { readonly schema?: undefined }): DataFrame<T>;
+  delta(path: string | URL, options: DeltaLogOptions & TableSchemaOptions = {}): DataFrame<unknown> {
     const method = "read.delta";
-    checkDeltaLogOptions(options, method);
+    checkFormatOptions("read", "delta", options, method, { without: WITHOUT });
     const location = tablePath(path, method);
     const log = { ...options };
-    return new DataFrame(this.#session, {
-      site: new CallSite(method),
-      origin: describeRead(method, [location]),
-      build: async (builder) => builder.table(await deltaTable(location, log, builder.action)),
+    return this.#readTable(method, location, options, {
+      inSql: (action) => deltaTable(location, log, action),
+      asRdd: () => this.#session.context.deltaTable(location, log),
     });
   }
 
+  /** Reads the columns of an Apache Iceberg table that a zod schema names. Filters then skip no files. */
+  iceberg<T>(table: string | URL, options: IcebergOptions & ZodReadOptions<T>): DataFrame<T>;
   /**
    * Reads an Apache Iceberg table, by its name in `catalog` or from the path of a metadata file. Every action reads the
    * metadata, and sees the current snapshot unless `snapshotId` selects another. Filters skip files by their partitions
@@ -205,14 +222,41 @@ export class DataFrameReader {
    * @example session.read.iceberg("shop.orders", { catalog: { uri: "https://catalog.example.com" } })
    * @see docs/guide/iceberg.md
    */
-  iceberg<T = Row>(table: string | URL, options: IcebergOptions = {}): DataFrame<T> {
+  iceberg<T = Row>(table: string | URL, options?: IcebergOptions & { readonly schema?: undefined }): DataFrame<T>;
+  iceberg(table: string | URL, options: IcebergOptions & TableSchemaOptions = {}): DataFrame<unknown> {
     const method = "read.iceberg";
+    checkFormatOptions("read", "iceberg", options, method, { without: WITHOUT });
     const checked = checkedIcebergOptions(options, method);
     const name = tablePath(table, method);
+    const { schema, badRecords } = options;
+    return this.#readTable(method, name, options, {
+      inSql: (action) => icebergTable(name, checked, action),
+      asRdd: () => this.#session.context.icebergTable(name, { ...checked, schema, badRecords }),
+    });
+  }
+
+  /** With a schema, the reader of RDDs reads the table, so that the values and the errors are the same in both APIs. */
+  #readTable(
+    method: string,
+    location: string,
+    options: TableSchemaOptions,
+    { inSql, asRdd }: { inSql(action: Action): Promise<Table>; asRdd(): RDD<unknown> },
+  ): DataFrame<unknown> {
+    const schema = givenSchema(options.schema, method);
+    if (schema === undefined) rejectBadRecords(options, method);
+    const site = new CallSite(method);
+    // An RDD keeps its snapshot. Each action needs a new one, which both sides of a self-join share.
+    const actionToRows = new WeakMap<Action, RDD<object>>();
+    const withSchema = (action: Action) => {
+      const rows = actionToRows.get(action) ?? (site.attribute(asRdd) as RDD<object>);
+      actionToRows.set(action, rows);
+      return rowsTable(rows, schema, site, action, { isValidated: true });
+    };
     return new DataFrame(this.#session, {
-      site: new CallSite(method),
-      origin: describeRead(method, [name]),
-      build: async (builder) => builder.table(await icebergTable(name, checked, builder.action)),
+      site,
+      names: namesInSchema(schema),
+      origin: describeRead(method, [location]),
+      build: async (builder) => builder.table(await (schema === undefined ? inSql : withSchema)(builder.action)),
     });
   }
 
@@ -230,11 +274,8 @@ export class DataFrameReader {
       readRecordFiles(this.#session.context, format.name, [], method, source.options);
       table = (action) => recordTable(source, action);
     } else {
-      if (options.badRecords !== undefined)
-        throw new VolleyError("INVALID_ARGUMENT", `${method}: badRecords needs a zod schema`);
-      const { encoding: label = "utf-8" } = options;
-      const encoding = typeof label === "string" ? canonicalEncoding(label) : undefined;
-      if (encoding === undefined) throw invalidArgument(method, 'the name of an encoding, such as "utf-16"', label);
+      rejectBadRecords(options, method);
+      const encoding = canonicalEncoding(options.encoding ?? "utf-8") ?? "utf-8";
       const source = new FileSource(encoding === "utf-8" ? format : { ...format, encoding }, list, schema?.types);
       table = (action) => source.table(action);
     }
@@ -245,6 +286,10 @@ export class DataFrameReader {
       build: async (builder) => builder.table(await table(builder.action)),
     });
   }
+}
+
+function rejectBadRecords({ badRecords }: SchemaOptions, method: string): void {
+  if (badRecords !== undefined) throw new VolleyError("INVALID_ARGUMENT", `${method}: badRecords needs a zod schema`);
 }
 
 function describeRead(method: string, paths: readonly (string | URL)[]): string {

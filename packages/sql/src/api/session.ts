@@ -1,5 +1,5 @@
 import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, isRecord, requireInteger } from "volley/extend";
+import { CallSite, checkOptions, isRecord, requireInteger, withArgumentCheck } from "volley/extend";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
@@ -80,6 +80,8 @@ export class SqlSession {
         return state.views.delete(name.toLowerCase());
       },
     };
+    withArgumentCheck(this.udf);
+    withArgumentCheck(this.catalog);
   }
 
   /** @internal */
@@ -122,6 +124,8 @@ export class SqlSession {
    */
   sql<T = Row>(text: string, parameters?: Readonly<Record<string, unknown>>): DataFrame<T>;
   sql(source: string | TemplateStringsArray, ...values: unknown[]): DataFrame<unknown> {
+    if (typeof source === "string" && values.slice(1).some((value) => value !== undefined))
+      throw invalidArgument("sql", "the text and one object of named parameters", values);
     const query = typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(source, values);
     return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
   }
@@ -144,14 +148,19 @@ export class SqlSession {
     });
   }
 
-  /** Returns the integers from `start` up to `end`, or from 0 up to `start`, as the BIGINT column `id` in one partition. */
-  range(start: number, end?: number): DataFrame<{ id: number }> {
+  /**
+   * Returns the integers from `start` up to `end`, or from 0 up to `start`, as the BIGINT column `id` in one partition.
+   * `step` may be negative, but not 0.
+   */
+  range(start: number, end?: number, step = 1): DataFrame<{ id: number }> {
     const bounds = end === undefined ? [0, start] : [start, end];
     for (const bound of bounds) requireInteger(bound, "range", "a bound", Number.MIN_SAFE_INTEGER);
+    if (!Number.isSafeInteger(step) || step === 0)
+      throw invalidArgument("range", "an integer other than 0 as step", step);
     return new DataFrame(this.#state, {
       site: new CallSite("range"),
       names: ["id"],
-      build: async () => ({ sql: `SELECT * FROM range(${bounds.join(", ")}) AS numbers(id)`, names: ["id"] }),
+      build: async () => ({ sql: `SELECT * FROM range(${bounds.join(", ")}, ${step}) AS numbers(id)`, names: ["id"] }),
     });
   }
 

@@ -1,6 +1,6 @@
-import type { DeltaCommit, SaveDeltaOptions, SaveOptions } from "volley";
-import { CallSite, checkOptions } from "volley/extend";
-import { DELTA_SAVE_OPTIONS, deltaTransaction } from "volley/formats";
+import type { DeltaCommit, SaveCsvOptions, SaveDeltaOptions, SaveParquetOptions, SaveRecordsOptions } from "volley";
+import { CallSite } from "volley/extend";
+import { checkFormatOptions, deltaTransaction, saveSettings } from "volley/formats";
 import { saveToDelta } from "../execution/delta-save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
@@ -8,21 +8,26 @@ import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import type { ColumnName } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 
-/** The options of the methods of `DataFrame.write`. */
-export interface WriteOptions<T> extends SaveOptions {
+/** The options of `write.json`, which the other methods for files also have. They mean the same as in `saveAsJsonFile`. */
+export interface WriteOptions<T, Compression = "gzip">
+  extends Omit<SaveRecordsOptions<Compression>, "schema" | "partitionBy"> {
   /** Columns whose values become `key=value` directories. The files do not contain them. */
   readonly partitionBy?: ColumnName<T> | readonly ColumnName<T>[] | undefined;
-  /**
-   * Saves one ordinary file at the path, instead of a directory of parts. The rows are computed in parallel and keep their
-   * order, and one task writes them. It cannot be combined with `partitionBy` or with the modes that keep existing rows.
-   */
-  readonly singleFile?: boolean | undefined;
 }
 
-/** The options of `DataFrame.write.delta`. They mean the same as in `saveAsDeltaTable`. */
+/** The options of `write.csv`. They mean the same as in `saveAsCsvFile`. */
+export interface WriteCsvOptions<T> extends WriteOptions<T>, Omit<SaveCsvOptions, keyof SaveRecordsOptions> {}
+
+/** The options of `write.parquet`. They mean the same as in `saveAsParquetFile`. */
+export type WriteParquetOptions<T> = WriteOptions<T, NonNullable<SaveParquetOptions["compression"]>>;
+
+/** The options of `write.delta`. They mean the same as in `saveAsDeltaTable`. */
 export interface WriteDeltaOptions<T>
-  extends Omit<WriteOptions<T>, "singleFile">,
-    Pick<SaveDeltaOptions, "replaceWhere" | "mergeSchema"> {}
+  extends Pick<WriteOptions<T>, "partitionBy">,
+    Omit<SaveDeltaOptions, "schema" | "partitionBy"> {}
+
+/** A DataFrame already has column types. */
+const ROUTE = { without: ["schema"] };
 
 /**
  * Saves a DataFrame as a Delta table, or as a directory of `part-*` files, followed by `_SUCCESS`. A save that fails leaves nothing. The files
@@ -41,18 +46,18 @@ export class DataFrameWriter<T> {
     this.#node = node;
   }
 
-  /** Writes Snappy-compressed Parquet. A 128-bit integer, such as a sum, is stored as `DECIMAL(38, 0)`. */
-  parquet(directory: string | URL, options: WriteOptions<T> = {}): Promise<void> {
+  /** Writes Parquet, by default with Snappy. A 128-bit integer, such as a sum, is stored as `DECIMAL(38, 0)`. */
+  async parquet(directory: string | URL, options: WriteParquetOptions<T> = {}): Promise<void> {
     return this.#write("parquet", directory, options);
   }
 
-  /** Writes CSV files, each with a header. */
-  csv(directory: string | URL, options: WriteOptions<T> = {}): Promise<void> {
+  /** Writes CSV files, by default with commas and a header. */
+  async csv(directory: string | URL, options: WriteCsvOptions<T> = {}): Promise<void> {
     return this.#write("csv", directory, options);
   }
 
   /** Writes one JSON object per line. */
-  json(directory: string | URL, options: WriteOptions<T> = {}): Promise<void> {
+  async json(directory: string | URL, options: WriteOptions<T> = {}): Promise<void> {
     return this.#write("json", directory, options);
   }
 
@@ -65,7 +70,7 @@ export class DataFrameWriter<T> {
    */
   async delta(table: string | URL, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit> {
     const name = "write.delta";
-    checkOptions(options, name, DELTA_SAVE_OPTIONS);
+    checkFormatOptions("save", "delta", options, name, ROUTE);
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);
     const { context } = this.#session;
@@ -77,20 +82,19 @@ export class DataFrameWriter<T> {
     return this.#session.run(this.#node, call, (query) => saveToDelta(query, transaction));
   }
 
-  async #write(format: FileFormat, directory: string | URL, options: WriteOptions<T>): Promise<void> {
+  async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<void> {
     const name = `write.${format}`;
-    checkOptions(options, name, ["partitionBy", "singleFile", "mode", "signal"]);
+    checkFormatOptions("save", format, options, name, ROUTE);
     const { mode, signal, singleFile = false } = options;
-    const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
+    const settings = saveSettings(format, name, options, String(directory));
+    const { sep, nullValue, partitionBy } = settings;
+    // These become part of SQL text.
     requireNames(partitionBy, name);
-    if (typeof singleFile !== "boolean") throw invalidArgument(name, "true or false as singleFile", singleFile);
-    if (singleFile && partitionBy.length > 0)
-      throw invalidArgument(name, "no partitionBy with singleFile", partitionBy);
-    if (singleFile && format !== "parquet" && /\.(?:gz|bz2|zst)$/i.test(String(directory)))
-      throw invalidArgument(name, "the path of an uncompressed file", directory);
+    if (`${sep}${nullValue}`.includes("\0"))
+      throw invalidArgument(name, "options without the character NUL", { sep, nullValue });
     const action = { site: new CallSite(name), signal };
     await this.#session.run(this.#node, action, (query) =>
-      query.save(format, directory, partitionBy, mode, singleFile),
+      query.save({ ...settings, format }, directory, mode, singleFile),
     );
   }
 }

@@ -16,11 +16,12 @@ import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import { measuredTable } from "../sources/pieces-table.js";
 import type { Action, Table } from "../sources/table.js";
-import { type FileFormat, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
+import { type FileSettings, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
 import { keepInPartition, type Piece } from "../task/pieces.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
+import { valueTypeOf } from "../types/value-types.js";
 import { columnLabeler } from "./column-labels.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
@@ -66,12 +67,12 @@ export class BoundQuery {
     return this.#explain(distribution, (await this.#runner(distribution)).plan());
   }
 
-  /** Returns the same query with the default JavaScript values, whatever a zod schema has declared. */
-  withDefaultValues(): BoundQuery {
+  /** Returns the same query with decimals as text, and otherwise the default values, whatever a zod schema has declared. */
+  withExactValues(): BoundQuery {
     return new BoundQuery(
       this.#builder,
       this.#sql,
-      this.columns.map(({ name, type }) => ({ name, type })),
+      this.columns.map(({ name, type }) => ({ name, type, declared: valueTypeOf(type) })),
     );
   }
 
@@ -117,27 +118,22 @@ export class BoundQuery {
     return measuredTable({ label: "shared", distributedFor: "it calls repartition", rdd, partitions, columns }, action);
   }
 
-  async save(
-    format: FileFormat,
-    directory: string | URL,
-    partitionBy: readonly string[],
-    mode?: SaveMode,
-    singleFile = false,
-  ): Promise<void> {
+  async save(settings: FileSettings, directory: string | URL, mode?: SaveMode, singleFile = false): Promise<void> {
     const { action } = this.#builder;
     const { context, site, signal } = action;
+    const { format, partitionBy } = settings;
     const request = { method: site.operator, format, mode, partitionBy };
     const table = await site.attribute(() =>
-      findExistingTable(context, directory, request, (files) => describeStored(files, format, action)),
+      findExistingTable(context, directory, request, (files) => describeStored(files, settings, action)),
     );
-    const output = { kind: "files", format, partitionBy: table.keys.map(({ name }) => name), singleFile } as const;
+    const output = { kind: "files", settings, partitionBy: table.keys.map(({ name }) => name), singleFile } as const;
     const options = { name: site.operator, mode, signal, singleFile };
     await this.run(
       output,
-      savedColumns(this.columns, format, table, action),
+      savedColumns(this.columns, settings, table, action),
       table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
       (rdd: RDD<OutputPiece>) =>
-        saveFiles(rdd, directory, savePieces.bind(undefined, format, savedKeys(this.columns, table)), options),
+        saveFiles(rdd, directory, savePieces.bind(undefined, settings, savedKeys(this.columns, table)), options),
     );
   }
 

@@ -7,11 +7,9 @@ import { quoteName, quoteString } from "../base/sql-text.js";
 import { PARQUET } from "../sources/parquet-format.js";
 import type { Action } from "../sources/table.js";
 import { csvFormat } from "../sources/text-formats.js";
-import type { FileFormat, SavedKey } from "../task/outputs.js";
+import type { FileSettings, SavedKey } from "../task/outputs.js";
 import { declaredText } from "../types/declared-text.js";
 import { type Field, scalarType } from "../types/sql-type.js";
-
-const WRITTEN_CSV = { header: true, sep: ",", quote: '"', escape: '"', nullValue: "" };
 
 /** The type of each kind of partition key, and the types that are converted to it. */
 const KEY_TYPES = {
@@ -21,9 +19,16 @@ const KEY_TYPES = {
 } as const;
 
 /** Returns the columns of the first of a table's files. JSON has none. */
-export async function describeStored([file]: readonly InputFile[], format: FileFormat, action: Action) {
+export async function describeStored([file]: readonly InputFile[], settings: FileSettings, action: Action) {
+  const { format, header, sep, nullValue } = settings;
   if (file === undefined || format === "json") return undefined;
-  return (await (format === "csv" ? csvFormat(WRITTEN_CSV) : PARQUET).describe([file], undefined, action)).columns;
+  return (
+    await (format === "csv" ? csvFormat({ header, sep, nullValue, quote: '"', escape: '"' }) : PARQUET).describe(
+      [file],
+      undefined,
+      action,
+    )
+  ).columns;
 }
 
 /** Returns the partition keys of the table. `savedColumns` must have accepted the columns. */
@@ -37,7 +42,7 @@ export function savedKeys(columns: readonly Field[], { keys }: ExistingTable<unk
 /** Returns the select list of the files, in which `fragment.c0` and so on are the query's `columns`. */
 export function savedColumns(
   columns: readonly Field[],
-  format: FileFormat,
+  { format, header }: FileSettings,
   { files: [file], keys, columns: described }: ExistingTable<readonly Field[] | undefined>,
   action: Action,
 ): string[] {
@@ -62,6 +67,15 @@ export function savedColumns(
     return `${value} AS ${quoteName(key?.name ?? name)}`;
   };
   if (described === undefined) return columns.map((_, index) => unchanged(index));
+
+  if (format === "csv" && !header) {
+    const width = columns.length - keyCount;
+    if (width === described.length) return columns.map((_, index) => unchanged(index));
+    throw new VolleyError(
+      "INVALID_DATA",
+      `${problem}: they have ${width} fields, but it has ${described.length} columns`,
+    );
+  }
 
   const stored = described.filter(({ name }) => !partitionBy.some((key) => isSameName(key, name)));
   const names = [...stored.map(({ name }) => name), ...partitionBy];

@@ -2,13 +2,27 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, isRecord, listingsOfRdd, mapBatchesAsync, TypeInference } from "volley/extend";
+import {
+  type CallSite,
+  combineTypes,
+  completeType,
+  containsKind,
+  isRecord,
+  isTemporal,
+  listingsOfRdd,
+  mapBatchesAsync,
+  rowTypeOf,
+  TypeInference,
+  typeOfPart,
+  UNKNOWN_TYPE,
+  type ValueType,
+} from "volley/extend";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import { measurePieces, type Piece } from "../task/pieces.js";
-import { sqlTypeOf } from "../types/from-value-type.js";
 import type { TableColumn } from "../types/sql-type.js";
+import { sqlTypeOf } from "../types/value-types.js";
 import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan } from "./table.js";
 
 interface PiecesTableOptions {
@@ -66,20 +80,38 @@ export async function measuredTable(
   return piecesTable({ ...options, rows: total("rows"), bytes: total("bytes") });
 }
 
-/** Returns the table of `createDataFrame`. Without a schema, the types of an RDD come from its first rows. */
+/** `stored` is the type of the source that the rows come from unchanged, which says more than their values do. */
+function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] {
+  const type = combineTypes(completeType(inferred, stored), stored, (seen, known) => {
+    // Dates that were read as text stay text.
+    const isTimeText = known.kind === "string" && isTemporal(known.stored);
+    return known.kind === "unknown" || isTimeText ? seen : known;
+  });
+  // A decimal that was text in the RDD is text in the rows of the DataFrame too.
+  const texts = combineTypes(type, inferred, (part, seen) =>
+    part.kind === "decimal" && seen.kind === "string" ? part : UNKNOWN_TYPE,
+  );
+  return (type.kind === "struct" ? type.fields : []).map((field) => {
+    const declared = typeOfPart(texts, field);
+    const column = { name: field.name, type: sqlTypeOf(field.type, field.name, true) };
+    return containsKind(declared, "decimal") ? { ...column, declared } : column;
+  });
+}
+
+/** Returns the table of `createDataFrame`. Without a schema, the types of an RDD come from its source or its first rows. */
 export async function rowsTable(
   data: readonly object[] | RDD<object>,
   schema: GivenSchema | undefined,
   definedAt: CallSite,
   { context, analyzer, settings, site, signal }: Action,
+  { isValidated = false } = {},
 ): Promise<Table> {
   const isArray = !("getNumPartitions" in data);
   let columns: readonly TableColumn[];
   if (schema === undefined) {
     const sample = isArray ? data : await site.attribute(() => data.take(SAMPLE_ROWS, { signal }));
     const inferred = new TypeInference({ subject: "createDataFrame" }).addAll(sample.filter(isRecord)).type();
-    const fields = inferred.kind === "struct" ? inferred.fields : [];
-    columns = fields.map(({ name, type }) => ({ name, type: sqlTypeOf(type, name) }));
+    columns = inferredColumns(inferred, isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal }));
     requireDistinct(columns.map(({ name }) => name));
   } else {
     columns = schema.kind === "zod" ? schema.columns : await resolveSchema(analyzer, schema.types);
@@ -95,10 +127,10 @@ export async function rowsTable(
     columns,
     timeZone: settings.timeZone,
     inferred: schema === undefined && !isArray,
-    schema: schema?.kind === "zod" ? schema.schema : undefined,
+    schema: schema?.kind === "zod" && !isValidated ? schema.schema : undefined,
   };
   const rdd = definedAt.attribute(() =>
-    mapBatchesAsync(source, ingestRows.bind(undefined, spec), { name: "createDataFrame" }),
+    mapBatchesAsync(source, ingestRows.bind(undefined, spec), { name: definedAt.operator }),
   );
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;
   const bytes = rows * columns.length * ASSUMED_BYTES_PER_VALUE;

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk, DuckDBValue } from "@duckdb/node-api";
 import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
-import { checkPartitionValue, type DeltaFileLayout, type PartitionKey } from "volley/formats";
+import { checkPartitionValue, type DeltaFileLayout, type PartitionKey, type SaveSettings } from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { ShuffledRows } from "../planner/physical.js";
 import type { Field } from "../types/sql-type.js";
@@ -18,6 +18,9 @@ import { cutIntoPieces, type Piece, readChunks } from "./pieces.js";
 export const PARTITION_COLUMN = "_partition";
 
 export type FileFormat = "parquet" | "csv" | "json";
+
+/** The options of a save, with their defaults. */
+export type FileSettings = SaveSettings & { readonly format: FileFormat };
 
 export type Output =
   /** Yields `[partition, piece]`. The partition is the task's own, or the first one. */
@@ -34,7 +37,7 @@ export type Output =
   | {
       readonly kind: "files";
       readonly singleFile?: boolean;
-      readonly format: FileFormat;
+      readonly settings: FileSettings;
       readonly partitionBy: readonly string[];
     };
 
@@ -63,7 +66,7 @@ const COPY_OPTIONS = {
   // Exchanges are read once, so dictionaries and compression would cost more than they save.
   exchange: "FORMAT parquet, COMPRESSION uncompressed, DICTIONARY_SIZE_LIMIT 0",
   parquet: "FORMAT parquet",
-  csv: "FORMAT csv, HEADER true",
+  csv: "FORMAT csv",
   json: "FORMAT json",
 } as const;
 
@@ -86,7 +89,14 @@ export async function runQuery(
   }
   const files =
     output.kind === "files"
-      ? await copyToFiles(connection, sql, output.format, output.partitionBy)
+      ? await copyToFiles(
+          connection,
+          sql,
+          output.settings.format,
+          output.partitionBy,
+          copyOptions(output.settings),
+          output.settings,
+        )
       : output.kind === "delta"
         ? await copyToFiles(connection, sql, "parquet", output.partitionBy, deltaCopyOptions(output.layout))
         : output.kind === "cache"
@@ -101,12 +111,19 @@ export async function runQuery(
   return piecesOf(hasBadBounds ? files.map((file) => ({ ...file, statistics: undefined })) : files, output, partition);
 }
 
+/** Text is compressed when it is saved, because its rows are counted first. */
+function copyOptions({ format, compression = "snappy", header, sep, nullValue }: FileSettings): string {
+  if (format === "parquet") return `, COMPRESSION ${compression === "none" ? "uncompressed" : compression}`;
+  return format === "csv" ? `, HEADER ${header}, DELIMITER ${quoteString(sep)}, NULLSTR ${quoteString(nullValue)}` : "";
+}
+
 export async function copyToFiles(
   connection: KernelConnection,
   sql: string,
   format: keyof typeof COPY_OPTIONS,
   partitionBy: readonly string[] = [],
   options = "",
+  dialect = { sep: ",", header: true },
 ): Promise<WrittenFile[]> {
   const target = join(newScratchDirectory(), "output");
   const partitioning = partitionBy.length === 0 ? "" : `, PARTITION_BY (${partitionBy.map(quoteName).join(", ")})`;
@@ -117,7 +134,7 @@ export async function copyToFiles(
   if (format === "csv" || format === "json") {
     // DuckDB reports the rows of each file only for Parquet.
     const [[, paths]] = (await (await connection.run(`${copy}, RETURN_FILES)`)).getRowsJS()) as [[bigint, string[]]];
-    written = paths.map((path) => ({ path, rows: countRows(storedPath(path), format) }));
+    written = paths.map((path) => ({ path, rows: countRows(storedPath(path), format, dialect) }));
   } else {
     const rows = await (await connection.run(`${copy}, RETURN_STATS)`)).getRows();
     written = rows.map(([path, count, , , statistics]) => ({ path: String(path), rows: Number(count), statistics }));
@@ -136,10 +153,10 @@ function storedPath(path: string): string {
   return process.platform !== "win32" || existsSync(path) ? path : path.replace(/(=[^\\/]*?)\.+(?=[\\/])/g, "$1");
 }
 
-function countRows(path: string, format: "csv" | "json"): number {
-  const scanner = new CsvScanner(format === "csv" ? { sep: ",", quote: '"', escape: '"' } : NO_QUOTING);
+function countRows(path: string, format: "csv" | "json", dialect: Pick<FileSettings, "sep" | "header">): number {
+  const scanner = new CsvScanner(format === "csv" ? { sep: dialect.sep, quote: '"', escape: '"' } : NO_QUOTING);
   for (const chunk of readChunks(path)) scanner.push(chunk);
-  return format === "csv" ? scanner.records - 1 : scanner.records;
+  return format === "csv" && dialect.header ? scanner.records - 1 : scanner.records;
 }
 
 /** The choice for spread rows depends on nothing that could differ when the task runs again. */
@@ -215,18 +232,23 @@ function rowsOf(
 
 /** Copies the files of a task into the output of a save. */
 export async function savePieces(
-  format: FileFormat,
+  { format, compression }: FileSettings,
   keys: readonly SavedKey[],
   batches: AsyncIterable<Batch<OutputPiece>>,
   output: TaskOutput,
 ): Promise<void> {
+  const isGzipped = format !== "parquet" && compression === "gzip";
   let file: OutputWriter | undefined;
   for await (const batch of batches) {
     for (const { first, directory, bytes, rows } of batch.rows()) {
       if (first) {
         file?.close();
         checkDirectory(directory, keys);
-        file = output.create({ directory: portableDirectory(directory), extension: `.${format}` });
+        file = output.create({
+          directory: portableDirectory(directory),
+          extension: `.${format}`,
+          compression: isGzipped ? "gzip" : undefined,
+        });
       }
       file?.write(bytes, rows);
     }

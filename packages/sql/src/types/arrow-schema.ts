@@ -1,7 +1,7 @@
-/** Chooses the Arrow types for `DataFrame.toArrow`, which fit the JavaScript values of `{ bigints: true }`. */
+/** Chooses the Arrow types for `DataFrame.toArrow`, which fit the values of `BoundQuery.withExactValues`. */
 
 import type * as Arrow from "apache-arrow";
-import { childType, type Field, type SqlType, transferType } from "./sql-type.js";
+import { childType, decimalDigits, type Field, type SqlType, transferType } from "./sql-type.js";
 
 export function arrowSchema(arrow: typeof Arrow, columns: readonly Field[]): Arrow.Schema {
   const fieldOf = ({ name, type }: Field, nullable = true) => new arrow.Field(name, typeOf(type), nullable);
@@ -26,7 +26,7 @@ export function arrowSchema(arrow: typeof Arrow, columns: readonly Field[]): Arr
   };
 
   function typeOf(type: SqlType): Arrow.DataType {
-    if (type.id === "DECIMAL") return new arrow.Float64();
+    if (type.id === "DECIMAL") return new arrow.Decimal(decimalDigits(type).scale, decimalDigits(type).precision, 128);
     if (type.id === "BIGNUM") return new arrow.Int64();
     const { id } = transferType(type);
     if (id === "LIST") return new arrow.List(fieldOf({ name: "item", type: childType(type) }));

@@ -1,5 +1,14 @@
 import type { TableField, TableType } from "volley/formats";
-import { childType, type Field, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
+import {
+  childType,
+  decimalDigits,
+  type Field,
+  listType,
+  mapType,
+  type SqlType,
+  scalarType,
+  structType,
+} from "./sql-type.js";
 
 const PRIMITIVES: Readonly<Record<string, string>> = {
   string: "VARCHAR",
@@ -66,8 +75,7 @@ function deltaTypeOf(type: SqlType): TableType {
   if (id === "LIST" || id === "ARRAY") return { kind: "array", element: deltaTypeOf(childType(type)) };
   if (id === "MAP")
     return { kind: "map", key: deltaTypeOf(childType(type, 0)), value: deltaTypeOf(childType(type, 1)) };
-  const [, precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(sql) ?? [];
-  if (precision !== undefined) return { kind: "decimal", precision: Number(precision), scale: Number(scale) };
+  if (id === "DECIMAL") return { kind: "decimal", ...decimalDigits(type) };
   return (
     STORED_AS[id] ?? { kind: "primitive", name: Object.keys(PRIMITIVES).find((name) => PRIMITIVES[name] === id) ?? sql }
   );

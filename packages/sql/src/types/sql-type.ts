@@ -52,6 +52,11 @@ export function childType(type: SqlType, index = 0): SqlType {
   return type.children[index]!.type;
 }
 
+export function decimalDigits({ sql }: SqlType): { precision: number; scale: number } {
+  const [, precision, scale] = /\((\d+), ?(\d+)\)/.exec(sql) ?? [];
+  return { precision: Number(precision), scale: Number(scale) };
+}
+
 export function isFloat({ id }: SqlType): boolean {
   return id === "FLOAT" || id === "DOUBLE";
 }

@@ -10,11 +10,14 @@ import type {
   DuckDBValue,
 } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { tickOf, timeReader, UNKNOWN_TYPE, type ValueType } from "volley/extend";
-import { childType, type SqlType, transferType } from "./sql-type.js";
+import { tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType, warnOnce } from "volley/extend";
+import { childType, decimalDigits, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
 export const MS_PER_DAY = 86_400_000;
+
+/** Every decimal with this many digits survives the conversion to a number and back. */
+const EXACT_DIGITS = 15;
 
 const dateOfMicroseconds = timeReader(tickOf("timestamp_us"), UNKNOWN_TYPE);
 
@@ -40,7 +43,7 @@ function nonNullToJs(
   options: ToJsOptions,
   declared: ValueType | undefined,
 ): ((value: never) => unknown) | undefined {
-  if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : Number;
+  if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : decimalReader(type, options);
   if (type.id === "BIGNUM") return (text: string) => toInteger(BigInt(text), options);
   switch (transferType(type).id) {
     case "BIGINT":
@@ -83,6 +86,22 @@ function nonNullToJs(
     default:
       return undefined;
   }
+}
+
+/** Converts the text of a decimal to the nearest number, and has the driver warn if that drops digits. */
+function decimalReader(type: SqlType, { label }: ToJsOptions): (text: string) => number {
+  const { precision, scale } = decimalDigits(type);
+  const warning =
+    `${label} has decimals with more digits than a number holds, so they were rounded. ` +
+    "To keep all digits, cast the value to VARCHAR. To accept the rounding, cast it to DOUBLE";
+  let hasWarned = false;
+  return (text) => {
+    const number = Number(text);
+    if (hasWarned || text.length <= EXACT_DIGITS) return number;
+    hasWarned = unscaledDecimal(number, precision, scale) !== unscaledDecimal(text, precision, scale);
+    if (hasWarned) warnOnce(warning);
+    return number;
+  };
 }
 
 function toInteger(value: bigint, { bigints, label }: ToJsOptions): bigint | number {

@@ -2,8 +2,8 @@
 
 import { VolleyError } from "volley";
 import { childPath, requireStorable, typeOfSchema, type ValueType, type ZodSchema } from "volley/extend";
-import { sqlTypeOf } from "./from-value-type.js";
 import type { TableColumn } from "./sql-type.js";
+import { sqlTypeOf } from "./value-types.js";
 
 /** A zod schema of rows, and the columns that store its output. */
 export interface ZodColumns {

@@ -1,5 +1,6 @@
-import { VolleyError } from "volley";
+import { type FileFormat, VolleyError } from "volley";
 import { checkOptions, showValue } from "volley/extend";
+import { checkFormatOptions, type RouteOptions } from "volley/formats";
 
 export function invalidArgument(message: string): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", message);
@@ -27,18 +28,16 @@ export function requirePath(value: unknown, name: string): void {
   if (!(value instanceof URL)) requireText(value, name);
 }
 
-/**
- * Checks the names of the options of a file source or sink, which depend on the format. Without `format`, the files are
- * lines of text. `formatOptions` lists the options of each format.
- */
+/** Checks the options of a file source or sink, which depend on the format. Without `format`, the files are lines of text. */
 export function checkFileOptions(
-  options: { readonly format?: string | undefined },
+  direction: "read" | "save",
+  options: { readonly format?: FileFormat | undefined },
   method: string,
-  common: readonly string[],
-  formatOptions: Readonly<Record<string, readonly string[]>>,
+  route: RouteOptions,
 ): void {
   const format = options?.format;
-  if (format !== undefined) requireOneOf(format, `${method}: format`, Object.keys(formatOptions));
-  const own = format === undefined ? [] : formatOptions[format]!;
-  checkOptions(options, format === undefined ? `${method} without a format` : method, ["format", ...common, ...own]);
+  const own = { format: undefined, ...route.own };
+  if (format === undefined) return checkOptions(options, `${method} without a format`, own);
+  requireOneOf(format, `${method}: format`, ["csv", "json", "parquet", "arrow"]);
+  checkFormatOptions(direction, format, options, method, { ...route, own });
 }

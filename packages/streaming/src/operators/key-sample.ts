@@ -1,12 +1,11 @@
 /** Keys of different types are never equal, so a join of such keys would silently match nothing. */
 
 import type { CollectionAccumulator, RDD, VolleyContext } from "volley";
-import { isRecord } from "volley/extend";
+import { typeOfKey } from "volley/extend";
 
 type Pairs = RDD<[unknown, unknown]>;
 
 const SAMPLED_KEYS = 100;
-const DEPTH_MAX = 3;
 
 /** The types of the first keys that one side of a join has in a run, such as "bigint" or "[string, number]". */
 export class KeySample {
@@ -30,23 +29,9 @@ function* sampleKeys(types: CollectionAccumulator<string>, pairs: Iterable<[unkn
   const seen = new Set<string>();
   let count = 0;
   for (const pair of pairs) {
-    const type = count++ < SAMPLED_KEYS ? typeOfKey(pair[0], 0) : undefined;
+    const type = count++ < SAMPLED_KEYS ? typeOfKey(pair[0]) : undefined;
     if (type !== undefined) seen.add(type);
     yield pair;
   }
   for (const type of seen) types.add(type);
-}
-
-/** Returns undefined if the key has a null, which could stand for any type. */
-function typeOfKey(key: unknown, depth: number): string | undefined {
-  if (key === null || key === undefined || depth > DEPTH_MAX) return undefined;
-  if (typeof key !== "object") return typeof key;
-  if (key instanceof Uint8Array) return "bytes";
-  if (!Array.isArray(key) && !isRecord(key)) return key.constructor?.name;
-  const names = Array.isArray(key) ? Object.keys(key) : Object.keys(key).sort();
-  const parts = names.map((name) => typeOfKey((key as Record<string, unknown>)[name], depth + 1));
-  if (parts.includes(undefined)) return undefined;
-  return Array.isArray(key)
-    ? `[${parts.join(", ")}]`
-    : `{ ${names.map((name, at) => `${name}: ${parts[at]}`).join(", ")} }`;
 }

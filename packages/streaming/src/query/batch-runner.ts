@@ -8,7 +8,7 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { type CallSite, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
+import { type CallSite, declareRowType, listingsOfRdd, rowTypeOf, withCallSite, withoutSecrets } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
@@ -140,7 +140,7 @@ export class BatchRunner {
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
-      output: output.map(identity),
+      output: withTypesOf(rows, output.map(identity)),
       lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
       badRecords: badRecords.map(({ records }) => records),
       outcome: {
@@ -271,7 +271,8 @@ export class BatchRunner {
     const rows = await readers[index]!.read(plan.start[index], plan.end[index]);
     const good = meters.create(`inputRows ${index}`);
     const { badRecords } = node.source;
-    if (badRecords === undefined) return rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never);
+    if (badRecords === undefined)
+      return withTypesOf(rows, rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never));
     const reports = {
       good,
       bad: meters.create(`badRecords ${index}`),
@@ -390,4 +391,9 @@ function* countRows(meter: Meter, partition: number, rows: Iterable<unknown>) {
 
 function identity(row: unknown): never {
   return row as never;
+}
+
+/** Lets a sink keep the column types of a source, through a step that passes on the rows of `source` unchanged. */
+function withTypesOf(source: RDD<unknown>, rows: RDD<unknown>): RDD<unknown> {
+  return declareRowType(rows, (planner) => rowTypeOf(source, planner));
 }

@@ -2,7 +2,15 @@
 
 import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, fileSystem, postEvent, runComputation, type StorageDirectory } from "volley/extend";
+import {
+  CallSite,
+  checkOptions,
+  fileSystem,
+  postEvent,
+  runComputation,
+  type StorageDirectory,
+  withArgumentCheck,
+} from "volley/extend";
 import { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, findAmbiguous, liveIds, type PartIdentity } from "../checkpoint/match-parts.js";
 import { RecordLayout } from "../checkpoint/record-layout.js";
@@ -327,3 +335,5 @@ function withRecovery(error: unknown, checkpointPath: string, openBatchId: numbe
   if (error.stack !== undefined) extended.stack = error.stack.replace(error.message, () => message);
   return extended;
 }
+
+withArgumentCheck(RunningQuery);

@@ -11,7 +11,7 @@ import {
   isZodSchema,
   parseJson,
   showValue,
-  toJsonValue,
+  toJsonText,
   typeOfSchema,
   UNKNOWN_TYPE,
   type ValueType,
@@ -269,11 +269,7 @@ export function createEncoder(
 ): (value: unknown) => Buffer {
   const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${subject} is not valid: ${problem}`);
   const encodeJson = (value: unknown) =>
-    Buffer.from(
-      JSON.stringify(
-        toJsonValue(value, (path, part, problem) => invalid(`${describeValueAt(path, part)}: ${problem}`)),
-      ),
-    );
+    Buffer.from(toJsonText(value, (path, part, problem) => invalid(`${describeValueAt(path, part)}: ${problem}`)));
   const encodeText = (value: unknown) => {
     if (!isUnicode(value)) throw invalid(`expected a string, not ${showValue(value)}`);
     return Buffer.from(value);

@@ -1,6 +1,6 @@
 import type { SaveDeltaOptions } from "volley";
-import { CallSite, checkOptions } from "volley/extend";
-import { checkDeltaSave, DELTA_SAVE_OPTIONS, saveDelta } from "volley/formats";
+import { CallSite } from "volley/extend";
+import { checkDeltaSave, checkFormatOptions, saveDelta } from "volley/formats";
 import { requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
@@ -25,11 +25,7 @@ export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "p
 export function deltaSink<T = unknown>(path: string | URL, options: DeltaSinkOptions<T> = {}): Sink<T> {
   const method = "deltaSink";
   requirePath(path, `${method}: the table`);
-  checkOptions(options, method, {
-    schema: undefined,
-    partitionBy: undefined,
-    mergeSchema: DELTA_SAVE_OPTIONS.mergeSchema,
-  });
+  checkFormatOptions("save", "delta", options, method, { without: ["mode", "signal", "replaceWhere"] });
   const saveOptions = { ...options, mode: "append" } as SaveDeltaOptions;
   const site = new CallSite(method);
   const sink: Sink<T> & AttachableSink = {

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { type RDD, type SaveCsvOptions, type SaveParquetOptions, type SaveRecordsOptions, VolleyError } from "volley";
 import { fileSystem, type StorageDirectory } from "volley/extend";
-import { checkSaveOptions, FORMAT_OPTIONS } from "volley/formats";
+import { saveSettings } from "volley/formats";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
@@ -46,7 +46,8 @@ const SAVE_METHODS = {
  */
 export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {
   requirePath(path, "fileSink: the directory");
-  if (options !== undefined) checkFileOptions(options, "fileSink", [], FORMAT_OPTIONS.save);
+  if (options !== undefined)
+    checkFileOptions("save", options, "fileSink", { without: ["mode", "signal", "singleFile"] });
   const { format, ...writerOptions } = (options ?? {}) as Partial<FileSinkOptions> & SaveRecordsOptions;
 
   async function save(rdd: RDD<unknown>, target: string): Promise<void> {
@@ -59,7 +60,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
   const sink: Sink<T> & AttachableSink = {
     [DESTINATION]: destinationOfPath(path),
     [CHECK]() {
-      if (format !== undefined) checkSaveOptions(format, "fileSink", writerOptions);
+      if (format !== undefined) saveSettings(format, "fileSink", writerOptions, String(path));
     },
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);

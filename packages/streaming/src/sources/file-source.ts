@@ -10,7 +10,7 @@ import {
   VolleyError,
 } from "volley";
 import { fileSystem, type InputFile, isCloudUrl } from "volley/extend";
-import { FORMAT_OPTIONS, readRecordFiles } from "volley/formats";
+import { readRecordFiles } from "volley/formats";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
@@ -73,7 +73,7 @@ export function fileSource(path: string | URL, options?: FileSourceOptions): Bui
  * rows are those of `csvFile` and its siblings. `key=value` subdirectories add fields, and the committed batches of a
  * `fileSink` are read too. Other subdirectories, empty files and names that start with `.` or `_` are ignored.
  *
- * @throws INVALID_ARGUMENT from `writeStream`, for an invalid option of the reader
+ * @throws INVALID_ARGUMENT for an invalid option of the reader; from `writeStream`, if options do not fit together
  * @throws INVALID_DATA from the query, for a bad record
  * @example readStream(vc, fileSource("orders", { format: "csv", schema: z.object({ total: z.number() }) }))
  */
@@ -86,7 +86,10 @@ export function fileSource(
   options: FileSourceOptions & { readonly format?: FileFormat } = {},
 ): BuiltInSource<unknown> {
   requirePath(path, "fileSource: the directory");
-  checkFileOptions(options, "fileSource", ["maxFilesPerTrigger", "ignoreMissingFiles"], FORMAT_OPTIONS.read);
+  checkFileOptions("read", options, "fileSource", {
+    without: ["minPartitions"],
+    own: { maxFilesPerTrigger: undefined, ignoreMissingFiles: undefined },
+  });
   const { format, maxFilesPerTrigger, ignoreMissingFiles = false, ...readerOptions } = options;
   requireOneOf(ignoreMissingFiles, "fileSource: ignoreMissingFiles", [true, false]);
   requireCount(maxFilesPerTrigger, "fileSource: maxFilesPerTrigger");

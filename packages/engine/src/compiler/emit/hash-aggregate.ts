@@ -89,13 +89,14 @@ export class HashAggregate<P> {
   }
 
   /** Adds batches of pairs, or batches of keys without values. The keys are looked up without being decoded. */
-  addBatches(batches: string, rows: "pairs" | "keys"): void {
+  addBatches(batches: string, rows: "pairs" | "keys", onBatch?: (batch: string) => void): void {
     const e = this.#e;
     const [batch, values, groupIds, index] = [e.fresh("batch"), e.fresh("values"), e.fresh("groups"), e.fresh("i")];
     e.w.block(e.forOf(batch, batches), () => {
       e.mark();
       if (rows === "pairs") e.w.line(`const ${values} = t.batches.valuesOf(${batch});`);
       e.w.line(`const ${groupIds} = t.tables.groupIdsOf(${this.#keys}, ${batch}, ${rows === "pairs"});`);
+      onBatch?.(batch);
       e.loop(`for (let ${index} = 0, $n = ${batch}.rowCount; ${index} < $n; ${index}++)`, () => {
         const value = e.assign(rows === "pairs" ? `${values}[${index}]` : "undefined");
         if (rows === "pairs") e.mark(tuple(variable(`t.batches.keyOf(${batch}, ${index})`), value));

@@ -7,6 +7,7 @@ import { sampledSize } from "../../lib/row-sampler.js";
 import { estimateSize } from "../../lib/size-estimate.js";
 import { type AggregateStates, createAggregateStates, roomFor } from "../aggregate/aggregate-states.js";
 import { JoinTable } from "../join/join-table.js";
+import { sampleKeyTypes } from "../join/sample-key-types.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
 import type { TaskIo } from "../task-io.js";
@@ -82,6 +83,11 @@ export class TaskTables {
       table: keys,
     });
     return to;
+  }
+
+  /** Records the key types of one input of an operator that matches keys. */
+  sampleKeys(site: number, input: number, batch: BatchView): void {
+    sampleKeyTypes(this.#io, site, input, batch);
   }
 
   /** Creates the hash table for the build side of a join. */

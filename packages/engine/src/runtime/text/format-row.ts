@@ -1,6 +1,7 @@
 /** Formats a row as a line of text for `saveAsTextFile` and `pipe`. docs/guide/files.md lists the conversions. */
 
 import { VolleyError } from "../../lib/errors.js";
+import { withExactIntegers } from "../../lib/json-integers.js";
 import { isDate, isPlainObject } from "../../lib/plain-object.js";
 
 /**
@@ -13,9 +14,14 @@ export function formatRow(row: unknown): string {
     return String(row);
   if (typeof row === "object" && isDate(row)) return Number.isNaN(row.getTime()) ? String(row) : row.toISOString();
   try {
-    const json: string | undefined = JSON.stringify(row, replacer);
-    if (json === undefined) throw new TypeError("its toJSON method returns undefined");
-    return json;
+    return withExactIntegers((placeholderOf) => {
+      const json: string | undefined = JSON.stringify(row, function (this: object, key, value) {
+        const replaced = replacer.call(this, key, value);
+        return typeof replaced === "bigint" ? placeholderOf(replaced) : replaced;
+      });
+      if (json === undefined) throw new TypeError("its toJSON method returns undefined");
+      return json;
+    });
   } catch (cause) {
     // Also reached by circular rows, rows nested deeper than the stack, and `toJSON` methods that throw.
     const why = cause instanceof Error ? cause.message.split("\n")[0]! : String(cause);
@@ -32,8 +38,6 @@ export function formatRow(row: unknown): string {
 /** `JSON.stringify` has already applied the value's `toJSON` method, if it has one. */
 function replacer(this: object, key: string, value: unknown): unknown {
   switch (typeof value) {
-    case "bigint":
-      return String(value);
     case "number":
       return Number.isFinite(value) ? value : String(value);
     case "function":

@@ -1,0 +1,157 @@
+/**
+ * The same rows, written and read by any routes, keep their values and column types, or an action fails or warns. DuckDB
+ * writes the first files and judges the result of each hop. ROUTES_SEEDS, such as "1-500" or "17", selects the programs.
+ */
+
+import { mkdirSync } from "node:fs";
+import { DuckDBInstance } from "@duckdb/node-api";
+import { afterAll, expect, it } from "vitest";
+import { VolleyError } from "volley";
+import { z } from "zod";
+import { startFixture } from "../formats/kit.ts";
+import { COLUMNS, DIFFERENCES, type Format, type Hop, isText, type Route, type RouteColumn } from "./route-columns.ts";
+import { startRoutes } from "./routes.ts";
+
+const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-40").split("-").map(Number);
+const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const ROWS = 5;
+
+const { vc, newPath } = await startFixture();
+const routes = await startRoutes(vc);
+const instance = await DuckDBInstance.create();
+const duckdb = await instance.connect();
+await duckdb.run("SET TimeZone = 'UTC'");
+afterAll(() => {
+  duckdb.closeSync();
+  instance.closeSync();
+});
+
+// A context logs each warning only once, so they are kept for all programs.
+const warnings: string[] = [];
+vc.addListener({
+  onEvent(event) {
+    if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
+  },
+});
+
+const SAVE_OPTIONS: Readonly<Record<Format, Readonly<Record<string, readonly unknown[]>>>> = {
+  csv: { sep: [";", "|", "\t"], header: [false], nullValue: ["NA"], compression: ["gzip"] },
+  json: { compression: ["gzip"] },
+  parquet: { compression: ["gzip", "zstd", "none"] },
+  arrow: { compression: ["gzip"] },
+  delta: { mergeSchema: [true] },
+};
+
+function drawProgram(seed: number) {
+  let state = seed;
+  const pick = <T>(items: readonly T[]): T => {
+    state = (state + 0x9e3779b9) | 0;
+    const mixed = Math.imul(state ^ (state >>> 16), 0x85ebca6b);
+    return items[(Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35) >>> 8) % items.length]!;
+  };
+  const columns = Array.from({ length: pick([2, 3, 4]) }, () => pick(COLUMNS));
+  const isNested = columns.some(({ type }) => /\[\]|STRUCT|MAP/.test(type));
+  const hops: Hop[] = [];
+  for (let count = pick([1, 2, 3]); hops.length < count; ) {
+    const previous = hops.at(-1);
+    const from = previous?.to ?? "parquet";
+    const route = pick<Route>(["RDD", "stream", "DataFrame", "df.rdd()", "createDataFrame(rdd)"]);
+    const to = pick<Format>(["csv", "json", "parquet", "parquet", "arrow", "delta"]);
+    const options = Object.entries(SAVE_OPTIONS[to]).filter(() => pick([true, false]));
+    const hop = {
+      route,
+      from,
+      to,
+      // Without a header, only a schema names the columns.
+      hasSchema: previous?.options["header"] === false || pick([true, isText(from), false]),
+      isCached: pick([true, false]),
+      options: Object.fromEntries(options.map(([name, values]) => [name, pick(values)])),
+    };
+    if (routes.exists(hop) && !(to === "csv" && isNested)) hops.push(hop);
+  }
+  return { columns, hops };
+}
+
+async function query(sql: string): Promise<unknown[][]> {
+  return (await duckdb.runAndReadAll(sql)).getRowsJson();
+}
+
+/** Returns the SQL that reads what a hop has written. DuckDB cannot read Arrow files, so they are copied first. */
+async function tableOf(path: string, { to, options }: Hop, names: readonly string[]): Promise<string> {
+  if (to === "arrow") {
+    await vc.arrowFile(path).saveAsParquetFile(`${path}-copy`);
+    return `read_parquet('${path}-copy/*.parquet')`;
+  }
+  const files = `'${path}/**/*.${isText(to) ? `${to}*` : "parquet"}'`;
+  if (!isText(to)) return `read_parquet(${files})`;
+  const columns = `columns = {${names.map((name) => `${name}: 'VARCHAR'`).join(", ")}}`;
+  if (to === "json") return `read_json(${files}, ${columns})`;
+  const { sep = ",", header = true, nullValue = "" } = options;
+  const dialect = `delim = '${sep}', header = ${header}, nullstr = '${nullValue}', quote = '"', escape = '"'`;
+  return `read_csv(${files}, ${columns}, ${dialect}, allow_quoted_nulls = false, auto_detect = false)`;
+}
+
+async function writeFirstFile(columns: readonly RouteColumn[]): Promise<string> {
+  const rows = Array.from({ length: ROWS }, (_, id) => {
+    const values = columns.map(({ type, values }, at) => `CAST(${values[id] ?? "NULL"} AS ${type}) AS c${at}`);
+    return `SELECT ${id} AS id, ${values.join(", ")}`;
+  });
+  const path = newPath();
+  mkdirSync(path);
+  await duckdb.run(`CREATE OR REPLACE TABLE original AS ${rows.join(" UNION ALL ")}`);
+  await duckdb.run(`COPY original TO '${path}/rows.parquet'`);
+  return path;
+}
+
+/** A value that a route cannot hold may fail the action. */
+const REFUSALS = /^(INVALID_DATA|SQL_UNSAFE_INTEGER|INVALID_ARGUMENT .*cannot store)/;
+const refused: string[] = [];
+
+it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
+  const { columns, hops } = drawProgram(seed);
+  const program = `ROUTES_SEEDS=${seed}: ${JSON.stringify(hops)}`;
+  const names = columns.map((_, at) => `c${at}`);
+  const fields = columns.map((column, at) => [names[at], column.schema.nullable()]);
+  const schema = z.object({ id: z.int32(), ...Object.fromEntries(fields) });
+  const changes = columns.map(() => new Set<string>());
+  let path = await writeFirstFile(columns);
+  for (const [index, hop] of hops.entries()) {
+    const { sep, header, nullValue } = hops[index - 1]?.options ?? {};
+    const readOptions = { ...(hop.from === "csv" && { sep, header, nullValue }), ...(hop.hasSchema && { schema }) };
+    const target = newPath();
+    try {
+      await routes.copy(hop, path, readOptions, target);
+    } catch (error) {
+      if (!VolleyError.is(error)) throw error;
+      expect(`${error.code} ${error.message}`, program).toMatch(REFUSALS);
+      refused.push(`${seed}, ${hop.route} from ${hop.from} to ${hop.to}: ${error.message.split("\n")[0]}`);
+      return;
+    }
+    path = target;
+    const table = await tableOf(path, hop, ["id", ...names]);
+    expect(await query(`SELECT count(*)::INTEGER FROM ${table}`), program).toEqual([[ROWS]]);
+    for (const [at, { type, warning }] of columns.entries()) {
+      const changed = changes[at]!;
+      for (const difference of DIFFERENCES) if (difference.applies(type, hop)) changed.add(difference.changes);
+      if (changed.has("form")) continue;
+      const subject = `${type} after hop ${index + 1} of ${program}`;
+      if (!isText(hop.to) && !changed.has("type"))
+        expect.soft(await query(`SELECT DISTINCT typeof(c${at}) FROM ${table}`), subject).toEqual([[type]]);
+      if (warnings.some((message) => warning?.test(message))) continue;
+      const isJson = hop.to === "json" && /\[\]|STRUCT/.test(type);
+      const values = (from: string, cast = "") =>
+        query(`SELECT CAST(TRY_CAST(c${at}${cast} AS ${type}) AS VARCHAR) FROM ${from} ORDER BY id`);
+      expect.soft(await values(table, isJson ? "::JSON" : ""), subject).toEqual(await values("original"));
+      if (hop.to === "json" && /^U?BIGINT$/.test(type) && !changed.has("type")) {
+        const objects = `read_json_objects('${path}/**/*.json*')`;
+        const texts = await query(`FROM ${objects} WHERE json_type(json, 'c${at}') = 'VARCHAR'`);
+        expect.soft(texts, `integers as text: ${subject}`).toEqual([]);
+      }
+    }
+  }
+});
+
+it("most programs run to their end", () => {
+  expect(refused.length, refused.join("\n")).toBeLessThanOrEqual(Math.ceil(SEEDS.length / 4));
+  if (process.env["SHOW"]) console.log(refused.join("\n"));
+});

@@ -1,0 +1,62 @@
+/** Reads and writes files by each route, under one signature. */
+
+import type { RDD, VolleyContext } from "volley";
+import { type DataFrame, SqlSession } from "volley/sql";
+import { deltaSink, fileSink, fileSource, readStream, type Sink, type Source } from "volley/streaming";
+import { type Format, type Hop, readsWithSql, writesWithSql } from "./route-columns.ts";
+
+const SAVE_METHODS = {
+  csv: "saveAsCsvFile",
+  json: "saveAsJsonFile",
+  parquet: "saveAsParquetFile",
+  arrow: "saveAsArrowFile",
+  delta: "saveAsDeltaTable",
+} as const;
+
+/** Calls a method by its name, because the types of the options depend on the format. */
+function call<T>(target: object, method: string, ...args: unknown[]): T {
+  return Reflect.apply(Reflect.get(target, method), target, args);
+}
+
+export async function startRoutes(vc: VolleyContext) {
+  const session = await SqlSession.create(vc);
+  const readRdd = (format: Format | "iceberg", path: string, options: object) =>
+    call<RDD<object>>(vc, format + (format === "delta" || format === "iceberg" ? "Table" : "File"), path, options);
+  const readFrame = (format: Format | "iceberg", path: string, options: object) =>
+    call<DataFrame<object>>(session.read, format, path, options);
+  const saveRdd = (rows: RDD<object>, format: Format, path: string, options: object) =>
+    call<Promise<unknown>>(rows, SAVE_METHODS[format], path, options);
+  const saveFrame = (rows: DataFrame<object>, format: Format, path: string, options: object) =>
+    call<Promise<unknown>>(rows.write, format, path, options);
+  const sourceOf = (format: Format, path: string, options: object) =>
+    fileSource(path, { format, ...options } as { format: "csv" });
+  const sinkOf = (format: Format, path: string, options: object) =>
+    format === "delta" ? deltaSink(path, options) : fileSink(path, { format, ...options } as { format: "csv" });
+
+  async function runStream(source: Source<unknown>, sink: Sink<unknown>): Promise<void> {
+    await (await readStream(vc, source).writeStream({ sink, trigger: { availableNow: true } })).awaitTermination();
+  }
+
+  /** SQL has no Arrow files, and streams do not read Delta tables. */
+  function exists(hop: Hop): boolean {
+    if (hop.route === "stream") return hop.from !== "delta";
+    return !(readsWithSql(hop) && hop.from === "arrow") && !(writesWithSql(hop) && hop.to === "arrow");
+  }
+
+  async function copy(hop: Hop, path: string, readOptions: object, target: string): Promise<unknown> {
+    const { route, from, to, options, isCached } = hop;
+    if (route === "stream") return runStream(sourceOf(from, path, readOptions), sinkOf(to, target, options));
+    const read = readsWithSql(hop) ? readFrame(from, path, readOptions) : readRdd(from, path, readOptions);
+    if (isCached) read.cache();
+    try {
+      if (route === "DataFrame") return await saveFrame(read as DataFrame<object>, to, target, options);
+      const rows = ("rdd" in read ? await read.rdd() : read).filter(() => true);
+      if (route === "createDataFrame(rdd)") return await saveFrame(session.createDataFrame(rows), to, target, options);
+      return await saveRdd(rows, to, target, options);
+    } finally {
+      await read.unpersist();
+    }
+  }
+
+  return { session, readRdd, readFrame, saveRdd, saveFrame, sourceOf, sinkOf, runStream, exists, copy };
+}
