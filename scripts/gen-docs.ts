@@ -1,6 +1,7 @@
 /**
- * `npm run docs`: generates ERRORS.md, CONFIG.md and the `VolleyOptions` type from the error and option tables, and
- * the README's chart and figures from the benchmark results. The files are committed, and a test fails if they are out of date.
+ * `npm run docs`: generates ERRORS.md, CONFIG.md and the `VolleyOptions` type from the error and option tables,
+ * the README's chart and figures from the benchmark results, and the guide's tables of differences between routes.
+ * The files are committed, and a test fails if they are out of date.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,6 +9,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { OPTIONS } from "@volley/driver/config/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/lib/errors.js";
 import { z } from "zod";
+import { OPTION_EXCEPTIONS } from "../test/schema/option-exceptions.ts";
+import { DIFFERENCES } from "../test/schema/route-columns.ts";
 import { benchmarkChart, withSpeedFigures } from "./benchmark-chart.ts";
 import { LIBRARIES, ROOT } from "./workspace.mjs";
 
@@ -23,9 +26,22 @@ export function generatedDocs(): ReadonlyMap<string, string> {
     ["README.md", withSpeedFigures(readFileSync(join(ROOT, "README.md"), "utf8"), results)],
     ["docs/guide/CONFIG.md", configPage(OPTIONS)],
     ["docs/guide/ERRORS.md", errorsPage(ALL_ERRORS)],
+    ["docs/guide/schemas.md", withRouteTables(readFileSync(join(ROOT, "docs/guide/schemas.md"), "utf8"))],
     ["docs/images/benchmarks.svg", benchmarkChart(results)],
     ["packages/driver/src/config/volley-options.ts", optionsType(OPTIONS)],
   ]);
+}
+
+/** Replaces the rows of the guide's tables of differences with those that the tests of the routes allow. */
+function withRouteTables(page: string): string {
+  const differences = DIFFERENCES.map(({ where, what }) => `| ${where} | ${cell(what)} |\n`);
+  const exceptions = OPTION_EXCEPTIONS.map(({ direction, options, notIn, why }) => {
+    const names = options.map((name) => `\`${name}\``).join(", ");
+    return `| ${names} of ${direction === "read" ? "readers" : "writers"} | ${notIn.join(" and ")} | ${cell(why)} |\n`;
+  });
+  return page
+    .replace(/(^\| Where \| Difference \|\n.*\n)(\|.*\n)*/m, (_, head) => head + differences.join(""))
+    .replace(/(^\| Option \| Not in \| Why \|\n.*\n)(\|.*\n)*/m, (_, head) => head + exceptions.join(""));
 }
 
 const BLAME: Readonly<Record<ErrorRow["blame"], string>> = {

@@ -1,0 +1,39 @@
+/** The options that some routes lack on purpose. `npm run docs` copies this table to docs/guide/schemas.md. */
+
+export type OptionRoute = "RDDs" | "DataFrames" | "streams";
+
+export interface OptionException {
+  readonly direction: "read" | "save";
+  readonly options: readonly string[];
+  readonly notIn: readonly OptionRoute[];
+  readonly why: string;
+}
+
+export const OPTION_EXCEPTIONS: readonly OptionException[] = [
+  { direction: "read", options: ["columns"], notIn: ["DataFrames"], why: "Use `select`." },
+  {
+    direction: "read",
+    options: ["minPartitions"],
+    notIn: ["DataFrames", "streams"],
+    why: "The session or the query decides the partitions.",
+  },
+  {
+    direction: "read",
+    options: ["dateFormat", "timestampFormat"],
+    notIn: ["RDDs", "streams"],
+    why: "They belong to DuckDB's reader, as do type names and a `sep` of several bytes. Use a zod transform.",
+  },
+  {
+    direction: "read",
+    options: ["mergeSchema"],
+    notIn: ["RDDs", "streams"],
+    why: "Use a schema with optional fields.",
+  },
+  { direction: "save", options: ["schema"], notIn: ["DataFrames"], why: "A DataFrame already has column types." },
+  {
+    direction: "save",
+    options: ["mode", "replaceWhere", "singleFile", "signal"],
+    notIn: ["streams"],
+    why: "A sink adds each batch to its target, until the query stops.",
+  },
+];
