@@ -63,6 +63,8 @@ export interface Hop {
   readonly to: Format;
   readonly hasSchema: boolean;
   readonly isCached: boolean;
+  /** The option of `df.rdd()`. */
+  readonly bigints: boolean;
   readonly options: Readonly<Record<string, unknown>>;
 }
 
@@ -94,16 +96,10 @@ export const DIFFERENCES: readonly Difference[] = [
       hop.hasSchema && (readsWithSql(hop) || writesWithSql(hop)) && /TINYINT|SMALLINT|\bU|FLOAT|DATE|ZONE/.test(type),
   },
   {
-    where: "Delta Lake",
-    what: "It has no unsigned integers and no UUID. A save stores them in a wider type or as text, or fails.",
+    where: "UUID in Arrow and Delta Lake",
+    what: "It is stored as text.",
     changes: "type",
-    applies: (type, hop) => hop.to === "delta" && type.startsWith("U"),
-  },
-  {
-    where: "Arrow",
-    what: "A UUID is stored as text.",
-    changes: "type",
-    applies: (type, hop) => hop.to === "arrow" && type === "UUID",
+    applies: (type, hop) => ["arrow", "delta"].includes(hop.to) && type === "UUID",
   },
   {
     where: "TIME",

@@ -50,7 +50,7 @@ export async function startRoutes(vc: VolleyContext) {
     if (isCached) read.cache();
     try {
       if (route === "DataFrame") return await saveFrame(read as DataFrame<object>, to, target, options);
-      const rows = ("rdd" in read ? await read.rdd() : read).filter(() => true);
+      const rows = ("rdd" in read ? await read.rdd({ bigints: hop.bigints }) : read).filter(() => true);
       if (route === "createDataFrame(rdd)") return await saveFrame(session.createDataFrame(rows), to, target, options);
       return await saveRdd(rows, to, target, options);
     } finally {
