@@ -33,7 +33,7 @@ it.each(Object.entries(OPERATORS))("%s warns with the line and the conversion", 
   await operator(pairs(7n), pairs(7)).count();
   expect(warnings).toHaveLength(1);
   expect(warnings[0]).toMatch(
-    new RegExp(`^${name} compares .* bigint .* number.*BigInt\\(id\\).*key-types.test.ts:\\d+`),
+    new RegExp(`^${name} compares (?=.*type bigint)(?=.*type number).*BigInt\\(id\\).*key-types.test.ts:\\d+`),
   );
 });
 

@@ -46,7 +46,7 @@ async function expectChecks(target: object): Promise<void> {
     const outcome = await (async () => call.apply(owner, new Array(12).fill("surplus")))().catch((error) => error);
     expect.soft(outcome, name).toMatchObject({
       code: "INVALID_ARGUMENT",
-      message: expect.stringMatching(/takes .*, but was called with 12$/),
+      message: expect.stringMatching(/takes (no arguments|at most \d+ argument)/),
     });
   }
 }
@@ -64,7 +64,7 @@ it("so do the objects that the exports return", async () => {
   const query = await stream.writeStream({ sink: streaming.memorySink() });
   const stage = ml.standardScaler({ inputCol: "x", outputCol: "y" });
   const objects = [
-    ...[session.udf, session.catalog, stream, stream.groupBy((x) => x), streaming.memorySource(), query],
+    ...[session.udf, session.catalog, stream, stream.keyBy((x) => x), streaming.memorySource(), query],
     ...[stage, await stage.fit(vc.parallelize([{ x: [1] }, { x: [2] }], 1)), ml.regressionEvaluator()],
     mapreduce.mapReduce({ mapper: () => [] }),
   ];

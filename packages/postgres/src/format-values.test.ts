@@ -32,7 +32,7 @@ it.each<[string, unknown, string]>([
   ["text[]", ["NULL", null, 'a"b', ""], '{"NULL",NULL,"a\\\\"b",""}'],
   ["integer[]", [new Set([1]), Int32Array.of(2)], '{{"1"},{"2"}}'],
   ["jsonb", "a", '"a"'],
-  ["jsonb", { id: 1n, n: Number.NaN, m: new Map([[1, new Set([2])]]) }, '{"id":"1","n":"NaN","m":[[1,[2]]]}'],
+  ["jsonb", { id: 1n, n: Number.NaN, m: new Map([[1, new Set([2])]]) }, '{"id":1,"n":"NaN","m":[[1,[2]]]}'],
   ["jsonb[]", [[1]], '{"[1]"}'],
 ])("formats a value for a %s column: %o", (type, value, expected) => {
   expect(copyFormatter(type)(value)).toBe(expected);

@@ -46,6 +46,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   33: "989904e0b145798c",
   34: "1bf9d9cae158f6ae",
   35: "b0d09335f56159ea",
+  36: "cece155e79ac3fb6",
 };
 
 /**

@@ -16,11 +16,6 @@ export interface CogroupParams {
   readonly partitioner: Partitioner;
 }
 
-/** Lets the driver warn of inputs whose keys cannot match. */
-function emitKeySample<P>(e: OperatorEmitter<P>, site: string, input: number, batch: string): void {
-  e.w.line(`t.tables.sampleKeys(${site}, ${input}, ${batch});`);
-}
-
 /** Reads every input into a hash aggregate, then visits each key with one array of values per parent, or undefined. */
 function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: readonly string[]) => void): void {
   const sides = [...e.node.inputs.keys()];
@@ -32,7 +27,9 @@ function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: read
   });
   const site = e.site();
   for (current of sides)
-    table.addBatches(e.pairInput(current), "pairs", (batch) => emitKeySample(e, site, current, batch));
+    table.addBatches(e.pairInput(current), "pairs", (batch) =>
+      e.w.line(`t.tables.sampleKeys(${site}, ${current}, ${batch});`),
+    );
   table.forEachGroup((key, state) =>
     visit(
       e.materialize(key),
@@ -91,16 +88,13 @@ function emitProbe<P>(
   visit: (key: Variable, value: Variable, table: string, index: string) => void,
 ): void {
   const [table, batch] = [e.let("table"), e.fresh("batch")];
-  const site = e.site();
-  e.w.line(`${table} = t.tables.joinTable(${site}, ${hasValues}${isOuter === true ? ", true" : ""});`);
+  e.w.line(`${table} = t.tables.joinTable(${e.site()}, ${hasValues}${isOuter === true ? ", true" : ""});`);
   e.w.block(e.forOf(batch, e.pairInput(buildInput)), () => {
     e.mark();
     e.w.line(`${table}.add(${batch});`);
-    emitKeySample(e, site, buildInput, batch);
   });
   e.mark();
   e.w.block(e.forOf(batch, `${table}.${e.isAsync ? "probeAsync" : "probe"}(${e.pairInput(1 - buildInput)})`), () => {
-    emitKeySample(e, site, 1 - buildInput, batch);
     e.forEachPair(batch, (key, value, index) => visit(key, value, table, index));
     e.mark();
   });

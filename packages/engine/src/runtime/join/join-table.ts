@@ -13,10 +13,12 @@ import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
 import type { TaskIo } from "../task-io.js";
 import { type LargeGroup, LargeGroups } from "./large-groups.js";
+import { sampleKeyTypes } from "./sample-key-types.js";
 
 /** A key is stored on its own once its values take this much memory in one spill. */
 const LARGE_GROUP_BYTES = 1 << 20;
 const UNMATCHED_BATCH_KEYS = 256;
+const [PROBE_SIDE, BUILD_SIDE] = [0, 1];
 
 export class JoinTable {
   readonly #io: TaskIo;
@@ -50,6 +52,7 @@ export class JoinTable {
   /** Adds pairs from the build side. Throws UNSUPPORTED_KEY. */
   add(batch: BatchView): void {
     this.#buildSide.add(batch);
+    sampleKeyTypes(this.#io, this.#site, BUILD_SIDE, batch);
     if (this.#buildSide.mustSpill()) this.#spill();
   }
 
@@ -87,11 +90,11 @@ export class JoinTable {
   *probe(batches: Iterable<BatchView>): Generator<BatchView> {
     if (this.#spilled === undefined) {
       this.#close();
-      for (const batch of batches) yield this.#lookUp(batch);
+      for (const batch of batches) yield this.#lookUp(this.#sampled(batch));
       for (const batch of this.#unmatchedKeys()) yield this.#lookUp(batch);
     } else {
       const buffer = new PairBuffer(this.#io, this.#classes, this.#site);
-      for (const batch of batches) buffer.add(batch);
+      for (const batch of batches) buffer.add(this.#sampled(batch));
       yield* this.#buckets(buffer.finish());
     }
     this.#buildSide.clear();
@@ -101,14 +104,19 @@ export class JoinTable {
   async *probeAsync(batches: AsyncIterable<BatchView>): AsyncGenerator<BatchView> {
     if (this.#spilled === undefined) {
       this.#close();
-      for await (const batch of batches) yield this.#lookUp(batch);
+      for await (const batch of batches) yield this.#lookUp(this.#sampled(batch));
       for (const batch of this.#unmatchedKeys()) yield this.#lookUp(batch);
     } else {
       const buffer = new PairBuffer(this.#io, this.#classes, this.#site);
-      for await (const batch of batches) buffer.add(batch);
+      for await (const batch of batches) buffer.add(this.#sampled(batch));
       yield* this.#buckets(buffer.finish());
     }
     this.#buildSide.clear();
+  }
+
+  #sampled(batch: BatchView): BatchView {
+    sampleKeyTypes(this.#io, this.#site, PROBE_SIDE, batch);
+    return batch;
   }
 
   #lookUp(batch: BatchView): BatchView {

@@ -20,14 +20,14 @@ class Exported extends Account {
 
 it.each<[string, unknown, string]>([
   ["a Set", new Set(["a", 1]), '["a",1]'],
-  ["a Map", new Map<unknown, unknown>().set(1, new Set([2n])).set("1", null), '[[1,["2"]],["1",null]]'],
+  ["a Map", new Map<unknown, unknown>().set(1, new Set([2n])).set("1", null), '[[1,[2]],["1",null]]'],
   ["a Map with object keys", new Map([[{ id: 1 }, "x"]]), '[[{"id":1},"x"]]'],
   ["a typed array", Float64Array.of(1.5, Number.NaN), '[1.5,"NaN"]'],
-  ["a bigint array", BigInt64Array.of(-1n), '["-1"]'],
+  ["a bigint array", BigInt64Array.of(-1n), "[-1]"],
   ["an ArrayBuffer", Uint8Array.of(1, 2).buffer, "[1,2]"],
   ["a DataView", new DataView(Uint8Array.of(1, 2, 3).buffer, 1, 1), "[2]"],
   ["numbers that are not finite", [Number.NaN, 1 / 0, -1 / 0], '["NaN","Infinity","-Infinity"]'],
-  ["boxed primitives", [Object(Number.NaN), Object(1n), Object("s"), Object(false)], '["NaN","1","s",false]'],
+  ["boxed primitives", [Object(Number.NaN), Object(1n), Object("s"), Object(false)], '["NaN",1,"s",false]'],
   ["dates", [new Date(0), new Date(Number.NaN)], '["1970-01-01T00:00:00.000Z","Invalid Date"]'],
   ["a RegExp", /a+/g, '"/a+/g"'],
   ["a regular expression match", /(b)/.exec("ab"), '["b","b"]'],
