@@ -64,7 +64,7 @@ it("so do the objects that the exports return", async () => {
   const query = await stream.writeStream({ sink: streaming.memorySink() });
   const stage = ml.standardScaler({ inputCol: "x", outputCol: "y" });
   const objects = [
-    ...[session.udf, session.catalog, stream, stream.keyBy((x) => x), streaming.memorySource(), query],
+    ...[session.udf, session.catalog, stream, stream.groupByKey((x) => x), streaming.memorySource(), query],
     ...[stage, await stage.fit(vc.parallelize([{ x: [1] }, { x: [2] }], 1)), ml.regressionEvaluator()],
     mapreduce.mapReduce({ mapper: () => [] }),
   ];

@@ -41,3 +41,11 @@ it("a decimal warns only if its number lacks digits", async () => {
   await session.sql("select 19.99::decimal(38, 18) as exact, '0.123456789012345678'::decimal(38, 18) as cut").collect();
   expect(warnings).toEqual([expect.stringContaining('column "cut" has decimals')]);
 });
+
+it.each([
+  ["0.1", z.number().meta({ stored: "float32" })],
+  ['"2026-01-05T10:30:00Z"', z.date().meta({ stored: "date" })],
+])("createDataFrame does not round %s to the type that its source declares", async (json, v) => {
+  const rows = vc.jsonFile(put(`${json.length}.json`, `{"v":${json}}`), { schema: z.object({ v }) });
+  await expect(session.createDataFrame(rows).collect()).rejects.toMatchObject({ code: "INVALID_DATA" });
+});

@@ -312,7 +312,7 @@ describe("actions", () => {
       "Int64",
       "Utf8",
       "Date32<DAY>",
-      "List<Float64>",
+      "List<Decimal[2e+1]>",
     ]);
     expect(table.getChild("b")?.get(0)).toBe(2n);
     expect((await orders.limit(0).toArrow()).schema.names).toEqual(["id", "country", "total"]);

@@ -3,7 +3,7 @@
  * because `7` and `7n` may be in different partitions.
  */
 
-import type { SourceLocation } from "@volley/engine/lib/call-site.js";
+import { placesThatCheckKeyTypes, type SourceLocation } from "@volley/engine/lib/call-site.js";
 import { type KeyType, MANY_TYPES } from "@volley/engine/lib/key-types.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 
@@ -23,6 +23,7 @@ export class JoinKeyTypes {
     if (stage === undefined) return;
     for (const { site, input, type } of types) {
       const { operator, place } = stage.site(site);
+      if (placesThatCheckKeyTypes.has(place)) continue;
       const siteToJoin = this.#placeToJoins.get(place) ?? new Map<number, Join>();
       const join = siteToJoin.get(site) ?? { operator, place, inputToTypes: new Map<number, Set<string>>() };
       this.#placeToJoins.set(place, siteToJoin.set(site, join));

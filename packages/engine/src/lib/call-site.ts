@@ -96,6 +96,9 @@ function isForeign(file: string): boolean {
  */
 export const optionsToCallSite = new WeakMap<object, CallSite>();
 
+/** The locations of the calls that have used `checkOwnKeyTypes`. */
+export const placesThatCheckKeyTypes = new WeakSet<SourceLocation>();
+
 export class CallSite {
   /** The call site whose `attribute` method is running. */
   static #enclosing: CallSite | undefined;
@@ -139,6 +142,11 @@ export class CallSite {
     } finally {
       CallSite.#enclosing = outer;
     }
+  }
+
+  /** @internal Stops the driver's warning about the key types of the joins attributed to this call, which has its own. */
+  checkOwnKeyTypes(): void {
+    placesThatCheckKeyTypes.add(this.place);
   }
 
   /** Formats the call site as Spark does: `reduceByKey at words.ts:12`. */

@@ -6,9 +6,7 @@ import {
   type CallSite,
   combineTypes,
   completeType,
-  containsKind,
   isRecord,
-  isTemporal,
   listingsOfRdd,
   mapBatchesAsync,
   rowTypeOf,
@@ -82,19 +80,19 @@ export async function measuredTable(
 
 /** `stored` is the type of the source that the rows come from unchanged, which says more than their values do. */
 function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] {
-  const type = combineTypes(completeType(inferred, stored), stored, (seen, known) => {
-    // Dates that were read as text stay text.
-    const isTimeText = known.kind === "string" && isTemporal(known.stored);
-    return known.kind === "unknown" || isTimeText ? seen : known;
-  });
-  // A decimal that was text in the RDD is text in the rows of the DataFrame too.
-  const texts = combineTypes(type, inferred, (part, seen) =>
-    part.kind === "decimal" && seen.kind === "string" ? part : UNKNOWN_TYPE,
+  const type = combineTypes(completeType(inferred, stored), stored, (seen, known) =>
+    known.kind === "unknown" ? seen : known,
   );
   return (type.kind === "struct" ? type.fields : []).map((field) => {
-    const declared = typeOfPart(texts, field);
-    const column = { name: field.name, type: sqlTypeOf(field.type, field.name, true) };
-    return containsKind(declared, "decimal") ? { ...column, declared } : column;
+    let isDeclared = false;
+    // A decimal that was text in the RDD stays text, and a value must fit a DATE or a FLOAT exactly.
+    const declared = combineTypes(field.type, typeOfPart(inferred, field), (part, seen) => {
+      const isText = part.kind === "decimal" && seen.kind === "string";
+      const isNarrow = "stored" in part && (part.stored === "date" || part.stored === "float32");
+      isDeclared ||= isText || isNarrow;
+      return isText || isNarrow ? part : UNKNOWN_TYPE;
+    });
+    return { name: field.name, type: sqlTypeOf(field.type, field.name, true), ...(isDeclared && { declared }) };
   });
 }
 

@@ -58,6 +58,15 @@ function tryFromJs(
     };
   }
   const { id } = transferType(type);
+  const stored = declared !== undefined && "stored" in declared ? declared.stored : undefined;
+  if (id === "FLOAT" && stored === "float32")
+    return (value) => (typeof value === "number" && Object.is(Math.fround(value), value) ? value : undefined);
+  if (id === "DATE" && stored === "date") {
+    return (value) => {
+      const days = isValidDate(value) ? value.getTime() / MS_PER_DAY : Number.NaN;
+      return Number.isInteger(days) ? api.dateValue(days) : undefined;
+    };
+  }
   const bits = INTEGER_BITS[id.replace(/^U/, "")];
   if (bits !== undefined) return integerFromJs(bits, !id.startsWith("U"));
   switch (id) {

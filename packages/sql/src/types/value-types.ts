@@ -1,7 +1,15 @@
 /** Maps the types of Volley's schema model to DuckDB's, and back. */
 
 import { VolleyError } from "volley";
-import { childPath, type ScalarKind, type StoredType, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import {
+  childPath,
+  isTemporal,
+  type ScalarKind,
+  type StoredType,
+  typeOfStored,
+  UNKNOWN_TYPE,
+  type ValueType,
+} from "volley/extend";
 import { childType, decimalDigits, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 /** A field that is always null is a VARCHAR. */
@@ -73,7 +81,10 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
       return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);
     default: {
       const usual = scalarType(type.isWide === true ? "HUGEINT" : SCALAR_IDS[type.kind]);
-      return (keepsStored && type.stored !== undefined && storedSqlType(type.stored)) || usual;
+      // Dates that were read as text stay text.
+      if (!keepsStored || type.stored === undefined || (type.kind === "string" && isTemporal(type.stored)))
+        return usual;
+      return storedSqlType(type.stored) ?? usual;
     }
   }
 }

@@ -199,6 +199,8 @@ export class BatchRunner {
 
   #keySamplesOf(join: CallSite, right?: KeySample): readonly [KeySample, KeySample] {
     const { context } = this.#parts;
+    // The samples of a stream also compare keys that arrive in different batches.
+    join.checkOwnKeyTypes();
     if (!this.#siteToKeySamples.has(join))
       this.#siteToKeySamples.set(join, [new KeySample(context), right ?? new KeySample(context)]);
     return this.#siteToKeySamples.get(join)!;
