@@ -92,7 +92,11 @@ function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] 
       isDeclared ||= isText || isNarrow;
       return isText || isNarrow ? part : UNKNOWN_TYPE;
     });
-    return { name: field.name, type: sqlTypeOf(field.type, field.name, true), ...(isDeclared && { declared }) };
+    return {
+      name: field.name,
+      type: sqlTypeOf(field.type, field.name, true),
+      declared: isDeclared ? declared : undefined,
+    };
   });
 }
 
