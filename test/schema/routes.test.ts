@@ -145,8 +145,8 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       expect.soft(await values(table, isJson ? "::JSON" : ""), subject).toEqual(await values("original"));
       if (hop.to === "json" && /^U?BIGINT$/.test(type) && !changed.has("type")) {
         const objects = `read_json_objects('${path}/**/*.json*')`;
-        const texts = await query(`FROM ${objects} WHERE json_type(json, 'c${at}') = 'VARCHAR'`);
-        expect.soft(texts, `integers as text: ${subject}`).toEqual([]);
+        const strings = await query(`FROM ${objects} WHERE json_type(json, 'c${at}') = 'VARCHAR'`);
+        expect.soft(strings, `integers as text: ${subject}`).toEqual([]);
       }
     }
   }
