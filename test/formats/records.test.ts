@@ -4,6 +4,7 @@ import { readdirSync } from "node:fs";
 import { DuckDBConnection } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
+import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
 import { failureOf, startFixture } from "./kit.ts";
@@ -104,6 +105,27 @@ describe("a JSON column of Parquet", () => {
       const stored = await query(`select typeof(payload) as type, payload->>'id' as id from '${copy}/*.parquet'`);
       expect(stored).toEqual([{ type: "JSON", id: "12345678901234567891" }]);
     }
+  });
+
+  it("keeps its values in a DataFrame, in CSV and in appends to a Delta table, and warns of rounded numbers", async () => {
+    const [path, copy, csv, table] = [newPath(".parquet"), newPath(), newPath(), newPath()];
+    const texts = ['{"a":[1]}', '"12"', "12"];
+    await query(`copy (select unnest([${texts.map((text) => `'${text}'`)}])::json as v) to '${path}'`);
+    const [session, rows] = [await SqlSession.create(vc), vc.parquetFile(path)];
+    await session.createDataFrame(rows).write.parquet(copy);
+    await rows.saveAsCsvFile(csv);
+    for (const mode of ["overwrite", "append"] as const) await rows.saveAsDeltaTable(table, { mode });
+    const expected = texts.map((v) => ({ v }));
+    expect(await query(`select v from '${copy}/*.parquet'`)).toEqual(expected);
+    expect(await vc.csvFile(csv).collect()).toEqual(expected);
+    expect(await vc.deltaTable(table).collect()).toEqual([...expected, ...expected]);
+    const schema = z.object({ v: z.json() });
+    expect(await session.read.parquet(path, { schema }).collect()).toEqual(await rows.collect());
+
+    const warnings = warningsOf(vc);
+    await query(`copy (select '[0.12345678901234567891]'::json as v) to '${path}'`);
+    await vc.parquetFile(path).collect();
+    await expect.poll(() => warnings.join()).toContain("more digits than a double holds");
   });
 
   it("stores a field that is {} in the first rows, and rejects a value that JSON would change", async () => {

@@ -5,7 +5,6 @@ import {
   adaptToSizes,
   type Batch,
   CallSite,
-  checkOptions,
   completeType,
   type Field,
   fieldOf,
@@ -13,18 +12,19 @@ import {
   mapBatchesAsync,
   type Planner,
   requireStorable,
+  rowTypeOf,
   type StructType,
   TypeInference,
   typeOfSchema,
   withCallSite,
+  type ZodSchema,
 } from "volley/extend";
 import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-files.js";
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
-import { DELTA_SAVE_OPTIONS } from "./delta/options.js";
 import { DeltaTransaction } from "./delta/transaction.js";
 import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
 import { withoutEmptyStructs } from "./json/json-columns.js";
-import { GivenOptions } from "./options.js";
+import { checkFormatOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { rowTypeFinder } from "./save-records.js";
@@ -40,11 +40,9 @@ const FILE_BYTES = 4 << 20;
 /** The field that says which columns a row of an upsert has. No column can have this name. */
 const GIVEN = "\0given";
 
-/** Throws INVALID_ARGUMENT for an invalid option, or a schema that Delta cannot store. */
+/** Throws INVALID_ARGUMENT for a schema that Delta cannot store. */
 export function checkDeltaSave(method: string, options: SaveDeltaOptions): void {
-  const given = new GivenOptions(method, options);
-  given.names("partitionBy");
-  const schema = given.schema();
+  const schema = options.schema as ZodSchema | undefined;
   if (schema === undefined) return;
   const type = typeOfSchema(schema, "out");
   requireStorable(method, type, { name: "Delta Lake", holds: "columns", hasJson: true });
@@ -57,7 +55,7 @@ export function checkDeltaSave(method: string, options: SaveDeltaOptions): void 
 /** Implements `RDD.saveAsDeltaTable`. Call that instead. */
 export function saveAsDeltaTable(rdd: RDD<unknown>, path: string, options: SaveDeltaOptions): Promise<DeltaCommit> {
   const method = "saveAsDeltaTable";
-  checkOptions(options, method, { schema: undefined, ...DELTA_SAVE_OPTIONS });
+  checkFormatOptions("save", "delta", options, method);
   return saveDelta({ context: rdd.context, path, site: new CallSite(method), signal: options.signal }, rdd, options);
 }
 
@@ -71,7 +69,7 @@ export async function saveDelta(
   const { site } = call;
   const method = site.operator;
   if (batch === undefined) checkDeltaSave(method, options);
-  const schema = new GivenOptions(method, options).schema();
+  const schema = options.schema as ZodSchema | undefined;
   const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
   const rows = site.attribute(() => adaptToSizes(rdd, method));
   const findRowType = rowTypeFinder(rows, { format: "parquet", schema }, method);
@@ -84,8 +82,9 @@ export async function saveDelta(
   const prepare = async (planner: Planner) => {
     // Inference would compute the first rows twice, and the values are checked against the columns anyway.
     if (transaction.exists && options.mergeSchema !== true) {
-      const declared = schema && typeOfSchema(schema, "out");
-      return layoutFor(declared?.kind === "struct" ? declared : NO_FIELDS);
+      const declared = schema === undefined ? await rowTypeOf(rows, planner) : typeOfSchema(schema, "out");
+      const rowType = declared.kind === "struct" ? declared : NO_FIELDS;
+      return schema === undefined ? { layout: transaction.layoutFor([]), rowType } : layoutFor(rowType);
     }
     const { type } = await findRowType(planner);
     const others = allTypes ? await planner.collect(allTypes) : [];

@@ -1,6 +1,7 @@
 /** Columns whose values are free-form JSON. Files hold them as text, and rows as parsed values. */
 
-import { isRecord, parseJson, type StructType, typeOfPart, type ValueType } from "volley/extend";
+import { VolleyError } from "volley";
+import { isRecord, parseJson, type StructType, toJsonText, typeOfPart, type ValueType, warnOnce } from "volley/extend";
 
 export const JSON_TYPE: ValueType = { kind: "unknown", isJson: true, isNullable: true };
 
@@ -13,21 +14,41 @@ export function isJsonColumn(type: ValueType): boolean {
 
 /** Returns the text of a value, or undefined if reading that text would not return an equal value, as for a Date. */
 export function jsonTextOf(value: unknown): string | undefined {
-  return isJsonValue(value, 0) ? JSON.stringify(value) : undefined;
+  return isJsonValue(value, 0)
+    ? toJsonText(value, (_path, _value, problem) => new VolleyError("INVALID_DATA", problem))
+    : undefined;
 }
 
 function isJsonValue(value: unknown, depth: number): boolean {
-  if (value === null || typeof value === "string" || typeof value === "boolean") return true;
+  if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "bigint")
+    return true;
   if (typeof value !== "object" || depth > DEPTH_MAX) return Number.isFinite(value);
   if (Array.isArray(value)) return !value.includes(undefined) && value.every((item) => isJsonValue(item, depth + 1));
   if (!isRecord(value) || typeof value.toJSON === "function") return false;
   return Object.values(value).every((field) => field === undefined || isJsonValue(field, depth + 1));
 }
 
+/** A string, or a number that has a fraction. Matching strings keeps the digits in them from being taken for numbers. */
+const STRING_OR_FRACTION = /"[^"\\]*(?:\\.[^"\\]*)*"|\d+\.\d+/g;
+/** The shortest text of a double has at most this many significant digits. */
+const DOUBLE_DIGITS = 17;
+
+/** Parses the text of a JSON column, and warns if that rounds a number. */
+export function parseJsonColumn(text: string): unknown {
+  const value = parseJson(text);
+  const isRounded = (token: string) =>
+    token[0] !== '"' && token.replace(".", "").replace(/^0+|0+$/g, "").length > DOUBLE_DIGITS;
+  if (/\d[\d.]{18}/.test(text) && text.match(STRING_OR_FRACTION)?.some(isRounded))
+    warnOnce(
+      "a JSON column has numbers with more digits than a double holds, so they were rounded. To keep all digits, read the column as text, with z.string() in a schema",
+    );
+  return value;
+}
+
 /** Reads a text column that the user's schema declares free-form. Text that is not JSON is a string, which is valid too. */
 export function parseDeclaredJson(text: string): unknown {
   try {
-    return parseJson(text);
+    return parseJsonColumn(text);
   } catch {
     // Another writer has stored plain text.
     return text;

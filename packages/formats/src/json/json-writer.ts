@@ -1,4 +1,4 @@
-import { toJsonValue } from "volley/extend";
+import { toJsonText } from "volley/extend";
 import {
   type FormatWriter,
   lineBuffer,
@@ -11,7 +11,7 @@ import { rowMismatch } from "../write/row-mismatch.js";
 export function jsonWriter({ partitionBy, compression }: WriteSettings): FormatWriter<string[]> {
   const omitted = Object.fromEntries(partitionBy.map((name) => [name, undefined]));
   const encode = (row: unknown) =>
-    JSON.stringify(toJsonValue(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch));
+    toJsonText(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch);
   return {
     extension: ".json",
     compression: compression === "gzip" ? compression : undefined,

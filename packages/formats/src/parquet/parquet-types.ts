@@ -9,7 +9,6 @@ import {
   decimalColumnType,
   decimalText,
   isTemporal,
-  parseJson,
   tickOf,
   ticksOfTime,
   timeReader,
@@ -18,7 +17,7 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
-import { isJsonColumn, JSON_TYPE, parseDeclaredJson } from "../json/json-columns.js";
+import { isJsonColumn, JSON_TYPE, parseDeclaredJson, parseJsonColumn } from "../json/json-columns.js";
 import { decodingError, unsupportedFile } from "../read/random-access.js";
 import type { CalendarCheck } from "./legacy-calendar.js";
 import { plainTypeOf } from "./stored-elements.js";
@@ -190,7 +189,7 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   const { element } = node;
   const annotation = annotationOf(element);
   if (annotation === "JSON" && !file.isTable)
-    return { type: "json", stored: JSON_TYPE, convert: requested.kind === "string" ? undefined : parseJson };
+    return { type: "json", stored: JSON_TYPE, convert: requested.kind === "string" ? undefined : parseJsonColumn };
   // Table formats have no JSON type, so only the user's schema says that a column is free-form.
   const parsesText = file.isTable && isJsonColumn(requested);
   if (TEXT_ANNOTATIONS.has(annotation))

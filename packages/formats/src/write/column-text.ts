@@ -1,9 +1,11 @@
 /** The text of values in CSV files and in the names of partition directories. */
 
 import { formatScalar, type InputFile, kindOf, type ValueType } from "volley/extend";
+import { isJsonColumn, jsonTextOf } from "../json/json-columns.js";
 
-/** Like `formatScalar`, but a Date in a DATE column has no time. */
+/** Like `formatScalar`, but a Date in a DATE column has no time, and a JSON column has its text. */
 export function formatColumnValue(value: unknown, type: ValueType): string | undefined {
+  if (isJsonColumn(type)) return jsonTextOf(value);
   const text = formatScalar(value);
   return type.kind === "date" && type.stored === "date" ? text?.replace("T00:00:00.000Z", "") : text;
 }

@@ -15,6 +15,7 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
+import { jsonTextOf } from "volley/formats";
 import { duckdb } from "../base/duckdb.js";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
@@ -50,6 +51,7 @@ function tryFromJs(
   declared: ValueType | undefined,
 ): (value: unknown) => DuckDBValue | undefined {
   const api = duckdb();
+  if (declared?.kind === "unknown" && declared.isJson === true) return jsonTextOf;
   if (declared?.kind === "decimal") {
     // DuckDB's cast would round.
     return (value) => {
@@ -58,6 +60,15 @@ function tryFromJs(
     };
   }
   const { id } = transferType(type);
+  const stored = declared !== undefined && "stored" in declared ? declared.stored : undefined;
+  if (id === "FLOAT" && stored === "float32")
+    return (value) => (typeof value === "number" && Object.is(Math.fround(value), value) ? value : undefined);
+  if (id === "DATE" && stored === "date") {
+    return (value) => {
+      const days = isValidDate(value) ? value.getTime() / MS_PER_DAY : Number.NaN;
+      return Number.isInteger(days) ? api.dateValue(days) : undefined;
+    };
+  }
   const bits = INTEGER_BITS[id.replace(/^U/, "")];
   if (bits !== undefined) return integerFromJs(bits, !id.startsWith("U"));
   switch (id) {

@@ -25,7 +25,11 @@ function emitGroups<P>(e: OperatorEmitter<P>, visit: (key: Variable, sides: read
     add: (state, { name }) => void e.w.line(`(${state}[${current}] ??= []).push(${name});`),
     merge: (state, { name }) => void e.w.line(`t.tables.appendSides(${state}, ${name});`),
   });
-  for (current of sides) table.addBatches(e.pairInput(current), "pairs");
+  const site = e.site();
+  for (current of sides)
+    table.addBatches(e.pairInput(current), "pairs", (batch) =>
+      e.w.line(`t.tables.sampleKeys(${site}, ${current}, ${batch});`),
+    );
   table.forEachGroup((key, state) =>
     visit(
       e.materialize(key),
