@@ -124,7 +124,7 @@ describe("Parquet", () => {
     expect(Object.entries(row as object)).toEqual([
       ...Object.entries({ d32: "1.25", d64: "-1.25", u64: 2n ** 64n - 1n, u32: 2 ** 32 - 1, i8: -5, f32: 0.5 }),
       ...Object.entries({ nanos: new Date(-1), label: "b", id: "00000000-0000-0000-0000-0000000000ff" }),
-      ["json", '{"a":1}'],
+      ["json", { a: 1 }],
       ["dates", new Map<number, unknown>().set(1, [new Date("2020-01-01")]).set(2, null)],
       ...Object.entries({ empty: new Map(), none: null, lists: [[1], [], null], marked: "\ufeffx" }),
       ["__proto__", 7],

@@ -44,7 +44,7 @@ const ALL_TYPES = `select -7::tinyint a, 7::smallint b, 7 c, 7::bigint d, 200::u
   4000000000::uinteger g, 18446744073709551615::ubigint h, 0.1::float i, 0.1::double j, 12.5::decimal(10, 2) k,
   date '1969-07-20' l, timestamp '2026-01-05 10:00:00.123' m, timestamptz '2026-01-05 10:00:00Z' n,
   timestamp_ns '2026-01-05 10:00:00' o, time '10:30:00.000001' p, 'c0ffee00-0000-4000-8000-00000000000a'::uuid q,
-  '{"a": 1}'::json r, null::int s, [date '2026-01-05', null] t, {x: 1::smallint, y: map {7: 1.5}} u, []::float[] v`;
+  '{"a":1}'::json r, null::int s, [date '2026-01-05', null] t, {x: 1::smallint, y: map {7: 1.5}} u, []::float[] v`;
 
 describe("a copy", () => {
   const operators: Record<string, (rows: RDD<object>) => RDD<object>> = {

@@ -84,6 +84,8 @@ export { outsideClient } from "@volley/storage/outside-client.js";
 /** @internal */
 export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
+export { adaptToSizes } from "./adapt-to-sizes.js";
+/** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { withLinePositions } from "./line-positions.js";
@@ -108,6 +110,7 @@ export {
   checkedPayload,
   childPath,
   combineTypes,
+  compiledSchema,
   completeType,
   containsKind,
   converterTo,
@@ -154,13 +157,15 @@ export {
   tickOf,
   ticksOfTime,
   timeReader,
-  toJsonValue,
+  toJsonText,
+  typeOfKey,
   typeOfPart,
   typeOfSchema,
   typeOfStored,
   UNKNOWN_TYPE,
   unscaledDecimal,
   warnOnce,
+  withArgumentCheck,
   withChecksum,
   withRetries,
 } from "./task/api.js";

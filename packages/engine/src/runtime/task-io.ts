@@ -9,6 +9,7 @@
 
 import type { ErrorDetails } from "../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../lib/errors.js";
+import type { KeyType } from "../lib/key-types.js";
 import type { StorageLevel } from "../lineage/storage-level.js";
 import type { BlockId } from "../wire/block-id.js";
 import type { CallSession, CountInput } from "./calls/call-host.js";
@@ -34,6 +35,8 @@ export interface FileSplit {
   readonly credentialsId?: string | undefined;
   /** The number of bytes per read. The default suits reading sequentially to the end. */
   readonly chunkBytes?: number | undefined;
+  /** Whether a chunk may overwrite the one before it. */
+  readonly reusesBuffer?: boolean | undefined;
 }
 
 /** The output of a map task: one segment per reduce partition, concatenated in memory or in a file. */
@@ -177,6 +180,7 @@ export interface TaskIo {
   needsNewThread?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
   warnings?: Set<string> | undefined;
+  keyTypes?: KeyType[] | undefined;
 
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;

@@ -47,7 +47,9 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
   try {
     const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
     const cursors: ColumnCursor[] = [];
-    const columns = mapColumns(columnsOf(input, metadata, cursors, context.isInlined === true));
+    const columns = mapColumns(
+      columnsOf(input, metadata, cursors, context.isInlined === true, view.mapColumns !== undefined),
+    );
     // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
     if (columns.length === 0) return;
     const build = rowBuilder(range.file, columns, context);
@@ -94,16 +96,17 @@ function columnsOf(
   metadata: FileMetaData,
   cursors: ColumnCursor[],
   isInlined: boolean,
+  isTable = false,
 ): Column<undefined>[] {
   const annotated = decoding(input.path, () => parquetSchema(metadata));
   const root = schemaForDecoding(annotated);
-  const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata) };
+  const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata), isTable };
   return annotated.children.map((node, index) => {
     const decoder = decoding(input.path, () => decoderOf(node, file));
     const open = (type: ValueType) => {
       const decode = valueConverter(decoderOf(node, file, type), input.path);
       const convert = type.kind === "unknown" ? undefined : converterTo(type, "columnar");
-      const cursor = new ColumnCursor(input, root, root.children[index]!, isInlined);
+      const cursor = decoding(input.path, () => new ColumnCursor(root, root.children[index]!, isInlined));
       cursors.push(cursor);
       return { cursor, convert: convert === undefined ? decode : (value: unknown) => convert(decode(value)) };
     };

@@ -3,7 +3,7 @@
 import type { SchemaElement } from "hyparquet";
 import { VolleyError } from "volley";
 import type { DecimalType, Field, ScalarKind } from "volley/extend";
-import type { LeafType } from "../arrow/arrow-types.js";
+import type { LeafType } from "../write/column-values.js";
 import { type Element, STORED_ELEMENTS } from "./stored-elements.js";
 
 const INT64_DIGITS = 18;
@@ -54,7 +54,7 @@ function elementsOf({ name, type, fieldId }: Field, repetition: "OPTIONAL" | "RE
 export function leafElement(type: LeafType): Element {
   if (type.kind === "decimal") return decimalElement(type);
   // DuckDB needs the older annotation too.
-  if (type.stored === "json") return { ...STORED_ELEMENTS.json, converted_type: "JSON" };
+  if (type.stored === "json" || type.isJson === true) return { ...STORED_ELEMENTS.json, converted_type: "JSON" };
   return type.stored === undefined ? SCALAR_ELEMENTS[type.kind] : STORED_ELEMENTS[type.stored];
 }
 
