@@ -47,10 +47,10 @@ export function addFile(directory: string, name: string, lines: readonly unknown
   renameSync(join(directory, ".draft"), join(directory, name));
 }
 
-/** Returns the lines of all batches that a file sink has written. */
-export function savedLines(directory: string): string[] {
+/** Returns the lines of all batches that a file sink has written, or of the one with the name `batch`. */
+export function savedLines(directory: string, batch = ""): string[] {
   return readdirSync(directory, { recursive: true, encoding: "utf8" })
-    .filter((path) => /^batch-\d{8}\/part-\d+$/.test(path))
+    .filter((path) => /^batch-\d{8}\/part-\d+$/.test(path) && path.startsWith(batch))
     .sort()
     .flatMap((path) => readFileSync(join(directory, path), "utf8").split("\n").slice(0, -1));
 }

@@ -1,0 +1,84 @@
+/**
+ * A query's result depends neither on how its input falls into batches, nor on restarts. Each round writes changes of the
+ * table and then rows, and the rows must see those changes. `STREAMING_SEEDS=7` or `1-2000` selects the programs.
+ */
+
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { Prng } from "@volley/engine/lib/prng.js";
+import { expect, it } from "vitest";
+import type { DataStream, Sink } from "volley/streaming";
+import { AVAILABLE_NOW, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { contentsAfter, DELAY_MS, drawProgram, ENDINGS, LOGS, type Output, type Row, randomRounds, SINKS, STEPS } from "./model.ts";
+
+const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
+const newDirectory = temporaryDirectories();
+const [first = 1, last = first] = (process.env.STREAMING_SEEDS ?? "1-24").split("-").map(Number);
+const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+/** Moves the watermark past every other row. */
+const END: Row = { id: -1, key: null, time: 1e8, value: null, round: 0 };
+const INPUTS = ["changes", "rows", "right"] as const;
+type Input = (typeof INPUTS)[number];
+const perInput = <T>(create: (input: Input) => T) =>
+  Object.fromEntries(INPUTS.map((input) => [input, create(input)])) as Record<Input, T>;
+
+it.each(seeds)("the program of the seed %i has the answer of arrays", async (seed) => {
+  const program = drawProgram(seed);
+  const { outputMode, effect, rounds } = program;
+  const [steps, ending] = [program.steps.map((name) => STEPS[name]!), ENDINGS[program.ending]!];
+  const [directory, random] = [newDirectory(), Prng.fromParts(seed, 1)];
+  const data = perInput(() => randomRounds(random, rounds.length));
+  const fixed = randomRounds(random, 1).flat();
+  const logs = perInput((input) => LOGS[program.logs[input].kind]!(join(directory, input), program.logs[input].numPartitions));
+  const target = SINKS[program.sink]!.open(context(), join(directory, "output"), effect);
+
+  async function run({ limits, numPartitions, isAvailableNow, crash, crashAfter }: (typeof rounds)[0][0]) {
+    let batches = 0;
+    const reach = (point: typeof crash) => {
+      if (point === crash && batches === crashAfter) throw new Error("a planned crash");
+    };
+    const read = perInput((input) => logs[input].read(context(), limits[input]).name(input));
+    const timed = (rows: DataStream<Row>) => rows.withWatermark((row) => row.time, DELAY_MS).filter(({ id }) => id >= 0);
+    const others = { context: context(), fixed, changes: () => read.changes, right: () => timed(read.right) };
+    const start = read.rows.transform((rdd) => {
+      reach("computing");
+      return rdd;
+    });
+    const rows = steps.reduce((stream, step) => step.stream(stream, others), timed(start));
+    const sink: Sink<Output> = {
+      ...target.sink,
+      async addBatch(...batch) {
+        reach("beforeSink");
+        await target.sink.addBatch(...batch);
+        reach("afterSink");
+        batches++;
+      },
+    };
+    await using query = await ending.stream(rows, others).writeStream({
+      sink,
+      outputMode,
+      numPartitions,
+      allowChanges: ["numPartitions"],
+      checkpointLocation: join(directory, "checkpoint"),
+      trigger: isAvailableNow ? AVAILABLE_NOW : undefined,
+    });
+    await query.processAllAvailable().catch((error: Error) => {
+      if (!error.message.includes("a planned crash")) throw new Error(JSON.stringify(program), { cause: error });
+    });
+  }
+
+  for (const [round, runs] of rounds.entries()) {
+    for (const input of INPUTS) {
+      const ends = input !== "changes" && round === rounds.length - 1;
+      logs[input].write([...data[input][round]!, ...(ends ? [END] : [])]);
+    }
+    for (const settings of runs) await run(settings);
+  }
+
+  const others = { fixed, changes: data.changes.flat(), right: data.right.flat() };
+  const rows = steps.reduce<readonly Row[]>((array, step) => step.array(array, others), data.rows.flat());
+  const arrange = ending.isOrdered && SINKS[program.sink]!.keepsOrder ? (output: Output[]) => output : sorted<Output>;
+  const expected = contentsAfter([ending.array(rows, others)], effect);
+  expect(arrange(await target.read()), JSON.stringify(program)).toEqual(arrange(expected));
+  rmSync(directory, { recursive: true });
+});
