@@ -16,7 +16,9 @@ import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.
 import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
 import type { RowFunction, Timed } from "./operators/event-time.js";
 import { intervalJoin } from "./operators/join.js";
+import type { TableRow } from "./operators/table-changes.js";
 import { tableJoin } from "./operators/table-join.js";
+import { requireOrder } from "./query/row-order.js";
 import { planStream, type SourceNode, type StreamNode, withoutEventTime } from "./query/stream-plan.js";
 import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
@@ -279,22 +281,39 @@ export class DataStream<T> {
 
   /**
    * Turns the stream into a table of the last value of each key, in the order of the source's partition. A value that is
-   * null or undefined deletes its key. Rows without a key are ignored, with a warning.
+   * null or undefined deletes its key. Rows without a key are ignored, with a warning. After a window, it keeps each key's
+   * latest window.
    *
+   * @throws INVALID_ARGUMENT if the rows have no order: after a join of two streams, custom state, a union of two streams
+   *   of one source, or, from the query, after a `transform` that shuffles without sorting
    * @example const customers = records.toTable((record) => record.key, (record) => record.value)
    * @see Kafka Streams' KStream.toTable
    */
   toTable<K, V>(key: (row: T) => K, value: (row: T) => V): StreamTable<NonNullable<K>, NonNullable<V>> {
     requireAnyFunction(key, "toTable: key");
     requireAnyFunction(value, "toTable: value");
-    const pairs = this.#derive<T>(withoutEventTime(this.#node)).map((row) => [key(row), value(row)]);
-    return new StreamTable(this.#context, pairs.#node);
+    const tableInput = this.#node;
+    const order = requireOrder(tableInput);
+    const hasEventTime = tableInput.delayMs !== undefined;
+    const toTableRow = (given: unknown): TableRow => {
+      const [time, row] = hasEventTime ? (given as Timed<T>) : [0, given as T];
+      return order === "rows" ? [key(row), value(row)] : [key(row), value(row), order === "windows" ? time : 0];
+    };
+    const site = new CallSite("toTable");
+    return new StreamTable(this.#context, {
+      kind: "stateless",
+      keepsPartitions: true,
+      parents: [tableInput],
+      delayMs: undefined,
+      tableInput,
+      apply: (rdd) => site.attribute(() => rdd.map(toTableRow as never)),
+    });
   }
 
   /**
-   * Emits `[row, value]` for each row whose key is in a table from `toTable` or `tableOf`. A batch applies the table's
-   * changes, and then looks its rows up. A new query reads the table's source up to its end first. The result keeps the
-   * row's event time. A key that is null or undefined matches nothing.
+   * Emits `[row, value]` for each row whose key is in a table from `toTable` or `tableOf`. A row sees every change of
+   * the table that was written before it, and gets its own copy of the value. The result keeps the rows' order and event
+   * time. A key that is null or undefined, or has such a part, matches nothing.
    *
    * @example orders.join(customers, { key: (order) => order.customerId, joinType: "left" })
    * @see Kafka Streams' KStream-KTable join
@@ -310,7 +329,7 @@ export class DataStream<T> {
   /**
    * Emits `[left, right]` for rows with equal keys whose event times are close, as soon as both have arrived. Both
    * streams need `withWatermark`, and the query must be in append mode. The result has no event time. A row whose key
-   * is null or undefined matches nothing.
+   * is null or undefined, or has such a part, matches nothing.
    *
    * @example ads.join(clicks, { leftKey: (ad) => ad.id, rightKey: (click) => click.adId, before: 0, after: "1 hour" })
    * @see Spark's stream-stream joins

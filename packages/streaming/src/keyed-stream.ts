@@ -131,7 +131,7 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
   }
 
   /**
-   * Calls `f` once per batch for each key that has rows, in any order, and without rows for each key that has timed
+   * Calls `f` once per batch for each key that has rows, in their order, and without rows for each key that has timed
    * out. If the stream has event time, late rows are dropped first. The result has no event time.
    *
    * @example

@@ -5,7 +5,7 @@ import { CallSite, checkOptions, type RddLike, requireAnyFunction } from "volley
 import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { RowFunction } from "./operators/event-time.js";
-import { lastValues } from "./operators/table-join.js";
+import { lastValues, mergedChanges } from "./operators/table-changes.js";
 import { planStream, type StreamNode, type TableLoader } from "./query/stream-plan.js";
 import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
@@ -16,11 +16,14 @@ export interface TableChange<K, V> {
   key: K;
   /** The key's last value, or null if the key was deleted. */
   value: V | null;
+  /** Only for a `TableSink`: the batch deleted the key before it gave it this value, so no older field remains. */
+  wasDeleted?: true;
 }
 
 /**
  * A sink that takes the values of a table as its rows, such as `postgresSink`. It gets `TableChange`s, and `isTable` in
- * its context.
+ * its context. It leaves a column as it is if a value lacks that field, so a value has the fields of all of its key's
+ * rows in the batch.
  */
 export interface TableSink {
   /** Marks the sink. */
@@ -35,7 +38,7 @@ export interface TableSink {
 export class StreamTable<K, V> {
   /** @internal */
   readonly context: VolleyContext;
-  /** @internal Its rows are `[key, value]`, in the order of the changes. */
+  /** @internal Its rows are `TableRow`s, in the order of the changes. */
   readonly node: StreamNode;
 
   readonly #site = new CallSite("toTable");
@@ -62,8 +65,11 @@ export class StreamTable<K, V> {
     if (settings.outputMode === "complete")
       throw invalidArgument('a table writes only its changes, so it cannot run in outputMode "complete"');
     const partitioner = new HashPartitioner(settings.numPartitions ?? this.context.defaultParallelism);
-    const apply = (pairs: RDD<unknown>) =>
-      this.#site.attribute(() => lastValues(pairs as never, partitioner).map(([key, value]) => ({ key, value })));
+    const changesOf = (rows: RDD<[unknown, unknown]>) =>
+      (options.sink as TableSink).acceptsTables
+        ? mergedChanges(rows, partitioner)
+        : lastValues(rows, partitioner).map(([key, value]) => ({ key, value }));
+    const apply = (rows: RDD<unknown>) => this.#site.attribute(() => changesOf(rows as RDD<[unknown, unknown]>));
     const output = {
       kind: "stateless",
       keepsPartitions: false,

@@ -203,6 +203,15 @@ export const EventSchema = z.discriminatedUnion("kind", [
     computationId: count.optional(),
     metrics: z.record(z.string(), z.number()),
   }),
+  /** A step of a library's computation has been running since `startMs`. Without `startMs`, that step has ended. */
+  z.object({
+    ...base,
+    kind: z.literal("libraryStep"),
+    library: text,
+    computationId: count.optional(),
+    step: text,
+    startMs: z.number().optional(),
+  }),
   /** The plan of a query. A later event with the same `library` and `id` replaces it. */
   z.object({
     ...base,

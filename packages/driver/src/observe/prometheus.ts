@@ -30,6 +30,11 @@ const seconds = (milliseconds: number | undefined) => (milliseconds === undefine
 const QUERY_METRICS: readonly [string, (query: QueryTotals) => number | undefined, string][] = [
   ["active", (query) => Math.min(1, query.activeRuns), "Whether the query is running."],
   ["last_commit_timestamp_seconds", (query) => seconds(query.lastCommitMs), "When the last batch was committed."],
+  [
+    "step_age_seconds",
+    ({ stepStartMs }) => (stepStartMs === undefined ? 0 : seconds(Math.max(0, Date.now() - stepStartMs))),
+    "How long the current step has been running, or 0 for less than a second.",
+  ],
   ["lag", (query) => query.last["lag"], "Kafka offsets that were unread at the last commit."],
   [
     "watermark_delay_seconds",

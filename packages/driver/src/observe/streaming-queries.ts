@@ -7,6 +7,8 @@ const NAMES_MAX = 200;
 export interface QueryTotals {
   activeRuns: number;
   lastCommitMs?: number;
+  /** When the current step began, if it is a long one. */
+  stepStartMs?: number | undefined;
   /** The numbers of the last progress report. */
   last: Readonly<Record<string, number>>;
   inputRows: number;
@@ -37,6 +39,9 @@ export class StreamingQueries {
       const totals = this.#computationIdToTotals.get(event.computationId);
       if (totals !== undefined) totals.activeRuns--;
       this.#computationIdToTotals.delete(event.computationId);
+    } else if (event.kind === "libraryStep") {
+      const totals = this.#computationIdToTotals.get(event.computationId ?? -1);
+      if (totals !== undefined) totals.stepStartMs = event.startMs;
     } else if (event.kind === "libraryProgress" && event.library === "streaming") {
       const totals = this.#computationIdToTotals.get(event.computationId ?? -1);
       if (totals === undefined) return;

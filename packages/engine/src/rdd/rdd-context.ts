@@ -151,6 +151,16 @@ export type LibraryEvent =
       readonly metrics: Readonly<Record<string, number>>;
     }
   | {
+      /** A step of the current computation has been running for a while, or has ended after that. */
+      readonly kind: "libraryStep";
+      /** The library's name, such as "streaming". */
+      readonly library: string;
+      /** What the step does, such as "polling its sources". */
+      readonly step: string;
+      /** When the step began, in epoch milliseconds. It is missing once the step has ended. */
+      readonly startMs?: number;
+    }
+  | {
       readonly kind: "queryPlan";
       /** The library's name, such as "sql". */
       readonly library: string;

@@ -7,14 +7,12 @@ import type { BatchCommit, BatchPlan, Offset } from "../core/log-records.js";
 import { liveIds, type PartIdentity } from "./match-parts.js";
 
 /** A record of format 3 lacks the optional fields. */
-export type StoredPlan = Omit<BatchPlan, "loaded"> & {
-  readonly loaded?: readonly (boolean | null)[];
+export type StoredPlan = BatchPlan & {
   /** Whether the query that planned the batch creates `writes/<batchId>` before it calls a sink. */
   readonly logsWrite?: true;
 };
 
-export type StoredCommit = Omit<BatchCommit, "loaded" | "states"> & {
-  readonly loaded?: readonly (boolean | null)[];
+export type StoredCommit = Omit<BatchCommit, "states"> & {
   readonly states: readonly (BatchCommit["states"][number] | null)[];
   /** For each of `inputs`, the ids of its sources. */
   readonly inputSources?: readonly string[];
@@ -65,19 +63,17 @@ export class RecordLayout {
     return { ...commit, ...this.#load(commit), states, inputs: this.#inputs(commit) };
   }
 
-  #store({ end, loaded, stateWatermarks }: BatchPlan | BatchCommit) {
+  #store({ end, stateWatermarks }: BatchPlan | BatchCommit) {
     const { sources, operators } = this.#parts;
     return {
       end: spread(end, this.#sourceIds, sources),
-      loaded: spread(loaded, this.#sourceIds, sources),
       stateWatermarks: spread(stateWatermarks, this.#operatorIds, operators),
     };
   }
 
-  #load({ end, loaded, stateWatermarks }: StoredPlan | StoredCommit) {
+  #load({ end, stateWatermarks }: StoredPlan | StoredCommit) {
     return {
       end: this.#offsets(end),
-      loaded: this.#sourceIds.map((id) => loaded?.[id] ?? false),
       stateWatermarks: this.#operatorIds.map((id) => stateWatermarks[id] ?? null),
     };
   }

@@ -13,6 +13,9 @@ const PARTITION_IDLE_TIMEOUT_MS = 60_000;
 /** Time alone does not show that reading produces nothing, because it also passes while the query is down. */
 const EMPTY_READS_UNTIL_IDLE = 10;
 
+/** An input that holds the watermark back causes a warning once it has been silent for this long. */
+const SILENCE_WARNING_MS = 60_000;
+
 /** What one batch has read of an input or a partition. */
 export interface TimeReading {
   /** The largest event time minus the delay, or -Infinity. */
@@ -83,4 +86,20 @@ export function leastActive(parts: readonly PartWatermark[]): number {
   const active = parts.filter(({ isIdle }) => !isIdle);
   if (active.length > 0) return active.reduce((least, part) => Math.min(least, part.watermark), -NONE);
   return parts.reduce((largest, part) => Math.max(largest, part.watermark), NONE);
+}
+
+/** Whether an input has long been silent, and keeps the query's `watermark` behind an input that was not. */
+export function holdsWatermarkBack(
+  input: TimeProgress,
+  others: readonly TimeProgress[],
+  watermark: number | null,
+  nowMs: number,
+): boolean {
+  const own = input.watermark ?? NONE;
+  if (nowMs - input.lastRowMs < SILENCE_WARNING_MS || own > (watermark ?? NONE)) return false;
+  return others.some(
+    (other) =>
+      (other.watermark ?? NONE) > (watermark ?? NONE) &&
+      (own === NONE || other.lastRowMs - input.lastRowMs >= SILENCE_WARNING_MS),
+  );
 }

@@ -9,8 +9,6 @@ export interface BatchPlan {
   /** The batch reads each source from `start`, exclusive, to `end`, inclusive. */
   readonly start: readonly Offset[];
   readonly end: readonly Offset[];
-  /** For each source, whether it feeds a table and has been read up to its end, by this batch or an earlier one. */
-  readonly loaded: readonly boolean[];
   /** The least watermark of the query's inputs. */
   readonly watermark: number | null;
   /** For each stateful operator, W(n), which closes windows and fires timeouts. */
@@ -59,7 +57,6 @@ export interface OperatorState {
 export interface BatchCommit {
   readonly batchId: number;
   readonly end: readonly Offset[];
-  readonly loaded: readonly boolean[];
   readonly watermark: number | null;
   readonly stateWatermarks: readonly (number | null)[];
   /** One for each `withWatermark`. It is undefined for one that a restart has added. */

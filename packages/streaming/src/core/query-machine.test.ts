@@ -29,7 +29,6 @@ class World {
         return {
           kind: "polled",
           end: [this.available],
-          loaded: [false],
           hadOutage: false,
           backlogs: [{ hasRows: false, partitions: undefined }],
           isExhausted: true,
@@ -123,7 +122,7 @@ it("the watermark follows the clock only after uninterrupted silence", () => {
   const flow = { isAfterState: [false], idleTimeoutsMs: [undefined], idleAdvance, propagate: (time: number) => [time] };
   const machine = new QueryMachine({ flow, initialOffsets: [0], intervalMs: 0, numPartitions: 1 });
   const backlogs = [{ hasRows: false, partitions: undefined }];
-  const idle = { kind: "polled", end: [0], loaded: [false], backlogs, isExhausted: false, isDraining: false } as const;
+  const idle = { kind: "polled", end: [0], backlogs, isExhausted: false, isDraining: false } as const;
   const poll = (nowMs: number, hadOutage = false) => machine.step({ ...idle, nowMs, hadOutage });
   expect([poll(1000), poll(1099), poll(5000, true), poll(5099)].map(({ kind }) => kind)).toEqual(Array(4).fill("poll"));
   expect(poll(5100)).toMatchObject({ kind: "logOffsets", plan: { watermark: 5090 } });

@@ -48,7 +48,6 @@ export interface BatchOutcome {
 
 export interface Poll {
   readonly end: readonly Offset[];
-  readonly loaded: readonly boolean[];
   /** Whether a source was unavailable since the last poll. */
   readonly hadOutage: boolean;
   /** One for each `withWatermark`. */
@@ -83,7 +82,6 @@ export type QueryCommand =
   | {
       readonly kind: "poll";
       readonly start: readonly Offset[];
-      readonly loaded: readonly boolean[];
       /** An earlier poll cannot start a batch, but can find out whether the query has caught up. */
       readonly triggerAtMs: number;
       /** Whether the last poll found nothing to do. */
@@ -146,8 +144,7 @@ export class QueryMachine {
   }
 
   #poll(isCaughtUp: boolean): QueryCommand {
-    const loaded = this.#committed?.loaded ?? [];
-    return { kind: "poll", start: this.#start, loaded, triggerAtMs: this.#triggerAtMs, isCaughtUp };
+    return { kind: "poll", start: this.#start, triggerAtMs: this.#triggerAtMs, isCaughtUp };
   }
 
   #run(): QueryCommand {
@@ -159,7 +156,7 @@ export class QueryMachine {
     if (sameOffset(old.end, end)) return this.#run();
     // Sinks tell two batches with one id apart by their time, so other rows need another time.
     const clockMs = Math.max(nowMs, old.clockMs + 1);
-    this.#plan = { ...old, end, clockMs, loaded: end.map((_, index) => this.#committed?.loaded[index] ?? false) };
+    this.#plan = { ...old, end, clockMs };
     return { kind: "logOffsets", plan: this.#plan, replaces: true };
   }
 
@@ -181,7 +178,7 @@ export class QueryMachine {
   }
 
   #decide(poll: Poll): QueryCommand {
-    const { end, loaded, isExhausted, isDraining, nowMs } = poll;
+    const { end, isExhausted, isDraining, nowMs } = poll;
     const committed = this.#committed;
     const { flow, intervalMs, numPartitions } = this.#settings;
     const hasMoved = ({ stateWatermarks, lateWatermarks }: typeof measured) =>
@@ -205,7 +202,7 @@ export class QueryMachine {
     this.#ranForTimeouts = !hasProgress;
     const batchId = (committed?.batchId ?? -1) + 1;
     if (idle !== undefined) this.#advancedAtMs = nowMs;
-    this.#plan = { batchId, start: this.#start, end, loaded, ...(idle ?? measured), clockMs: nowMs, numPartitions };
+    this.#plan = { batchId, start: this.#start, end, ...(idle ?? measured), clockMs: nowMs, numPartitions };
     return { kind: "logOffsets", plan: this.#plan, replaces: false };
   }
 }
@@ -243,7 +240,6 @@ function commitOf(plan: BatchPlan, outcome: BatchOutcome, previous: BatchCommit 
   return {
     batchId: plan.batchId,
     end: plan.end,
-    loaded: plan.loaded,
     watermark: plan.watermark,
     stateWatermarks: plan.stateWatermarks,
     inputs: outcome.inputs.map((reading, index) => advance(previous?.inputs[index], reading, plan.clockMs)),

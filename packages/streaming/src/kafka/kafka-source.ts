@@ -34,8 +34,9 @@ export interface KafkaSourceOptions<
   readonly subscribe: string | readonly string[];
   /**
    * Where a new query starts: "earliest", "latest", the offsets that `groupId` has "committed", the first records at or
-   * after a Date, or `{ topic: [offsets] }` with one offset per partition. The default is "latest", or "earliest" for the
-   * source of a table. A restarted query continues from its checkpoint.
+   * after a Date, or `{ topic: [offsets] }` with one offset per partition. The default is "earliest" for the source of a
+   * table, "committed" if `groupId` has offsets for the topics, and otherwise "latest". A restarted query continues from its
+   * checkpoint.
    */
   readonly startingOffsets?: StartingOffsets | undefined;
   /**
@@ -180,7 +181,7 @@ class KafkaReader implements SourceReader<unknown> {
   #uncommitted: TopicOffsets | undefined;
   #groupCommit: Promise<void> | undefined;
   #hasGroupFailed = false;
-  /** With `availableNow`, the latest offsets at the start of the query. */
+  /** The latest offsets that `limitToAvailable` has fixed. */
   #available: Position | undefined;
   #lastPoll: { readonly previous: Position; readonly start: TopicOffsets; readonly latest: TopicOffsets } | undefined;
   /** The losses that the tasks of the last batch have found. */
@@ -203,6 +204,10 @@ class KafkaReader implements SourceReader<unknown> {
 
   async limitToAvailable(start: Offset): Promise<void> {
     this.#available = await this.#latest(start as Position);
+  }
+
+  removeLimit(): void {
+    this.#available = undefined;
   }
 
   async poll(offset: Offset): Promise<Offset> {

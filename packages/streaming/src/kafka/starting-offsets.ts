@@ -32,14 +32,16 @@ export function checkStart({ topics, startingOffsets = "latest", groupId }: Star
     throw invalidArgument(`${NAME} must have offsets for exactly the topics ${topics.join(", ")}`);
 }
 
-/** A table needs all records of its topic, so by default it starts at the earliest. */
+/** A table needs all records of its topic, so by default it starts at the earliest. A stream continues its group. */
 export async function resolveStart(
   client: KafkaClient,
   start: Start,
   isTable: boolean,
   warn: (message: string) => void,
 ): Promise<ListedOffsets> {
-  const { topics, groupId, startingOffsets = isTable ? "earliest" : "latest" } = start;
+  const { topics, groupId } = start;
+  const streamDefault = groupId === undefined ? "latest" : "committed";
+  const startingOffsets = start.startingOffsets ?? (isTable ? "earliest" : streamDefault);
   const earliest = await listOffsets(client, topics, POSITIONS.earliest);
   if (startingOffsets === "earliest") return earliest;
   const latest = await listOffsets(client, topics, POSITIONS.latest);
@@ -54,6 +56,9 @@ export async function resolveStart(
   if (startingOffsets === "committed") {
     const counts = Object.fromEntries(topics.map((topic) => [topic, latest.offsets[topic]!.length]));
     const committed = await fetchGroupOffsets(client, groupId!, counts, true);
+    const isNewGroup = topics.every((topic) => offsets[topic]!.every((_, at) => committed(topic, at).offset < 0n));
+    // As Kafka's consumers do by default, a group without offsets starts at the end.
+    if (isNewGroup && start.startingOffsets === undefined) return latest;
     const missing: string[] = [];
     offsets = each((topic, partition, first, end) => {
       const { offset } = committed(topic, partition);

@@ -1,5 +1,6 @@
 import type { Partitioner, RDD } from "volley";
-import { deserialize, isRecord, serialize } from "volley/extend";
+import { isRecord } from "volley/extend";
+import { copyOf } from "./copy-of.js";
 
 type Combine = (a: unknown, b: unknown) => unknown;
 
@@ -49,8 +50,4 @@ function describeShape(zero: unknown): string {
   if (!isRecord(zero)) return zero.constructor.name;
   const fields = Object.keys(zero).sort();
   return `{${fields.map((name) => `${name}: ${describeShape(zero[name])}`).join(", ")}}`;
-}
-
-function copyOf(value: unknown): unknown {
-  return typeof value === "object" && value !== null ? deserialize(serialize(value)) : value;
 }

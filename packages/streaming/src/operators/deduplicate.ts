@@ -1,12 +1,17 @@
 /** Deduplication. A key's state is the event time at which it is forgotten. */
 
-import type { RDD } from "volley";
+import type { Partitioner, RDD } from "volley";
 import { ABSENT } from "../state/entry.js";
 import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
-import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
+import { dropLateRows, type RowFunction, type Timed } from "./event-time.js";
+import { keyPositionedRows, type Positioned } from "./positions.js";
 import type { StatefulOperator } from "./stateful-operator.js";
 
-const COMMON = { isAggregation: false, outputModes: ["append", "update", "complete"] } as const;
+const COMMON = { isAggregation: false, passesRowsOn: true, outputModes: ["append", "update", "complete"] } as const;
+
+function firstRows(pairs: RDD<[unknown, Positioned]>, partitioner: Partitioner): RDD<[unknown, unknown]> {
+  return pairs.reduceByKey((a, b) => (a[0] < b[0] ? a : b), partitioner) as RDD<[unknown, unknown]>;
+}
 
 export function deduplicate(key: RowFunction, hasEventTime: boolean, timeToLiveMs: number): StatefulOperator {
   return {
@@ -15,10 +20,7 @@ export function deduplicate(key: RowFunction, hasEventTime: boolean, timeToLiveM
     signature: "dropDuplicates",
     needsEventTime: false,
     timeToLiveMs,
-    shuffle([rows], { partitioner }) {
-      const pairs = hasEventTime ? keyTimedRows(rows as RDD<Timed>, key) : (rows as RDD<unknown>).keyBy(key as never);
-      return (pairs as RDD<[unknown, unknown]>).reduceByKey((first) => first, partitioner);
-    },
+    shuffle: ([rows], { partitioner }) => firstRows(keyPositionedRows(rows!, key, hasEventTime), partitioner),
     updater: (batch) => keyedUpdater.bind(undefined, remember, batch),
   };
 }
@@ -38,20 +40,17 @@ export function deduplicateWithinWatermark(key: RowFunction, delayMs: number): S
     name: "dropDuplicatesWithinWatermark",
     signature: "dropDuplicatesWithinWatermark",
     needsEventTime: true,
-    shuffle([rows], tools) {
-      const pairs = keyTimedRows(dropLateRows(rows as RDD<unknown>, tools), key) as RDD<[unknown, unknown]>;
-      return pairs.reduceByKey((first) => first, tools.partitioner);
-    },
+    shuffle: ([rows], tools) => firstRows(keyPositionedRows(dropLateRows(rows!, tools), key, true), tools.partitioner),
     updater: (batch) =>
       keyedUpdater.bind(undefined, rememberWithinDelay.bind(undefined, delayMs, batch.watermark), batch),
   };
 }
 
-function rememberWithinDelay(delayMs: number, watermark: number): StateLogic<unknown, number, Timed> {
+function rememberWithinDelay(delayMs: number, watermark: number): StateLogic<unknown, number, Positioned<Timed>> {
   return {
     *update(_key, state, row) {
       if (state === ABSENT) yield row;
-      const expiresAt = state === ABSENT ? (row as Timed)[0] + delayMs : state;
+      const expiresAt = state === ABSENT ? (row as Positioned<Timed>)[1][0] + delayMs : state;
       return expiresAt <= watermark ? ABSENT : expiresAt;
     },
     isDue: (_key, expiresAt) => expiresAt <= watermark,

@@ -7,6 +7,7 @@ import { type Duration, parsePositiveDuration } from "../core/duration.js";
 import { ABSENT, NEVER } from "../state/entry.js";
 import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
 import { dropLateRows, type RowFunction, toMilliseconds } from "./event-time.js";
+import { byPosition, keyPositionedRows, type Positioned } from "./positions.js";
 import type { BatchInfo, StatefulOperator } from "./stateful-operator.js";
 
 /**
@@ -50,7 +51,7 @@ export function groupsWithState(
     outputModes: ["append", "update", "complete"],
     shuffle([parent], tools) {
       const rows = hasEventTime ? dropLateRows(parent as RDD<unknown>, tools).values() : (parent as RDD<unknown>);
-      return rows.keyBy(key as never).groupByKey(tools.partitioner) as RDD<[unknown, unknown]>;
+      return keyPositionedRows(rows, key, false).groupByKey(tools.partitioner) as RDD<[unknown, unknown]>;
     },
     updater: (batch) => keyedUpdater.bind(undefined, groupLogic.bind(undefined, f, hasEventTime, batch), batch),
   };
@@ -60,7 +61,7 @@ function groupLogic(
   f: GroupFunction,
   hasEventTime: boolean,
   { watermark, clockMs }: BatchInfo,
-): StateLogic<unknown, StoredGroup, unknown[]> {
+): StateLogic<unknown, StoredGroup, Positioned[]> {
   const hasExpired = ([, eventTimeout, clockTimeout]: StoredGroup) =>
     eventTimeout < watermark || clockTimeout < clockMs;
 
@@ -78,7 +79,7 @@ function groupLogic(
   return {
     *update(key, state, rows) {
       let group: StoredGroup = state === ABSENT ? [undefined, NEVER, NEVER] : state;
-      if (rows !== ABSENT) group = yield* call(key, group, rows);
+      if (rows !== ABSENT) group = yield* call(key, group, rows.toSorted(byPosition).map(([, row]) => row));
       if (hasExpired(group)) group = yield* call(key, group, []);
       const [value, eventTimeout, clockTimeout] = group;
       return value === undefined && eventTimeout === NEVER && clockTimeout === NEVER ? ABSENT : group;

@@ -4,7 +4,7 @@
  */
 
 import type { RDD } from "volley";
-import { KeyMap, keysEqual } from "volley/extend";
+import { isRecord, KeyMap, keysEqual } from "volley/extend";
 import { ABSENT, createEntry, type Entry, NEVER } from "../state/entry.js";
 import type { StateReader } from "../state/state-reader.js";
 import type { Changes, StateUpdater } from "../state/state-tasks.js";
@@ -30,6 +30,8 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
     // Checkpoints store the signature, so it keeps the word that the first ones have.
     signature: `join(${settings.joinType === "left" ? "leftOuter" : "inner"}, ${settings.beforeMs}, ${settings.afterMs})`,
     isAggregation: false,
+    ignoresOrder: true,
+    sharesValues: true,
     needsEventTime: true,
     // A row that is exactly at the bound can still be emitted, and must not count as late.
     outputDelayMs: Math.max(settings.beforeMs, settings.afterMs) + 1,
@@ -47,7 +49,14 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
 }
 
 export function hasKey([key]: [unknown, unknown]): boolean {
-  return key !== null && key !== undefined;
+  return canMatch(key);
+}
+
+/** As in SQL, a key that is null or has a null part equals no other. */
+export function canMatch(key: unknown): boolean {
+  if (typeof key !== "object" || key === null) return key !== null && key !== undefined;
+  if (Array.isArray(key)) return key.every(canMatch);
+  return !isRecord(key) || Object.values(key).every(canMatch);
 }
 
 function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: BatchInfo): StateUpdater {
@@ -121,7 +130,7 @@ function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: Batch
       for (const [key, [leftRows, rightRows]] of inputs as [unknown, [Timed[], Timed[]]][]) {
         const [left, right] = [toEntries(hash, key, LEFT, leftRows), toEntries(hash, key, RIGHT, rightRows)];
         // The state of an earlier version can hold right rows without a key.
-        if (hasKey([key, left])) yield* matches(left, candidates(state, RIGHT, left));
+        if (canMatch(key)) yield* matches(left, candidates(state, RIGHT, left));
         yield* matches(candidates(state, LEFT, right), right, matched);
         yield* matches(left, right);
         for (const entry of [...left, ...right]) {

@@ -20,6 +20,8 @@ export interface BatchInfo extends Expiry {
   readonly watermark: number;
   /** W(n - 1), by which rows are late. */
   readonly lateWatermark: number;
+  /** Whether the operator's windows feed a table, which keeps the latest window of each key. */
+  readonly feedsTable: boolean;
 }
 
 export interface ShuffleTools {
@@ -50,6 +52,12 @@ export interface StatefulOperator {
   readonly timeToLiveMs?: number;
   /** Whether its second input has the changes of a table. */
   readonly joinsTable?: boolean;
+  /** Whether it passes on the rows of its first input. It then emits `[position, row]`, so that they keep their order. */
+  readonly passesRowsOn?: boolean;
+  /** Whether its result is the same for every order of its input. */
+  readonly ignoresOrder?: boolean;
+  /** Whether several of its output rows can share an object. Each then gets a copy, which later functions may modify. */
+  readonly sharesValues?: boolean;
   readonly outputModes: readonly OutputMode[];
   /** Returns the input of each key. `parents` has the batch's rows, as `[time, row]` if the stream has event time. */
   shuffle(parents: readonly RDD<unknown>[], tools: ShuffleTools): RDD<[unknown, unknown]>;

@@ -40,6 +40,7 @@ export function keyTotals(key: RowFunction, aggregator: Aggregator, timeToLiveMs
     name: aggregator.name,
     signature: aggregator.signature,
     isAggregation: true,
+    ignoresOrder: true,
     needsEventTime: false,
     timeToLiveMs,
     outputModes: ["update", "complete"],
@@ -64,6 +65,7 @@ export function windowTotals(key: RowFunction, windows: Windows, aggregator: Agg
     name: "window",
     signature: `window(${windows.sizeMs}, ${windows.slideMs}).${aggregator.signature}`,
     isAggregation: true,
+    ignoresOrder: true,
     needsEventTime: true,
     outputModes: ["append", "update", "complete"],
     shuffle([rows], { batch, partitioner, meters, watchLateRows }) {
@@ -123,17 +125,19 @@ function lastWindowIndex(time: number, slideMs: number): number {
 
 function windowLogic(merge: Aggregator["merge"], sizeMs: number, batch: BatchInfo): StateLogic<WindowKey> {
   const { outputMode, watermark } = batch;
+  // An update of an older window must not replace a later one in a table, so that table gets all open windows.
+  const emitsAll = outputMode === "complete" || (outputMode === "update" && batch.feedsTable);
   const isClosed = ([, start]: WindowKey) => outputMode !== "complete" && start + sizeMs <= watermark;
   const rowOf = ([key, start]: WindowKey, value: unknown) => windowRow(key, start, start + sizeMs, value);
   return {
     *update(windowKey, state, input) {
       const value = merged(merge, state, input);
-      if (outputMode === "append" ? isClosed(windowKey) : input !== ABSENT) yield rowOf(windowKey, value);
+      if (outputMode === "append" ? isClosed(windowKey) : emitsAll || input !== ABSENT) yield rowOf(windowKey, value);
       return isClosed(windowKey) ? ABSENT : value;
     },
     isDue: isClosed,
     eventTimer: ([, start]) => start + sizeMs,
-    ...(outputMode === "complete" && { unchangedRow: rowOf }),
+    ...(emitsAll && { unchangedRow: rowOf }),
   };
 }
 

@@ -14,8 +14,10 @@ import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
 import { type BatchCommit, type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
+import { copyOf } from "../operators/copy-of.js";
 import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
 import { KeySample } from "../operators/key-sample.js";
+import { type Positioned, restoreOrder } from "../operators/positions.js";
 import { type BadKafkaRecord, dropBadRecords, isBadRecord, ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
@@ -23,8 +25,10 @@ import { StateStore } from "../state/state-store.js";
 import { TypeCheck } from "../state/state-types.js";
 import { LoadedTable } from "./loaded-table.js";
 import type { RowCounts } from "./progress.js";
+import { nodesWhoseOrderMatters, requireOrder } from "./row-order.js";
 import {
   hasWindowTime,
+  parentsFirst,
   type SourceNode,
   type StatefulNode,
   type StreamNode,
@@ -81,6 +85,8 @@ export class BatchRunner {
   readonly #warnedTransforms = new Set<StreamNode>();
   readonly #siteToKeySamples = new Map<CallSite, readonly [KeySample, KeySample]>();
   readonly #comparedJoins = new Set<CallSite>();
+  readonly #orderedNodes: ReadonlySet<StreamNode>;
+  readonly #nodesOfTables: ReadonlySet<StreamNode>;
   #hasWarnedOfSeconds = false;
   #lastRun = { batchId: -1, repeats: 0 };
 
@@ -88,6 +94,8 @@ export class BatchRunner {
     const { context, stream, checkpoint, signal, warn } = parts;
     const { operators, numPartitions } = checkpoint.metadata;
     this.#parts = parts;
+    this.#orderedNodes = nodesWhoseOrderMatters(stream.nodes);
+    this.#nodesOfTables = new Set(stream.nodes.filter((node) => "tableInput" in node).flatMap(parentsFirst));
     this.#operatorIds = liveIds(operators);
     this.#stores = this.#operatorIds.map((id) => new StateStore(context, checkpoint.directory, id));
     for (const node of stream.nodes)
@@ -100,6 +108,16 @@ export class BatchRunner {
 
   /** Computes the whole batch and writes its state, whatever the sink later does with the output. */
   async run(plan: BatchPlan, states: BatchCommit["states"]): Promise<BatchResult> {
+    try {
+      return await this.#run(plan, states);
+    } catch (error) {
+      // A lost partition of a `tableOf` cannot be read from the snapshot of its load, so the table is loaded again.
+      if (this.#tables.size === 0 || !VolleyError.is(error, "POSTGRES_SNAPSHOT_LOST" as VolleyError["code"])) throw error;
+      return this.#run(plan, states);
+    }
+  }
+
+  async #run(plan: BatchPlan, states: BatchCommit["states"]): Promise<BatchResult> {
     const { context, stream, checkpoint } = this.#parts;
     const { batchId } = plan;
     const repeats = this.#lastRun.batchId === batchId ? this.#lastRun.repeats + 1 : 0;
@@ -123,6 +141,7 @@ export class BatchRunner {
     };
     const rdds = new Map<StreamNode, RDD<unknown>>();
     for (const node of stream.nodes) {
+      if ("tableInput" in node) requireOrder(node.tableInput, rdds);
       const parents = node.parents.map((parent) => rdds.get(parent) as RDD<unknown>);
       const rdd = await this.#evaluate(node, parents, running);
       rdds.set(node, rdd);
@@ -130,7 +149,7 @@ export class BatchRunner {
     }
     const last = stream.nodes.at(-1) as StreamNode;
     const rows = rdds.get(last) as RDD<unknown>;
-    const output = last.kind === "stateful" ? rows : await this.#materialize(rows.map(identity));
+    const output = last.kind === "stateful" && this.#cached.includes(rows) ? rows : await this.#materialize(rows.map(identity));
 
     this.#warnOfSeconds(meters);
     this.#warnOfOldListings(rdds);
@@ -184,17 +203,28 @@ export class BatchRunner {
         });
         return node.site.attribute(() => parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>);
       }
-      case "stateful":
-        return this.#updateState(node, parents, running).catch((error: unknown) => {
+      case "stateful": {
+        const output = await this.#updateState(node, parents, running).catch((error: unknown) => {
           // The shuffle finds an invalid key after the user's function has returned it.
           throw VolleyError.is(error, "UNSUPPORTED_KEY") ? withCallSite(error, node.site) : error;
         });
+        const rows = node.operator.passesRowsOn ? await this.#inOrder(node, output, parents[0]!) : output;
+        return node.operator.sharesValues ? rows.map(copyOf as never) : rows;
+      }
       case "lookup": {
         const table = this.#tables.get(node.table)!;
         const [rowKeys] = this.#keySamplesOf(node.site, table.keys);
-        return node.site.attribute(() => table.join(parents[0]!, node.join, rowKeys));
+        const output = node.site.attribute(() => table.join(parents[0]!, node.join, rowKeys));
+        return (await this.#inOrder(node, output, parents[0]!)).map(copyOf as never);
       }
     }
+  }
+
+  /** Returns the rows of an operator that passes on those of `input`, in their order if anything depends on that. */
+  async #inOrder(node: StreamNode, output: RDD<unknown>, input: RDD<unknown>): Promise<RDD<unknown>> {
+    const positioned = output as RDD<Positioned>;
+    if (!this.#orderedNodes.has(node)) return positioned.values();
+    return restoreOrder(positioned, await input.getNumPartitions({ signal: this.#parts.signal }));
   }
 
   #keySamplesOf(join: CallSite, right?: KeySample): readonly [KeySample, KeySample] {
@@ -315,6 +345,7 @@ export class BatchRunner {
       outputMode: settings.outputMode,
       watermark: plan.stateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
       lateWatermark: plan.lateWatermarks[index] ?? Number.NEGATIVE_INFINITY,
+      feedsTable: this.#nodesOfTables.has(node),
       clockMs,
       timeToLiveMs,
       hasNewTimeToLive: before !== undefined && (before.timeToLiveMs ?? Number.POSITIVE_INFINITY) !== timeToLiveMs,
@@ -358,10 +389,9 @@ export class BatchRunner {
     const { conflict, newFields } = this.#typeChecks[index].compare(seen);
     const subject = `the state of ${describePart(checkpoint.metadata.operators[this.#operatorIds[index]!]!)} in ${checkpoint.directory.path}`;
     if (conflict !== undefined) {
-      throw new VolleyError(
-        "CHECKPOINT_MISMATCH",
-        `${subject} ${conflict}. Undo the change, or use a new checkpointLocation. If your functions handle both ` +
-          'types, give writeStream the option allowChanges: ["stateType"]',
+      warn(
+        `has found that ${subject} ${conflict}. Keys of different types never match, and your functions must handle ` +
+          'both types of values. If they do, silence this warning with allowChanges: ["stateType"]',
       );
     }
     if (newFields.length > 0)

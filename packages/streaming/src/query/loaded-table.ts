@@ -1,9 +1,10 @@
 /** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
 
 import { HashPartitioner, type RDD, StorageLevel } from "volley";
-import { mapBatches, userFunctionError, warnOnce } from "volley/extend";
+import { loadScope, mapBatches, userFunctionError, warnOnce } from "volley/extend";
 import type { KeySample } from "../operators/key-sample.js";
-import { keyRows, lastValues, lookupUpdater, type TableJoin } from "../operators/table-join.js";
+import { lastValues } from "../operators/table-changes.js";
+import { keyRows, lookupUpdater, type TableJoin } from "../operators/table-join.js";
 import { returnedRdd } from "../sources/returned-rdd.js";
 import { createEntry, hashOf } from "../state/entry.js";
 import type { Page } from "../state/segment.js";
@@ -37,13 +38,16 @@ export class LoadedTable {
   async refresh(): Promise<void> {
     if (performance.now() < this.#refreshAtMs) return;
     const { refreshMs, site } = this.#loader;
+    const loading = new AbortController();
     try {
-      await this.#load();
+      await this.#load(loading.signal);
       this.#refreshAtMs = performance.now() + refreshMs;
     } catch (error) {
       if (this.#current === undefined || this.#query.signal.aborted) throw error;
       this.#refreshAtMs = performance.now() + Math.min(refreshMs, REFRESH_RETRY_MS);
       this.#query.warn(`keeps the old rows of ${site}, because its refresh failed: ${(error as Error).message}`);
+    } finally {
+      loading.abort();
     }
   }
 
@@ -52,6 +56,7 @@ export class LoadedTable {
     this.#refreshAtMs = Number.NEGATIVE_INFINITY;
   }
 
+  /** Returns `[position, row]`, as the join with a `StreamTable` does. */
   join(rows: RDD<unknown>, join: TableJoin, rowKeys: KeySample): RDD<unknown> {
     const groups = rowKeys.watch(keyRows(rows, join)).groupByKey(new HashPartitioner(this.#query.numPartitions));
     const read = readPartition.bind(undefined, lookupUpdater.bind(undefined, join.isOuter, join.hasEventTime));
@@ -64,12 +69,12 @@ export class LoadedTable {
     await this.#current?.pages.unpersist();
   }
 
-  async #load(): Promise<void> {
+  async #load(loaded: AbortSignal): Promise<void> {
     const { load, key, site } = this.#loader;
     const { numPartitions, signal, warn } = this.#query;
     let result: Awaited<ReturnType<typeof load>>;
     try {
-      result = await load();
+      result = await loadScope.run(loaded, load);
     } catch (error) {
       throw userFunctionError("tableOf", error);
     }

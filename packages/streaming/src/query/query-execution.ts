@@ -5,6 +5,7 @@ import { userFunctionError } from "volley/extend";
 import { type Checkpoint, lastRecords } from "../checkpoint/checkpoint.js";
 import { describePart } from "../checkpoint/match-parts.js";
 import type { RecordLayout } from "../checkpoint/record-layout.js";
+import { type Backlog, holdsWatermarkBack } from "../core/input-watermarks.js";
 import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../core/log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
 import { setCurrentQuery } from "../sinks/current-query.js";
@@ -15,18 +16,19 @@ import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
 import { progressOf, type StreamingQueryProgress } from "./progress.js";
 import { retryStep } from "./retry-step.js";
+import { SourcePoller } from "./source-poller.js";
 import type { StreamPlan } from "./stream-plan.js";
+import { type StepObserver, watchStep } from "./watch-step.js";
 import { mixedSources, partitionNames, sourcesOf, tableJoinsOf, watermarkFlow } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
-export interface ExecutionParts {
+export interface ExecutionParts extends StepObserver {
   readonly context: VolleyContext;
   readonly stream: StreamPlan;
   readonly settings: QuerySettings;
   readonly checkpoint: Checkpoint;
   readonly layout: RecordLayout;
   readonly signal: AbortSignal;
-  readonly warn: (message: string) => void;
   readonly onProgress: (progress: StreamingQueryProgress) => void;
 }
 
@@ -37,8 +39,6 @@ const POLL_MAX_MS = 200;
 const STOP_GRACE_MS = 2000;
 /** A source that takes longer to answer a poll counts as unavailable. */
 const SLOW_POLL_MS = 5000;
-/** A table that is still being loaded after this time causes a warning, because its stream is waiting. */
-const SLOW_LOAD_MS = 60_000;
 
 /** Reads where a query continues. `isSeen` tells whether a sink may have the open batch. */
 export async function recover({ checkpoint, layout }: Pick<ExecutionParts, "checkpoint" | "layout">) {
@@ -56,12 +56,12 @@ export class QueryExecution {
   readonly #machine: QueryMachine;
   readonly #readers: SourceReader<unknown>[] = [];
   readonly #runner: BatchRunner;
+  readonly #poller: SourcePoller;
   readonly #alarm = new Alarm();
   /** The callbacks of `whenCaughtUp`. Only a poll that started after a call can answer it. */
   readonly #waiting: (() => void)[] = [];
   #answerable = 0;
   #pollDelayMs = POLL_MIN_MS;
-  #isLimited = false;
   #isDraining = false;
   /** The batch whose offsets are logged, but which is not committed. */
   #openPlan: BatchPlan | undefined;
@@ -70,7 +70,9 @@ export class QueryExecution {
   /** The failures that `retry` has handled, and the sum of those and of the readers' own at the last poll. */
   #retries = 0;
   #failuresAtLastPoll = 0;
-  #slowLoadAtMs = performance.now() + SLOW_LOAD_MS;
+  #lastCommit: BatchCommit | undefined;
+  /** For each `withWatermark`, the time of the last row before the silence that has caused a warning. */
+  readonly #warnedSilences: number[] = [];
   /** Sinks tell the runs of a query apart by this signal, and a retry is like a new run. */
   #sinkSignal: AbortSignal;
 
@@ -83,6 +85,7 @@ export class QueryExecution {
     this.#parts = parts;
     this.#machine = new QueryMachine({ flow: watermarkFlow(stream), initialOffsets, numPartitions, intervalMs });
     this.#runner = new BatchRunner({ ...parts, readers: this.#readers });
+    this.#poller = new SourcePoller({ ...parts, readers: this.#readers, isAvailableNow: settings.isAvailableNow });
     signal.addEventListener("abort", () => this.#alarm.wake());
   }
 
@@ -112,6 +115,7 @@ export class QueryExecution {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
       if (command.kind !== "logCommit") this.#parts.signal.throwIfAborted();
       if (command.kind === "run") this.#beginBatch(command.plan);
+      if (command.kind === "poll") await this.#waitForPoll(command.triggerAtMs, command.isCaughtUp);
       command = this.#machine.step(await this.#execute(command));
     }
   }
@@ -190,39 +194,45 @@ export class QueryExecution {
 
   async #execute(command: Exclude<QueryCommand, { kind: "end" }>): Promise<QueryEvent> {
     const { checkpoint, layout } = this.#parts;
+    const usingCheckpoint = <T>(step: () => Promise<T>) => watchStep(this.#parts, "waiting for its checkpoint", step);
     switch (command.kind) {
       case "recover":
-        await checkpoint.requireOwnership();
+        await usingCheckpoint(() => checkpoint.requireOwnership());
         await this.#runner.releaseBatch();
-        this.#isLimited = false;
-        return recover(this.#parts);
-      case "replan":
-        return this.#attempt(() => this.#replan(command.plan));
-      case "poll":
-        await this.#waitForPoll(command.triggerAtMs, command.isCaughtUp);
-        return this.#attempt(() => this.#poll(command.start, command.loaded));
-      case "logOffsets":
-        return this.#logOffsets(command.plan, command.replaces);
-      case "run": {
-        const startedAt = performance.now();
-        this.#batch = {
-          startedAt,
-          ...(await this.#attempt(() => this.#runner.run(command.plan, command.states))),
-        };
-        return { kind: "ran", outcome: this.#batch.outcome };
+        this.#poller.reset();
+        return usingCheckpoint(() => recover(this.#parts));
+      case "replan": {
+        const { start, end: planned } = command.plan;
+        const end = await this.#attempt("polling its sources", () => this.#poller.replan(start, planned));
+        return { kind: "replanned", end, nowMs: Date.now() };
       }
-      case "logWrite":
-        return { kind: (await checkpoint.logWrite(layout.storePlan(command.plan))) ? "writeLogged" : "conflict" };
+      case "poll":
+        if (command.isCaughtUp) await usingCheckpoint(() => checkpoint.requireOwnership());
+        this.#answerable = this.#waiting.length;
+        return this.#attempt("polling its sources", () => this.#poll(command.start));
+      case "logOffsets":
+        return usingCheckpoint(() => this.#logOffsets(command.plan, command.replaces));
+      case "run": {
+        const { plan, states } = command;
+        const startedAt = performance.now();
+        const result = await this.#attempt(`reading and computing batch ${plan.batchId}`, () => this.#runner.run(plan, states));
+        this.#batch = { startedAt, ...result };
+        return { kind: "ran", outcome: result.outcome };
+      }
+      case "logWrite": {
+        const isLogged = await usingCheckpoint(() => checkpoint.logWrite(layout.storePlan(command.plan)));
+        return { kind: isLogged ? "writeLogged" : "conflict" };
+      }
       case "write":
         await this.#write(command.batchId);
         return { kind: "written" };
       case "logCommit":
-        return this.#logCommit(command.commit);
+        return usingCheckpoint(() => this.#logCommit(command.commit));
     }
   }
 
   /** Runs a step that calls a source, a sink or the executors, and repeats it as the option `retry` allows. */
-  #attempt<T>(step: () => Promise<T>): Promise<T> {
+  #attempt<T>(name: string, step: () => Promise<T>): Promise<T> {
     const { settings, checkpoint, signal, warn } = this.#parts;
     let isRepeated = false;
     const onRetry = (error: unknown) => {
@@ -231,50 +241,28 @@ export class QueryExecution {
       this.#sinkSignal = AbortSignal.any([signal]);
       warn(`is retrying after a failure: ${error instanceof Error ? error.message : error}`);
     };
-    return retryStep({ retry: settings.retry, signal, onRetry }, async () => {
+    const attempt = async () => {
       if (isRepeated) await checkpoint.requireOwnership();
       return this.#unlessStopped(step());
-    });
-  }
-
-  async #replan({ start, end }: BatchPlan): Promise<QueryEvent> {
-    const ends = this.#readers.map(async (reader, index) =>
-      sameOffset(start[index], end[index]) || reader.replan === undefined
-        ? end[index]
-        : reader.replan(start[index], end[index]),
-    );
-    return { kind: "replanned", end: await Promise.all(ends), nowMs: Date.now() };
+    };
+    return watchStep(this.#parts, name, () => retryStep({ retry: settings.retry, signal, onRetry }, attempt));
   }
 
   async #waitForPoll(triggerAtMs: number, isCaughtUp: boolean): Promise<void> {
-    const { settings, checkpoint, signal } = this.#parts;
+    const { settings, signal } = this.#parts;
     if (isCaughtUp) for (const callback of this.#waiting.splice(0, this.#answerable)) callback();
     const untilTriggerMs = Math.min(triggerAtMs - Date.now(), settings.intervalMs);
     if (!this.#isDraining) await this.#alarm.sleep(Math.max(untilTriggerMs, isCaughtUp ? this.#pollDelayMs : 0));
     signal.throwIfAborted();
     this.#pollDelayMs = isCaughtUp ? Math.min(2 * this.#pollDelayMs, POLL_MAX_MS) : POLL_MIN_MS;
-    if (isCaughtUp) await checkpoint.requireOwnership();
-    this.#answerable = this.#waiting.length;
   }
 
-  async #poll(start: readonly Offset[], wasLoaded: readonly boolean[]): Promise<QueryEvent> {
+  async #poll(start: readonly Offset[]): Promise<QueryEvent> {
     const { stream, settings } = this.#parts;
     const { isAvailableNow } = settings;
     const startedAt = performance.now();
-    if (isAvailableNow && !this.#isLimited) {
-      await Promise.all(this.#readers.map((reader, index) => reader.limitToAvailable(start[index])));
-      this.#isLimited = true;
-    }
     const isDraining = this.#isDraining;
-    const isPaused = this.#readers.map((reader) => isDraining && reader.stopReading === undefined);
-    const end = await Promise.all(
-      this.#readers.map(async (reader, index) => {
-        if (!isPaused[index]) return reader.poll(start[index]);
-        // The partitions with unread records must still hold the watermark back, or a restart would drop those records.
-        if (reader.lagAfter !== undefined && stream.watermarks.length > 0) await reader.poll(start[index]);
-        return start[index];
-      }),
-    );
+    const { end, isHeld } = await this.#poller.poll(start, isDraining);
     const failures = this.#readers.reduce((sum, reader) => sum + (reader.failures ?? 0), this.#retries);
     const hadOutage = failures > this.#failuresAtLastPoll || performance.now() - startedAt > SLOW_POLL_MS;
     this.#failuresAtLastPoll = failures;
@@ -287,45 +275,34 @@ export class QueryExecution {
       isDraining || isAvailableNow || (finite.length > 0 && finite.every((reader) => reader.hasEnded));
     const lags = this.#readers.map((reader, index) => reader.lagAfter?.(start[index]));
     const backlogs = stream.watermarks.map((node) => ({
-      hasRows: sourcesOf(stream, node).some((index) => isPaused[index] || !sameOffset(start[index], end[index])),
+      hasRows: sourcesOf(stream, node).some((index) => isHeld[index] || !sameOffset(start[index], end[index])),
       partitions: partitionNames(stream, node, (index) => Object.keys(lags[index] ?? {})),
     }));
-    const tables = await this.#loadTablesFirst(start, end, wasLoaded, isPaused);
-    return { kind: "polled", ...tables, backlogs, hadOutage, isExhausted, isDraining, nowMs: Date.now() };
+    this.#warnOfSilentInputs(backlogs);
+    return { kind: "polled", end, backlogs, hadOutage, isExhausted, isDraining, nowMs: Date.now() };
   }
 
-  /** Keeps the stream of a join at its start until a committed batch has reached the end of the table's sources. */
-  async #loadTablesFirst(
-    start: readonly Offset[],
-    polled: readonly Offset[],
-    wasLoaded: readonly boolean[],
-    isPaused: readonly boolean[],
-  ): Promise<{ end: Offset[]; loaded: boolean[] }> {
-    const end = [...polled];
-    const loaded = start.map((_, index) => wasLoaded[index] ?? false);
-    const isHeld = [...isPaused];
-    const joins = tableJoinsOf(this.#parts.stream);
-    const unloaded = [...new Set(joins.flatMap(({ table }) => table))].filter((index) => !loaded[index]);
-    const hasMore = await Promise.all(
-      unloaded.map((index) => !isPaused[index] && this.#readers[index]!.hasMore?.(end[index])),
-    );
-    const isLoading = (index: number) =>
-      !wasLoaded[index] && (hasMore[unloaded.indexOf(index)] || !sameOffset(start[index], polled[index]));
-    for (const index of joins.flatMap(({ table, stream }) => (table.some(isLoading) ? stream : []))) {
-      end[index] = start[index];
-      isHeld[index] = true;
+  #warnOfSilentInputs(backlogs: readonly Backlog[]): void {
+    const { stream, warn } = this.#parts;
+    const { inputs = [], watermark = null } = this.#lastCommit ?? {};
+    const others = inputs.filter((input) => input !== undefined);
+    for (const [index, input] of inputs.entries()) {
+      const node = stream.watermarks[index]!;
+      if (input === undefined || node.idleTimeoutMs !== undefined || backlogs[index]!.hasRows) continue;
+      if (this.#warnedSilences[index] === input.lastRowMs || !holdsWatermarkBack(input, others, watermark, Date.now())) continue;
+      this.#warnedSilences[index] = input.lastRowMs;
+      const sources = sourcesOf(stream, node).map((source) => this.#describeSource(source));
+      warn(
+        `has had no rows from its ${sources.join(" or ")} for more than a minute, which holds the watermark back, so no ` +
+          `window closes and no state expires. To continue without that input, give ${node.site} the option idleTimeout`,
+      );
     }
-    for (const [at, index] of unloaded.entries()) loaded[index] = !isHeld[index] && !hasMore[at];
-    if (hasMore.includes(true) && performance.now() > this.#slowLoadAtMs) {
-      this.#slowLoadAtMs = Number.POSITIVE_INFINITY;
-      this.#parts.warn("is still loading a table, and reads the stream of that join only after the table's end");
-    }
-    return { end, loaded };
   }
 
   async #logOffsets(plan: BatchPlan, replaces: boolean): Promise<QueryEvent> {
     const { checkpoint, layout } = this.#parts;
-    await Promise.all(this.#readers.map((reader) => reader.logBatch?.()));
+    const read = this.#readers.filter((_, index) => !sameOffset(plan.start[index], plan.end[index]));
+    await Promise.all(read.map((reader) => reader.logBatch?.()));
     if (replaces) await checkpoint.replacePlan(layout.storePlan(plan));
     else if (!(await checkpoint.append("offsets", layout.storePlan(plan)))) return { kind: "conflict" };
     return { kind: "offsetsLogged" };
@@ -339,7 +316,7 @@ export class QueryExecution {
     const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>, role: Partial<SinkContext> = {}) => {
       if (sink === undefined) return;
       // Each sink is retried by itself, so that one that has the batch does not get it again.
-      const rejectedBySink = await this.#attempt(async () => {
+      const rejectedBySink = await this.#attempt(`writing batch ${batchId} to ${name}`, async () => {
         const records: RDD<BadKafkaRecord>[] = [];
         const mayReject = settings.badRecordSink !== undefined && !role.isForBadRecords;
         const reject = mayReject && { reject: (rdd: RDD<BadKafkaRecord>) => void records.push(rdd) };
@@ -360,7 +337,7 @@ export class QueryExecution {
     // It comes last, because the other sinks may add to its records.
     const all = [...batch.badRecords, ...rejected];
     let { numBadRecords } = batch.counts;
-    for (const records of rejected) numBadRecords += await this.#attempt(() => records.count({ signal }));
+    for (const records of rejected) numBadRecords += await this.#attempt(`counting the bad records of batch ${batchId}`, () => records.count({ signal }));
     this.#batch = { ...batch, counts: { ...batch.counts, numBadRecords } };
     const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadKafkaRecord>();
     await write("badRecordSink", settings.badRecordSink, records, { isForBadRecords: true });
@@ -374,6 +351,7 @@ export class QueryExecution {
       return { kind: "conflict" };
     const plan = this.#openPlan as BatchPlan;
     this.#openPlan = undefined;
+    this.#lastCommit = commit;
     const durationMs = performance.now() - batch.startedAt;
     const measure = async (reader: SourceReader<unknown>, end: Offset) =>
       (await Promise.all([reader.measureLag?.(end), reader.committed?.(end)]))[0];

@@ -26,6 +26,8 @@ export interface StatelessNode extends NodeBase {
   readonly keepsPartitions: boolean;
   /** The user's call, if the node is a `transform`. */
   readonly transformSite?: CallSite;
+  /** The stream that `toTable` was called on, if the node has the rows of that table. */
+  readonly tableInput?: StreamNode;
   readonly apply: (...parents: RDD<unknown>[]) => RDD<unknown> | Promise<RDD<unknown>>;
 }
 

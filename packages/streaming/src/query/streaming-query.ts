@@ -9,6 +9,7 @@ import { RecordLayout } from "../checkpoint/record-layout.js";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
+import { ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
 import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
 import { QueryExecution, recover } from "./query-execution.js";
@@ -167,6 +168,8 @@ class RunningQuery implements StreamingQuery {
     this.#context = parts.context;
     const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
     const warn = (message: string) => this.#log("warn", message);
+    const onLongStep = (step: string, startMs: number | undefined) =>
+      postEvent(this.#context, { kind: "libraryStep", library: "streaming", step, ...(startMs && { startMs }) });
     const { sources, operators } = parts.checkpoint.changes;
     for (const part of [...sources.added, ...operators.added]) this.#log("info", `adds the ${describePart(part)}`);
     for (const part of [...sources.removed, ...operators.removed])
@@ -178,7 +181,7 @@ class RunningQuery implements StreamingQuery {
           'code. Call .name("...") on each, so that reordering them cannot swap their offsets or state',
       );
     }
-    this.#execution = new QueryExecution({ ...parts, signal: this.#stopping.signal, onProgress, warn });
+    this.#execution = new QueryExecution({ ...parts, signal: this.#stopping.signal, onProgress, onLongStep, warn });
     this.#ended = this.#run(parts);
   }
 
@@ -299,6 +302,13 @@ class RunningQuery implements StreamingQuery {
         "future",
         `read ${numFutureRows} rows in batch ${batchId} whose event time is too far in the future to move the watermark. ` +
           "Check that the times are in milliseconds, or increase the option maxAhead of withWatermark",
+      );
+    }
+    if (progress.numBadRecords >= Math.max(ONLY_BAD_RECORDS_MIN, progress.numInputRows)) {
+      this.#warnSometimes(
+        "bad",
+        `set ${progress.numBadRecords} records of batch ${batchId} aside as bad, which is most or all of them. Check that ` +
+          "the formats and schemas of its sources and sinks fit the data",
       );
     }
     const metrics = Object.fromEntries(Object.entries(progress).filter(([, value]) => Number.isFinite(value)));

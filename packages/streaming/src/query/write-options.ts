@@ -42,8 +42,8 @@ export interface WriteStreamOptions<T> {
    */
   readonly retry?: RetryOptions | undefined;
   /**
-   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. With
-   * "stateType", your functions must handle keys and state of both the old and the new type. With "sources" and "operators",
+   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. "stateType"
+   * silences the warning about keys or state of another type than the stored ones. With "sources" and "operators",
    * parts that have a name can be added, which start empty, and removed.
    */
   readonly allowChanges?: readonly ("numPartitions" | "stateType" | "sources" | "operators")[] | undefined;

@@ -17,7 +17,7 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
 
   open({ context, signal }: ReaderContext): SourceReader<T> {
     const source = this.#source;
-    /** With `availableNow`, the ends of the batches that remain. */
+    /** After `limitToAvailable`, the ends of the batches that remain. */
     let plannedEnds: Offset[] | undefined;
 
     const latestOffset = async (start: Offset) =>
@@ -28,12 +28,20 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
     return {
       // The source may limit each batch, so the only way to find its end is to follow its offsets.
       async limitToAvailable(start) {
-        plannedEnds = [];
-        for (let from = start, end = await latestOffset(from); !sameOffset(from, end); end = await latestOffset(from)) {
-          plannedEnds.push(end);
-          from = end;
+        const ends: Offset[] = [];
+        for (let from = start, end = await latestOffset(from); !sameOffset(from, end); ) {
+          ends.push(end);
+          const next = await latestOffset(end);
+          // A source that keeps changing always has a next offset. If its answer for `from` has changed too, then no limit
+          // had shortened that answer, which was therefore its end.
+          if (!sameOffset(end, next) && !sameOffset(end, await latestOffset(from))) break;
+          [from, end] = [end, next];
           await setImmediate(undefined, { signal });
         }
+        plannedEnds = ends;
+      },
+      removeLimit() {
+        plannedEnds = undefined;
       },
       async poll(start) {
         if (plannedEnds === undefined) return latestOffset(start);
@@ -45,7 +53,7 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
         return sameOffset(latest, start) ? end : latest;
       },
       async hasMore(end) {
-        return !sameOffset(end, plannedEnds === undefined ? await latestOffset(end) : (plannedEnds.at(-1) ?? end));
+        return !sameOffset(end, plannedEnds?.at(-1) ?? end);
       },
       async read(start, end) {
         const [from, to] = structuredClone([start ?? undefined, end]);

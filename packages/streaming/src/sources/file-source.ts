@@ -136,7 +136,7 @@ class FileReader implements SourceReader<unknown> {
   /** The files about whose modification this run has warned. */
   readonly #modified = new Set<string>();
   #position: Offset = null;
-  /** With `availableNow`, the listing at the start of the query. */
+  /** The listing that `limitToAvailable` has fixed. */
   #frozenListing: readonly InputFile[] | undefined;
   #hasMore = false;
   #pending: { readonly name: string; readonly entry: FileEntry } | undefined;
@@ -148,6 +148,10 @@ class FileReader implements SourceReader<unknown> {
 
   async limitToAvailable(): Promise<void> {
     this.#frozenListing = await listDirectory(this.#query.context, this.#settings, true);
+  }
+
+  removeLimit(): void {
+    this.#frozenListing = undefined;
   }
 
   async poll(start: Offset): Promise<Offset> {

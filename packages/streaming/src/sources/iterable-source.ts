@@ -17,6 +17,8 @@ type Rows<T> = AsyncIterable<T> | Iterable<T>;
 /** An iterable cannot tell what it holds, so with `availableNow` it is finished once it has been silent this long. */
 const SILENCE_MS = 1000;
 const SILENCE_CHECK_MS = 10;
+/** The stream of a join waits at most this long in total for the first rows of a table, which may never be silent. */
+const TABLE_WAIT_MS = 5000;
 
 /**
  * Creates a source of the rows of an async iterable, in order. The driver reads at most two batches ahead of the sink,
@@ -70,6 +72,7 @@ class IterableReader<T> implements SourceReader<T> {
   #failure: { readonly error: unknown } | undefined;
   #endsWhenSilent = false;
   #isDraining = false;
+  #tableWaitMs = TABLE_WAIT_MS;
 
   constructor(query: ReaderContext, rows: Rows<T>, maxRows: number) {
     this.#query = query;
@@ -104,9 +107,17 @@ class IterableReader<T> implements SourceReader<T> {
 
   async hasMore(end: Offset): Promise<boolean> {
     const taken = this.#pending?.rows.length ?? 0;
+    if (parseOffset(end)[1] !== undefined || this.#buffer.length > taken) return true;
+    if (this.#tableWaitMs <= 0 || this.#isDraining) return false;
     if (!this.#isReading) void this.#readAhead();
+    const startedAt = performance.now();
     await this.#waitForRows(taken);
-    return parseOffset(end)[1] !== undefined || this.#buffer.length > taken;
+    const hasMore = this.#buffer.length > taken;
+    // After the first silence, only the rows that the iterable has ready count as written.
+    this.#tableWaitMs = hasMore ? this.#tableWaitMs - (performance.now() - startedAt) : 0;
+    if (hasMore && this.#tableWaitMs <= 0)
+      this.#query.warn("starts to join a table whose iterable has not been silent yet, so the table may lack keys");
+    return hasMore;
   }
 
   async replan(start: Offset, end: Offset): Promise<Offset> {

@@ -26,6 +26,9 @@ export class MemorySource<T> extends BuiltInSource<T> {
       limitToAvailable: async () => {
         limit = this.#rows.length;
       },
+      removeLimit: () => {
+        limit = Number.POSITIVE_INFINITY;
+      },
       poll: async (start) => {
         const end = Math.min(limit, this.#rows.length);
         return end > this.#position(start) ? end : start;

@@ -15,7 +15,8 @@ import type { Offset } from "../core/log-records.js";
 export interface CustomSource<T, O = unknown> {
   /**
    * Returns the offset at which the next batch ends. Return `start`, or undefined, if there is nothing new. `start` is
-   * undefined before the first batch. The method may be called several times with the same `start`.
+   * undefined before the first batch. The method may be called several times with the same `start`. If it limits
+   * the size of a batch, it must then return the same offset for a full batch.
    */
   latestOffset(start: O | undefined): O | undefined | PromiseLike<O | undefined>;
   /** Returns the rows between two offsets. After a crash it is called again, and must return the same rows. */
@@ -46,11 +47,13 @@ export interface SourceLog {
 export interface SourceReader<T> {
   /** Makes later polls ignore rows that arrive after this call. */
   limitToAvailable(start: Offset): Promise<void>;
+  /** Undoes `limitToAvailable`. It is not defined for a source that cannot tell where it ends. */
+  removeLimit?(): void;
   /** Returns the end of the next batch, or `start`. All rows up to `start` are committed. */
   poll(start: Offset): Promise<Offset>;
   /** Returns the end of an unfinished batch under the source's current limits. Without this method, it stays `end`. */
   replan?(start: Offset, end: Offset): Promise<Offset>;
-  /** Whether a limit has kept the last poll, which returned `end`, from reaching the end of the source. */
+  /** Whether the size of a batch has kept the last poll, which returned `end`, from reaching all available rows. */
   hasMore?(end: Offset): Promise<boolean>;
   /** Called after each commit. It never rejects. */
   committed?(offset: Offset): Promise<void>;

@@ -1,6 +1,7 @@
 /**
  * Detects that a restarted query computes keys or state of another type than its checkpoint holds. Types do not exist at
- * run time, so each batch records those of a few values, as text such as "value.sum: number".
+ * run time, so each batch records those of a few values, as text such as "value.sum: number". Unchanged code
+ * can have values of several types, so a difference is only a reason to warn.
  */
 
 import { isRecord } from "volley/extend";

@@ -1,0 +1,60 @@
+/** Reduces the rows of a batch to one change for each key of a table. */
+
+import { isDeepStrictEqual } from "node:util";
+import { type Partitioner, type RDD, VolleyError } from "volley";
+import { isRecord, showValue, warnOnce } from "volley/extend";
+
+/** Totals have no order, and are ranked instead: by the time of their window, or all alike if they have none. */
+export type TableRow = [key: unknown, value: unknown, rank?: number];
+
+type Pairs = RDD<[unknown, unknown]>;
+type Version = [partition: number, index: number, value: unknown, rank: number | undefined];
+
+/** Returns the last value of each key, in the order of the partitions and of their rows. Null deletes the key. */
+export function lastValues(rows: Pairs, partitioner: Partitioner, onRepeat?: () => void): Pairs {
+  const versions = rows.mapPartitionsWithIndex(numberVersions);
+  return versions.reduceByKey(later.bind(undefined, onRepeat), partitioner).mapValues((version) => version[2]) as Pairs;
+}
+
+/**
+ * Returns the changes for a sink that leaves a column as it is if a value lacks that field. A change has the effect of all
+ * of its key's rows, so that the sink's table does not depend on which rows share a batch.
+ */
+export function mergedChanges(rows: Pairs, partitioner: Partitioner): RDD<unknown> {
+  return rows.mapPartitionsWithIndex(numberVersions).groupByKey(partitioner).map(mergeVersions);
+}
+
+function mergeVersions([key, versions]: [unknown, Version[]]) {
+  let value: unknown = null;
+  let wasDeleted = false;
+  for (const [, , next] of versions.toSorted(compare)) {
+    if (next === null) wasDeleted = true;
+    if (isRecord(value) && isRecord(next))
+      value = { ...value, ...Object.fromEntries(Object.entries(next).filter(([, field]) => field !== undefined)) };
+    else value = next;
+  }
+  return wasDeleted && value !== null ? { key, value, wasDeleted } : { key, value };
+}
+
+function* numberVersions(partition: number, rows: Iterable<TableRow>): Generator<[string, Version]> {
+  let index = 0;
+  for (const [key, value, rank] of rows) {
+    if (key !== null && key !== undefined) yield [key as string, [partition, index++, value ?? null, rank]];
+    else warnOnce("a table ignores the rows whose key is null or undefined. Filter them out to silence this warning");
+  }
+}
+
+function later(onRepeat: (() => void) | undefined, a: Version, b: Version): Version {
+  onRepeat?.();
+  return compare(a, b) > 0 ? a : b;
+}
+
+function compare(a: Version, b: Version): number {
+  if (a[3] === undefined || b[3] === undefined) return a[0] - b[0] || a[1] - b[1];
+  if (a[3] !== b[3] || isDeepStrictEqual(a[2], b[2])) return a[3] - b[3];
+  throw new VolleyError(
+    "INVALID_DATA",
+    `toTable got the totals ${showValue(a[2])} and ${showValue(b[2])} for one key, and they have no order. ` +
+      "Give toTable the key of groupByKey, or group by the key of the table",
+  );
+}
