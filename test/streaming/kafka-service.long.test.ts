@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "v
 import type { BadRecord } from "volley";
 import { postgresSink } from "volley/postgres";
 import {
-  type BadKafkaRecord,
+  type BadStreamRecord,
   type DataStream,
   foreachBatch,
   type KafkaMessage,
@@ -224,7 +224,7 @@ describe("typed records", () => {
   const SECOND = { ...FIRST, id: -(2n ** 63n), tags: new Map(), sizes: [], parent: FIRST };
 
   it("waits for a registry that is down or rejects the credentials, and never takes that for a bad record", async () => {
-    const badRecordSink = memorySink<BadKafkaRecord>();
+    const badRecordSink = memorySink<BadStreamRecord>();
     const values = (options: object, retryTimeout: number) => {
       const value = { format: "avro", registry: schemaRegistry({ url: server.url, ...options }) } as const;
       return run(readStream(context(), kafkaSource({ ...from("avro"), value, retryTimeout })), { badRecordSink });
@@ -390,7 +390,7 @@ describe("typed records", () => {
     await expect(run(ids)).rejects.toThrow(/partition 0, offset 1: .*magic byte.*badRecordSink/s);
 
     const dead = kafkaSink(to("dead"));
-    const crashing: Sink<BadKafkaRecord> = {
+    const crashing: Sink<BadStreamRecord> = {
       addBatch: async (...batch) => {
         await dead.addBatch(...batch);
         throw new Error("crash");
@@ -450,7 +450,7 @@ it("a record that is too large goes to badRecordSink, also if the query crashes 
   const options = { sink: kafkaSink(to("small")), checkpointLocation: newDirectory() };
   const crashing = foreachBatch(() => Promise.reject(new Error("crash")));
   await expect(run(readStream(context(), source), { ...options, badRecordSink: crashing })).rejects.toThrow("crash");
-  const badRecordSink = memorySink<BadKafkaRecord>();
+  const badRecordSink = memorySink<BadStreamRecord>();
   await run(readStream(context(), source), { ...options, badRecordSink });
   expect(allRows(badRecordSink).map(({ value }) => String(value))).toEqual([rows[7]!.value, rows[27]!.value]);
   expect(allRows(badRecordSink)[0]!.headers.map(({ key, value }) => `${key}=${value}`)).toContain("row=7");

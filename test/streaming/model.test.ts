@@ -9,7 +9,18 @@ import { Prng } from "@volley/engine/lib/prng.js";
 import { expect, it } from "vitest";
 import type { DataStream, Sink } from "volley/streaming";
 import { AVAILABLE_NOW, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
-import { contentsAfter, DELAY_MS, drawProgram, ENDINGS, LOGS, type Output, type Row, randomRounds, SINKS, STEPS } from "./model.ts";
+import {
+  contentsAfter,
+  DELAY_MS,
+  drawProgram,
+  ENDINGS,
+  LOGS,
+  type Output,
+  type Row,
+  randomRounds,
+  SINKS,
+  STEPS,
+} from "./model.ts";
 
 const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
@@ -29,7 +40,9 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
   const [directory, random] = [newDirectory(), Prng.fromParts(seed, 1)];
   const data = perInput(() => randomRounds(random, rounds.length));
   const fixed = randomRounds(random, 1).flat();
-  const logs = perInput((input) => LOGS[program.logs[input].kind]!(join(directory, input), program.logs[input].numPartitions));
+  const logs = perInput((input) =>
+    LOGS[program.logs[input].kind]!(join(directory, input), program.logs[input].numPartitions),
+  );
   const target = SINKS[program.sink]!.open(context(), join(directory, "output"), effect);
 
   async function run({ limits, numPartitions, isAvailableNow, crash, crashAfter }: (typeof rounds)[0][0]) {
@@ -38,7 +51,8 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
       if (point === crash && batches === crashAfter) throw new Error("a planned crash");
     };
     const read = perInput((input) => logs[input].read(context(), limits[input]).name(input));
-    const timed = (rows: DataStream<Row>) => rows.withWatermark((row) => row.time, DELAY_MS).filter(({ id }) => id >= 0);
+    const timed = (rows: DataStream<Row>) =>
+      rows.withWatermark((row) => row.time, DELAY_MS).filter(({ id }) => id >= 0);
     const others = { context: context(), fixed, changes: () => read.changes, right: () => timed(read.right) };
     const start = read.rows.transform((rdd) => {
       reach("computing");

@@ -65,7 +65,18 @@ interface Ending {
 
 /** No row is this much older than an earlier one, so none is late. */
 export const DELAY_MS = 20_000;
-const KEYS = ["a", "b", 1, "1", null, ["a", 1], ["a", "1"], ["a", null], { shop: 1, user: "a" }, { shop: 1, user: null }];
+const KEYS = [
+  "a",
+  "b",
+  1,
+  "1",
+  null,
+  ["a", 1],
+  ["a", "1"],
+  ["a", null],
+  { shop: 1, user: "a" },
+  { shop: 1, user: null },
+];
 
 const label = (value: unknown) => JSON.stringify(value);
 const matches = (a: Row, b: Row) => label(a.key) === label(b.key) && !label(a.key).includes("null");
@@ -109,7 +120,10 @@ const lookupJoin = (joinType: "inner" | "left"): Step => ({
 const twice = (row: Row) => [row, joined(row, "again")];
 
 export const STEPS: Record<string, Step> = {
-  filter: { stream: (rows) => rows.filter(({ id }) => id % 5 > 0), array: (rows) => rows.filter(({ id }) => id % 5 > 0) },
+  filter: {
+    stream: (rows) => rows.filter(({ id }) => id % 5 > 0),
+    array: (rows) => rows.filter(({ id }) => id % 5 > 0),
+  },
   flatMap: { stream: (rows) => rows.flatMap(twice), array: (rows) => rows.flatMap(twice) },
   mapAsync: { stream: (rows) => rows.mapAsync(async (row) => row), array: (rows) => rows },
   dropDuplicates: { stream: (rows) => rows.dropDuplicates((row) => row.id), array: firstOfEachId },
@@ -156,7 +170,9 @@ const intervalJoin = (joinType: "inner" | "left"): Ending => ({
       .map(([left, other]) => ({ key: `${left.id} ${other?.id}`, value: Object.assign(left, joined(left, 1)).value })),
   array: (rows, { right }) =>
     rows.flatMap((left) => {
-      const near = right.filter((row) => matches(left, row) && row.time >= left.time - 2000 && row.time <= left.time + 6000);
+      const near = right.filter(
+        (row) => matches(left, row) && row.time >= left.time - 2000 && row.time <= left.time + 6000,
+      );
       const others = near.length === 0 && joinType === "left" ? [undefined] : near;
       return others.map((other) => ({ key: `${left.id} ${other?.id}`, value: joined(left, 1).value }));
     }),
@@ -204,7 +220,10 @@ export const ENDINGS: Record<string, Ending> = {
   windows: {
     modes: ["append", "update", "complete"],
     stream: (rows) =>
-      windowIds(rows).map(({ key, window, value }) => ({ key: `${label(key)} ${window.start}`, value: idsOf(value.ids) })),
+      windowIds(rows).map(({ key, window, value }) => ({
+        key: `${label(key)} ${window.start}`,
+        value: idsOf(value.ids),
+      })),
     array: (rows) => windows(rows).map(({ key, start, value }) => ({ key: `${key} ${start}`, value })),
   },
   latestWindow: {
@@ -336,7 +355,8 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
           utimesSync(join(path, name), count, count);
         }
       },
-      read: (context, limit) => readStream(context, fileSource<Row>(path, { format: "json", maxFilesPerTrigger: limit })),
+      read: (context, limit) =>
+        readStream(context, fileSource<Row>(path, { format: "json", maxFilesPerTrigger: limit })),
     };
   },
 };
@@ -364,7 +384,9 @@ export function drawProgram(seed: number) {
   const ending = pick(Object.keys(ENDINGS));
   const { modes, isTable } = ENDINGS[ending]!;
   const outputMode = pick(modes);
-  const effect = ({ append: "adds", update: "updates", complete: "replaces" } as const)[isTable ? "update" : outputMode];
+  const effect = ({ append: "adds", update: "updates", complete: "replaces" } as const)[
+    isTable ? "update" : outputMode
+  ];
   const sink = pick(Object.keys(SINKS).filter((name) => SINKS[name]!.effects.includes(effect)));
   const log = () => ({ kind: pick(Object.keys(LOGS)), numPartitions: 1 + random.nextInt(3) });
   const logs = { rows: log(), changes: log(), right: log() };

@@ -84,9 +84,9 @@ export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
-export { loadScope } from "./load-scope.js";
-/** @internal */
 export { withLinePositions } from "./line-positions.js";
+/** @internal */
+export { loadScope } from "./load-scope.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */

@@ -43,11 +43,11 @@ export { FORMAT_OPTIONS } from "./options.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
-export { readDelta, readIceberg, readRecordFiles, readRecords } from "./read-records.js";
+export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
 /** @internal */
-export { checkDeltaSave, saveAsDeltaTable, saveDelta, withEncodedDeltaRows } from "./save-delta.js";
+export { checkDeltaSave, saveAsDeltaTable, saveDelta, trialDeltaSave, withEncodedDeltaRows } from "./save-delta.js";
 /** @internal */
-export { checkSaveOptions, saveRecords } from "./save-records.js";
+export { checkSaveOptions, saveRecords, trialSave } from "./save-records.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */
@@ -59,5 +59,7 @@ export type {
   TableType,
   TableValue,
 } from "./table/table-snapshot.js";
+/** @internal */
+export type { TrialWrite } from "./trial-write.js";
 /** @internal */
 export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";

@@ -1,6 +1,7 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
 import {
+  type BadRecord,
   type DeltaLogOptions,
   type FileFormat,
   type IcebergOptions,
@@ -34,7 +35,13 @@ import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { checkedIcebergOptions, ICEBERG_OPTIONS } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
 import { FORMAT_OPTIONS, GivenOptions } from "./options.js";
-import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
+import {
+  findReference,
+  type InputPartition,
+  type ReadSettings,
+  readPartition,
+  readPartitionWithBadRecords,
+} from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
@@ -73,6 +80,23 @@ export function readRecordFiles<T>(
   options: ReadCsvOptions<T>,
 ): RDD<T> {
   return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, options) as RDD<T>;
+}
+
+/** Like `readRecordFiles`, but returns `{ row }` for each good record, and every bad record among them. */
+export function readRecordsOrBad(
+  context: VolleyContext,
+  format: FileFormat,
+  files: readonly InputFile[],
+  method: string,
+  options: ReadCsvOptions<unknown>,
+): RDD<{ row: unknown } | BadRecord> {
+  const settings = readSettings(context, format, new GivenOptions(method, options));
+  const { minPartitions = 1 } = options;
+  const encoding = settings.transcodedFrom;
+  const listed = encoding === undefined ? files : files.map((file) => ({ ...file, encoding }));
+  const plan = (planner: Planner) =>
+    planPartitions(context, planner, listed, { minPartitions, packedMin: minPartitions }, settings);
+  return createSource(context, plan, readPartitionWithBadRecords.bind(undefined, settings), { name: method });
 }
 
 function recordSource(

@@ -1,6 +1,6 @@
 /** The part of `readRecords` that runs in tasks. */
 
-import type { BadRecordsOption, FileFormat } from "volley";
+import type { BadRecord, BadRecordsOption, FileFormat } from "volley";
 import type { FileRange, InputFile } from "volley/extend";
 import { arrowReader } from "./arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "./csv/csv-reader.js";
@@ -35,11 +35,30 @@ export function readerOf({ format }: Pick<FormatSettings, "format">): FormatRead
 
 export function readPartition(
   settings: ReadSettings,
-  { ranges, reference }: InputPartition,
+  input: InputPartition,
   _partition: number,
   usedFields?: readonly string[],
 ): Iterable<unknown> {
-  const context = { ...settings, reference, usedFields, badRecords: new BadRecords(settings.badRecords) };
+  return readRanges(settings, input, new BadRecords(settings.badRecords), usedFields);
+}
+
+/** Yields `{ row }` for each good record, and each bad record itself. */
+export function* readPartitionWithBadRecords(settings: ReadSettings, input: InputPartition) {
+  const bad: BadRecord[] = [];
+  for (const row of readRanges(settings, input, new BadRecords({ add: (record) => bad.push(record) }, true))) {
+    if (bad.length > 0) yield* bad.splice(0);
+    yield { row };
+  }
+  yield* bad;
+}
+
+function readRanges(
+  settings: ReadSettings,
+  { ranges, reference }: InputPartition,
+  badRecords: BadRecords,
+  usedFields?: readonly string[],
+): Iterable<unknown> {
+  const context = { ...settings, reference, usedFields, badRecords };
   const read = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
   function* readAll() {
     for (const range of ranges) yield* read(range);

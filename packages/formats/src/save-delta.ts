@@ -25,9 +25,10 @@ import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transactio
 import { GivenOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
-import { rowTypeFinder } from "./save-records.js";
+import { isWholeType, rowTypeFinder } from "./save-records.js";
 import { validated } from "./save-task.js";
 import type { TableField } from "./table/table-snapshot.js";
+import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
 import { columnValuesEncoder } from "./write/column-values.js";
 import { encodeInMemory } from "./write/part-files.js";
 
@@ -94,6 +95,24 @@ export async function saveDelta(
   } catch (error) {
     throw withCallSite(error, site);
   }
+}
+
+/** Prepares a trial of `saveDelta`. */
+export async function trialDeltaSave(
+  call: DeltaCall,
+  rdd: RDD<unknown>,
+  options: SaveDeltaOptions,
+): Promise<TrialWrite> {
+  const schema = new GivenOptions(call.site.operator, options).schema();
+  const transaction = new DeltaTransaction(call, { name: "WRITE", options });
+  await transaction.begin();
+  const addsColumns = !transaction.exists || options.mergeSchema === true;
+  const rowType = addsColumns ? await commonRowType(rdd, { format: "parquet", schema }, isWholeType) : NO_FIELDS;
+  if (!transaction.exists && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
+  const layout = transaction.layoutFor(deltaFields(rowType));
+  const validate = validated.bind(undefined, schema);
+  const attempt = attemptWith.bind(undefined, (batches, output) => writeDataFiles(validate, batches, output, layout));
+  return addsColumns ? { attempt, rowType } : { attempt };
 }
 
 function deltaFields({ fields }: StructType): TableField[] {

@@ -24,8 +24,9 @@ import { FORMAT_OPTIONS, GivenOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { saveLayout, storedColumns } from "./save-layout.js";
 import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
-import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
+import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";
+import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
 import { showsDateStyle } from "./write/column-text.js";
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
@@ -80,6 +81,29 @@ export async function saveRecords(
  */
 export function checkSaveOptions(format: FileFormat, method: string, options: object): void {
   saveSettings(format, new GivenOptions(method, options));
+}
+
+/** Prepares a trial of a save to a new directory. */
+export async function trialSave(
+  rdd: RDD<unknown>,
+  format: FileFormat,
+  method: string,
+  options: object,
+): Promise<TrialWrite> {
+  const settings = { ...saveSettings(format, new GivenOptions(method, options)), compression: undefined };
+  const keys = settings.partitionBy.map((name) => ({ name, type: undefined }));
+  const needsColumns = format !== "json" || keys.length > 0;
+  const rowType = needsColumns ? await commonRowType(rdd, settings, isWholeType) : NO_FIELDS;
+  if (needsColumns && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
+  const target = { method, keys, files: [], isTargetEmpty: false, reference: undefined };
+  const layout = saveLayout({ type: rowType, isComplete: true }, target, settings);
+  const attempt = attemptWith.bind(undefined, (batches, output) => writePartition(settings, batches, output, layout));
+  return needsColumns ? { attempt, rowType } : { attempt };
+}
+
+/** Whether no row can add a field or a type to this one. */
+export function isWholeType(type: StructType): boolean {
+  return !keepsOtherFields(type) && !containsKind(type, "unknown");
 }
 
 function saveSettings(format: FileFormat, given: GivenOptions): SaveSettings {

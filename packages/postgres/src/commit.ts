@@ -35,24 +35,41 @@ export async function rejectCascades(connection: Connection, target: Table): Pro
     throw invalid(`cannot overwrite ${target.name}: a foreign key would delete or change rows of ${other.name} too`);
 }
 
+/** Runs `write` in the transaction of a save. */
 export async function commitRows(
   connection: Connection,
   plan: SavePlan,
-  staged: readonly StagedRows[],
+  write: () => Promise<void>,
   { url, mode, signal }: SaveToPostgresOptions,
   beforeInsert: BeforeInsert | undefined,
 ): Promise<void> {
   await connection.begin("BEGIN ISOLATION LEVEL READ COMMITTED");
   if ((await beforeInsert?.(connection, plan.target)) === false) return void (await connection.query("ROLLBACK"));
-  if (mode === "upsert") {
-    await rejectDuplicateKeys(connection, plan, staged);
-    await lockForUpsert(connection, plan, staged);
-  }
   // Unlike TRUNCATE, DELETE leaves the rows to running readers. The lock blocks only other writers.
   if (mode === "overwrite")
     await connection.query(
       `LOCK TABLE ${plan.target.name} IN SHARE ROW EXCLUSIVE MODE; DELETE FROM ${plan.target.name}`,
     );
+  await write();
+  const [{ id }] = await connection.query<[{ id: string }]>("SELECT txid_current()::text AS id");
+  if (signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
+  try {
+    await connection.query("COMMIT");
+  } catch (error) {
+    if (!VolleyError.is(error, "POSTGRES_UNAVAILABLE") || !(await hasCommitted(url, plan.purpose, id))) throw error;
+  }
+}
+
+/** Applies staged rows to the target. */
+export async function moveRows(connection: Connection, plan: SavePlan, staged: readonly StagedRows[]): Promise<void> {
+  if (plan.key.length > 0) {
+    await rejectDuplicateKeys(
+      connection,
+      plan,
+      staged.filter(({ isDeletion }) => !isDeletion),
+    );
+    await lockForUpsert(connection, plan, staged);
+  }
   // Deletions come first, because they may free a unique value that another row needs.
   const deletions = staged.filter(({ isDeletion }) => isDeletion);
   if (deletions.length > 0) await deleteRows(connection, plan, await stagedTags(connection, plan, deletions));
@@ -66,13 +83,6 @@ export async function commitRows(
     plan.target.columns.filter(({ name, sequence }) => sequence !== null && rows!.omitted.includes(name)).length;
   for (const groups of [...byOmitted.values()].sort((a, b) => drawn(a) - drawn(b)))
     await insertRows(connection, plan, groups);
-  const [{ id }] = await connection.query<[{ id: string }]>("SELECT txid_current()::text AS id");
-  if (signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
-  try {
-    await connection.query("COMMIT");
-  } catch (error) {
-    if (!VolleyError.is(error, "POSTGRES_UNAVAILABLE") || !(await hasCommitted(url, plan.purpose, id))) throw error;
-  }
 }
 
 /** Returns the tags of the groups, after checking that the staging table still has their rows. */

@@ -109,7 +109,8 @@ interface ServerError extends Error, Partial<Record<"code" | "severity" | "detai
 function codeOfSqlState(state: string): VolleyError["code"] {
   if (/^(28|42501)/.test(state)) return "UNAUTHORIZED";
   if (/^(42P01|3D000|3F000)/.test(state)) return "POSTGRES_TABLE_NOT_FOUND";
-  if (/^2[23]/.test(state)) return "INVALID_DATA";
+  // 54000 is a value that exceeds a limit, such as that of an entry of an index.
+  if (/^(2[23]|54000)/.test(state)) return "INVALID_DATA";
   return /^(08|40|53|57P|58)/.test(state) ? "POSTGRES_UNAVAILABLE" : "POSTGRES_QUERY_FAILED";
 }
 

@@ -48,6 +48,8 @@ export interface SaveToPostgresOptions {
   readonly key?: string | readonly string[] | undefined;
   /** A zod object that validates the rows. Its output is written, so other fields are dropped. */
   readonly schema?: RowSchema | undefined;
+  /** The `json` or `jsonb` columns whose values are JSON text, which the server parses. By default, text is a JSON string. */
+  readonly jsonText?: readonly string[] | undefined;
   /** Aborting it before the commit cancels the save, which then rejects with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -61,6 +63,7 @@ const RULES = {
   query: [isText, "an SQL statement"],
   values: [Array.isArray, "an array"],
   columns: [isNames, "an array of column names"],
+  jsonText: [isNames, "an array of column names"],
   where: [isText, "an SQL condition"],
   partitionColumn: [isText, "the name of a column"],
   numPartitions: [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"],

@@ -5,6 +5,7 @@ import {
   createSourceAsync,
   declareRowType,
   type Field,
+  loadScope,
   type Planner,
   type Splits,
   typeOfSchema,
@@ -53,6 +54,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
   const settings = { ...options, columns: options.columns?.slice(), numPartitions };
   const purpose = `read table ${quoteName(options.table)}`;
 
+  const loaded = loadScope.getStore();
   let fields: Field[] = [];
   // The RDD's lineage refers to this function for as long as the RDD can be computed.
   const splits = (): Promise<ReadSplit[]> =>
@@ -68,6 +70,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
         const planned = await planTable(connection, table, settings, snapshot?.id);
         if (planned.length > 1) releaseWhenCollected(splits, snapshot!);
         else snapshot?.release();
+        if (snapshot !== undefined) loaded?.addEventListener("abort", snapshot.release);
         return planned;
       } catch (error) {
         snapshot?.release();

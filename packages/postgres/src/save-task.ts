@@ -19,6 +19,7 @@ export interface SavePlan {
   readonly staging: StagingTable;
   /** The key columns of an upsert. It is empty in the other modes. */
   readonly key: readonly string[];
+  readonly jsonText: readonly string[];
 }
 
 /** The rows of one attempt that leave the same columns to their defaults or, in an update, unchanged. */
@@ -34,6 +35,8 @@ export interface StagedRows {
 interface Change {
   readonly key: unknown;
   readonly value: unknown;
+  /** Whether the key was deleted before it got this value. */
+  readonly wasDeleted?: true;
 }
 
 /** `plans` holds one row, the plan. */
@@ -47,55 +50,60 @@ export async function stageRows(
   const rows: SavePlan[] = [];
   for await (const batch of plans) rows.push(...batch.rows());
   const plan = rows[0]!;
-  const { schema, name } = plan.staging;
-  const encoder = new CopyEncoder(plan, rowSchema);
+  const { name } = plan.staging;
+  const encoder = new CopyEncoder(plan, rowSchema, isTable);
   const connection = await Connection.openForTask(url, plan.purpose, `BEGIN; SET LOCAL application_name = ${name}`);
   // A statement starts only when its rows are ready. The time of the user's functions would count toward statement_timeout.
-  const copy = async (chunk: string) => {
-    const statement = loadPeer("pg-copy-streams").from(`COPY ${schema}.${name} FROM STDIN`);
-    await pipeline([chunk], connection.client.query(statement)).catch((error: unknown) => {
-      throw connection.convertError(error);
-    });
-  };
   let chunk = "";
   for await (const batch of batches) {
     for (const row of batch.rows()) {
-      chunk += isTable ? encoder.encodeChange(row as Change) : encoder.encode(row);
+      chunk += encoder.encode(row);
       if (chunk.length < CHUNK_CHARACTERS) continue;
-      await copy(chunk);
+      await copyLines(connection, plan, chunk);
       chunk = "";
     }
   }
-  if (chunk !== "") await copy(chunk);
+  if (chunk !== "") await copyLines(connection, plan, chunk);
   await connection.query("COMMIT");
   return [...encoder.groups.values()];
 }
 
-class CopyEncoder {
+export async function copyLines(connection: Connection, { staging }: SavePlan, lines: string): Promise<void> {
+  const statement = loadPeer("pg-copy-streams").from(`COPY ${staging.schema}.${staging.name} FROM STDIN`);
+  await pipeline([lines], connection.client.query(statement)).catch((error: unknown) => {
+    throw connection.convertError(error);
+  });
+}
+
+export class CopyEncoder {
   /** The groups by the names of their omitted columns. */
   readonly groups = new Map<string, StagedRows>();
   readonly #plan: SavePlan;
   readonly #schema: ZodSchema | undefined;
+  readonly #isTable: boolean;
   readonly #known: ReadonlySet<string>;
   readonly #columns;
 
-  constructor(plan: SavePlan, schema: ZodSchema | undefined) {
+  constructor(plan: SavePlan, schema: ZodSchema | undefined, isTable: boolean) {
     const { columns } = plan.target;
     this.#plan = plan;
     this.#schema = schema;
+    this.#isTable = isTable;
     this.#known = new Set(columns.map(({ name }) => name));
     this.#columns = columns
       .filter(({ isGenerated }) => !isGenerated)
-      .map((column) => ({ ...column, format: copyFormatter(column.type) }));
+      .map((column) => ({
+        ...column,
+        format: copyFormatter(plan.jsonText.includes(column.name) ? "text" : column.type),
+      }));
   }
 
-  /** Returns the line of a row. */
+  /** Returns the lines of a row or of a change. */
   encode(row: unknown): string {
-    return this.#line(this.#checked(row));
+    return this.#isTable ? this.#encodeChange(row as Change) : this.#line(this.#checked(row));
   }
 
-  /** Returns the line of a changed row, or of a deleted key. */
-  encodeChange({ key, value }: Change): string {
+  #encodeChange({ key, value, wasDeleted }: Change): string {
     const { purpose } = this.#plan;
     const columns = this.#keyColumns(key);
     if (value === null) return this.#line(columns, true);
@@ -105,7 +113,7 @@ class CopyEncoder {
       if (!keysEqual(row[name], part) && (typeof part === "object" || String(row[name]) !== String(part)))
         throw invalidValue(purpose, name, row[name], `it differs from the row's key in the table, ${showValue(key)}`);
     }
-    return this.#line(row);
+    return (wasDeleted ? this.#line(columns, true) : "") + this.#line(row);
   }
 
   #keyColumns(given: unknown): PostgresRow {

@@ -9,10 +9,10 @@ import {
   type ZodSchema,
 } from "volley/extend";
 import { findTable, missingColumn, type Table } from "./catalog.js";
-import { type BeforeInsert, commitRows, rejectCascades } from "./commit.js";
+import { type BeforeInsert, commitRows, moveRows, rejectCascades } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { requireStorableField } from "./format-values.js";
-import { type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
+import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
 import { type SavePlan, stageRows } from "./save-task.js";
 import { createStagingTable, dropStagingTable, newStagingTable, TAG_COLUMN } from "./staging-table.js";
 import { requireUniqueKey } from "./upsert.js";
@@ -32,7 +32,7 @@ import { requireUniqueKey } from "./upsert.js";
  * @see Spark's DataFrameWriter.jdbc, which commits each partition separately
  */
 export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: SaveToPostgresOptions): Promise<void> {
-  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "key", "schema", "signal"]);
+  validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "key", "schema", "jsonText", "signal"]);
   const options = { ...given, key: given.key && upsertKey("saveToPostgres", given) };
   return withRdd(rows, "saveToPostgres", options, (rdd) => saveRows(rdd, options, "saveToPostgres"));
 }
@@ -60,7 +60,7 @@ export async function saveRows(
     const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined, isTable);
     const staged = await mapBatchesAsync([rdd, plans], stage, { name }).collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
-    await commitRows(connection, plan, staged, options, beforeInsert);
+    await commitRows(connection, plan, () => moveRows(connection, plan, staged), options, beforeInsert);
   } finally {
     // If opening failed, the job has reported that, and there is nothing to remove.
     await opening?.then(
@@ -75,8 +75,8 @@ interface OpenSave {
   readonly plan: SavePlan;
 }
 
-async function openSave(
-  { url, table, mode, schema }: SaveToPostgresOptions,
+export async function openSave(
+  { url, table, mode, schema, jsonText = [] }: SaveToPostgresOptions,
   key: readonly string[],
 ): Promise<OpenSave> {
   loadPeer("pg-copy-streams");
@@ -84,6 +84,11 @@ async function openSave(
   const connection = await Connection.open(url, purpose);
   try {
     const target = await findTable(connection, table);
+    const other = jsonText.find(
+      (name) => !target.columns.some((one) => one.name === name && /^jsonb?$/.test(one.type)),
+    );
+    if (other !== undefined)
+      throw invalid(`jsonText: ${target.name} has no json or jsonb column ${JSON.stringify(other)}`);
     if (schema !== undefined) requireStorableRows(schema as unknown as ZodSchema, target);
     if (mode === "overwrite") await rejectCascades(connection, target);
     if (mode === "upsert") await requireUniqueKey(connection, target, key);
@@ -91,7 +96,7 @@ async function openSave(
     await createStagingTable(connection, staging, target);
     // An upsert runs one statement for each combination of missing fields, and sparse rows have many.
     if (mode === "upsert") await connection.query(`CREATE INDEX ON ${staging.schema}.${staging.name} (${TAG_COLUMN})`);
-    return { connection, plan: { purpose, target, staging, key } };
+    return { connection, plan: { purpose, target, staging, key, jsonText } };
   } catch (error) {
     await connection.close();
     throw error;
@@ -109,7 +114,7 @@ function requireStorableRows(schema: ZodSchema, table: Table): void {
 }
 
 /** Uses a new connection, because the save's own may be lost or in a failed transaction. */
-async function closeSave({ connection, plan: { staging } }: OpenSave, url: string): Promise<void> {
+export async function closeSave({ connection, plan: { staging } }: OpenSave, url: string): Promise<void> {
   await connection.close();
   let cleaner: Connection | undefined;
   try {

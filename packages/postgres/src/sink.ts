@@ -7,6 +7,7 @@ import type { BeforeInsert } from "./commit.js";
 import type { Connection } from "./connection.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
 import { saveRows } from "./save.js";
+import { type BadRow, recordBadRows, recordedBadRows, saveGoodRows } from "./save-good-rows.js";
 
 /** The options of `postgresSink`. With `key`, the mode is "upsert" by default, and otherwise "append". */
 export interface PostgresSinkOptions extends Omit<SaveToPostgresOptions, "signal"> {
@@ -21,6 +22,8 @@ interface CallingQuery {
   readonly batchTimeMs?: number;
   readonly signal: AbortSignal;
   readonly isTable?: boolean | undefined;
+  /** @internal It is defined if the query has a `badRecordSink`. */
+  readonly rejectRows?: ((destination: string, rows: RDD<BadRow>) => void) | undefined;
 }
 
 /** A sink that `writeStream` of `volley/streaming` accepts. */
@@ -31,6 +34,7 @@ export interface PostgresSink<T> {
   addBatch(rdd: RDD<T>, batchId: number, query: CallingQuery): Promise<void>;
 }
 
+const SHOWN_ROW_LENGTH_MAX = 300;
 const BATCHES_TABLE = "volley_streaming_batches";
 
 /** For each run of a query, the last batch that it wrote to each table. */
@@ -44,12 +48,12 @@ const runToBatches = new WeakMap<AbortSignal, Map<string, number>>();
  * For a table from `toTable`, it upserts the value of each changed key and deletes each removed key. The table's key is
  * the value of the `key` column, or an object or array with the values of several.
  *
- * @throws the errors of `saveToPostgres`, from the query
+ * @throws the errors of `saveToPostgres`, from the query. With a `badRecordSink`, the rows that do not fit go there instead
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
  * @example postgresSink({ url, table: "page_views", key: "page" })
  */
 export function postgresSink<T extends object>(given: PostgresSinkOptions): PostgresSink<T> {
-  validateOptions("postgresSink", given, ["url", "table"], ["mode", "key", "schema", "retryTimeout"]);
+  validateOptions("postgresSink", given, ["url", "table"], ["mode", "key", "schema", "jsonText", "retryTimeout"]);
   const timeoutMs = parseDuration(given.retryTimeout ?? "5 minutes", "postgresSink: retryTimeout");
   const mode = given.mode ?? (given.key === undefined ? "append" : "upsert");
   const options = { ...given, mode, key: given.key && upsertKey("postgresSink", { ...given, mode }) };
@@ -71,6 +75,8 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
       if (hasNothingToWrite && checkedRuns.has(query.signal)) return;
       /** An attempt whose connection was lost may have committed the batch. */
       let isRepeated = false;
+      const key = { queryId: query.queryId, batch: `${batchId} ${query.batchTimeMs}` };
+      let badRows: BadRow[] = [];
       const beforeInsert: BeforeInsert = async (connection, table) => {
         const isNew = await recordBatch(connection, table, query, batchId);
         checkedRuns.add(query.signal);
@@ -91,14 +97,40 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
             "restored from a backup, its rows are lost. Pass batchTimeMs on to addBatch, so that the sink can detect that";
           warn(message);
         }
+        badRows = isNew ? [] : await recordedBadRows(connection, table, key);
         return isNew;
       };
-      await retryOutages(() => saveRows(rdd, { ...options, signal }, "postgresSink", { beforeInsert, isTable }), {
+      const requireSink = ([text, error]: BadRow) => {
+        if (query.rejectRows !== undefined) return;
+        const advice = "To set such rows aside, give writeStream a badRecordSink.";
+        throw new VolleyError("INVALID_DATA", `${error}\nThe row is ${text.slice(0, SHOWN_ROW_LENGTH_MAX)}. ${advice}`);
+      };
+      const save = async () => {
+        try {
+          await saveRows(rdd, { ...options, signal }, "postgresSink", { beforeInsert, isTable });
+        } catch (error) {
+          if (!VolleyError.is(error, "INVALID_DATA")) throw error;
+          const beforeCommit = async (connection: Connection, table: Table, rows: BadRow[]) => {
+            // Without a sink for bad rows, this save only looks for the row that the error should name.
+            if (query.rejectRows === undefined) throw error;
+            badRows = rows;
+            if (rows.length > 0) await recordBadRows(connection, table, key, rows);
+          };
+          await saveGoodRows(
+            rdd,
+            { ...options, signal },
+            { isTable, beforeInsert, onFailure: requireSink, beforeCommit },
+          );
+        }
+      };
+      await retryOutages(save, {
         timeoutMs,
         signal,
         isOutage: (error) => VolleyError.is(error, "POSTGRES_UNAVAILABLE"),
         onLongOutage: (error) => warn(`postgresSink is retrying, because it ${(error as Error).message}`),
       });
+      for (const row of badRows) requireSink(row);
+      if (badRows.length > 0) query.rejectRows?.(options.table, rdd.context.parallelize(badRows));
     },
   };
 }

@@ -20,7 +20,12 @@ export type AvroType = (
   | { readonly kind: "array" | "map"; readonly item: AvroType }
   | { readonly kind: "union"; readonly branches: readonly AvroType[] }
   | { readonly kind: "record"; readonly fields: AvroField[] }
-) & { readonly logicalType?: string | undefined; readonly precision?: number; readonly scale?: number };
+) & {
+  /** The full name of a record, an enum or a fixed type. */ readonly name?: string;
+  readonly logicalType?: string | undefined;
+  readonly precision?: number;
+  readonly scale?: number;
+};
 
 /** Which members exist depends on `type`. */
 interface Declaration extends Record<"type" | "items" | "values", unknown> {
@@ -53,7 +58,8 @@ export function parseAvro({ text, references }: SchemaText & { readonly referenc
     }
     const { type, name, namespace = enclosing, logicalType, precision, scale = 0, ...rest } = schema as Declaration;
     const logical = { logicalType, precision, scale };
-    const define = <T extends AvroType>(named: T) => {
+    const define = <T extends AvroType>(unnamed: T) => {
+      const named = { ...unnamed, name: qualify(name, namespace) };
       nameToType.set(qualify(name, namespace), named);
       return named;
     };

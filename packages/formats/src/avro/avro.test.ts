@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { avroDecoder, avroEncoder } from "./avro.js";
-import type { AvroType } from "./avro-schema.js";
+import { type AvroType, parseAvro } from "./avro-schema.js";
 
 const decode = (type: AvroType, ...bytes: number[]) => avroDecoder(type, { kind: "unknown" })(Buffer.from(bytes));
 
@@ -17,4 +17,37 @@ it("rejects a time that no Date holds, and a number that no float holds", () => 
   const largest = [0xfe, ...Array<number>(8).fill(0xff), 0x01];
   expect(() => decode({ kind: "long", logicalType: "timestamp-millis" }, ...largest)).toThrow("cannot hold");
   expect(() => avroEncoder({ kind: "float" }, "a row")(1e300)).toThrow("does not fit");
+});
+
+it("keeps the branch of a union whose records or enums are alike", () => {
+  const record = (name: string, ...more: object[]) => ({
+    type: "record",
+    name,
+    fields: [{ name: "id", type: "int" }, ...more],
+  });
+  const status = (name: string) => ({ type: "enum", name, symbols: ["OPEN"] });
+  const noted = record("Noted", { name: "note", type: ["null", "string"], default: null });
+  const parse = (...branches: object[]) => parseAvro({ text: JSON.stringify(branches), references: [] });
+  const alike = parse(record("shop.Shipped"), record("shop.Cancelled"), status("Order"), status("Ticket"));
+  for (const [type, bytes, value] of [
+    [alike, [0, 14], { "shop.Shipped": { id: 7 } }],
+    [alike, [2, 14], { "shop.Cancelled": { id: 7 } }],
+    [alike, [6, 0], { Ticket: "OPEN" }],
+    [parse(noted, record("Plain")), [2, 14], { id: 7 }],
+  ] as const) {
+    expect(decode(type, ...bytes)).toEqual(value);
+    expect([...avroEncoder(type, "a row")(value)]).toEqual(bytes);
+  }
+  expect(() => avroEncoder(alike, "a row")({ id: 7 })).toThrow("are alike");
+});
+
+it.each([
+  ["int", -(2 ** 31), 4, 0x0f],
+  ["long", -(2n ** 63n), 9, 0x01],
+] as const)("reads and writes the least %s, and rejects a longer varint", (kind, least, fullBytes, lastByte) => {
+  const full = Array<number>(fullBytes).fill(0xff);
+  expect(decode({ kind }, ...full, lastByte)).toBe(least);
+  expect([...avroEncoder({ kind }, "a row")(least)]).toEqual([...full, lastByte]);
+  expect(() => decode({ kind }, ...full, lastByte + 1)).toThrow("bits");
+  expect(() => decode({ kind }, ...full, 0x80, 0)).toThrow("bits");
 });

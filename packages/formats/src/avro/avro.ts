@@ -64,14 +64,20 @@ function compile(root: AvroType) {
     "Avro, in Kafka records and in the manifests of Iceberg tables,",
     "avsc@5",
   );
-  const long = avsc.types.LongType.__with({
-    fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
-    toBuffer: (value: bigint) => Buffer.from(BigInt64Array.of(value).buffer),
-    fromJSON: BigInt,
-    toJSON: Number,
-    isValid: (value: unknown) => typeof value === "bigint",
-    compare: (a: bigint, b: bigint) => Number(a - b),
-  });
+  // avsc would accept a varint of any length, and wrap it around. It hands over those bytes only for a custom long.
+  const integer = (read: (varint: Buffer) => unknown) =>
+    avsc.types.LongType.__with(
+      {
+        fromBuffer: read,
+        toBuffer: toVarint,
+        fromJSON: BigInt,
+        toJSON: Number,
+        isValid: (value: unknown) => typeof value === "bigint" || typeof value === "number",
+        compare: (a: bigint, b: bigint) => Number(a - b),
+      },
+      true,
+    );
+  const [int, long] = [integer(readInt), integer(readLong)];
   // avsc notices the end of its input only afterwards, so a damaged count of items would exhaust the memory.
   const budget = { items: 0 };
   class Counted extends avsc.types.LogicalType {
@@ -94,8 +100,9 @@ function compile(root: AvroType) {
     switch (type.kind) {
       case "long":
         return long;
+      case "int":
       case "enum":
-        return "int";
+        return int;
       case "string":
         // avsc would replace bytes that are not UTF-8.
         return "bytes";
@@ -122,6 +129,49 @@ function compile(root: AvroType) {
   };
   const options = { wrapUnions: true, logicalTypes: { counted: Counted }, assertLogicalTypes: true };
   return { layout: avsc.Type.forSchema(layoutOf(root) as Avsc.Schema, options as never), budget };
+}
+
+function readInt(varint: Buffer): number {
+  if (varint.length > 5 || (varint[4] ?? 0) > 0x0f) throw new Error("an int has more than 32 bits");
+  return smallInteger(varint);
+}
+
+function readLong(varint: Buffer): bigint {
+  if (varint.length <= 7) return BigInt(smallInteger(varint));
+  if (varint.length > 10 || (varint[9] ?? 0) > 1) throw new Error("a long has more than 64 bits");
+  const zigzag = varint.reduceRight((high, byte) => (high << 7n) | BigInt(byte & 0x7f), 0n);
+  return (zigzag >> 1n) ^ -(zigzag & 1n);
+}
+
+/** Decodes a varint of at most seven bytes, which a number holds exactly. */
+function smallInteger(varint: Buffer): number {
+  let zigzag = 0;
+  for (let at = varint.length - 1; at >= 0; at--) zigzag = 128 * zigzag + (varint[at]! & 0x7f);
+  return zigzag % 2 === 0 ? zigzag / 2 : -(zigzag + 1) / 2;
+}
+
+function toVarint(value: number | bigint): Buffer {
+  const bytes: number[] = [];
+  let zigzag = (BigInt(value) << 1n) ^ (BigInt(value) >> 63n);
+  for (; zigzag > 0x7fn; zigzag >>= 7n) bytes.push(Number(zigzag & 0x7fn) | 0x80);
+  return Buffer.from([...bytes, Number(zigzag)]);
+}
+
+/**
+ * Returns the name of a branch whose values could also be those of another branch. Such a value is `{ [name]: value }`, as
+ * in Avro's JSON encoding.
+ */
+function labelOf(branch: AvroType, branches: readonly AvroType[]): string | undefined {
+  const isAlike = (other: AvroType) => {
+    if (branch.kind === "record" && other.kind === "record") {
+      const names = new Set([...branch.fields, ...other.fields].map(({ name }) => name));
+      return names.size === branch.fields.length && names.size === other.fields.length;
+    }
+    if (branch.kind === "enum" && other.kind === "enum")
+      return branch.symbols.some((one) => other.symbols.includes(one));
+    return branch.kind === "fixed" && other.kind === "fixed" && branch.size === other.size;
+  };
+  return branches.some((other) => other !== branch && isAlike(other)) ? branch.name : undefined;
 }
 
 const unionToId = new WeakMap<AvroType, number>();
@@ -175,7 +225,12 @@ function readerOf(type: AvroType, requested: ValueType): Convert {
         new Map(items.map((laid) => [textOf(laid["key"] as Buffer), read(laid["item"] as never)]));
     }
     case "union": {
-      const readers = type.branches.map((branch, at) => [`b${at}`, readerOf(branch, requested)] as const);
+      const readers = type.branches.map((branch, at): [string, Convert] => {
+        const name = labelOf(branch, type.branches);
+        if (name === undefined) return [`b${at}`, readerOf(branch, requested)];
+        const read = readerOf(branch, typeOfPart(requested, { name }));
+        return [`b${at}`, (value) => ({ [name]: read(value) })];
+      });
       return (wrapped: { unwrap(): Laid }) => {
         const laid = wrapped.unwrap();
         const [name, read] = readers.find(([field]) => field in laid)!;
@@ -230,11 +285,9 @@ class Mismatch {
 function lay(type: AvroType, value: unknown, path: string): unknown {
   const all = (parts: unknown[], combine: () => unknown) => parts.find((part) => part instanceof Mismatch) ?? combine();
   if (type.kind === "union") {
-    const tries = type.branches.map((branch) => lay(branch, value, path));
-    const fits = (at: number) => !(tries[at] instanceof Mismatch);
-    // A float is the last choice, because it would round a number that another branch holds exactly.
-    const exact = tries.findIndex((_, at) => fits(at) && type.branches[at]!.kind !== "float");
-    const at = exact >= 0 ? exact : tries.findIndex((_, index) => fits(index));
+    const tries = type.branches.map((branch) => layBranch(branch, labelOf(branch, type.branches), value, path));
+    const fitting = [...tries.keys()].filter((at) => !(tries[at] instanceof Mismatch));
+    const [at = -1] = fitting.sort((a, b) => distance(type.branches[a]!, value) - distance(type.branches[b]!, value));
     return at >= 0
       ? { [branchName(type, at)]: { [`b${at}`]: tries[at] } }
       : (tries.findLast((_, index) => type.branches[index]!.kind !== "null") ?? tries[0]);
@@ -269,6 +322,18 @@ function lay(type: AvroType, value: unknown, path: string): unknown {
   return scalar === undefined
     ? new Mismatch(path, value, `expected the type ${type.logicalType ?? type.kind}`)
     : scalar;
+}
+
+function layBranch(branch: AvroType, label: string | undefined, value: unknown, path: string): unknown {
+  if (label === undefined) return lay(branch, value, path);
+  if (isRecord(value) && String(Object.keys(value)) === label) return lay(branch, value[label], childPath(path, label));
+  return new Mismatch(path, value, `several branches of its union are alike, so name one, as in { "${label}": value }`);
+}
+
+/** Of the branches that fit a value, the nearest is written. A float would round it, and a record would add fields. */
+function distance(branch: AvroType, value: unknown): number {
+  if (branch.kind !== "record" || !isRecord(value)) return branch.kind === "float" ? 1 : 0;
+  return branch.fields.filter(({ name }) => fieldOf(value, name) === undefined).length;
 }
 
 function layScalar(type: AvroType, value: unknown): unknown {
@@ -325,6 +390,8 @@ function layScalar(type: AvroType, value: unknown): unknown {
 /** A default is JSON, which holds bytes as text with one character each. */
 function defaultOf(type: AvroType, json: unknown): unknown {
   const first = type.kind === "union" ? type.branches[0]! : type;
+  const label = type.kind === "union" && json !== undefined ? labelOf(first, type.branches) : undefined;
+  if (label !== undefined) return { [label]: defaultOf(first, json) };
   if (typeof json !== "string" || (first.kind !== "bytes" && first.kind !== "fixed")) return json;
   const bytes = Buffer.from(json, "latin1");
   return isDecimal(first) ? decimalText(signedInteger(bytes), first.scale!) : bytes;

@@ -24,9 +24,12 @@ export interface RecordPosition {
 /** Applies the `badRecords` option in one partition. */
 export class BadRecords {
   readonly #option: BadRecordsOption;
+  readonly #isComplete: boolean;
   #collected = 0;
 
-  constructor(option: BadRecordsOption) {
+  /** With `isComplete`, the option gets every bad record, with all of its text. */
+  constructor(option: BadRecordsOption, isComplete = false) {
+    this.#isComplete = isComplete;
     this.#option = option;
   }
 
@@ -47,9 +50,9 @@ export class BadRecords {
         position,
         `${reason}${hint?.(reason) ?? ""}\nTo skip or collect such records, set the option badRecords.`,
       );
-    if (this.#collected++ >= COLLECTED_MAX) return;
+    if (!this.#isComplete && this.#collected++ >= COLLECTED_MAX) return;
     // The copy does not retain the chunk that the text is a slice of.
-    const text = Buffer.from(textOf().slice(0, BAD_TEXT_LENGTH_MAX)).toString();
+    const text = Buffer.from(textOf().slice(0, this.#isComplete ? undefined : BAD_TEXT_LENGTH_MAX)).toString();
     this.#option.add({ path: position.path, offset: position.offset, text, reason });
   }
 }

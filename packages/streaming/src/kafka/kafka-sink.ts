@@ -4,11 +4,12 @@ import { invalidArgument, requireOneOf, requireText } from "../core/arguments.js
 import { type Encodable, type KafkaSinkFormat, parseFormat, resolveOutputFormat } from "../records/formats.js";
 import { currentQuery } from "../sinks/current-query.js";
 import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import { writeGoodRows } from "../sinks/write-good-rows.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 import { closeClient, createClient, KafkaClient, loadKafka } from "./client.js";
 import { CONNECTION_OPTIONS, type KafkaConnectionOptions, parseCluster } from "./connection-options.js";
 import { type RetryContext, retrying } from "./failures.js";
-import { toDeadLetter } from "./messages.js";
+import { checkMessages, toDeadLetter } from "./messages.js";
 import { describeWrite, rejectedRecords, writePartition } from "./write-partition.js";
 
 const HASH_VALUES = 2 ** 30;
@@ -52,7 +53,7 @@ export interface KafkaMessage<K = string | Uint8Array, V = string | Uint8Array> 
  *
  * @throws KAFKA_FAILED from the query, if no broker is reachable, the topic or a permission is missing, or a record is rejected
  * @throws OUTPUT_EXISTS from the query, if the topic has batches that a restored checkpoint lacks
- * @throws INVALID_DATA from the query, if a key or a value does not fit its format
+ * @throws INVALID_DATA from the query, if a key or a value does not fit its format and there is no `badRecordSink`
  * @example kafkaSink({ bootstrapServers: "localhost:9092", topic: "views", transactionalId: "view-counter" })
  */
 export function kafkaSink<
@@ -103,7 +104,7 @@ export function kafkaSink<
         throw invalidArgument(
           "a kafkaSink for bad records writes their original bytes, so it takes neither key nor value",
         );
-      const rdd = query?.isForBadRecords ? (given as RDD<BadKafkaRecord>).map(toDeadLetter) : given;
+      const rdd = query?.isForBadRecords ? (given as RDD<BadStreamRecord>).map(toDeadLetter) : given;
       const warn = (message: string) =>
         postEvent(context, { kind: "log", level: "warn", message: `kafkaSink ${message}` });
       const retry = { signal: query?.signal, warn };
@@ -116,20 +117,27 @@ export function kafkaSink<
       // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
       const checks = { checksEmptyPartitions: previous === undefined, mayReject: query?.reject !== undefined };
       const target = { ...messages, ...checks, cluster, client, transactionalId, queryId, batchId };
-      // A repeated batch may be partitioned differently, for example on more cores. Its rows must still fall into the
-      // same transactions, or skipping the committed ones would repeat some rows and lose others.
-      const rows = (rdd as RDD<KafkaMessage<unknown, unknown>>).keyBy(hashMessage).partitionBy(numPartitions).values();
-      // A task cannot read its rows twice, so the driver repeats the job. The committed partitions are skipped.
-      const results = await retrying(cluster, describeWrite(target), retry, async () => {
-        const write = writePartition.bind(undefined, { ...target, hints: { ...hints, failures } });
-        const results = await rows.mapPartitionsAsync(write).collect();
-        const failure = results.find((result) => result.failure !== undefined)?.failure;
-        if (failure === undefined) return results;
-        failures++;
-        throw new Error(failure);
-      });
-      if (results.some(({ rejectedBytes }) => rejectedBytes !== undefined))
-        query.reject!(rows.mapPartitionsWithIndex(rejectedRecords.bind(undefined, messages, results)));
+      const write = async (good: RDD<unknown>) => {
+        // A repeated batch may be partitioned differently, for example on more cores. Its rows must still fall into the
+        // same transactions, or skipping the committed ones would repeat some rows and lose others.
+        const rows = (good as RDD<KafkaMessage<unknown, unknown>>)
+          .keyBy(hashMessage)
+          .partitionBy(numPartitions)
+          .values();
+        // A task cannot read its rows twice, so the driver repeats the job. The committed partitions are skipped.
+        const results = await retrying(cluster, describeWrite(target), retry, async () => {
+          const task = writePartition.bind(undefined, { ...target, hints: { ...hints, failures } });
+          const results = await rows.mapPartitionsAsync(task).collect();
+          const failure = results.find((result) => result.failure !== undefined)?.failure;
+          if (failure === undefined) return results;
+          failures++;
+          throw new Error(failure);
+        });
+        if (results.some(({ rejectedBytes }) => rejectedBytes !== undefined))
+          query.reject!(rows.mapPartitionsWithIndex(rejectedRecords.bind(undefined, messages, results)));
+      };
+      const prepareTrial = () => ({ attempt: checkMessages.bind(undefined, messages) });
+      await writeGoodRows(rdd, query, { destination: topic, prepareTrial, write });
       run = { hints, key, value, nextBatch: `${queryId} ${batchId + 1}` };
     },
   };

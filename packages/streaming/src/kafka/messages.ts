@@ -1,9 +1,9 @@
 /** Turns the rows of `kafkaSink` into messages of bytes. */
 
 import { VolleyError } from "volley";
-import { isRecord, isValidDate, showValue } from "volley/extend";
+import { isRecord, isUnicode, isValidDate, showValue } from "volley/extend";
 import { createEncoder, type OutputFormat } from "../records/formats.js";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 import { loadKafka } from "./client.js";
 
 export type Compression = "none" | "gzip" | "snappy" | "lz4" | "zstd";
@@ -48,6 +48,11 @@ export function* toMessages(settings: MessageSettings, rows: Iterable<unknown>):
   }
 }
 
+/** Throws INVALID_DATA if a row cannot be encoded. */
+export async function checkMessages(settings: MessageSettings, rows: readonly unknown[]): Promise<void> {
+  Array.from(toMessages(settings, rows));
+}
+
 /** Returns about how many bytes a message takes before compression. */
 export function sizeOf({ key, value, headers }: Message): number {
   let size = (key?.length ?? 0) + (value?.length ?? 0) + RECORD_OVERHEAD_BYTES;
@@ -61,7 +66,7 @@ export function partitionOf({ key }: Message, partitions: number): number | unde
 }
 
 /** A record in a topic has no place for its origin and its error but its headers. It gets a new timestamp, for retention. */
-export function toDeadLetter({ key, value, headers, ...origin }: BadKafkaRecord) {
+export function toDeadLetter({ key, value, headers, ...origin }: BadStreamRecord) {
   const added = Object.entries(origin).map(([name, text]) => ({ key: `volley.${name}`, value: String(text) }));
   return { key, value, headers: [...headers, ...added] };
 }
@@ -86,7 +91,12 @@ function toHeaders(headers: unknown): NonNullable<Message["headers"]> {
 }
 
 function toBytes(field: unknown, name: string): Buffer {
-  if (typeof field === "string") return Buffer.from(field);
+  if (isUnicode(field)) return Buffer.from(field);
+  if (typeof field === "string")
+    throw new VolleyError(
+      "INVALID_DATA",
+      `kafkaSink: a row's ${name} has a lone surrogate, which UTF-8 cannot represent`,
+    );
   if (field instanceof Uint8Array) return Buffer.from(field.buffer, field.byteOffset, field.length);
   throw new VolleyError(
     "INVALID_DATA",

@@ -3,7 +3,7 @@
 import { type CollectionAccumulator, type Resource, TaskContext, VolleyError } from "volley";
 import { addTaskMetrics } from "volley/extend";
 import { FieldDecoder, type FieldFormat } from "../records/formats.js";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 import type { BrokerHints, KafkaClient } from "./client.js";
 import type { Cluster } from "./connection-options.js";
 import { retrying, unknownTopicOf } from "./failures.js";
@@ -70,7 +70,7 @@ export function describeLoss({ topic, partition, start, end }: OffsetRange, reas
   return `the offset range ${start} to ${end - 1} of partition ${partition} of the topic "${topic}" is gone, because ${reason}`;
 }
 
-type Row = KafkaRecord<unknown, unknown> | BadKafkaRecord;
+type Row = KafkaRecord<unknown, unknown> | BadStreamRecord;
 
 /** Yields arrays of rows, because awaiting each row would cost more than decoding it. */
 export async function* readRange(settings: ReadSettings, range: OffsetRange): AsyncGenerator<Row[]> {

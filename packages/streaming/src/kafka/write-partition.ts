@@ -4,7 +4,7 @@
  */
 
 import { type PartitionRows, type Resource, type TaskContext, VolleyError } from "volley";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 import type { BrokerHints, KafkaClient } from "./client.js";
 import type { Cluster } from "./connection-options.js";
 import { isTransient, kafkaFailure, rootCause } from "./failures.js";
@@ -191,7 +191,7 @@ export function* rejectedRecords(
   results: readonly PartitionResult[],
   partition: number,
   rows: Iterable<unknown>,
-): Generator<BadKafkaRecord> {
+): Generator<BadStreamRecord> {
   const { rejectedBytes, partitions = 1 } = results[partition]!;
   if (rejectedBytes === undefined) return;
   for (const message of toMessages(settings, rows)) {

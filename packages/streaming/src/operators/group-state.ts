@@ -79,7 +79,12 @@ function groupLogic(
   return {
     *update(key, state, rows) {
       let group: StoredGroup = state === ABSENT ? [undefined, NEVER, NEVER] : state;
-      if (rows !== ABSENT) group = yield* call(key, group, rows.toSorted(byPosition).map(([, row]) => row));
+      if (rows !== ABSENT)
+        group = yield* call(
+          key,
+          group,
+          rows.toSorted(byPosition).map(([, row]) => row),
+        );
       if (hasExpired(group)) group = yield* call(key, group, []);
       const [value, eventTimeout, clockTimeout] = group;
       return value === undefined && eventTimeout === NEVER && clockTimeout === NEVER ? ABSENT : group;

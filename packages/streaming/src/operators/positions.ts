@@ -8,7 +8,11 @@ export type Positioned<T = unknown> = [position: number, row: T];
 const PARTITION_ROWS_MAX = 2 ** 32;
 
 /** Returns `[key(row), [position, row]]`. With event time, the row is `[time, row]`, and `key` gets its second element. */
-export function keyPositionedRows<T>(rows: RDD<T>, key: RowFunction, hasEventTime: boolean): RDD<[unknown, Positioned]> {
+export function keyPositionedRows<T>(
+  rows: RDD<T>,
+  key: RowFunction,
+  hasEventTime: boolean,
+): RDD<[unknown, Positioned]> {
   const positioned = rows.mapPartitionsWithIndex(numberRows);
   return positioned.map((pair): [unknown, Positioned] => [key(hasEventTime ? (pair[1] as Timed)[1] : pair[1]), pair]);
 }

@@ -18,7 +18,7 @@ import { copyOf } from "../operators/copy-of.js";
 import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
 import { KeySample } from "../operators/key-sample.js";
 import { type Positioned, restoreOrder } from "../operators/positions.js";
-import { type BadKafkaRecord, dropBadRecords, isBadRecord, ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
+import { type BadStreamRecord, dropBadRecords, isBadRecord, ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
 import { StateStore } from "../state/state-store.js";
@@ -58,7 +58,7 @@ export interface BatchResult {
   /** The rows for `lateRowSink`. It is empty if there is no such sink. */
   readonly lateRows: RDD<LateRow>;
   /** The records of the sources for `badRecordSink`. */
-  readonly badRecords: readonly RDD<BadKafkaRecord>[];
+  readonly badRecords: readonly RDD<BadStreamRecord>[];
   readonly outcome: BatchOutcome;
   readonly counts: RowCounts;
 }
@@ -72,7 +72,7 @@ interface RunningBatch {
   readonly windowed: Set<RDD<unknown>>;
   readonly lateRows: RDD<LateRow>[];
   /** For each source that can have bad records, its rows with those records, and descriptions of a few. */
-  readonly checkedSources: Map<number, { rows: RDD<unknown>; examples: CollectionAccumulator<string> }>;
+  readonly checkedSources: Map<number, { rows: RDD<unknown>; examples?: CollectionAccumulator<string> }>;
 }
 
 export class BatchRunner {
@@ -112,7 +112,8 @@ export class BatchRunner {
       return await this.#run(plan, states);
     } catch (error) {
       // A lost partition of a `tableOf` cannot be read from the snapshot of its load, so the table is loaded again.
-      if (this.#tables.size === 0 || !VolleyError.is(error, "POSTGRES_SNAPSHOT_LOST" as VolleyError["code"])) throw error;
+      if (this.#tables.size === 0 || !VolleyError.is(error, "POSTGRES_SNAPSHOT_LOST" as VolleyError["code"]))
+        throw error;
       return this.#run(plan, states);
     }
   }
@@ -149,7 +150,8 @@ export class BatchRunner {
     }
     const last = stream.nodes.at(-1) as StreamNode;
     const rows = rdds.get(last) as RDD<unknown>;
-    const output = last.kind === "stateful" && this.#cached.includes(rows) ? rows : await this.#materialize(rows.map(identity));
+    const output =
+      last.kind === "stateful" && this.#cached.includes(rows) ? rows : await this.#materialize(rows.map(identity));
 
     this.#warnOfSeconds(meters);
     this.#warnOfOldListings(rdds);
@@ -276,10 +278,11 @@ export class BatchRunner {
   }
 
   /** Throws INVALID_DATA if a source has many bad records and no good one. */
-  #badRecordsOf({ checkedSources, meters, plan }: RunningBatch): { records: RDD<BadKafkaRecord>; count: number }[] {
+  #badRecordsOf({ checkedSources, meters, plan }: RunningBatch): { records: RDD<BadStreamRecord>; count: number }[] {
     return [...checkedSources].flatMap(([index, { rows, examples }]) => {
       const count = meters.sum(`badRecords ${index}`);
-      if (count < ONLY_BAD_RECORDS_MIN || meters.sum(`inputRows ${index}`) > 0)
+      // One file of bad records says nothing about the others.
+      if (count < ONLY_BAD_RECORDS_MIN || examples === undefined || meters.sum(`inputRows ${index}`) > 0)
         return count === 0 ? [] : { records: rows.filter(isBadRecord), count };
       throw new VolleyError(
         "INVALID_DATA",
@@ -298,8 +301,16 @@ export class BatchRunner {
     const { context, stream, settings, readers } = this.#parts;
     const index = stream.sources.indexOf(node);
     if (!this.#hasInput(plan, index)) return context.emptyRDD();
-    const rows = await readers[index]!.read(plan.start[index], plan.end[index]);
+    const reader = readers[index]!;
     const good = meters.create(`inputRows ${index}`);
+    const hasSink = settings.badRecordSink !== undefined;
+    if (hasSink && reader.readWithBadRecords !== undefined) {
+      const records = await reader.readWithBadRecords(plan.end[index], plan.clockMs);
+      checkedSources.set(index, { rows: records });
+      const drop = dropBadRecords.bind(undefined, "skip", { good, bad: meters.create(`badRecords ${index}`) });
+      return records.mapPartitionsWithIndex(drop).map((record) => (record as { row: unknown }).row);
+    }
+    const rows = await reader.read(plan.start[index], plan.end[index]);
     const { badRecords } = node.source;
     if (badRecords === undefined) return rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never);
     const reports = {
@@ -307,7 +318,6 @@ export class BatchRunner {
       bad: meters.create(`badRecords ${index}`),
       examples: context.collectionAccumulator<string>(),
     };
-    const hasSink = settings.badRecordSink !== undefined;
     // Without the cache, the bad records would be read again, and could have been compacted away by then.
     checkedSources.set(index, { rows: hasSink ? this.#cache(rows) : rows, examples: reports.examples });
     return rows.mapPartitionsWithIndex(dropBadRecords.bind(undefined, hasSink ? "skip" : badRecords, reports) as never);

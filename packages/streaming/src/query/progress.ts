@@ -20,7 +20,7 @@ export interface StreamingQueryProgress {
   readonly numRowsDroppedByWatermark: number;
   /** The rows whose event time was more than `maxAhead` in the future. They did not move the watermark. */
   readonly numFutureRows: number;
-  /** The Kafka records that could not be decoded, or were too large for the sink. They are not among the input rows. */
+  /** The records that a source could not read, which are not among the input rows, and the rows that a sink could not store. */
   readonly numBadRecords: number;
   /** The keys, windows, sessions and buffered rows in the state after the batch. */
   readonly numStateRows: number;

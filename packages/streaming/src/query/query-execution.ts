@@ -10,7 +10,7 @@ import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../co
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
 import { setCurrentQuery } from "../sinks/current-query.js";
 import type { Sink, SinkContext } from "../sinks/sink.js";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import { type BadStreamRecord, badText, storable } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
@@ -215,7 +215,9 @@ export class QueryExecution {
       case "run": {
         const { plan, states } = command;
         const startedAt = performance.now();
-        const result = await this.#attempt(`reading and computing batch ${plan.batchId}`, () => this.#runner.run(plan, states));
+        const result = await this.#attempt(`reading and computing batch ${plan.batchId}`, () =>
+          this.#runner.run(plan, states),
+        );
         this.#batch = { startedAt, ...result };
         return { kind: "ran", outcome: result.outcome };
       }
@@ -289,7 +291,8 @@ export class QueryExecution {
     for (const [index, input] of inputs.entries()) {
       const node = stream.watermarks[index]!;
       if (input === undefined || node.idleTimeoutMs !== undefined || backlogs[index]!.hasRows) continue;
-      if (this.#warnedSilences[index] === input.lastRowMs || !holdsWatermarkBack(input, others, watermark, Date.now())) continue;
+      if (this.#warnedSilences[index] === input.lastRowMs || !holdsWatermarkBack(input, others, watermark, Date.now()))
+        continue;
       this.#warnedSilences[index] = input.lastRowMs;
       const sources = sourcesOf(stream, node).map((source) => this.#describeSource(source));
       warn(
@@ -312,14 +315,20 @@ export class QueryExecution {
     const { context, settings, checkpoint, signal } = this.#parts;
     const batch = this.#batch!;
     const query = { queryId: checkpoint.metadata.queryId, batchTimeMs: (this.#openPlan as BatchPlan).clockMs };
-    const rejected: RDD<BadKafkaRecord>[] = [];
+    const rejected: RDD<BadStreamRecord>[] = [];
     const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>, role: Partial<SinkContext> = {}) => {
       if (sink === undefined) return;
       // Each sink is retried by itself, so that one that has the batch does not get it again.
       const rejectedBySink = await this.#attempt(`writing batch ${batchId} to ${name}`, async () => {
-        const records: RDD<BadKafkaRecord>[] = [];
+        const records: RDD<BadStreamRecord>[] = [];
         const mayReject = settings.badRecordSink !== undefined && !role.isForBadRecords;
-        const reject = mayReject && { reject: (rdd: RDD<BadKafkaRecord>) => void records.push(rdd) };
+        const reject = mayReject && {
+          reject: (rdd: RDD<BadStreamRecord>) => void records.push(rdd),
+          rejectRows(topic: string, rdd: RDD<[string, string]>) {
+            const origin = { topic, offset: -1, timestamp: query.batchTimeMs };
+            records.push(rdd.map(([text, error]) => badText(origin, text, error)));
+          },
+        };
         try {
           await sink.addBatch(rows, batchId, { ...query, signal: this.#sinkSignal, ...role, ...reject });
         } catch (error) {
@@ -337,10 +346,13 @@ export class QueryExecution {
     // It comes last, because the other sinks may add to its records.
     const all = [...batch.badRecords, ...rejected];
     let { numBadRecords } = batch.counts;
-    for (const records of rejected) numBadRecords += await this.#attempt(`counting the bad records of batch ${batchId}`, () => records.count({ signal }));
+    for (const records of rejected)
+      numBadRecords += await this.#attempt(`counting the bad records of batch ${batchId}`, () =>
+        records.count({ signal }),
+      );
     this.#batch = { ...batch, counts: { ...batch.counts, numBadRecords } };
-    const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadKafkaRecord>();
-    await write("badRecordSink", settings.badRecordSink, records, { isForBadRecords: true });
+    const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadStreamRecord>();
+    await write("badRecordSink", settings.badRecordSink, storable(records), { isForBadRecords: true });
   }
 
   async #logCommit(commit: BatchCommit): Promise<QueryEvent> {

@@ -53,7 +53,8 @@ export class SourcePoller {
     const needs = all.map((index) => {
       const needed = new Set([index]);
       for (const source of needed)
-        for (const { table, stream } of joins) if (stream.includes(source)) for (const other of table) needed.add(other);
+        for (const { table, stream } of joins)
+          if (stream.includes(source)) for (const other of table) needed.add(other);
       return needed.size;
     });
     const tables = all.filter((index) => joins.some(({ table }) => table.includes(index)));
@@ -170,7 +171,8 @@ export class SourcePoller {
       end[index] = start[index];
       isHeld[index] = true;
       // The partitions with unread records must still hold the watermark back, or those records would be late.
-      if (readers[index]!.lagAfter !== undefined && stream.watermarks.length > 0) await readers[index]!.poll(start[index]);
+      if (readers[index]!.lagAfter !== undefined && stream.watermarks.length > 0)
+        await readers[index]!.poll(start[index]);
     }
   }
 }

@@ -10,7 +10,11 @@ export interface StepObserver {
 }
 
 /** Makes a step that hangs visible. `step` completes the phrase "has spent a minute", as in "polling its sources". */
-export async function watchStep<T>({ onLongStep, warn }: StepObserver, step: string, run: () => Promise<T>): Promise<T> {
+export async function watchStep<T>(
+  { onLongStep, warn }: StepObserver,
+  step: string,
+  run: () => Promise<T>,
+): Promise<T> {
   const startMs = Date.now();
   let isLong = false;
   const warnAt = (ageMs: number) => {

@@ -5,7 +5,7 @@ import type { Duration } from "../core/duration.js";
 import type { LateRow } from "../operators/event-time.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
 import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 
 /**
  * When batches start. `processingTime` is the least time between two starts. `availableNow` processes the rows that the
@@ -32,10 +32,10 @@ export interface WriteStreamOptions<T> {
   /** Receives the rows of every batch that were dropped as late, with the same batch id and guarantees as `sink`. */
   readonly lateRowSink?: Sink<LateRow> | undefined;
   /**
-   * Receives the records that a `kafkaSource` cannot decode, and those that are too large for a `kafkaSink`, with the same
+   * Receives the records that a built-in source cannot read, and the rows that a built-in sink cannot store, with the same
    * batch id and guarantees as `sink`. It takes the place of the source's option `badRecords`.
    */
-  readonly badRecordSink?: Sink<BadKafkaRecord> | undefined;
+  readonly badRecordSink?: Sink<BadStreamRecord> | undefined;
   /**
    * Repeats the open batch after a failure of a source, a sink or the executors, with the options of `mapAsync`'s `retry`.
    * By default, a failure ends the query, although the built-in connectors retry outages for their `retryTimeout`.

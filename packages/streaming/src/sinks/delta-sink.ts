@@ -1,9 +1,10 @@
 import type { SaveDeltaOptions } from "volley";
 import { CallSite, checkOptions } from "volley/extend";
-import { checkDeltaSave, DELTA_SAVE_OPTIONS, saveDelta } from "volley/formats";
+import { checkDeltaSave, DELTA_SAVE_OPTIONS, saveDelta, trialDeltaSave } from "volley/formats";
 import { requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
+import { writeGoodRows } from "./write-good-rows.js";
 
 /** The options of `deltaSink`. They mean the same as in `saveAsDeltaTable`. */
 export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "partitionBy" | "mergeSchema"> {
@@ -17,7 +18,7 @@ export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "p
  * skipped. Other queries and other engines can write to the table at the same time. An empty batch makes no commit.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, if Delta cannot store a field of `schema`
- * @throws INVALID_DATA from the query, if a row does not fit the table
+ * @throws INVALID_DATA from the query, if a row does not fit the table and there is no `badRecordSink`
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
  * @throws TABLE_CONFLICT from the query, if the table's schema changes during a batch. A restart continues
  * @example deltaSink("orders", { schema: Order, partitionBy: ["day"] })
@@ -35,12 +36,16 @@ export function deltaSink<T = unknown>(path: string | URL, options: DeltaSinkOpt
   const sink: Sink<T> & AttachableSink = {
     [DESTINATION]: destinationOfPath(path),
     [CHECK]: () => checkDeltaSave(method, saveOptions),
-    async addBatch(rdd, batchId) {
+    async addBatch(rdd, batchId, query) {
       const { context } = rdd;
       const { queryId, batchTimeMs } = currentQuery(context, method);
       // Stopping the query cancels its jobs.
       const call = { context, path: String(path), site, signal: undefined };
-      await saveDelta(call, rdd, saveOptions, { queryId, batchId, batchTimeMs });
+      await writeGoodRows(rdd, query, {
+        destination: call.path,
+        prepareTrial: () => trialDeltaSave(call, rdd, saveOptions),
+        write: (rows) => saveDelta(call, rows, saveOptions, { queryId, batchId, batchTimeMs }),
+      });
     },
   };
   return sink;

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { type RDD, type SaveCsvOptions, type SaveParquetOptions, type SaveRecordsOptions, VolleyError } from "volley";
-import { fileSystem, type StorageDirectory } from "volley/extend";
-import { checkSaveOptions, FORMAT_OPTIONS } from "volley/formats";
+import { fileSystem, formatRow, type StorageDirectory } from "volley/extend";
+import { checkSaveOptions, FORMAT_OPTIONS, trialSave } from "volley/formats";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
+import { writeGoodRows } from "./write-good-rows.js";
 
 type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal" | "singleFile">;
 
@@ -78,7 +79,20 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
       else await saveAndRename(saveBatch, directory, name, directory.rename);
     },
   };
-  return sink;
+  return {
+    ...sink,
+    addBatch: (rdd, batchId, query) =>
+      writeGoodRows(rdd, query, {
+        destination: String(path),
+        prepareTrial: () =>
+          format === undefined ? { attempt: formatRows } : trialSave(rdd, format, "fileSink", writerOptions),
+        write: async (rows) => sink.addBatch(rows as RDD<T>, batchId, query),
+      }),
+  };
+}
+
+async function formatRows(rows: readonly unknown[]): Promise<void> {
+  for (const row of rows) formatRow(row);
 }
 
 /** Another checkpoint numbers its batches from 0 too, so its batches would be taken for repeated ones and skipped. */

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import type { RDD, VolleyContext } from "volley";
 import { isRemote, requireAnyFunction } from "volley/extend";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 
 /** Describes the query that calls a sink. */
 export interface SinkContext {
@@ -19,7 +19,9 @@ export interface SinkContext {
   /** @internal Whether the sink is the query's `badRecordSink`. */
   readonly isForBadRecords?: boolean | undefined;
   /** @internal Passes records that the sink cannot write to `badRecordSink`. It is undefined without such a sink. */
-  readonly reject?: ((records: RDD<BadKafkaRecord>) => void) | undefined;
+  readonly reject?: ((records: RDD<BadStreamRecord>) => void) | undefined;
+  /** @internal Like `reject`, for rows that have no bytes in Kafka. `volley/postgres` uses it too. */
+  readonly rejectRows?: ((destination: string, rows: RDD<[text: string, error: string]>) => void) | undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
+  type BadRecord,
   type FileFormat,
   type ReadColumnsOptions,
   type ReadCsvOptions,
@@ -10,11 +11,12 @@ import {
   VolleyError,
 } from "volley";
 import { fileSystem, type InputFile, isCloudUrl } from "volley/extend";
-import { FORMAT_OPTIONS, readRecordFiles } from "volley/formats";
+import { FORMAT_OPTIONS, readRecordFiles, readRecordsOrBad } from "volley/formats";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
+import { badText } from "./bad-records.js";
 import { identify, type ReadFile, versionOf } from "./file-identity.js";
 import { BuiltInSource, type ReaderContext, type SourceReader } from "./source.js";
 
@@ -74,7 +76,7 @@ export function fileSource(path: string | URL, options?: FileSourceOptions): Bui
  * `fileSink` are read too. Other subdirectories, empty files and names that start with `.` or `_` are ignored.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, for an invalid option of the reader
- * @throws INVALID_DATA from the query, for a bad record
+ * @throws INVALID_DATA from the query, for a bad record, unless the query has a `badRecordSink`
  * @example readStream(vc, fileSource("orders", { format: "csv", schema: z.object({ total: z.number() }) }))
  */
 export function fileSource<T = Record<string, unknown>>(
@@ -210,13 +212,28 @@ class FileReader implements SourceReader<unknown> {
   async read(_start: Offset, end: Offset) {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
-    const { files, partitionValues } = await this.#entry(end as string);
-    const listed = await (end === this.#pending?.name ? this.#list(files) : this.#select(files));
-    const inputs = listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
+    const inputs = await this.#inputsOf(end);
     if (inputs.length === 0) return context.emptyRDD();
     const paths = inputs.map(({ path }) => escapeWildcards(path));
     if (format === undefined) return context.textFile(paths, numPartitions);
     return readRecordFiles(context, format, inputs, "fileSource", { ...readerOptions, minPartitions: numPartitions });
+  }
+
+  async readWithBadRecords(end: Offset, timestamp: number) {
+    const { context, numPartitions } = this.#query;
+    const { format, readerOptions } = this.#settings;
+    if (format === undefined) return (await this.read(null, end)).map((row) => ({ row }));
+    const options = { ...readerOptions, minPartitions: numPartitions };
+    const records = readRecordsOrBad(context, format, await this.#inputsOf(end), "fileSource", options);
+    const convert = ({ path, offset, text, reason }: BadRecord) =>
+      badText({ topic: path, offset, timestamp }, text, reason);
+    return records.map((record) => ("row" in record ? record : convert(record)));
+  }
+
+  async #inputsOf(end: Offset): Promise<InputFile[]> {
+    const { files, partitionValues } = await this.#entry(end as string);
+    const listed = await (end === this.#pending?.name ? this.#list(files) : this.#select(files));
+    return listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
   }
 
   /** Adds the path to `copies` if the file is a new copy of the one that was read. */

@@ -1,6 +1,7 @@
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
 import type { RddLike, StorageDirectory } from "volley/extend";
 import type { Offset } from "../core/log-records.js";
+import type { BadStreamRecord } from "./bad-records.js";
 
 /**
  * A source of your own. Offsets are JSON values that only the source interprets. Both methods run on the driver.
@@ -62,6 +63,8 @@ export interface SourceReader<T> {
   /** Makes the result of the last poll durable, before the offset log refers to it. */
   logBatch?(): Promise<void>;
   read(start: Offset, end: Offset): Promise<RDD<T>>;
+  /** Like `read`, for a query with a `badRecordSink`, if `read` does not return the bad records itself. */
+  readWithBadRecords?(end: Offset, batchTimeMs: number): Promise<RDD<{ row: T } | BadStreamRecord>>;
   /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */
   partitionsOf?(start: Offset, end: Offset): string[];
   /** With `hasOrderedPartitions`, how many offsets after `offset` the last poll found, for the partitions with any. */

@@ -1,0 +1,134 @@
+/**
+ * Saves a streaming batch that has a bad row. Only the server knows which rows break a constraint, and only in the
+ * transaction that writes them. So the driver writes the rows in parts, under savepoints, and halves each part that fails.
+ */
+
+import { type RDD, VolleyError } from "volley";
+import { formatRow, type ZodSchema } from "volley/extend";
+import type { Table } from "./catalog.js";
+import { type BeforeInsert, commitRows, moveRows } from "./commit.js";
+import type { Connection } from "./connection.js";
+import { type SaveToPostgresOptions, upsertKey } from "./options.js";
+import { closeSave, openSave } from "./save.js";
+import { CopyEncoder, copyLines } from "./save-task.js";
+
+export type BadRow = [text: string, error: string];
+
+interface BatchHooks {
+  readonly isTable: boolean;
+  readonly beforeInsert: BeforeInsert;
+  /** Is called for each row that fails. It may throw, to end the save. */
+  readonly onFailure: (row: BadRow) => void;
+  /** Runs last in the transaction. */
+  readonly beforeCommit: (connection: Connection, target: Table, bad: BadRow[]) => Promise<void>;
+}
+
+/** Large enough to spread the cost of a part's statements, and small enough to be halved in few steps. */
+const PART_ROWS = 2048;
+/** The bad rows of each query's last batch that had any. */
+const BAD_ROWS_TABLE = "volley_streaming_bad_rows";
+
+export async function saveGoodRows(
+  rdd: RDD<unknown>,
+  options: SaveToPostgresOptions,
+  hooks: BatchHooks,
+): Promise<void> {
+  const save = await openSave(options, upsertKey("postgresSink", options));
+  const { connection, plan } = save;
+  const failed: [row: unknown, bad: BadRow][] = [];
+
+  async function writeAll(rows: readonly unknown[]): Promise<void> {
+    const encoder = new CopyEncoder(plan, options.schema as ZodSchema | undefined, hooks.isTable);
+    const lines = rows.map((row) => encoder.encode(row)).join("");
+    await connection.query("SAVEPOINT part");
+    try {
+      await copyLines(connection, plan, lines);
+      await moveRows(connection, plan, [...encoder.groups.values()]);
+    } catch (error) {
+      if (VolleyError.is(error, "INVALID_DATA")) await connection.query("ROLLBACK TO part; RELEASE part");
+      throw error;
+    }
+    await connection.query("RELEASE part");
+  }
+
+  async function writePart(rows: readonly unknown[]): Promise<void> {
+    options.signal?.throwIfAborted();
+    try {
+      if (rows.length > 0) await writeAll(rows);
+    } catch (error) {
+      if (!VolleyError.is(error, "INVALID_DATA")) throw error;
+      if (rows.length > 1) {
+        await writePart(rows.slice(0, rows.length >> 1));
+        return writePart(rows.slice(rows.length >> 1));
+      }
+      const bad: BadRow = [formatRow(rows[0]), error.message];
+      hooks.onFailure(bad);
+      failed.push([rows[0], bad]);
+    }
+  }
+
+  async function write(): Promise<void> {
+    // A deferred constraint would fail the commit, and not the part that breaks it.
+    await connection.query("SET CONSTRAINTS ALL IMMEDIATE");
+    const part: unknown[] = [];
+    for await (const row of rdd.toLocalIterator({ signal: options.signal }))
+      if (part.push(row) === PART_ROWS) await writePart(part.splice(0));
+    await writePart(part);
+    // The changes of a table have no order, and one may free the unique value that another needs.
+    for (let before = Number.POSITIVE_INFINITY; hooks.isTable && failed.length < before; ) {
+      before = failed.length;
+      await writePart(failed.splice(0).map(([row]) => row));
+    }
+    await hooks.beforeCommit(
+      connection,
+      plan.target,
+      failed.map(([, bad]) => bad),
+    );
+  }
+
+  try {
+    await commitRows(connection, plan, write, options, hooks.beforeInsert);
+  } finally {
+    await closeSave(save, options.url);
+  }
+}
+
+/** Identifies a batch, also after a restore of its checkpoint. */
+export interface BatchKey {
+  readonly queryId: string;
+  readonly batch: string;
+}
+
+/** Stores the bad rows with the batch. After a crash, the constraints could judge the same rows differently. */
+export async function recordBadRows(
+  connection: Connection,
+  target: Table,
+  key: BatchKey,
+  rows: BadRow[],
+): Promise<void> {
+  const table = `${target.schema}.${BAD_ROWS_TABLE}`;
+  if (!(await exists(connection, table))) {
+    await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [table]);
+    await connection.query(
+      `CREATE TABLE IF NOT EXISTS ${table} (query_id text, target text, batch text, bad_rows bytea, PRIMARY KEY (query_id, target))`,
+    );
+  }
+  await connection.query(
+    `INSERT INTO ${table} VALUES ($1, $2, $3, $4) ON CONFLICT (query_id, target) DO UPDATE SET batch = $3, bad_rows = $4`,
+    [key.queryId, target.name, key.batch, Buffer.from(JSON.stringify(rows))],
+  );
+}
+
+export async function recordedBadRows(connection: Connection, target: Table, key: BatchKey): Promise<BadRow[]> {
+  const table = `${target.schema}.${BAD_ROWS_TABLE}`;
+  if (!(await exists(connection, table))) return [];
+  const found = await connection.query<{ bytes: Buffer }[]>(
+    `SELECT bad_rows AS bytes FROM ${table} WHERE query_id = $1 AND target = $2 AND batch = $3`,
+    [key.queryId, target.name, key.batch],
+  );
+  return found.flatMap(({ bytes }) => JSON.parse(String(bytes)) as BadRow[]);
+}
+
+async function exists(connection: Connection, table: string): Promise<boolean> {
+  return (await connection.query<unknown[]>("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
+}
