@@ -69,6 +69,9 @@ export const COMMANDS = {
     graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
     sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
     tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),
+    "streaming-model": command("random streaming programs compared with arrays", "vitest run test/streaming/model", {
+      STREAMING_SEEDS: "1-2000",
+    }),
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",
     }),

@@ -44,6 +44,21 @@ export function installNpm(name: string, ...packages: string[]): string {
   return join(installOnce(name, script, ...packages), "node_modules");
 }
 
+/** Installs artifacts from Maven, given as `group:name:version`, and returns their class path. */
+export function installMaven(name: string, ...artifacts: string[]): string {
+  const dependencies = artifacts.map((artifact) =>
+    artifact.replace(
+      /(.*):(.*):(.*)/,
+      "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>",
+    ),
+  );
+  const pom = `<project><modelVersion>4.0.0</modelVersion><groupId>volley</groupId><artifactId>${name}</artifactId>
+    <version>1</version><dependencies>${dependencies.join("")}</dependencies></project>`;
+  const script = `mkdir "$DIR"; printf %s "$1" > "$DIR/pom.xml"
+    mvn -q -B -f "$DIR/pom.xml" dependency:copy-dependencies -DoutputDirectory="$DIR/libs"`;
+  return join(installOnce(name, script, pom), "libs", "*");
+}
+
 /** Builds a Go program, given as `module@version`, and returns its directory. */
 export function installGo(name: string, program: string): string {
   return installOnce(name, 'GOBIN="$DIR" CGO_ENABLED=0 go install "$1"', program);

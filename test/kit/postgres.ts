@@ -20,8 +20,8 @@ export interface Postgres {
   stop(): Promise<void>;
 }
 
-/** Starts an empty database on a loopback port, with password authentication. */
-export async function startPostgres(): Promise<Postgres> {
+/** Starts an empty database on a loopback port, with password authentication. `options` are arguments of the server. */
+export async function startPostgres(options = ""): Promise<Postgres> {
   installDebian("postgresql");
   const programs = join(VERSIONS, String(Math.max(...readdirSync(VERSIONS).map(Number))), "bin");
   const user = serverUser();
@@ -48,7 +48,7 @@ export async function startPostgres(): Promise<Postgres> {
     "UTF8",
     "--no-locale",
   );
-  const settings = `-p ${port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off`;
+  const settings = `-p ${port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off ${options}`;
   const start = () => run("pg_ctl", "-w", "-D", "data", "-l", "log", "-o", settings, "start");
   const crash = () => run("pg_ctl", "-w", "-D", "data", "-m", "immediate", "stop");
   await start();

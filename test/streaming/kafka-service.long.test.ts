@@ -9,7 +9,6 @@ import { fileURLToPath } from "node:url";
 import { inspect, promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { BadRecord } from "volley";
-import { postgresSink } from "volley/postgres";
 import {
   type BadStreamRecord,
   type DataStream,
@@ -33,8 +32,9 @@ import { startPostgres } from "../kit/postgres.ts";
 import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
+import { captureChanges } from "./kafka/debezium.ts";
 import { REGISTRY_LOGIN, startRegistry } from "./kafka/registry.ts";
-import { AVAILABLE_NOW, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { AVAILABLE_NOW, allRows, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
@@ -150,6 +150,13 @@ describe("offsets", () => {
     );
     expect(sorted(await broker.run("group", "billing"))).toEqual(["offsets-0 10", "offsets-1 2", "offsets-2 0"]);
     expect(warnings).toEqual([expect.stringContaining("starts offsets-1 at the earliest record")]);
+  });
+
+  it("starts at its group's offsets by default, or at the end if the group has none", async () => {
+    await broker.run("seek", "waiting", "offsets", 0, 8);
+    await broker.run("seek", "waiting", "offsets", 1, 2);
+    expect(await run(numbers("offsets", { groupId: "waiting", startingOffsets: undefined }))).toEqual([8, 9]);
+    expect(await run(numbers("offsets", { groupId: "unknown", startingOffsets: undefined }))).toEqual([]);
   });
 
   it("only warns if it cannot commit to the group", async () => {
@@ -458,6 +465,14 @@ it("a record that is too large goes to badRecordSink, also if the query crashes 
   expect(written).toEqual(rows.map(({ value }) => value).filter((value) => value.length === 100));
 });
 
+it("a row that cannot be encoded goes to badRecordSink", async () => {
+  await create("encoded");
+  const badRecordSink = memorySink<BadStreamRecord>();
+  await write(kafkaSink(to("encoded")), [{ value: "1" }, { value: "\ud83d" }, { value: "2", timestamp: 0.5 }], { badRecordSink });
+  expect(await run(numbers("encoded"))).toEqual([1]);
+  expect(allRows(badRecordSink).map(({ error }) => /surrogate|timestamp/.exec(error)?.[0])).toEqual(["surrogate", "timestamp"]);
+});
+
 it("a join reads its table's topic from the start to the end before the stream", async () => {
   await create("names", "visits");
   await broker.run("produce", "names", "none", 0, 0, 30);
@@ -480,51 +495,38 @@ it("a join reads its table's topic from the start to the end before the stream",
   ]);
 });
 
-it("mirrors Debezium's change events, and other tables, into PostgreSQL", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-  const database = await startPostgres();
-  onTestFinished(database.stop);
-  await database.sql("CREATE TABLE customers (id bigint PRIMARY KEY, name text, email text UNIQUE)");
+it("the recipe mirrors the events of Debezium's own engine into PostgreSQL", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  const { url, sql, stop } = await startPostgres("-c wal_level=logical");
+  onTestFinished(stop);
+  await sql(`CREATE TABLE customers (id bigint PRIMARY KEY, name text, email text, born date, profile jsonb, photo bytea);
+    CREATE SCHEMA source; CREATE TABLE source.customers (LIKE customers INCLUDING ALL);
+    INSERT INTO source.customers VALUES (1, 'ada', NULL, '1815-12-10', '{"n": 9007199254740993}', '\\x00ff')`);
   await create("shop.public.customers");
-  const event = (op: string, id: string, name?: string, email = name) => {
-    const after = name === undefined ? "null" : `{"id":${id},"name":"${name}","email":"${email}@example.com"}`;
-    return {
-      key: `{"id":${id}}`,
-      value: `{"before":null,"after":${after},"source":{"connector":"postgresql"},"op":"${op}","ts_ms":1}`,
-    };
+  const debezium = captureChanges(url);
+  onTestFinished(debezium.stop);
+  const publish = async (count: number) => write(kafkaSink(to("shop.public.customers")), await debezium.take(count));
+  await publish(1);
+  // Such values are stored apart from their row, and an update that leaves them unchanged does not log them.
+  const large = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 1000) n)";
+  await sql(`INSERT INTO source.customers VALUES
+      (9007199254740993, 'bob', ${large}, '2026-01-05', to_jsonb(${large}), decode(${large}, 'hex')), (3, 'cy', '', NULL, 'null', NULL);
+    UPDATE source.customers SET name = name || '2'`);
+  await publish(5);
+  await using query = await mirrorCustomers(context(), broker.address, url, newDirectory());
+  const expectCopy = async () => {
+    const rowsOf = (table: string) => sql(`SELECT id, name, born, md5(each::text) FROM ${table} each ORDER BY id`);
+    await query.processAllAvailable();
+    expect(await rowsOf("customers")).toBe(await rowsOf("source.customers"));
   };
-  const publish = (...events: KafkaMessage[]) => write(kafkaSink(to("shop.public.customers")), events);
-  const LARGE = "9007199254740993";
-  await publish(event("r", "1", "ada"), event("r", "2", "bob"), event("c", LARGE, "cy"), event("u", "1", "ada2"));
-  await using query = await mirrorCustomers(context(), broker.address, database.url, newDirectory());
-  const expectRows = (rows: string) =>
-    vi.waitFor(
-      async () => expect(await database.sql("SELECT id, name FROM customers ORDER BY id")).toBe(rows),
-      PATIENTLY,
-    );
-  await expectRows(`1|ada2\n2|bob\n${LARGE}|cy`);
-  await publish(
-    event("d", LARGE),
-    { key: `{"id":${LARGE}}`, value: null },
-    event("d", "2"),
-    event("c", "2", "bo"),
-    event("d", "5"),
-  );
-  await expectRows("1|ada2\n2|bo");
-  expect(query.isActive).toBe(true);
-
-  type Row = { id: number; name: string; email: string };
-  const changes = memorySource<[number, Row | null]>();
-  const table = readStream(context(), changes).toTable(
-    ([id]) => id,
-    ([, row]) => row,
-  );
-  const direct = await table.writeStream({ sink: postgresSink({ url: database.url, table: "customers", key: "id" }) });
-  await feed(direct, changes, [
-    [3, { id: 3, name: "heir", email: "bo@example.com" }],
-    [2, null],
-  ]);
-  await expectRows("1|ada2\n3|heir");
-  await expect(feed(direct, changes, [[4, { id: 5, name: "", email: "" }]])).rejects.toThrow(
-    "differs from the row's key",
-  );
+  await expectCopy();
+  await sql("DELETE FROM source.customers WHERE id = 1; UPDATE source.customers SET born = born + 1");
+  await publish(4);
+  await expectCopy();
+  await sql("TRUNCATE source.customers");
+  await publish(1);
+  // A function's failure is not a bad record.
+  await expect(query.awaitTermination()).rejects.toMatchObject({
+    code: "USER_FUNCTION_FAILED",
+    message: expect.stringContaining("truncated"),
+  });
 });

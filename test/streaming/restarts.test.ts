@@ -151,7 +151,7 @@ it.each(["*", "batch-*/part-*"])("the pattern %s skips a batch that a file sink 
   expect(await run(linesOf(join(output, pattern)))).toEqual(["pending"]);
 });
 
-it("rejects keys and state of another type, unless the change is allowed", async () => {
+it("warns of keys and state of another type, unless the change is allowed", async () => {
   const source = memorySource<number>();
   const rows = readStream(context(), source);
   const sums = (key: (n: number) => unknown, value: (n: number) => unknown) =>
@@ -168,16 +168,16 @@ it("rejects keys and state of another type, unless the change is allowed", async
     source.addData([1]);
     return run(stream, { outputMode: "update", ...options });
   };
+  const warnings = collectWarnings();
   await next(sums(Number, Number));
-  await expect(next(sums(Number, String))).rejects.toThrow('"value: number", but this query computes "value: string"');
-  await expect(next(sums(String, Number))).rejects.toMatchObject(MISMATCH);
-  expect((await next(sums(Number, Number))).at(-1)).toEqual({ key: 0, value: 4 });
+  await next(sums(String, Number));
+  expect(warnings.splice(0)).toEqual([expect.stringContaining('"key: number", but this query computes "key: string"')]);
+  await next(sums(Number, String));
+  expect(warnings.splice(0)).toEqual([expect.stringContaining('"value: number", but this query computes "value: string"')]);
 
   checkpointLocation = newDirectory();
   await next(remembering({ count: 1 }));
-  await expect(next(remembering({ count: 1n }))).rejects.toMatchObject(MISMATCH);
   await next(remembering({ count: 1n }), { allowChanges: ["stateType"] });
-  const warnings = collectWarnings();
   await next(remembering({ count: 1n, sum: 0 }));
   expect(warnings).toEqual([expect.stringContaining("value.sum")]);
 });

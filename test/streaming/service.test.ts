@@ -246,6 +246,7 @@ it("/metrics describes each query by its name", async () => {
   await feed(query, source, [100], [5, 100]);
   expect(await metrics()).toEqual({
     ...{ active: 1, input_rows_total: 3, late_rows_total: 2, bad_records_total: 0 },
+    step_age_seconds: expect.any(Number),
     last_commit_timestamp_seconds: expect.closeTo(Date.now() / 1000, -3),
     watermark_delay_seconds: query.lastProgress!.watermarkDelayMs! / 1000,
     state_bytes: query.lastProgress!.stateBytes,

@@ -5,8 +5,10 @@ import { Prng } from "@volley/engine/lib/prng.js";
 import { expect, it } from "vitest";
 import {
   type CustomSource,
+  type DataStream,
   fileSource,
   foreachBatch,
+  iterableSink,
   iterableSource,
   memorySink,
   memorySource,
@@ -222,4 +224,66 @@ it("names the line of toTable for an invalid key", async () => {
     /tables\.test\.ts:(\d+)/.exec(await query.awaitTermination().catch((error) => error.message))![1],
   );
   expect(readFileSync(new URL(import.meta.url), "utf8").split("\n")[line - 1]).toContain("new Set([row])");
+});
+
+it.each(["files", "a limited source", "a source that always has a later end"])(
+  "a table from %s that never stops changing does not starve the stream",
+  async (kind) => {
+    const files = newDirectory();
+    let count = 0;
+    const change = () => addFile(files, String(count).padStart(4, "0"), [count++]);
+    const custom: CustomSource<number, number> = {
+      latestOffset: (start = 0) => (kind === "a limited source" ? Math.min(start + 1, count) : ++count),
+      getBatch: (vc, start, end) => vc.range(start ?? 0, end),
+    };
+    const source = kind === "files" ? fileSource(files, { maxFilesPerTrigger: 1 }) : custom;
+    for (let key = 0; key < 3; key++) change();
+    const table = readStream<unknown, number>(context(), source).toTable(Number, String);
+    const sink = iterableSink<unknown>();
+    await rowsOf(2).join(table, { key: Number }).writeStream({ sink });
+    for await (const { batchId, rows } of sink) {
+      change();
+      change();
+      if (rows.length === 0 && batchId < 2) continue;
+      expect(rows).toEqual([[2, "2"]]);
+      break;
+    }
+  },
+);
+
+it("a table that is itself joined waits for that table", async () => {
+  const upTo = (last: number): CustomSource<number, number> => ({
+    latestOffset: (start = 0) => Math.min(start + 1, last + 1),
+    getBatch: (vc, start, end) => vc.range(start ?? 0, end),
+  });
+  const inner = readStream(context(), upTo(2)).toTable(Number, String);
+  const outer = readStream(context(), upTo(1))
+    .join(inner, { key: () => 2 })
+    .toTable(([key]) => key, String);
+  const sink = memorySink<unknown>();
+  await using query = await rowsOf(0, 1).join(outer, { key: Number }).writeStream({ sink });
+  await query.processAllAvailable();
+  expect(allRows(sink)).toEqual([0, 1].map((key) => [key, `${key},2`]));
+});
+
+it("toTable refuses rows that have no order, unless they are sorted", async () => {
+  const run = async (rows: DataStream<unknown>) => {
+    const sink = memorySink<unknown>();
+    const query = await rows.toTable(() => "key", JSON.stringify).writeStream({ sink, trigger: AVAILABLE_NOW });
+    await query.awaitTermination();
+    return allRows(sink);
+  };
+  const rows = rowsOf(1, 3, 3, 2);
+  const timed = rows.withWatermark(Number, 0);
+  const shuffled = rows.transform((rdd) => rdd.repartition(2));
+  for (const unordered of [
+    shuffled,
+    rows.union(rows.filter(Boolean)),
+    timed.join(timed, { leftKey: Number, rightKey: Number, before: 0, after: 0 }),
+    rows.groupByKey(Number).flatMapGroupsWithState((_key, own) => own),
+    rows.groupByKey(Number).count(),
+  ])
+    await expect(run(unordered)).rejects.toThrow(/toTable.*no order/);
+  expect(await run(shuffled.transform((rdd) => rdd.sortBy(Number)))).toEqual([{ key: "key", value: "3" }]);
+  expect(await run(rows.transform((rdd) => rdd.map(Number)))).toEqual([{ key: "key", value: "2" }]);
 });

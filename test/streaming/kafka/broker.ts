@@ -12,19 +12,9 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { Authority } from "../../kit/certificates.ts";
 import { freePort } from "../../kit/free-port.ts";
-import { installOnce } from "../../kit/install.ts";
+import { installMaven } from "../../kit/install.ts";
 
-const POM = `<project>
-  <modelVersion>4.0.0</modelVersion>
-  <groupId>volley</groupId><artifactId>kafka-broker</artifactId><version>1</version>
-  <dependencies>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.1.1</version></dependency>
-  </dependencies>
-</project>`;
-const INSTALL = `mkdir "$DIR"; printf %s "$1" > "$DIR/pom.xml"
-mvn -q -B -f "$DIR/pom.xml" dependency:copy-dependencies -DoutputDirectory="$DIR/libs"`;
-
-const JAVA_FLAGS = ["-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
+export const JAVA_FLAGS = ["-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
 const ADMIN_LOGIN =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin" user_admin="admin";';
 
@@ -77,7 +67,7 @@ async function startNodes(
   controller: string,
   nodes: readonly string[],
 ): Promise<Omit<Broker, "address">> {
-  const libraries = join(installOnce("kafka", INSTALL, POM), "libs", "*");
+  const libraries = installMaven("kafka", "org.apache.kafka:kafka_2.13:4.1.1");
   const directory = mkdtempSync(join(tmpdir(), "volley-kafka-"));
   const settings = nodes.map((own, id) => {
     const path = join(directory, `${id}.properties`);

@@ -1,0 +1,66 @@
+/** The bad records of files and of the file and Delta sinks. */
+
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import {
+  type BadStreamRecord,
+  type DataStream,
+  deltaSink,
+  fileSink,
+  fileSource,
+  foreachBatch,
+  memorySink,
+  memorySource,
+  readStream,
+  type Sink,
+  type WriteStreamOptions,
+} from "volley/streaming";
+import { z } from "zod";
+import { AVAILABLE_NOW, addFile, allRows, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+
+const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
+const newDirectory = temporaryDirectories();
+const schema = z.object({ id: z.number(), text: z.string() });
+const textOf = ({ value }: BadStreamRecord) => new TextDecoder().decode(value!);
+
+async function run<T>(stream: DataStream<T>, options: WriteStreamOptions<T>) {
+  const query = await stream.writeStream({ trigger: AVAILABLE_NOW, ...options });
+  await query.awaitTermination();
+  return query;
+}
+
+it.each<[string, (path: string) => Sink<never>, (path: string) => { collect(): Promise<unknown[]> }]>([
+  ["Delta", (path) => deltaSink(path, { schema }), (path) => context().deltaTable(path, { schema })],
+  ["Delta without a schema", (path) => deltaSink(path), (path) => context().deltaTable(path, { schema })],
+  ["Parquet", (path) => fileSink(path, { format: "parquet" }), (path) => context().parquetFile(path, { schema })],
+  ["CSV", (path) => fileSink(path, { format: "csv", schema }), (path) => context().csvFile(path, { schema })],
+])("the rows that %s cannot store are set aside once, also after a crash", async (_name, sinkAt, read) => {
+  const good = [1, 2, 3, 4].map((id) => ({ id, text: "fine" }));
+  const bad = [{ id: 5, text: "half \ud83d" }, { id: [6], text: "list" }, "no object"];
+  const source = memorySource<unknown>();
+  source.addData([good[0], bad[0], good[1], bad[1], good[2], good[3], bad[2]]);
+  const [rows, path] = [readStream(context(), source), join(newDirectory(), "output")];
+  const options = { sink: sinkAt(path) as Sink<unknown>, checkpointLocation: newDirectory() };
+  await expect(run(rows, options)).rejects.toThrow(/field "text".*The row is \{"id":5,.*badRecordSink/s);
+  const crashing = foreachBatch(() => Promise.reject(new Error("crash")));
+  await expect(run(rows, { ...options, badRecordSink: crashing })).rejects.toThrow("crash");
+  const badRecordSink = memorySink<BadStreamRecord>();
+  const query = await run(rows, { ...options, badRecordSink });
+  expect(sorted(await read(path).collect())).toEqual(good);
+  expect(allRows(badRecordSink).map(textOf)).toEqual([JSON.stringify(bad[0]), JSON.stringify(bad[1]), bad[2]]);
+  expect(query.lastProgress?.numBadRecords).toBe(3);
+});
+
+it("every bad record of a file reaches a table whole, whatever its text", async () => {
+  const [input, table] = [newDirectory(), newDirectory()];
+  const bad = ["\0", '{"id":"\\ud83d"}', "x".repeat(5000), ...Array<string>(1200).fill("{")];
+  addFile(input, "a.json", ['{"id":1,"error":"a field"}', ...bad]);
+  const sink = memorySink<unknown>();
+  const source = fileSource(input, { format: "json", schema: z.object({ id: z.int(), error: z.string() }) });
+  await run<unknown>(readStream(context(), source), { sink, badRecordSink: deltaSink(table), numPartitions: 1 });
+  expect(allRows(sink)).toEqual([{ id: 1, error: "a field" }]);
+  const records = await context().deltaTable<BadStreamRecord>(table).collect();
+  expect(records.map(textOf)).toEqual(bad);
+  expect(records[0]).toMatchObject({ topic: join(input, "a.json"), offset: 27, key: null, headers: [] });
+  expect(records.filter(({ error }) => error.includes("\0"))).toEqual([]);
+});
