@@ -33,7 +33,7 @@ const SECTIONS = {
     ),
     "libraries/postgres",
   ],
-  Libraries: ["sql", "streaming", "ml", "graph", "mapreduce", "consensus"].map((name) => `libraries/${name}`),
+  Libraries: ["sql", "streaming", "streaming-kafka", "streaming-operations", "ml", "graph", "mapreduce", "consensus"].map((name) => `libraries/${name}`),
   Clusters: ["cluster", "kubernetes", "spark-cluster", "slurm", "standalone"].map((name) => `clusters/${name}`),
   "Make it faster": ["tuning", "caching", "shuffle-and-memory", "web-ui", "monitoring"].map((name) => `guide/${name}`),
   Reference: ["guide/methods", "guide/CONFIG", "guide/ERRORS", "CHANGELOG", "SECURITY"],

@@ -468,9 +468,14 @@ it("a record that is too large goes to badRecordSink, also if the query crashes 
 it("a row that cannot be encoded goes to badRecordSink", async () => {
   await create("encoded");
   const badRecordSink = memorySink<BadStreamRecord>();
-  await write(kafkaSink(to("encoded")), [{ value: "1" }, { value: "\ud83d" }, { value: "2", timestamp: 0.5 }], { badRecordSink });
+  await write(kafkaSink(to("encoded")), [{ value: "1" }, { value: "\ud83d" }, { value: "2", timestamp: 0.5 }], {
+    badRecordSink,
+  });
   expect(await run(numbers("encoded"))).toEqual([1]);
-  expect(allRows(badRecordSink).map(({ error }) => /surrogate|timestamp/.exec(error)?.[0])).toEqual(["surrogate", "timestamp"]);
+  expect(allRows(badRecordSink).map(({ error }) => /surrogate|timestamp/.exec(error)?.[0])).toEqual([
+    "surrogate",
+    "timestamp",
+  ]);
 });
 
 it("a join reads its table's topic from the start to the end before the stream", async () => {
@@ -495,7 +500,9 @@ it("a join reads its table's topic from the start to the end before the stream",
   ]);
 });
 
-it("the recipe mirrors the events of Debezium's own engine into PostgreSQL", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+it("the recipe mirrors the events of Debezium's own engine into PostgreSQL", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
   const { url, sql, stop } = await startPostgres("-c wal_level=logical");
   onTestFinished(stop);
   await sql(`CREATE TABLE customers (id bigint PRIMARY KEY, name text, email text, born date, profile jsonb, photo bytea);

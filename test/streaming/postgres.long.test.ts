@@ -2,7 +2,15 @@
 
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { postgresSink, postgresTable } from "volley/postgres";
-import { type BadStreamRecord, foreachBatch, memorySink, memorySource, readStream, type Sink, tableOf } from "volley/streaming";
+import {
+  type BadStreamRecord,
+  foreachBatch,
+  memorySink,
+  memorySource,
+  readStream,
+  type Sink,
+  tableOf,
+} from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Postgres, startPostgres } from "../kit/postgres.ts";
 import { AVAILABLE_NOW, allRows, feed, sharedContext, temporaryDirectories } from "./kit.ts";
@@ -17,7 +25,11 @@ afterAll(() => database.stop());
 
 type Change = [id: number, row: object | null];
 
-function mirror(table: string, changes: ReturnType<typeof memorySource<Change>>, badRecordSink?: Sink<BadStreamRecord>) {
+function mirror(
+  table: string,
+  changes: ReturnType<typeof memorySource<Change>>,
+  badRecordSink?: Sink<BadStreamRecord>,
+) {
   return readStream(context(), changes)
     .toTable(
       ([id]) => id,
@@ -30,9 +42,18 @@ it("a table's rows do not depend on which changes share a batch", async () => {
   await database.sql("CREATE TABLE people (id int PRIMARY KEY, name text, email text UNIQUE)");
   const changes = memorySource<Change>();
   await using query = await mirror("people", changes);
-  await feed(query, changes, [[1, { name: "ada", email: "a" }], [2, { name: "bob", email: "b" }], [1, { name: "ada2" }]]);
+  await feed(query, changes, [
+    [1, { name: "ada", email: "a" }],
+    [2, { name: "bob", email: "b" }],
+    [1, { name: "ada2" }],
+  ]);
   expect(await database.sql("SELECT * FROM people ORDER BY id")).toBe("1|ada2|a\n2|bob|b");
-  await feed(query, changes, [[3, { name: "heir", email: "b" }], [2, null], [1, null], [1, { name: "new" }]]);
+  await feed(query, changes, [
+    [3, { name: "heir", email: "b" }],
+    [2, null],
+    [1, null],
+    [1, { name: "new" }],
+  ]);
   expect(await database.sql("SELECT * FROM people ORDER BY id")).toBe("1|new|\n3|heir|b");
   await expect(feed(query, changes, [[4, { id: 5 }]])).rejects.toThrow("differs from the row's key");
 });
@@ -50,11 +71,21 @@ it("a change that needs a unique value is not bad if another change of its batch
 it("the rows that the server rejects are set aside once, although they would fit after the crash", async () => {
   await database.sql(`CREATE TABLE notes (id int UNIQUE DEFERRABLE INITIALLY DEFERRED, note varchar(5) NOT NULL);
     CREATE TABLE dead (key bytea, value bytea, topic text, partition int, "offset" bigint, timestamp bigint, headers jsonb, error text)`);
-  const bad = [{ id: -1, note: "a\0" }, { id: -2, note: "too long" }, { id: -3, note: null }, { id: 7, note: "again" }, { id: 2 ** 40, note: "" }];
+  const bad = [
+    { id: -1, note: "a\0" },
+    { id: -2, note: "too long" },
+    { id: -3, note: null },
+    { id: 7, note: "again" },
+    { id: 2 ** 40, note: "" },
+  ];
   const notes = memorySource<object>();
   notes.addData([...Array.from({ length: 3000 }, (_, id) => ({ id, note: "fine" })), ...bad]);
   const { url } = database;
-  const options = { sink: postgresSink({ url, table: "notes" }), checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
+  const options = {
+    sink: postgresSink({ url, table: "notes" }),
+    checkpointLocation: newDirectory(),
+    trigger: AVAILABLE_NOW,
+  };
   const run = async (badRecordSink?: Sink<BadStreamRecord>) =>
     (await readStream(context(), notes).writeStream({ ...options, badRecordSink })).awaitTermination();
   await expect(run()).rejects.toThrow(/column note.*The row is \{"id":-1,.*badRecordSink/s);

@@ -173,7 +173,9 @@ it("warns of keys and state of another type, unless the change is allowed", asyn
   await next(sums(String, Number));
   expect(warnings.splice(0)).toEqual([expect.stringContaining('"key: number", but this query computes "key: string"')]);
   await next(sums(Number, String));
-  expect(warnings.splice(0)).toEqual([expect.stringContaining('"value: number", but this query computes "value: string"')]);
+  expect(warnings.splice(0)).toEqual([
+    expect.stringContaining('"value: number", but this query computes "value: string"'),
+  ]);
 
   checkpointLocation = newDirectory();
   await next(remembering({ count: 1 }));
