@@ -88,7 +88,7 @@ it("the rows that the server rejects are set aside once, although they would fit
   };
   const run = async (badRecordSink?: Sink<BadStreamRecord>) =>
     (await readStream(context(), notes).writeStream({ ...options, badRecordSink })).awaitTermination();
-  await expect(run()).rejects.toThrow(/column note.*The row is \{"id":-1,.*badRecordSink/s);
+  await expect(run()).rejects.toThrow(/field "note".*The row is \{"id":-1,.*badRecordSink/s);
   await expect(run(foreachBatch(() => Promise.reject(new Error("crash"))))).rejects.toThrow("crash");
   await database.sql("ALTER TABLE notes ALTER note TYPE text, ALTER note DROP NOT NULL");
   await run(postgresSink({ url, table: "dead" }));

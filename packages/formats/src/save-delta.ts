@@ -109,7 +109,9 @@ export async function trialDeltaSave(
   const addsColumns = !transaction.exists || options.mergeSchema === true;
   const rowType = addsColumns ? await commonRowType(rdd, { format: "parquet", schema }, isWholeType) : NO_FIELDS;
   if (!transaction.exists && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
-  const layout = transaction.layoutFor(deltaFields(rowType));
+  // A schema that does not fit the table is not the fault of a row.
+  const declared = addsColumns || schema === undefined ? rowType : typeOfSchema(schema, "out");
+  const layout = transaction.layoutFor(declared.kind === "struct" ? deltaFields(declared) : []);
   const validate = validated.bind(undefined, schema);
   const attempt = attemptWith.bind(undefined, (batches, output) => writeDataFiles(validate, batches, output, layout));
   return addsColumns ? { attempt, rowType } : { attempt };

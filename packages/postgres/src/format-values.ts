@@ -63,6 +63,8 @@ function formatText(value: unknown): string {
   if (kind === "date") return formatDate(value);
   if (kind === "bytes") return `\\x${Buffer.from(bytesOf(value)!).toString("hex")}`;
   if (kind === "string" && !isUnicode(value)) throw new TypeError("UTF-8 cannot represent its lone surrogate");
+  // The server would reject it without naming the column.
+  if (typeof value === "string" && value.includes("\0")) throw new TypeError("PostgreSQL cannot store a NUL in text");
   const text = formatScalar(value);
   if (text !== undefined) return text;
   throw new TypeError("an array needs an array or JSON column, and an object needs a JSON column");

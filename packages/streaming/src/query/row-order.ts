@@ -2,7 +2,7 @@
 
 import { RangePartitioner, type RDD } from "volley";
 import { invalidArgument } from "../core/arguments.js";
-import { parentsFirst, type StreamNode } from "./stream-plan.js";
+import type { StreamNode } from "./stream-plan.js";
 
 /** What tells the later of two rows: their place in a source's partition, or their window. Plain totals have one row per key. */
 export type RowOrder = "rows" | "windows" | "totals";
@@ -27,13 +27,20 @@ export function requireOrder(node: StreamNode, rdds?: ReadonlyMap<StreamNode, RD
   }
   const order = requireOrder(first, rdds);
   if (node.kind === "stateless" && second !== undefined) {
-    const left = parentsFirst(first);
-    if (parentsFirst(second).some((other) => left.includes(other)))
+    const left = originsOf(first);
+    if (originsOf(second).some((other) => left.includes(other)))
       throw noOrder("a union of two streams of one source");
     if (order !== "rows" || requireOrder(second, rdds) !== "rows") throw noOrder("a union with totals");
   }
   if (order === "windows" && node.delayMs === undefined) throw noOrder("a window, once its event time is lost,");
   return order;
+}
+
+/** Returns the sources of a node's rows, without those of the tables that they have looked up. */
+function originsOf(node: StreamNode): StreamNode[] {
+  if (node.kind === "source") return [node];
+  const isTableJoin = node.kind === "stateful" && node.operator.joinsTable;
+  return (isTableJoin ? node.parents.slice(0, 1) : node.parents).flatMap(originsOf);
 }
 
 function noOrder(cause: string): Error {
