@@ -82,6 +82,8 @@ export { tableRoot } from "@volley/storage/listing/table-logs.js";
 /** @internal */
 export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
+export { adaptToSizes } from "./adapt-to-sizes.js";
+/** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { withLinePositions } from "./line-positions.js";
@@ -108,6 +110,7 @@ export {
   checkedPayload,
   childPath,
   combineTypes,
+  compiledSchema,
   completeType,
   containsKind,
   converterTo,

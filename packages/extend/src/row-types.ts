@@ -25,7 +25,7 @@ const nodeToFindType = new WeakMap<RddNode, FindType>();
 /** The operators whose rows are some of the rows of their inputs. */
 const PASSES_ROWS = new Set(
   `filter filterByRange rangePartitions coalesce repartition partitionBy union partitionerAwareUnion distinct
-  distinctLocally sample poissonSample sampleByKey sampleByKeyExact`.split(/\s+/),
+  distinctLocally sample poissonSample sampleByKey sampleByKeyExact extend.mergeSmallPartitions`.split(/\s+/),
 );
 /** The operators that make pairs of their rows, with the index of the row in the pair. */
 const ROW_INDEX: Readonly<Record<string, string>> = {
@@ -53,6 +53,7 @@ export function declareRowType<T>(rdd: RDD<T>, find: FindType, schema?: ZodSchem
 function refine(declared: ValueType, column: ValueType): ValueType {
   const { stored } = column as ScalarType;
   if (declared.kind === "string" && isTemporal(stored)) return { kind: "string", stored };
+  if (declared.kind === "string" && (column as ScalarType).isJson === true) return { kind: "string", stored: "json" };
   if (declared.kind === "unknown" || (declared as ScalarType).stored !== undefined) return declared;
   if (declared.kind === "number" && column.kind === "bigint")
     return stored === undefined ? { kind: "safeint" } : declared;

@@ -37,6 +37,8 @@ export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
+export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
+/** @internal */
 export { checkFormatOptions, type RouteOptions } from "./options.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";

@@ -226,6 +226,7 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: options.columns?.slice(),
     isInlined: isOptimized(context, "inlineDecoding"),
+    compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords,
     csv: format === "csv" ? { ...csvCharacters(options, method), encoding, header, multiLine } : undefined,
   };

@@ -2,6 +2,7 @@
 
 import { type DeltaCommit, type RDD, type SaveDeltaOptions, StorageLevel } from "volley";
 import {
+  adaptToSizes,
   type Batch,
   CallSite,
   completeType,
@@ -11,6 +12,7 @@ import {
   mapBatchesAsync,
   type Planner,
   requireStorable,
+  rowTypeOf,
   type StructType,
   TypeInference,
   typeOfSchema,
@@ -21,6 +23,7 @@ import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
 import { DeltaTransaction } from "./delta/transaction.js";
 import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
+import { withoutEmptyStructs } from "./json/json-columns.js";
 import { checkFormatOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
@@ -28,20 +31,22 @@ import { isWholeType, rowTypeFinder } from "./save-records.js";
 import { validated } from "./save-task.js";
 import type { TableField } from "./table/table-snapshot.js";
 import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
-import { columnValuesEncoder } from "./write/column-values.js";
 import { encodeInMemory } from "./write/part-files.js";
+import { requireFields } from "./write/row-mismatch.js";
 
 const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 
 /** The rows of an upsert are passed to SQL as files of about this size. */
 const FILE_BYTES = 4 << 20;
+/** The field that says which columns a row of an upsert has. No column can have this name. */
+const GIVEN = "\0given";
 
 /** Throws INVALID_ARGUMENT for a schema that Delta cannot store. */
 export function checkDeltaSave(method: string, options: SaveDeltaOptions): void {
   const schema = options.schema as ZodSchema | undefined;
   if (schema === undefined) return;
   const type = typeOfSchema(schema, "out");
-  requireStorable(method, type, { name: "Delta Lake", holds: "columns" });
+  requireStorable(method, type, { name: "Delta Lake", holds: "columns", hasJson: true });
   // A nested field may get further fields from the rows, and is checked when its column is created.
   const isScalar = (field: TableField) => field.type.kind === "primitive";
   if (type.kind === "struct") fieldsJson(method, deltaFields(type).filter(isScalar));
@@ -67,18 +72,24 @@ export async function saveDelta(
   if (batch === undefined) checkDeltaSave(method, options);
   const schema = options.schema as ZodSchema | undefined;
   const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
-  const findRowType = rowTypeFinder(rdd, { format: "parquet", schema }, method);
+  const rows = site.attribute(() => adaptToSizes(rdd, method));
+  const findRowType = rowTypeFinder(rows, { format: "parquet", schema }, method);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
   const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });
+  const layoutFor = (given: StructType) => {
+    const rowType = withoutEmptyStructs(given);
+    return { layout: transaction.layoutFor(deltaFields(rowType)), rowType };
+  };
   const prepare = async (planner: Planner) => {
     // Inference would compute the first rows twice, and the values are checked against the columns anyway.
     if (transaction.exists && options.mergeSchema !== true) {
-      const declared = schema && typeOfSchema(schema, "out");
-      return transaction.layoutFor(declared?.kind === "struct" ? deltaFields(declared) : []);
+      const declared = schema === undefined ? await rowTypeOf(rows, planner) : typeOfSchema(schema, "out");
+      const rowType = declared.kind === "struct" ? declared : NO_FIELDS;
+      return schema === undefined ? { layout: transaction.layoutFor([]), rowType } : layoutFor(rowType);
     }
     const { type } = await findRowType(planner);
     const others = allTypes ? await planner.collect(allTypes) : [];
-    return transaction.layoutFor(deltaFields(others.reduce(completeType, type)));
+    return layoutFor(others.reduce(completeType, type));
   };
   try {
     if (batch !== undefined) {
@@ -88,7 +99,7 @@ export async function saveDelta(
       if (!isNew || (!createsTable && (await site.attribute(() => rdd.isEmpty())))) return await transaction.commit();
     }
     const write = writeDataFiles.bind(undefined, validated.bind(undefined, schema));
-    return await site.attribute(() => transaction.write(rdd, write, prepare));
+    return await site.attribute(() => transaction.write(rows, write, prepare));
   } catch (error) {
     throw withCallSite(error, site);
   }
@@ -108,7 +119,8 @@ export async function trialDeltaSave(
   if (!transaction.exists && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
   // A schema that does not fit the table is not the fault of a row.
   const declared = addsColumns || schema === undefined ? rowType : typeOfSchema(schema, "out");
-  const layout = transaction.layoutFor(declared.kind === "struct" ? deltaFields(declared) : []);
+  const stored = withoutEmptyStructs(declared.kind === "struct" ? declared : NO_FIELDS);
+  const layout = { layout: transaction.layoutFor(deltaFields(stored)), rowType: stored };
   const validate = validated.bind(undefined, schema);
   const attempt = attemptWith.bind(undefined, (batches, output) => writeDataFiles(validate, batches, output, layout));
   return addsColumns ? { attempt, rowType } : { attempt };
@@ -164,20 +176,25 @@ async function* encodeRows(
   others: readonly TableField[],
   batches: AsyncIterable<Batch<unknown>>,
 ) {
-  const fields = [...columns, ...others].map(rowField);
-  const encode = explainingUnknownFields(columnValuesEncoder(fields, []), [...columns, ...others]);
-  const types = [...fields.map(({ type }) => type), { kind: "string" } as const];
-  const stored = types.map((type, index): Field => ({ name: `c${index}`, type }));
-  const format = await parquetWriter({ columns: stored, partitionBy: [], compression: undefined });
+  const fields = [...[...columns, ...others].map(rowField), { name: GIVEN, type: { kind: "string" } } as const];
+  const inFile = fields.map(({ type }, index): Field => ({ name: `c${index}`, type }));
+  const format = await parquetWriter({ columns: fields, partitionBy: [], compression: undefined }, inFile);
+  const names = new Set([...columns, ...others].map(({ name }) => name));
   let file = encodeInMemory(format);
+  const add = explainingUnknownFields(
+    (row) => {
+      const record = requireFields(row, names, "");
+      const given = columns.map(({ name }) => (fieldOf(record, name) === undefined ? "0" : "1"));
+      file.add(
+        Object.fromEntries([...Array.from(names, (name) => [name, fieldOf(record, name)]), [GIVEN, given.join("")]]),
+      );
+    },
+    [...columns, ...others],
+  );
   let rows = 0;
   for await (const batch of batches) {
     for (const row of batch.rows()) {
-      const values = encode(row);
-      const given = columns.map(({ name }) =>
-        fieldOf(row as Record<string, unknown>, name) === undefined ? "0" : "1",
-      );
-      file.add([...values, given.join("")]);
+      add(row);
       rows++;
       if (file.bytes() < FILE_BYTES) continue;
       yield { first: true, rows, bytes: file.finish() };

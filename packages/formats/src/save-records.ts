@@ -2,6 +2,7 @@
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
 import {
+  adaptToSizes,
   completeType,
   containsKind,
   createSource,
@@ -42,8 +43,8 @@ const METHODS: Readonly<Record<FileFormat, string>> = {
 const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
   csv: { name: "CSV", holds: "text" },
   json: { name: "JSON", holds: "json" },
-  parquet: { name: "Parquet", holds: "columns" },
-  arrow: ARROW,
+  parquet: { name: "Parquet", holds: "columns", hasJson: true },
+  arrow: { ...ARROW, hasJson: true },
 };
 const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
 
@@ -64,13 +65,13 @@ export async function saveRecords(
   const { singleFile = false } = options;
   const settings = saveSettings(format, method, options, path);
   // Without the shuffle, the whole last stage would run in one task.
-  const rdd = singleFile ? rows.coalesce(1, true) : rows;
+  const rdd = singleFile ? rows.coalesce(1, true) : adaptToSizes(rows, method);
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: method,
     mode: options.mode,
     signal: options.signal,
     singleFile,
-    prepare: layoutFinder(rdd, path, options.mode, settings, method, rows),
+    prepare: layoutFinder(rdd, path, options.mode, settings, method, singleFile ? rows : rdd),
   });
 }
 

@@ -12,6 +12,9 @@ export const OPTIMIZATION_NAMES = [
   "sharedSortKeys",
   "sqlChecks",
   "skewJoin",
+  "mergeSmallPartitions",
+  "broadcastSmallSide",
+  "zodCompiler",
 ] as const;
 
 export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];

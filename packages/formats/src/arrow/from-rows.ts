@@ -5,6 +5,7 @@ import { type RDD, VolleyError } from "volley";
 import {
   type CallSite,
   type Field as Column,
+  combineTypes,
   completeType,
   containsKind,
   describeIssue,
@@ -18,6 +19,7 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/extend";
+import { isJsonColumn } from "../json/json-columns.js";
 import { ARROW, arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { batchBuilder } from "./build-batch.js";
 import { type Arrow, applicationArrow, type ImportArrow } from "./load-arrow.js";
@@ -62,7 +64,9 @@ export async function tableBuilder(
 }
 
 function storedType(type: ValueType): ValueType {
-  return type.kind === "struct" ? type : UNKNOWN_TYPE;
+  if (type.kind !== "struct") return UNKNOWN_TYPE;
+  // A table has the values of a JSON column, so their type is inferred.
+  return combineTypes(type, type, (part) => (isJsonColumn(part) ? UNKNOWN_TYPE : part));
 }
 
 function declaredType(schema: ZodSchema): ValueType {

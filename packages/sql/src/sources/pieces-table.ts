@@ -15,6 +15,7 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
 } from "volley/extend";
+import { withoutJsonValues } from "volley/formats";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";
@@ -81,7 +82,7 @@ export async function measuredTable(
 /** `stored` is the type of the source that the rows come from unchanged, which says more than their values do. */
 function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] {
   const type = combineTypes(completeType(inferred, stored), stored, (seen, known) =>
-    known.kind === "unknown" ? seen : known,
+    known.kind === "unknown" && known.isJson !== true ? seen : known,
   );
   return (type.kind === "struct" ? type.fields : []).map((field) => {
     let isDeclared = false;
@@ -89,8 +90,9 @@ function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] 
     const declared = combineTypes(field.type, typeOfPart(inferred, field), (part, seen) => {
       const isText = part.kind === "decimal" && seen.kind === "string";
       const isNarrow = "stored" in part && (part.stored === "date" || part.stored === "float32");
-      isDeclared ||= isText || isNarrow;
-      return isText || isNarrow ? part : UNKNOWN_TYPE;
+      const isKept = isText || isNarrow || (part.kind === "unknown" && part.isJson === true);
+      isDeclared ||= isKept;
+      return isKept ? part : UNKNOWN_TYPE;
     });
     return {
       name: field.name,
@@ -112,8 +114,11 @@ export async function rowsTable(
   let columns: readonly TableColumn[];
   if (schema === undefined) {
     const sample = isArray ? data : await site.attribute(() => data.take(SAMPLE_ROWS, { signal }));
-    const inferred = new TypeInference({ subject: "createDataFrame" }).addAll(sample.filter(isRecord)).type();
-    columns = inferredColumns(inferred, isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal }));
+    const stored = isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal });
+    const records = sample
+      .filter(isRecord)
+      .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
+    columns = inferredColumns(new TypeInference({ subject: "createDataFrame" }).addAll(records).type(), stored);
     requireDistinct(columns.map(({ name }) => name));
   } else {
     columns = schema.kind === "zod" ? schema.columns : await resolveSchema(analyzer, schema.types);

@@ -15,6 +15,7 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/extend";
+import { jsonTextOf } from "volley/formats";
 import { duckdb } from "../base/duckdb.js";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
@@ -50,6 +51,7 @@ function tryFromJs(
   declared: ValueType | undefined,
 ): (value: unknown) => DuckDBValue | undefined {
   const api = duckdb();
+  if (declared?.kind === "unknown" && declared.isJson === true) return jsonTextOf;
   if (declared?.kind === "decimal") {
     // DuckDB's cast would round.
     return (value) => {

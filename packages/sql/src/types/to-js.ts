@@ -11,6 +11,7 @@ import type {
 } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType, warnOnce } from "volley/extend";
+import { parseJsonColumn } from "volley/formats";
 import { childType, decimalDigits, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
@@ -43,6 +44,7 @@ function nonNullToJs(
   options: ToJsOptions,
   declared: ValueType | undefined,
 ): ((value: never) => unknown) | undefined {
+  if (declared?.kind === "unknown" && declared.isJson === true) return parseJsonColumn;
   if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : decimalReader(type, options);
   if (type.id === "BIGNUM") return (text: string) => toInteger(BigInt(text), options);
   switch (transferType(type).id) {

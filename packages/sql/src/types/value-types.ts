@@ -80,6 +80,7 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
     case "decimal":
       return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);
     default: {
+      if (type.isJson === true) return scalarType("VARCHAR", "JSON");
       const usual = scalarType(type.isWide === true ? "HUGEINT" : SCALAR_IDS[type.kind]);
       // Dates that were read as text stay text.
       if (!keepsStored || type.stored === undefined || (type.kind === "string" && isTemporal(type.stored)))

@@ -21,7 +21,7 @@ export function zodColumns(schema: ZodSchema, method: string): ZodColumns {
       `${method}: ${problem}. After a transform of the row, add .pipe(z.object(...))`,
     );
   }
-  requireStorable(method, row, { name: "SQL", holds: "columns" });
+  requireStorable(method, row, { name: "SQL", holds: "columns", hasJson: true });
   requireFixedType(row, "", method);
   return {
     schema,
@@ -35,6 +35,7 @@ function requireFixedType(type: ValueType, path: string, method: string): void {
     const subject = path === "" ? "the rows" : `field ${JSON.stringify(path)}`;
     return new VolleyError("INVALID_ARGUMENT", `${method}: SQL cannot store ${subject}, because ${problem}`);
   };
+  if (type.kind === "unknown" && type.isJson === true) return;
   if (type.kind === "unknown" && type.alternatives !== undefined)
     throw reject(
       "it is a union of different shapes. Describe it with one type, such as an object with optional fields",
