@@ -72,6 +72,9 @@ export const COMMANDS = {
       ROUTES_SEEDS: "1-500",
     }),
     tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),
+    "streaming-model": command("random streaming programs compared with arrays", "vitest run test/streaming/model", {
+      STREAMING_SEEDS: "1-2000",
+    }),
     "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
       STREAMING_KILLS: "100",
     }),

@@ -90,6 +90,8 @@ export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { withLinePositions } from "./line-positions.js";
 /** @internal */
+export { loadScope } from "./load-scope.js";
+/** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */
 export { isOptimized } from "./optimizations.js";

@@ -27,9 +27,10 @@ import { withoutEmptyStructs } from "./json/json-columns.js";
 import { checkFormatOptions } from "./options.js";
 import { parquetWriter } from "./parquet/parquet-writer.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
-import { rowTypeFinder } from "./save-records.js";
+import { isWholeType, rowTypeFinder } from "./save-records.js";
 import { validated } from "./save-task.js";
 import type { TableField } from "./table/table-snapshot.js";
+import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
 import { encodeInMemory } from "./write/part-files.js";
 import { requireFields } from "./write/row-mismatch.js";
 
@@ -102,6 +103,27 @@ export async function saveDelta(
   } catch (error) {
     throw withCallSite(error, site);
   }
+}
+
+/** Prepares a trial of `saveDelta`. */
+export async function trialDeltaSave(
+  call: DeltaCall,
+  rdd: RDD<unknown>,
+  options: SaveDeltaOptions,
+): Promise<TrialWrite> {
+  const schema = options.schema as ZodSchema | undefined;
+  const transaction = new DeltaTransaction(call, { name: "WRITE", options });
+  await transaction.begin();
+  const addsColumns = !transaction.exists || options.mergeSchema === true;
+  const rowType = addsColumns ? await commonRowType(rdd, { format: "parquet", schema }, isWholeType) : NO_FIELDS;
+  if (!transaction.exists && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
+  // A schema that does not fit the table is not the fault of a row.
+  const declared = addsColumns || schema === undefined ? rowType : typeOfSchema(schema, "out");
+  const stored = withoutEmptyStructs(declared.kind === "struct" ? declared : NO_FIELDS);
+  const layout = { layout: transaction.layoutFor(deltaFields(stored)), rowType: stored };
+  const validate = validated.bind(undefined, schema);
+  const attempt = attemptWith.bind(undefined, (batches, output) => writeDataFiles(validate, batches, output, layout));
+  return addsColumns ? { attempt, rowType } : { attempt };
 }
 
 function deltaFields({ fields }: StructType): TableField[] {

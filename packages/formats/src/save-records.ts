@@ -25,8 +25,9 @@ import { checkFormatOptions, invalidOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { saveLayout, storedColumns } from "./save-layout.js";
 import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
-import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
+import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";
+import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
 import { showsDateStyle } from "./write/column-text.js";
 
 /** The options of any writer of files. */
@@ -87,6 +88,29 @@ export function saveSettings(format: FileFormat, method: string, options: SaveFi
   if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, method);
   warnOfRepeatedTransforms(settings.schema, "writer", method);
   return options.singleFile === true ? singleFileSettings(settings, path, method) : settings;
+}
+
+/** Prepares a trial of a save to a new directory. */
+export async function trialSave(
+  rdd: RDD<unknown>,
+  format: FileFormat,
+  method: string,
+  options: SaveFileOptions,
+): Promise<TrialWrite> {
+  const settings = { ...saveSettings(format, method, options, ""), compression: undefined };
+  const keys = settings.partitionBy.map((name) => ({ name, type: undefined }));
+  const needsColumns = format !== "json" || keys.length > 0;
+  const rowType = needsColumns ? await commonRowType(rdd, settings, isWholeType) : NO_FIELDS;
+  if (needsColumns && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
+  const target = { method, keys, files: [], isTargetEmpty: false, reference: undefined };
+  const layout = saveLayout({ type: rowType, isComplete: true }, target, settings);
+  const attempt = attemptWith.bind(undefined, (batches, output) => writePartition(settings, batches, output, layout));
+  return needsColumns ? { attempt, rowType } : { attempt };
+}
+
+/** Whether no row can add a field or a type to this one. */
+export function isWholeType(type: StructType): boolean {
+  return !keepsOtherFields(type) && !containsKind(type, "unknown");
 }
 
 /** Readers tell a compressed text file by its name, so the name decides the compression. */

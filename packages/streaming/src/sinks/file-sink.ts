@@ -7,11 +7,12 @@ import {
   type SaveRecordsOptions,
   VolleyError,
 } from "volley";
-import { fileSystem, type StorageDirectory } from "volley/extend";
-import { saveSettings } from "volley/formats";
+import { fileSystem, formatRow, type StorageDirectory } from "volley/extend";
+import { saveSettings, trialSave } from "volley/formats";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
+import { writeGoodRows } from "./write-good-rows.js";
 
 type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal" | "singleFile">;
 
@@ -88,7 +89,20 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
       else await saveAndRename(saveBatch, directory, name, directory.rename);
     },
   };
-  return sink;
+  return {
+    ...sink,
+    addBatch: (rdd, batchId, query) =>
+      writeGoodRows(rdd, query, {
+        destination: String(path),
+        prepareTrial: () =>
+          format === undefined ? { attempt: formatRows } : trialSave(rdd, format, "fileSink", writerOptions),
+        write: async (rows) => sink.addBatch(rows as RDD<T>, batchId, query),
+      }),
+  };
+}
+
+async function formatRows(rows: readonly unknown[]): Promise<void> {
+  for (const row of rows) formatRow(row);
 }
 
 /** Another checkpoint numbers its batches from 0 too, so its batches would be taken for repeated ones and skipped. */
