@@ -149,7 +149,7 @@ onEveryMaster("the options of asynchronous functions", (context) => {
       expect.stringMatching(/mapAsync at options.test.ts:\d+ is called twice.*cache\(\).*memoize/),
     ]);
     await ids.mapAsync(async (id) => ({ id })).saveAsParquetFile(join(temporaryDirectory(), "out"));
-    expect(warnings).toHaveLength(2);
+    expect(warnings).toHaveLength(1);
   });
 
   it.each([
@@ -159,7 +159,7 @@ onEveryMaster("the options of asynchronous functions", (context) => {
     { timeoutMs: 0 },
     { rateLimit: { calls: 1 } },
     { onError: "skip" },
-    { memoize: { path: "memo" } },
+    { memoize: { path: "memo", key: "id" } },
     { memoize: { path: "https://example.com", key: String } },
   ])("rejects %j", (options) => {
     expect(() =>

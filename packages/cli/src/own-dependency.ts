@@ -10,7 +10,8 @@ import { basename, dirname, join, relative, resolve } from "node:path";
  */
 export function ownDependency(ownPackage: string, project: string): string {
   const fileSpecifier = (path: string) => `file:${relative(project, path).replaceAll("\\", "/")}`;
-  const installer = dirname(dirname(ownPackage));
+  // pnpm keeps each package in a directory of its own under node_modules/.pnpm.
+  const installer = dirname(dirname(ownPackage)).replace(/[\\/]node_modules[\\/]\.pnpm[\\/].*/, "");
   const manifestPath = join(installer, "package.json");
   if (basename(dirname(ownPackage)) !== "node_modules" || !existsSync(manifestPath)) return fileSpecifier(ownPackage);
 

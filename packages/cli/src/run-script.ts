@@ -17,12 +17,17 @@ const NODE_WITHOUT_REGISTER = 26;
  * Passes on the script's input, output and signals, and resolves with its exit status. As in a shell, that is 128 plus
  * the signal's number if a signal ended it. Rejects with FILE_NOT_FOUND.
  */
-export async function runScript(script: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
+export async function runScript(
+  script: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  nodeFlags: readonly string[] = [],
+): Promise<number> {
   const path = resolve(script);
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw new VolleyError("FILE_NOT_FOUND", `the script ${path} does not exist or is not a file`);
   const flags = /\.[cm]?ts$/.test(path) ? ["--import", typeScriptLoader(path)] : [];
-  const child = spawn(process.execPath, [...flags, path, ...args], {
+  const child = spawn(process.execPath, [...nodeFlags, ...flags, path, ...args], {
     stdio: "inherit",
     env: { ...process.env, ...env },
   });

@@ -8,6 +8,7 @@
 
 import { rmdirSync, rmSync } from "node:fs";
 import { availableParallelism, constants } from "node:os";
+import { parentPort } from "node:worker_threads";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
 import { machineBytes } from "@volley/storage/machine-memory.js";
@@ -15,6 +16,7 @@ import { rssLimit, slotHeap } from "./core/slot-heap.js";
 import type { Executor } from "./executor.js";
 import { ProgramStore } from "./pool/program-store.js";
 import { SlotPool } from "./pool/slot-pool.js";
+import { actAsChildProcess, isDebugged } from "./shared/debugging.js";
 import { failureOf } from "./shared/failure.js";
 import { MEMORY_BYTES } from "./shared/slot-messages.js";
 
@@ -35,6 +37,8 @@ let executor: Executor | undefined;
 let slots: SlotPool | undefined;
 let started = false;
 
+if (parentPort !== null) actAsChildProcess(parentPort);
+
 process.on("message", (message) => {
   const { type, config, timeoutMs } = message as { type?: unknown; config?: unknown; timeoutMs?: unknown };
   if (type === "stop") return typeof timeoutMs === "number" ? void stopAfterPendingWork(timeoutMs) : stopNow();
@@ -44,7 +48,7 @@ process.on("message", (message) => {
   clearTimeout(configTimeout);
   start(config as ExecutorConfig).catch((error: unknown) => fail(failureOf(error)));
 });
-const configTimeout = setTimeout(() => exitEarly(1), CONFIG_LIMIT_MS);
+const configTimeout = isDebugged() ? undefined : setTimeout(() => exitEarly(1), CONFIG_LIMIT_MS);
 
 // The IPC channel closes within milliseconds of the driver's exit, however the driver died.
 process.on("disconnect", stopNow);
@@ -92,7 +96,10 @@ async function start(config: ExecutorConfig): Promise<void> {
     pool,
     programs,
     memoryCells,
-    rssLimitBytes: rssLimit(checked.slots, checked.memoryBytes, pool.heapLimitBytes, machineBytes()),
+    // Under a debugger, the memory of this process includes the driver's.
+    rssLimitBytes: isDebugged()
+      ? Number.POSITIVE_INFINITY
+      : rssLimit(checked.slots, checked.memoryBytes, pool.heapLimitBytes, machineBytes()),
     isDriverAlive: () => process.connected,
     ended: (failure, threadsEnded) => {
       // A launcher that was killed cannot remove the program and the packages.
@@ -160,7 +167,7 @@ function ended(failure: Failure | undefined, threadsEnded: boolean): void {
   const exit = () => {
     if (!process.connected) killProcessGroup();
     // process.exit would wait for a thread in native code.
-    if (threadsEnded) process.exit(failure === undefined ? 0 : 1);
+    if (threadsEnded || isDebugged()) process.exit(failure === undefined ? 0 : 1);
     process.kill(process.pid, constants.signals.SIGKILL);
   };
   if (failure === undefined || !process.connected || process.send === undefined) return exit();

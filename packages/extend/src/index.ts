@@ -88,6 +88,8 @@ export { adaptToSizes } from "./adapt-to-sizes.js";
 /** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
+export { keepableRows } from "./keepable-rows.js";
+/** @internal */
 export { withLinePositions } from "./line-positions.js";
 /** @internal */
 export { loadScope } from "./load-scope.js";

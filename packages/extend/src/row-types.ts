@@ -25,7 +25,9 @@ const nodeToFindType = new WeakMap<RddNode, FindType>();
 /** The operators whose rows are some of the rows of their inputs. */
 const PASSES_ROWS = new Set(
   `filter filterByRange rangePartitions coalesce repartition partitionBy union partitionerAwareUnion distinct
-  distinctLocally sample poissonSample sampleByKey sampleByKeyExact extend.mergeSmallPartitions`.split(/\s+/),
+  distinctLocally sample poissonSample sampleByKey sampleByKeyExact extend.mergeSmallPartitions limit keptCalls`.split(
+    /\s+/,
+  ),
 );
 /** The operators that make pairs of their rows, with the index of the row in the pair. */
 const ROW_INDEX: Readonly<Record<string, string>> = {

@@ -9,6 +9,7 @@ import {
   type Field,
   fieldOf,
   isRecord,
+  keepableRows,
   mapBatchesAsync,
   type Planner,
   requireStorable,
@@ -72,8 +73,8 @@ export async function saveDelta(
   if (batch === undefined) checkDeltaSave(method, options);
   const schema = options.schema as ZodSchema | undefined;
   const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
-  const rows = site.attribute(() => adaptToSizes(rdd, method));
-  const findRowType = rowTypeFinder(rows, { format: "parquet", schema }, method);
+  const { rdd: rows, keep, release } = site.attribute(() => keepableRows(adaptToSizes(rdd, method), method));
+  const findRowType = rowTypeFinder(rows, { format: "parquet", schema }, method, keep);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
   const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });
   const layoutFor = (given: StructType) => {
@@ -102,6 +103,8 @@ export async function saveDelta(
     return await site.attribute(() => transaction.write(rows, write, prepare));
   } catch (error) {
     throw withCallSite(error, site);
+  } finally {
+    await release();
   }
 }
 

@@ -8,6 +8,7 @@ import {
   createSource,
   type Destination,
   type Field,
+  keepableRows,
   mapBatchesAsync,
   type Planner,
   requireStorable,
@@ -65,14 +66,14 @@ export async function saveRecords(
   const { singleFile = false } = options;
   const settings = saveSettings(format, method, options, path);
   // Without the shuffle, the whole last stage would run in one task.
-  const rdd = singleFile ? rows.coalesce(1, true) : adaptToSizes(rows, method);
+  const { rdd, keep, release } = keepableRows(singleFile ? rows.coalesce(1, true) : adaptToSizes(rows, method), method);
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: method,
     mode: options.mode,
     signal: options.signal,
     singleFile,
-    prepare: layoutFinder(rdd, path, options.mode, settings, method, singleFile ? rows : rdd),
-  });
+    prepare: layoutFinder(rdd, path, options.mode, settings, method, singleFile ? rows : rdd, keep),
+  }).finally(release);
 }
 
 /**
@@ -136,10 +137,11 @@ function layoutFinder(
   settings: SaveSettings,
   method: string,
   source: RDD<unknown>,
+  beforeInference: () => void,
 ) {
   const context = rdd.context as VolleyContext;
   const { format } = settings;
-  const findRowType = rowTypeFinder(source, settings, method);
+  const findRowType = rowTypeFinder(source, settings, method, beforeInference);
   return async (planner: Planner): Promise<SaveLayout | PendingLayout> => {
     const request = { method, format, mode, partitionBy: settings.partitionBy };
     const table = await findExistingTable(context, path, request, (found) =>
@@ -169,7 +171,12 @@ function layoutFinder(
  * Returns the function that determines the type of the rows: from the schema, else from their source, and else from the
  * first rows. The type is not complete if it needs rows and there are none.
  */
-export function rowTypeFinder(rdd: RDD<unknown>, settings: Pick<SaveSettings, "format" | "schema">, method: string) {
+export function rowTypeFinder(
+  rdd: RDD<unknown>,
+  settings: Pick<SaveSettings, "format" | "schema">,
+  method: string,
+  beforeInference: () => void,
+) {
   const { format, schema } = settings;
   const hasTypes = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
   // The RDD is created now, so that it has the user's call site. It is told what is known when its job is planned.
@@ -182,6 +189,7 @@ export function rowTypeFinder(rdd: RDD<unknown>, settings: Pick<SaveSettings, "f
     known = declared.kind === "struct" && declared.isTuple !== true ? declared : NO_FIELDS;
     const lacksFields = isTyped(format) ? keepsOtherFields(known) : known.otherFields === "kept";
     if (known === declared && !lacksFields && hasTypes(known)) return { type: known, isComplete: true };
+    if (readsRows) beforeInference();
     const inferred = readsRows ? await inferType(planner, types, hasTypes) : undefined;
     return { type: inferred ?? known, isComplete: inferred !== undefined };
   };

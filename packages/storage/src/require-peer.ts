@@ -1,5 +1,6 @@
 import { createRequire } from "node:module";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { checkPeerVersion } from "./peer-versions.js";
 
 type Load = (specifier: string, from: string) => unknown;
 
@@ -16,10 +17,11 @@ export function setPeerLoader(loader: Load): void {
  *
  * @param feature the feature that needs the package, for the error message
  * @param install the arguments of `npm install` that fix the error; by default, the package's name
- * @throws PACKAGE_UNAVAILABLE if the package is not installed or fails to load
+ * @throws PACKAGE_UNAVAILABLE if the package is not installed, is too old, or fails to load
  * @example const pg = requirePeer<typeof import("pg")>("pg", "volley/postgres", "pg pg-cursor")
  */
 export function requirePeer<T>(name: string, feature: string, install: string = name): T {
+  checkPeerVersion(name, feature, import.meta.url);
   try {
     return load(name, import.meta.url) as T;
   } catch (cause) {

@@ -39,6 +39,8 @@ const TSCONFIG = {
 };
 
 interface Manifest {
+  packageManager?: string;
+  devEngines?: { packageManager?: { name?: string } };
   scripts?: Record<string, string>;
   dependencies?: Record<string, string>;
   devDependencies?: Record<string, string>;
@@ -58,6 +60,8 @@ function init(directory: string): void {
   if (existsSync(script)) throw new VolleyError("OUTPUT_EXISTS", `${script} already exists; choose another directory`);
   const manifestPath = join(project, "package.json");
   const manifest = readManifest(manifestPath);
+  const manager = packageManagerOf(project, manifest);
+  const hadVolley = (manifest.dependencies?.volley ?? manifest.devDependencies?.volley) !== undefined;
   const start = `volley run ${SCRIPT_NAME}`;
   manifest.scripts = { start, ...manifest.scripts };
   // The bundle's entry is dist/cli.cjs, so this is the package that provides the running command.
@@ -76,8 +80,15 @@ function init(directory: string): void {
       cause,
     });
   }
-  if (!existsSync(join(project, "node_modules/volley"))) install(project);
-  const command = manifest.scripts.start === start ? "npm start" : `npx ${start}`;
+  const isInstalled = existsSync(join(project, "node_modules/volley"));
+  if (!isInstalled && !install(manager, project, ["install"])) {
+    const message = `the project was created, but ${manager} install failed; run it again in ${project}`;
+    throw new VolleyError("PACKAGE_UNAVAILABLE", message);
+  }
+  // A package manager would remove a package that was put there by hand.
+  if (!isInstalled || hadVolley) installTypes(manager, project);
+  const command =
+    manifest.scripts.start === start ? `${manager} start` : `${manager === "npm" ? "npx" : "pnpm exec"} ${start}`;
   console.log(`Created ${script}. Run it with: ${directory === "." ? "" : `cd ${directory} && `}${command}`);
 }
 
@@ -90,21 +101,34 @@ function readManifest(path: string): Manifest {
   }
 }
 
-function install(cwd: string): void {
-  if (!npmInstall(cwd)) {
-    const message = `the project was created, but npm install failed; run it again in ${cwd}`;
-    throw new VolleyError("PACKAGE_UNAVAILABLE", message);
-  }
-  // Only editors need these types, so the project also works if they cannot be downloaded.
-  const types = `@types/node@${Number.parseInt(process.versions.node, 10)}`;
-  if (!existsSync(join(cwd, "node_modules/@types/node")) && !npmInstall(cwd, "--save-dev", "--silent", types))
-    console.error(`volley: warn: could not install Node's types. Run: npm install --save-dev ${types}`);
+type PackageManager = "npm" | "pnpm";
+
+/** npm refuses to run in a project that names pnpm, and cannot update the packages that pnpm has installed. */
+function packageManagerOf(project: string, { packageManager, devEngines }: Manifest): PackageManager {
+  const named = packageManager ?? devEngines?.packageManager?.name;
+  if (named !== undefined) return named.startsWith("pnpm") ? "pnpm" : "npm";
+  const has = (name: string) => existsSync(join(project, name));
+  if (has("pnpm-lock.yaml") || has("pnpm-workspace.yaml")) return "pnpm";
+  return !has("package-lock.json") && process.env["npm_config_user_agent"]?.startsWith("pnpm") ? "pnpm" : "npm";
 }
 
-function npmInstall(cwd: string, ...more: string[]): boolean {
-  // npm is a script on Windows, so it needs a shell there.
+/** Only editors and tsc need these types, so the project also works if they cannot be downloaded. */
+function installTypes(manager: PackageManager, cwd: string): void {
+  const types = `@types/node@${Number.parseInt(process.versions.node, 10)}`;
+  const verb = manager === "npm" ? "install" : "add";
+  if (
+    !existsSync(join(cwd, "node_modules/@types/node")) &&
+    !install(manager, cwd, [verb, "--save-dev", "--silent", types])
+  )
+    console.error(`volley: warn: could not install Node's types. Run: ${manager} ${verb} --save-dev ${types}`);
+}
+
+function install(manager: PackageManager, cwd: string, args: readonly string[]): boolean {
+  // Both are scripts on Windows, so they need a shell there.
   const shell = process.platform === "win32";
-  // npx has just fetched the same dependencies, so npm need not ask the registry again.
-  const args = ["install", "--prefer-offline", "--no-audit", "--no-fund", ...more];
-  return spawnSync("npm", args, { cwd, shell, stdio: ["ignore", 2, 2] }).status === 0;
+  // The same dependencies have just been fetched for this command, so the registry need not be asked again.
+  const flags = ["--prefer-offline", ...(manager === "npm" ? ["--no-audit", "--no-fund"] : [])];
+  // In CI, pnpm would refuse to add Volley to the lockfile.
+  if (manager === "pnpm" && args[0] === "install") flags.push("--no-frozen-lockfile");
+  return spawnSync(manager, [...args, ...flags], { cwd, shell, stdio: ["ignore", 2, 2] }).status === 0;
 }

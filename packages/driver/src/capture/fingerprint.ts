@@ -3,6 +3,8 @@
 import { createHash } from "node:crypto";
 import { types } from "node:util";
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
+import { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
+import { isNode } from "@volley/engine/analysis/syntax.js";
 import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/plain-object.js";
 import { EnvironmentValues } from "./environment-values.js";
@@ -37,7 +39,7 @@ export function fingerprintOf(root: unknown): string {
       else if (value.name.startsWith("bound "))
         values.push(...boundParts(value, inspector).map((part): Named => ["", part]));
       else if (value === root || isOwn(value, inspector)) {
-        hash.update(Function.prototype.toString.call(value));
+        hash.update(syntaxOf(Function.prototype.toString.call(value)));
         if (isOwn(value, inspector)) values.push(...variablesOf(value, inspector));
       }
     }
@@ -45,7 +47,38 @@ export function fingerprintOf(root: unknown): string {
   return hash.digest("hex").slice(0, 8);
 }
 
-function isOwn(fn: unknown, inspector: Inspector): boolean {
+/** The fields of a syntax tree that depend on the layout of the source. */
+const LAYOUT_FIELDS: ReadonlySet<string> = new Set(["start", "end", "loc", "range", "raw", "shorthand"]);
+/** The helper with which tsx keeps the names of functions. */
+const NAME_HELPER = "__name";
+
+/** Returns a text that is the same for a function under every loader, although they change its layout and comments. */
+function syntaxOf(source: string): string {
+  const tree = parseFunctionSource(source)?.node;
+  if (tree === undefined) return source;
+  return JSON.stringify(tree, (key, value: unknown) => {
+    if (LAYOUT_FIELDS.has(key)) return undefined;
+    if (Array.isArray(value)) return value.filter((item) => !isAddedStatement(item));
+    if (typeof value === "bigint") return String(value);
+    if (!isNode(value)) return value;
+    if (value["operator"] === "void" && Object(value["argument"]).value === 0) return "undefined";
+    return value.type === "Identifier" ? value["name"] : (namedFunction(value) ?? value);
+  });
+}
+
+/** Returns `f` for the expression `__name(f, "f")`. */
+function namedFunction(node: unknown): unknown {
+  const isHelperCall = isNode(node) && Object(node["callee"]).name === NAME_HELPER;
+  return isHelperCall ? (node["arguments"] as unknown[])[0] : undefined;
+}
+
+/** Removing a type may leave an empty statement, and tsx adds one that names each declared function. */
+function isAddedStatement(node: unknown): boolean {
+  if (!isNode(node)) return false;
+  return node.type === "EmptyStatement" || namedFunction(node["expression"]) !== undefined;
+}
+
+export function isOwn(fn: unknown, inspector: Inspector): boolean {
   if (typeof fn !== "function" || registeredName(fn) !== undefined || isNative(fn)) return false;
   const url = urlOf({ inspector }, fn);
   return !url.startsWith("node:") && !isPackageFile(url);
@@ -66,7 +99,7 @@ function membersOf(object: object, inspector: Inspector): Named[] {
 }
 
 /** Returns what a function captures. Of a plain object whose members it names, only those count. */
-function variablesOf(fn: Function, inspector: Inspector): Named[] {
+export function variablesOf(fn: Function, inspector: Inspector): Named[] {
   const { free, info } = analyzeFunction(Function.prototype.toString.call(fn));
   const snapshot = inspector.functionSnapshot(fn);
   const scopes = snapshot.scopes.filter(({ description }) => description !== "Global");
@@ -74,6 +107,7 @@ function variablesOf(fn: Function, inspector: Inspector): Named[] {
   if (info.kind === "arrow" && (free?.thisUses.length ?? 0) > 0)
     found.push(["", inspector.evaluateInFrame(fn, "this", snapshot.location)?.[0]]);
   for (const [name, uses] of free?.names ?? []) {
+    if (name === NAME_HELPER) continue;
     // Counters and caches change while the program runs.
     if (info.assignedNames.includes(name) || info.mutatedNames.includes(name)) continue;
     const value = readVariable(scopes.find(({ object }) => Object.hasOwn(object, name))?.object ?? {}, name);

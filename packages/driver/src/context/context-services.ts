@@ -256,12 +256,19 @@ export class ContextServices implements RddServices {
     broadcasts: object[] = this.#pinnedBroadcasts,
     isSetup = false,
   ): CapturedEnvelope {
+    const warn = (message: string) => this.#warnForTask(message);
+    let usesSetup = false;
     const captured = captureEnvelope(roots, {
       describe: (root) => {
         const site = siteOf(root);
         return { operator: site.operator, ...site.place };
       },
-      known: (value) => registeredNameOf(value) ?? this.#setups.nameOf(value),
+      known: (value) => {
+        const name = this.#setups.nameOf(value);
+        usesSetup ||= name !== undefined;
+        return registeredNameOf(value) ?? name;
+      },
+      warn,
       setups: this.#setups,
       isSetup,
       unconfiguredPackages: this.driver.config.unconfiguredPackages,
@@ -272,6 +279,7 @@ export class ContextServices implements RddServices {
       rewritesSpread: this.optimizations.has("spreadRewrite"),
     });
     this.driver.config.cluster?.captured(captured.bytes);
+    if (usesSetup && !isSetup) this.#setups.warnOfChanges(warn);
     for (const warning of captured.warnings) this.#warn(warning);
     return captured;
   }

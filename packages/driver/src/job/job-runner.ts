@@ -13,6 +13,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Optimizations } from "@volley/engine/lib/optimizations.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
+import { KEPT_CALLS_KIND } from "@volley/engine/operators/narrow/kept-calls.js";
 import type { ParallelizeParams } from "@volley/engine/operators/sources/parallelize.js";
 import { type PlanRequest, planJob, planMapStage } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
@@ -78,6 +79,9 @@ export class JobRunner {
   /** The labels of each action in progress, mapped to a cancellation reason once it has been cancelled. */
   readonly #inProgress = new Map<JobLabels, string | undefined>();
   readonly #captureToTally = new WeakMap<JobCapture, CallTally>();
+  /** The tallies of actions that have inferred types from kept rows. The action that reads those rows continues them. */
+  readonly #keptToTally = new WeakMap<RddNode, CallTally>();
+  #hasKeptRows = false;
   #stageIds = 0;
   #stageKeys = 0;
   /** Whether an action, or an introspection call that reads data, has been requested. */
@@ -241,7 +245,7 @@ export class JobRunner {
     if (request.sink.operator.kind === "take" && request.site.operator !== "isEmpty")
       this.repeatedCalls.onTake(request.node, request.site, (id) => this.#dependencies.driver.isShuffleComplete(id));
     const forgetCalls = this.repeatedCalls.onJob(request.node, partitions, request.site);
-    const callTally = this.#tallyOf(capture);
+    const callTally = this.#tallyOf(capture, request.node);
     try {
       this.#descriptions.postStages(job);
       await this.#dependencies.driver.runJob(job, {
@@ -266,13 +270,26 @@ export class JobRunner {
     }
   }
 
-  #tallyOf(capture: JobCapture): CallTally {
+  #tallyOf(capture: JobCapture, root: RddNode): CallTally {
     const { events } = this.#dependencies.driver;
     const tally =
       this.#captureToTally.get(capture) ??
+      this.#takeInferenceTally(root) ??
       new CallTally((message) => events.append({ kind: "log", level: "warn", message }));
     this.#captureToTally.set(capture, tally);
+    if (root.kind === KEPT_CALLS_KIND) {
+      this.#keptToTally.set(root, tally);
+      this.#hasKeptRows = true;
+    }
     return tally;
+  }
+
+  #takeInferenceTally(root: RddNode): CallTally | undefined {
+    for (const node of this.#hasKeptRows ? parentsFirst([root], (at) => at.inputs) : []) {
+      const tally = this.#keptToTally.get(node);
+      if (this.#keptToTally.delete(node)) return tally;
+    }
+    return undefined;
   }
 
   async #prepare(node: RddNode, capture: JobCapture, request: JobRequest, labels: JobLabels): Promise<void> {

@@ -9,8 +9,7 @@ import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { CallSite } from "@volley/engine/lib/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-
-const ASYNC_KINDS: ReadonlySet<string> = new Set(["mapAsync", "mapPartitionsAsync"]);
+import { ASYNC_KINDS } from "@volley/engine/operators/narrow/kept-calls.js";
 
 export class RepeatedCalls {
   readonly #metadata: PlanMetadata;
@@ -28,6 +27,7 @@ export class RepeatedCalls {
   /** Applications without asynchronous operators skip the walk of the lineage. */
   onNodeCreated(node: RddNode): void {
     this.#hasAsyncNodes ||= ASYNC_KINDS.has(node.kind);
+    if (node.kind === "limit") this.onTake(node.inputs[0]!, node.site, () => false);
   }
 
   /** Records the partitions that a job computes. Returns a function that forgets them, for a job that fails. */
@@ -73,7 +73,7 @@ export class RepeatedCalls {
     for (const node of parentsFirst([root], (at) => (endsStage(at) ? [] : at.inputs))) {
       if (!isExchange(node) || node.inputs[0]!.kind !== "memoize.call" || isShuffleComplete(node.id)) continue;
       this.#warn(
-        `${action} calls the function passed to ${node.site} for all rows that have no stored result, not only for the rows that it returns, because memoize shuffles the rows. To try the function on a few rows, reduce its input first, for example with vc.parallelize(await input.take(5))`,
+        `${action} calls the function passed to ${node.site} for all rows that have no stored result, not only for the rows that it returns, because memoize shuffles the rows. To try the function on a few rows, reduce its input first, for example with input.limit(5)`,
       );
     }
   }

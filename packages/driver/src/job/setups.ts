@@ -3,6 +3,7 @@
 import { types } from "node:util";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/plain-object.js";
+import { type SetupState, setupChangeWarning, setupStateOf } from "../capture/setup-changes.js";
 
 /** Large results are tables of data, whose inner objects can be copied. */
 const NAMES_MAX = 10_000;
@@ -16,6 +17,8 @@ export class Setups {
   readonly packages = new Set<string>();
   readonly #valueToName = new WeakMap<object, string>();
   readonly #disposers: (() => unknown)[] = [];
+  /** The results, as they were when their functions returned, until a change has been reported. */
+  readonly #resultToState = new Map<unknown, SetupState>();
   #last: Promise<unknown> = Promise.resolve();
 
   /** Runs a function on the driver, after the earlier ones. */
@@ -24,12 +27,23 @@ export class Setups {
     const running = this.#last.then(async () => {
       const result = await run();
       this.#name(id, result);
+      if (Object(result) === result) this.#resultToState.set(result, setupStateOf(result));
       if (dispose !== undefined) this.#disposers.push(() => dispose(result));
       return result;
     });
     // The caller receives the error.
     this.#last = running.catch(() => (this.ids = this.ids.filter((other) => other !== id)));
     return running as Promise<Awaited<T>>;
+  }
+
+  /** Warns once of each result that the driver has changed. */
+  warnOfChanges(warn: (message: string) => void): void {
+    for (const [result, state] of this.#resultToState) {
+      const warning = setupChangeWarning(state, result, this.sources);
+      if (warning === undefined) continue;
+      this.#resultToState.delete(result);
+      warn(warning);
+    }
   }
 
   nameOf(value: object): string | undefined {

@@ -37,7 +37,7 @@ export interface RetryOptions {
   readonly minDelayMs?: number | undefined;
   /** The longest delay, unless the error's `retryAfterMs` is longer. Defaults to 30,000. */
   readonly maxDelayMs?: number | undefined;
-  /** Returns whether to try again after this error. By default, every error is retried. */
+  /** Returns whether to try again after this error. By default, every error is retried except a programming error, such as a TypeError that is not a network failure. */
   // biome-ignore lint/suspicious/noExplicitAny: as in Promise.catch, the caller knows what its function throws
   readonly when?: ((error: any) => unknown) | undefined;
 }
@@ -65,7 +65,7 @@ export interface AsyncOptions<T = unknown, E = never> {
    * same object share the limit. A list applies several limits, and `weight` counts a row as more than one call.
    */
   readonly rateLimit?: RateLimitOptions<T> | readonly RateLimitOptions<T>[] | undefined;
-  /** Fails the job when this many consecutive rows of one task end in `onError`. Defaults to 100; `Infinity` turns it off. */
+  /** Fails the job when this many rows end in `onError` without a success between them, also across tasks. Defaults to 100; `Infinity` turns it off. */
   readonly maxConsecutiveFailures?: number | undefined;
   /** The most attempts that one action may make across all executors. The next one fails with CALL_BUDGET_EXCEEDED. */
   readonly maxCalls?: number | undefined;
@@ -74,9 +74,10 @@ export interface AsyncOptions<T = unknown, E = never> {
   readonly onError?: ((error: any, row: T) => E | PromiseLike<E>) | undefined;
   /**
    * Stores each successful result under its row's key in the directory `path`, on disk or in S3. The function is never
-   * called for a key that has a result, also in later runs. Keys are compared by value.
+   * called for a key that has a result, also in later runs. Keys are compared by value. By default, the whole row is
+   * the key. A `key` must determine the result: the job fails if a reused result repeats a field of another row.
    */
-  readonly memoize?: { readonly path: string | URL; readonly key: (row: T) => unknown } | undefined;
+  readonly memoize?: { readonly path: string | URL; readonly key?: ((row: T) => unknown) | undefined } | undefined;
 }
 
 const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
@@ -122,8 +123,8 @@ export function requireAsyncOptions(options: AsyncOptions<never, unknown>, metho
       { required: ["calls", "perMs"] },
     );
   if (memoize !== undefined) {
-    checkOptions(memoize, `${method}: memoize`, { path: DIRECTORY, key: FUNCTION }, { required: ["path", "key"] });
-    requireFunction(memoize.key, `${method}: memoize: key`);
+    checkOptions(memoize, `${method}: memoize`, { path: DIRECTORY, key: FUNCTION }, { required: ["path"] });
+    if (memoize.key !== undefined) requireFunction(memoize.key, `${method}: memoize: key`);
   }
 }
 
@@ -182,6 +183,7 @@ export function callNode(
     ...{ kind, concurrency, chunkSize, timeoutMs, maxConsecutiveFailures },
     site: String(site),
     takesSignal: takesSignal(f, source),
+    hasOwnKey: memoize?.key !== undefined,
     budget: maxCalls === Infinity ? undefined : { operatorId: operatorIds++, maxCalls },
     retry: retry && retryPolicyOf(retry),
     rateLimit: limits.length === 0 ? undefined : limits,

@@ -5,6 +5,7 @@ import { coalesce } from "../operators/narrow/coalesce.js";
 import { filter } from "../operators/narrow/filter.js";
 import { flatMap } from "../operators/narrow/flat-map.js";
 import { keyBy } from "../operators/narrow/keys-values.js";
+import { limit } from "../operators/narrow/limit.js";
 import { map } from "../operators/narrow/map.js";
 import { glom, mapPartitions, mapPartitionsWithIndex } from "../operators/narrow/map-partitions.js";
 import { pipe } from "../operators/narrow/pipe.js";
@@ -163,6 +164,19 @@ export abstract class Transformations<T> extends RddBase {
     return derive(this, new CallSite("coalesce"), (make, parent) =>
       (shuffle ? repartition : coalesce)(make, parent, numPartitions),
     );
+  }
+
+  /**
+   * Keeps the rows that `take(n)` would return, as an RDD with one partition. It is lazy, and later functions see only
+   * these rows, so it suits a trial of an expensive job. Use `repartition` afterwards to spread many rows over tasks.
+   *
+   * @example vc.range(1000).limit(3) // [0, 1, 2]
+   * @throws INVALID_ARGUMENT if `n` is negative or not an integer
+   * @see Spark's Dataset.limit
+   */
+  limit(n: number): RDD<T> {
+    requireInteger(n, "limit", "n", 0);
+    return derive(this, new CallSite("limit"), (make, parent) => limit(make, parent, n));
   }
 
   /**

@@ -34,7 +34,7 @@ import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 36;
+export const WIRE_VERSION = 37;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -437,6 +437,8 @@ export const CallsRequestSchema = z.strictObject({
     z.strictObject({ op: z.literal("pause"), limitIds: z.array(count).max(64), delayMs: milliseconds }),
     z.strictObject({ op: z.literal("spend"), operatorId: count, maxCalls: z.number().positive() }),
     z.strictObject({ op: z.literal("failures"), site: z.string().max(200), rows: count, error: z.string().max(1_000) }),
+    /** Reports that the task's first `rows` rows have failed, or with 0 that a row has succeeded. */
+    z.strictObject({ op: z.literal("series"), site: z.string().max(200), rows: count, limit: z.number().positive() }),
     /** `rows` is the size of the task's input, if known. */
     z.strictObject({
       op: z.literal("progress"),

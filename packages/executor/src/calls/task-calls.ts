@@ -6,6 +6,7 @@ import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
 import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
 import type { TaskIo } from "@volley/engine/runtime/task-io.js";
+import { afterRunningFor, isDebugged } from "../shared/debugging.js";
 import type { AskDriver } from "./ask-driver.js";
 import { pauseLimits, startWhenBooked, waitForPermit } from "./permits.js";
 import { TaskMemoStore } from "./task-memo-store.js";
@@ -60,6 +61,8 @@ export class TaskCalls {
         if (!signal.aborted)
           this.#ask({ op: "failures", site: site.slice(0, 200), rows, error: error.slice(0, 1_000) });
       },
+      reportSeries: (site, rows, limit) =>
+        signal.aborted || this.#ask({ op: "series", site: site.slice(0, 200), rows, limit }).isGranted === true,
       sleep: (milliseconds) => waits.sleep(milliseconds),
       withPermit: async (limit, call) => {
         let result: ReturnType<typeof call>;
@@ -129,6 +132,7 @@ export class TaskCalls {
 
 /** If the thread was blocked past the deadline, a response that has arrived in the meantime is handled first. */
 function deadline(milliseconds: number, expire: () => void): () => void {
+  if (isDebugged()) return afterRunningFor(milliseconds, expire);
   const timer = setTimeout(() => setImmediate(expire), milliseconds);
   return () => clearTimeout(timer);
 }

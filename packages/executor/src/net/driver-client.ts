@@ -49,6 +49,7 @@ import {
 import { clientTls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
 import { z } from "zod";
+import { isDebugged } from "../shared/debugging.js";
 import { errorOf } from "../shared/failure.js";
 import { allocateShared } from "../shared/shared-memory.js";
 import { DriverContact } from "./driver-contact.js";
@@ -85,10 +86,10 @@ export class DriverClient {
     this.#pool = new Pool(url, {
       connections: CONNECTIONS_MAX,
       pipelining: 1,
-      headersTimeout: HEADERS_TIMEOUT_MS,
-      bodyTimeout: HEADERS_TIMEOUT_MS,
+      headersTimeout: unlessDebugged(HEADERS_TIMEOUT_MS),
+      bodyTimeout: unlessDebugged(HEADERS_TIMEOUT_MS),
       keepAliveTimeout: KEEP_ALIVE_MS,
-      connect: { timeout: CONNECT_TIMEOUT_MS, ...(tls === undefined ? {} : clientTls(tls)) },
+      connect: { timeout: unlessDebugged(CONNECT_TIMEOUT_MS), ...(tls === undefined ? {} : clientTls(tls)) },
     });
   }
 
@@ -216,7 +217,13 @@ export class DriverClient {
     headersTimeout = HEADERS_TIMEOUT_MS,
   ): Promise<z.infer<S>> {
     const headers = { ...this.#headers, "content-type": contentType };
-    const response = await this.#request({ method: "POST", path, headers, body, headersTimeout });
+    const response = await this.#request({
+      method: "POST",
+      path,
+      headers,
+      body,
+      headersTimeout: unlessDebugged(headersTimeout),
+    });
     if (response.statusCode !== 200) throw await errorOfResponse(response, path);
     const reply = schema.safeParse(parseBoundedJson(await guard(() => response.body.text())));
     if (!reply.success) throw new VolleyError("PROTOCOL", `the driver's response to ${path} is malformed`);
@@ -332,4 +339,9 @@ function unreachableDriver(cause: unknown): VolleyError {
 export function isReset(error: unknown): boolean {
   const code = (error as { code?: string } | null)?.code;
   return code === "UND_ERR_SOCKET" || code === "ECONNRESET" || code === "EPIPE";
+}
+
+/** A debugger may hold the driver for any time. For undici, 0 means no timeout. */
+function unlessDebugged(timeoutMs: number): number {
+  return isDebugged() ? 0 : timeoutMs;
 }

@@ -8,6 +8,7 @@ import { constants, Script } from "node:vm";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
+import { isDebugged } from "../shared/debugging.js";
 import { scopeVariable } from "./scope-variable.js";
 import { TypeScriptFiles, withLoadHint } from "./typescript-files.js";
 
@@ -102,10 +103,12 @@ function importFrom(path: string, loader: string): Import {
 
 function compile(source: string, file: string, line: number, column: number): unknown {
   // The parentheses make the source an expression, and shift its first line by one column.
-  const script = new Script(`(${source}\n)`, {
+  // Debuggers disagree about how a source map applies to a script with offsets, so they get white space instead.
+  const [lines, columns] = isDebugged() ? [line, Math.max(0, column - 1)] : [0, 0];
+  const script = new Script(`${"\n".repeat(lines)}${" ".repeat(columns)}(${source}\n)`, {
     filename: file,
-    lineOffset: line,
-    columnOffset: column - 1,
+    lineOffset: line - lines,
+    columnOffset: lines > 0 ? 0 : column - 1 - columns,
     importModuleDynamically,
   } as ConstructorParameters<typeof Script>[1]);
   return script.runInThisContext();

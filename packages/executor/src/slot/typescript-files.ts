@@ -1,11 +1,11 @@
 /**
  * Supports TypeScript files that a function loads itself with `import()` or `require`. If the driver runs under tsx, or
  * Node alone cannot load the file, the slot registers tsx. It does so on first use, because most functions do not need
- * it and it takes half a second.
+ * it and it takes half a second. Without tsx, `import()` uses the hooks of `volley run`.
  */
 
 import { existsSync } from "node:fs";
-import { createRequire, isBuiltin } from "node:module";
+import module, { createRequire, isBuiltin } from "node:module";
 import { fileURLToPath } from "node:url";
 
 interface Loader {
@@ -13,6 +13,11 @@ interface Loader {
 }
 
 const isNative = Boolean((process.features as { typescript?: unknown }).typescript);
+
+/** Resolved relative to the slot's entry after bundling. */
+const OWN_HOOKS = "../typescript-hooks.cjs";
+/** From this major version on, `module.register` prints a deprecation warning. */
+const NODE_WITHOUT_REGISTER = 26;
 
 export class TypeScriptFiles {
   readonly #resolve: (specifier: string, from: string) => string;
@@ -34,11 +39,21 @@ export class TypeScriptFiles {
   /** Call before `import(specifier)` in `from`. */
   async prepareImport(specifier: string, from: string, tsx: string): Promise<void> {
     const base = this.#tsxResolveBase(specifier, from, tsx);
-    if (base === undefined) return;
+    if (base === undefined) return this.#prepareOwnHooks(specifier, from);
     this.prepareRequire(specifier, from, tsx); // the module's imports may be CommonJS
     // Concurrent imports must all wait for the one registration.
     this.#esmRegistration ??= import(this.#resolve("tsx/esm/api", base)).then((loader: Loader) => loader.register());
     await this.#esmRegistration;
+  }
+
+  #prepareOwnHooks(specifier: string, from: string): void {
+    if (isBuiltin(specifier) || !isTypeScript(from) || this.#esmRegistration !== undefined) return;
+    const file = this.#fileOf(specifier, from);
+    const isNeeded = file === undefined ? specifier.startsWith(".") : isTypeScript(file);
+    const hooks = new URL(OWN_HOOKS, import.meta.url);
+    if (!isNeeded || !existsSync(hooks) || this.#isRegistered(OWN_HOOKS)) return;
+    if (Number.parseInt(process.versions.node, 10) < NODE_WITHOUT_REGISTER) module.register(hooks);
+    else Reflect.get(module, "registerHooks")(createRequire(hooks)(fileURLToPath(hooks)));
   }
 
   #isRegistered(name: string): boolean {
@@ -82,7 +97,7 @@ export function withLoadHint(error: unknown, specifier: string, from: string): u
   if (!(error instanceof Error) || !isTypeScript(from) || !/^(\.|\/|file:)/.test(specifier)) return error;
   if (!UNLOADABLE.has((error as NodeJS.ErrnoException).code ?? "")) return error;
   error.message += `
-  (Executors can load TypeScript only if tsx is installed. A file's top-level imports are serialized with its functions and do not need to be loaded.)`;
+  (Executors load TypeScript with import(), and with require only if tsx is installed. A file's top-level imports are serialized with its functions and do not need to be loaded.)`;
   return error;
 }
 

@@ -265,7 +265,12 @@ export function fromText(text: string, parameters: unknown = {}): QueryText {
 }
 
 function requireParameter(value: unknown): unknown {
-  const isInvalid = [Column, DataFrame, Identifier, RDD, Promise, Function].some((type) => value instanceof type);
+  if (value instanceof RDD)
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      "sql cannot read an RDD. Convert it with session.createDataFrame(rdd), and put that DataFrame into the query",
+    );
+  const isInvalid = [Column, DataFrame, Identifier, Promise, Function].some((type) => value instanceof type);
   if (isInvalid || value === undefined) throw invalidArgument("sql", "values as parameters (use null for NULL)", value);
   return value;
 }

@@ -7,6 +7,7 @@ import {
   combineTypes,
   completeType,
   isRecord,
+  keepableRows,
   listingsOfRdd,
   mapBatchesAsync,
   rowTypeOf,
@@ -104,12 +105,18 @@ function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] 
 
 /** Returns the table of `createDataFrame`. Without a schema, the types of an RDD come from its source or its first rows. */
 export async function rowsTable(
-  data: readonly object[] | RDD<object>,
+  given: readonly object[] | RDD<object>,
   schema: GivenSchema | undefined,
   definedAt: CallSite,
   { context, analyzer, settings, site, signal }: Action,
   { isValidated = false } = {},
 ): Promise<Table> {
+  const kept =
+    schema === undefined && "getNumPartitions" in given
+      ? definedAt.attribute(() => keepableRows(given, definedAt.operator))
+      : undefined;
+  kept?.keep();
+  const data = kept?.rdd ?? given;
   const isArray = !("getNumPartitions" in data);
   let columns: readonly TableColumn[];
   if (schema === undefined) {

@@ -6,6 +6,7 @@ import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/m
 import { type ResolvedOptions, resolveOptions } from "@volley/driver/config/options.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 import type { LazyModules } from "@volley/driver/context/context-services.js";
+import { DEBUGGING_LIMITS, isDebugged } from "@volley/driver/context/debugging.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
 import { coreLimits } from "@volley/driver/runtime/core-limits.js";
 import type { Driver } from "@volley/driver/runtime/driver.js";
@@ -27,15 +28,33 @@ export interface ContextParts extends LazyModules {
   readonly stop: (reason: string) => Promise<void>;
 }
 
+const REWRITING_OPTIMIZATIONS = [
+  "byteScan",
+  "lateMaterialization",
+  "columnPruning",
+  "scalarReplacement",
+  "arrayPooling",
+  "spreadRewrite",
+] as const;
+
 export async function startContext(given: VolleyOptions): Promise<ContextParts> {
   rejectOtherRuntimes(process.versions);
-  const options = resolveOptions(given, process.env);
-  const master = parseMaster(options.master);
+  const resolved = resolveOptions(given, process.env);
+  const master = parseMaster(resolved.master);
+  const debugsTasks = isDebugged() && isLocalMaster(master);
+  const options = debugsTasks ? optionsForDebugging(resolved) : resolved;
+  const limits = { ...coreLimits(options, master), ...(debugsTasks && DEBUGGING_LIMITS) };
   const formats = await formatsLoader();
-  const start = { options, core: new DriverCore(coreLimits(options, master)), mapLocation };
+  const start = { options, core: new DriverCore(limits), mapLocation };
   const started = isLocalMaster(master)
     ? await startLocal({ ...start, master })
     : await (await import("../cluster/start-cluster.js")).startCluster({ ...start, master });
+  if (isDebugged()) {
+    const message = debugsTasks
+      ? "the inspector is open, so executors run as threads of this process. Breakpoints in tasks stop if the debugger attaches to worker threads"
+      : "breakpoints in tasks do not stop on a cluster. Use a local master to debug them";
+    started.driver.events.append({ kind: "log", level: debugsTasks ? "info" : "warn", message });
+  }
   if (started.driver.observers.recordsDetails)
     started.driver.events.append({ kind: "configuration", options: displayedOptions(given, process.env) });
   return {
@@ -49,6 +68,13 @@ export async function startContext(given: VolleyOptions): Promise<ContextParts> 
     uiLink: started.ui?.link,
     stop: (reason) => started.stop(reason),
   };
+}
+
+/** A paused task must not be repeated, and a function must run as it is written, with all fields of its row. */
+function optionsForDebugging(options: ResolvedOptions): ResolvedOptions {
+  const { optimize } = options;
+  const disable = [...REWRITING_OPTIMIZATIONS, ...(typeof optimize === "object" ? optimize.disable : [])];
+  return { ...options, speculation: false, optimize: optimize !== false && { disable } };
 }
 
 function defaultParallelism(options: ResolvedOptions, master: Master): number {

@@ -11,6 +11,7 @@ import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/exec
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExecutorConfig, FromExecutorSchema, type ToExecutor } from "@volley/engine/wire/executor-config.js";
 import { executorDeath } from "./executor-death.js";
+import { ExecutorThread } from "./executor-thread.js";
 import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
 import { nodeProgram } from "./other-runtimes.js";
 
@@ -60,7 +61,7 @@ function startNode(args: readonly string[], memoryMiB: number, variables: NodeJS
 export type ProcessListener = Pick<ExecutorListener, "exited" | "failed">;
 
 export class ExecutorProcess {
-  readonly #child: ChildProcess;
+  readonly #child: ChildProcess | ExecutorThread;
   readonly ended: Promise<void>;
   /** Set when the executor has confirmed `stop`. Resolves when it no longer waits for pending work. */
   drained: Promise<void> | undefined;
@@ -74,10 +75,18 @@ export class ExecutorProcess {
 
   /**
    * Starts a Node process that runs `entry` and waits for its configuration. If the driver is gone before configuring
-   * it, the process removes `applicationDir`, provided that it is empty.
+   * it, the process removes `applicationDir`, provided that it is empty. `isInThread` is for debugging.
    */
-  constructor(entry: string, applicationDir: string, memoryMiB: number, variables: NodeJS.ProcessEnv = {}) {
-    this.#child = startNode([entry, applicationDir], memoryMiB, variables);
+  constructor(
+    entry: string,
+    applicationDir: string,
+    memoryMiB: number,
+    variables: NodeJS.ProcessEnv = {},
+    isInThread = false,
+  ) {
+    this.#child = isInThread
+      ? new ExecutorThread(entry, applicationDir, variables)
+      : startNode([entry, applicationDir], memoryMiB, variables);
     this.#child.unref();
     this.#child.channel?.unref();
     this.ended = new Promise((resolve) => {
@@ -158,6 +167,7 @@ export class ExecutorProcess {
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
+    if (this.#child instanceof ExecutorThread) return this.#child.kill();
     const { pid } = this.#child;
     if (pid === undefined) return;
     if (!HAS_PROCESS_GROUPS) return void this.#child.kill(signal);

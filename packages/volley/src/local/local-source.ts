@@ -1,6 +1,7 @@
 /** Runs the executors of a local master as processes that share one application directory, and cleans up both. */
 
 import { join } from "node:path";
+import { isDebugged } from "@volley/driver/context/debugging.js";
 import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { pendingWorkWarning } from "@volley/driver/runtime/executors/stop-executors.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";
@@ -46,12 +47,13 @@ export class LocalSource implements ClusterManager {
   #dropsPendingWork = false;
 
   /** Starts `prestarted` processes immediately, so that they load in parallel with the driver's server. */
+  readonly #isDebugged = isDebugged();
+
   constructor(options: LocalSourceOptions, prestarted: number) {
     this.#options = options;
     this.directory = join(options.parentDir, applicationDirectoryName());
     try {
-      for (let index = 0; index < prestarted; index++)
-        this.#waiting.push(new ExecutorProcess(options.entry, this.directory, options.memoryMiB));
+      for (let index = 0; index < prestarted; index++) this.#waiting.push(this.#startExecutor());
       removeStaleDirectories(options.parentDir);
       // Created last: the executors already know the path, so they can remove it if this process is killed.
       createApplicationDirectory(this.directory);
@@ -61,9 +63,14 @@ export class LocalSource implements ClusterManager {
     }
   }
 
+  #startExecutor(): ExecutorProcess {
+    const { entry, memoryMiB } = this.#options;
+    return new ExecutorProcess(entry, this.directory, memoryMiB, {}, this.#isDebugged);
+  }
+
   start(request: ExecutorStartOptions, watch: ProcessListener): void {
-    const { entry, slots, memoryMiB, decommissionMs, host, tls } = this.#options;
-    const started = this.#waiting.shift() ?? new ExecutorProcess(entry, this.directory, memoryMiB);
+    const { slots, memoryMiB, decommissionMs, host, tls } = this.#options;
+    const started = this.#waiting.shift() ?? this.#startExecutor();
     this.#running.set(request.executorId, started);
     void started.ended.then(() => {
       if (this.#running.get(request.executorId) === started) this.#running.delete(request.executorId);

@@ -46,7 +46,7 @@ export class ProgramConfiguration {
   readonly sources: readonly SourceFile[];
   /** Whether an `import()` may still load one of the program's modules. Looking for them costs about 20 ms per capture. */
   readonly mayImportMore: boolean;
-  readonly #files: readonly SourceFacts[];
+  readonly files: readonly SourceFacts[];
   readonly #keyToFiles = new Map<string, SourceFacts[]>();
   /** The packages that the user's files import, with the files that those imports resolve to. */
   readonly #rootToEntries = new Map<string, Set<string>>();
@@ -56,8 +56,8 @@ export class ProgramConfiguration {
 
   constructor(sources: readonly SourceFile[]) {
     this.sources = sources;
-    this.#files = userFiles.factsOf(sources);
-    for (const facts of this.#files) {
+    this.files = userFiles.factsOf(sources);
+    for (const facts of this.files) {
       const { path } = facts.file;
       const key = moduleKey(path, "");
       this.#keyToFiles.set(key, [...(this.#keyToFiles.get(key) ?? []), facts]);
@@ -70,11 +70,11 @@ export class ProgramConfiguration {
     }
     const isPending = (load: LoadSite, from: string) =>
       load.kind === "dynamic" && !load.isPackage && (load.specifier === "" || this.#filesOf(load, from).length !== 1);
-    this.mayImportMore = this.#files.some(({ loads, file }) => loads.some((load) => isPending(load, file.path)));
+    this.mayImportMore = this.files.some(({ loads, file }) => loads.some((load) => isPending(load, file.path)));
   }
 
   get accesses(): readonly PackageAccess[] {
-    this.#accesses ??= this.#rootToEntries.size === 0 ? [] : packageAccesses(this.#files);
+    this.#accesses ??= this.#rootToEntries.size === 0 ? [] : packageAccesses(this.files);
     return this.#accesses;
   }
 
@@ -129,7 +129,7 @@ export class ProgramConfiguration {
       for (const load of loads) if (load.isPackage) packages.add(packageDirectory(load.specifier, from)!);
       return loads.flatMap((load) => this.#filesOf(load, from));
     };
-    const starts = this.#files.flatMap(({ loads, top, file }) =>
+    const starts = this.files.flatMap(({ loads, top, file }) =>
       follow(
         loads.filter(({ kind, within, text }) => kind !== "import" && within !== top && isSent(text)),
         file.path,

@@ -233,8 +233,12 @@ export function checkNamedPackages(
   for (const lost of lostConfigurations(program, sent)) {
     const { target, loader, isCopyable, roots } = lost;
     if (isExcused(target) || isExcused(lost.root)) continue;
-    if (!isCopyable || !named.has(target) || states.has(target) || isAlwaysNamed(target) || loader !== target)
-      throw configurationError(lost, program);
+    if (!isCopyable || !named.has(target) || states.has(target) || isAlwaysNamed(target) || loader !== target) {
+      const error = configurationError(lost, program);
+      if (lost.access.isByName !== true) throw error;
+      current?.warn?.(`judging by the name of a property, ${error.message}`);
+      continue;
+    }
     for (const root of roots) if (!states.has(root)) states.set(root, "tried");
     throw new RetryByValue(target);
   }

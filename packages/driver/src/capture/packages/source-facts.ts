@@ -92,7 +92,11 @@ export class SourceFacts {
   /** The variables that are never read. */
   readonly #unused = new Set<unknown>();
   readonly #nodeToCall = new Map<AnyNode, CallSite>();
+  /** The cells of the program's own modules. */
+  readonly #modules = new Set<Cell>();
   #within = this.top;
+  /** The value of `this` in the enclosing function that is not an arrow. */
+  #receiver = this.top.receiver;
 
   /** `properties` maps the names of properties and exports to their values. A program's files share it. */
   constructor(
@@ -127,6 +131,8 @@ export class SourceFacts {
     switch (node.type) {
       case "Identifier":
         return this.#variable(node);
+      case "ThisExpression":
+        return termsOf(this.#receiver);
       case "MemberExpression":
         if (node["computed"] === true) this.#visit(node["property"]);
         return this.#member(this.#visit(node["object"], use === "chained" ? use : "used"), keyOf(node));
@@ -204,7 +210,15 @@ export class SourceFacts {
   #member(objects: readonly Term[], name: string): Term[] {
     if (name === "default") return [...objects];
     const members = objects.map((term) => ({ ...term, path: [...term.path, name] }));
-    return name === COMPUTED_MEMBER ? members : [...members, ...indirect(termsOf(this.#property(name)))];
+    if (name === COMPUTED_MEMBER) return members;
+    const isByName = !objects.some(
+      (term) => this.#isModule(term) || term.cell.sources.some((one) => this.#isModule(one)),
+    );
+    return [...members, { cell: this.#property(name), path: [], isIndirect: true, isByName }];
+  }
+
+  #isModule({ cell, path }: Term): boolean {
+    return path.length === 0 && this.#modules.has(cell);
   }
 
   #store(name: string, values: readonly Term[]): void {
@@ -248,6 +262,8 @@ export class SourceFacts {
     const [outer, callable] = [this.#within, new Callable()];
     outer.inner.push(callable);
     this.#within = callable;
+    const outerReceiver = this.#receiver;
+    if (node.type !== "ArrowFunctionExpression") this.#receiver = callable.receiver;
     for (const parameter of listIn(node, "params")) {
       const cell = new Cell();
       callable.parameters.push(cell);
@@ -255,6 +271,7 @@ export class SourceFacts {
     }
     callable.result.sources.push(...this.#visit(node["body"], "returned"));
     this.#within = outer;
+    this.#receiver = outerReceiver;
     return this.#assign(node["id"], termsOf(new Cell(callable)), node);
   }
 
@@ -273,8 +290,10 @@ export class SourceFacts {
     if (isBuiltin(specifier)) return [];
     const [isPackage, file] = [this.#isPackage(specifier), this.file.path];
     this.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects });
-    if (!isPackage) return termsOf(this.#property(`module ${moduleKey(specifier, file)}`));
-    return termsOf(new Cell({ specifier, file, path: [], isIndirect: false }));
+    if (isPackage) return termsOf(new Cell({ specifier, file, path: [], isIndirect: false }));
+    const module = this.#property(`module ${moduleKey(specifier, file)}`);
+    this.#modules.add(module);
+    return termsOf(module);
   }
 
   #import(node: AnyNode): void {
@@ -311,10 +330,16 @@ export class SourceFacts {
     if (nameOf(target).startsWith("__name")) return this.#visit(first);
     const kind = loadKind(node);
     if (kind !== undefined) return this.#load(node, first!, kind, isDropped(use) && list.length === 1);
+    let self: Term[] = [];
     if (method === "bind" || method === "call" || method === "apply") {
-      if (method !== "call") for (const item of list) this.#visit(item);
+      self = this.#visit(first);
+      if (method !== "call") for (const item of list.slice(1)) this.#visit(item);
       [target, list] = [target["object"] as AnyNode, method === "call" ? list.slice(1) : []];
-      if (method === "bind") return this.#visit(target);
+      if (method === "bind") {
+        const bound = this.#visit(target);
+        this.callbacks.push({ callee: bound, args: [], receiver: self });
+        return bound;
+      }
     }
     const name = nameOf(target);
     const chained = use === "used" || use === "returned" ? "used" : "chained";
@@ -326,13 +351,15 @@ export class SourceFacts {
     const result = isNew ? "used" : use;
     const constants = list.flatMap((item, index) => constantsOf(item, String(index)));
     const facts = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };
-    const call: CallSite = { ...this.#site(node), ...facts, isDecorator: false };
+    const call: CallSite = { ...this.#site(node), ...facts, receiver: self, isDecorator: false };
     this.#nodeToCall.set(node, call);
     this.calls.push(call);
     if (isDropped(use)) this.#findDecorator(node);
     this.#readHelper(name, list, args);
     if (method === "forEach" || method === "map" || method === "then")
       this.callbacks.push({ callee: args[0] ?? [], args: [method === "then" ? receiver : indirect(receiver)] });
+    if (method === "forEach" || method === "map")
+      this.callbacks.push({ callee: args[0] ?? [], args: [], receiver: args[1] ?? [] });
     if (method === "then") return resultsOf(args[0] ?? []);
     // Interop helpers, such as `__toESM(require("x"))`, and `Promise.all` return what they are given.
     const isInterop = first !== undefined && loadKind(first) !== undefined && (!isMethod || name.startsWith("_"));

@@ -14,11 +14,15 @@ export interface Origin {
   readonly path: readonly string[];
   /** The value came through a property or an array, so the expression may also denote an unrelated value. */
   readonly isIndirect: boolean;
+  /** Only the name of a property links the expression to the module. Unlike an export, that name may be a coincidence. */
+  readonly isByName?: boolean;
 }
 
 /** A function of the program, or the top level of a file. */
 export class Callable {
   readonly parameters: Cell[] = [];
+  /** The values of `this` that `call`, `apply` and `bind` supply. */
+  readonly receiver = new Cell();
   readonly result = new Cell();
   /** The functions that are defined directly in this one. */
   readonly inner: Callable[] = [];
@@ -44,6 +48,12 @@ export interface Term {
   readonly cell: Cell;
   readonly path: readonly string[];
   readonly isIndirect?: boolean;
+  readonly isByName?: boolean;
+}
+
+/** Marks the values that flow through a call of `callee`, if that function was found by the name of a property. */
+function through(callee: Term, terms: readonly Term[]): readonly Term[] {
+  return callee.isByName === true ? terms.map((term) => ({ ...term, isByName: true })) : terms;
 }
 
 export function termsOf(cell: Cell): Term[] {
@@ -60,6 +70,7 @@ const ROUNDS = 3;
 export interface Call {
   readonly callee: readonly Term[];
   readonly args: readonly (readonly Term[])[];
+  readonly receiver?: readonly Term[];
 }
 
 export class ValueFlow {
@@ -69,12 +80,18 @@ export class ValueFlow {
   constructor(calls: readonly Call[]) {
     for (let round = 0; round < ROUNDS; round++) {
       const passed = new Map<Cell, Term[]>();
-      for (const { callee, args } of calls)
-        for (const { parameters } of args.length === 0 ? [] : this.callables(callee))
-          for (const [index, cell] of parameters.entries()) {
-            if (!passed.has(cell)) passed.set(cell, []);
-            passed.get(cell)?.push(...(args[index] ?? []));
+      const pass = (cell: Cell, terms: readonly Term[]) => {
+        if (!passed.has(cell)) passed.set(cell, []);
+        passed.get(cell)?.push(...terms);
+      };
+      for (const { callee, args, receiver = [] } of calls) {
+        for (const term of args.length + receiver.length === 0 ? [] : callee) {
+          for (const callable of this.callables([term])) {
+            pass(callable.receiver, through(term, receiver));
+            for (const [index, cell] of callable.parameters.entries()) pass(cell, through(term, args[index] ?? []));
           }
+        }
+      }
       this.#parameterToArguments = passed;
       this.#cellToValues.clear();
     }
@@ -98,14 +115,16 @@ export class ValueFlow {
 
   #valuesOf(terms: readonly Term[], depth: number): Value[] {
     const [callables, origins] = [new Set<Callable>(), new Map<string, Origin>()];
-    for (const { cell, path, isIndirect = false } of terms) {
+    for (const { cell, path, isIndirect = false, isByName = false } of terms) {
       for (const value of this.#valuesIn(cell, depth)) {
         if (value instanceof Callable) {
           if (path.length === 0 && callables.size < CALLABLES_MAX) callables.add(value);
         } else if (origins.size < ORIGINS_MAX) {
           const member = { ...value, path: [...value.path, ...path], isIndirect: isIndirect || value.isIndirect };
           const key = `${member.specifier} ${member.path}`;
-          if (origins.get(key)?.isIndirect !== false) origins.set(key, member);
+          const known = origins.get(key);
+          const isGuessed = (isByName || value.isByName === true) && known?.isByName !== false;
+          origins.set(key, { ...(known?.isIndirect === false ? known : member), isByName: isGuessed });
         }
       }
     }
@@ -117,7 +136,9 @@ export class ValueFlow {
     const known = this.#cellToValues.get(cell);
     if (known !== undefined || depth > DEPTH_MAX) return known ?? [];
     this.#cellToValues.set(cell, []); // ends cycles
-    const results = this.callables(cell.callee ?? [], depth + 1).flatMap(({ result }) => termsOf(result));
+    const results = (cell.callee ?? []).flatMap((term) =>
+      this.callables([term], depth + 1).flatMap(({ result }) => through(term, termsOf(result))),
+    );
     const sources = [...cell.sources, ...results, ...(this.#parameterToArguments.get(cell) ?? [])];
     const values = this.#valuesOf(sources, depth + 1);
     this.#cellToValues.set(cell, values);

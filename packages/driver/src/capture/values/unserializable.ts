@@ -135,6 +135,6 @@ export function unserializableNative({ name }: Function): CaptureProblem {
     name === "" ? " If it comes from an Intl object, capture the object: (a, b) => collator.compare(a, b)." : "";
   return {
     what: `${what}, which belongs to this process`,
-    hint: `Call it on the driver and capture its result, or create it inside the function.${intl}`,
+    hint: `Call it on the driver and capture its result, or create it inside the function. If it belongs to a package, such as one that uses WebAssembly, initialize that in vc.setup(() => ...).${intl}`,
   };
 }

@@ -8,6 +8,8 @@ export class CallTally {
   readonly #idToAttempts = new Map<number, number>();
   /** By operator and partition, so that a retried task replaces its count. */
   readonly #siteToFailures = new Map<string, Map<string, number>>();
+  /** The rows that have failed at the start of each task, since a task of the operator last had its first success. */
+  readonly #siteToSeries = new Map<string, { total: number; readonly taskToRows: Map<string, number> }>();
 
   constructor(warn: (message: string) => void) {
     this.#warn = warn;
@@ -28,6 +30,17 @@ export class CallTally {
       this.#warn(`a call of ${site} failed, and onError replaces its result: ${error.replace(/\p{Cc}/gu, " ")}`);
     }
     this.#siteToFailures.get(site)?.set(task, rows);
+  }
+
+  /** Records that a task's first `rows` rows have failed, or with 0 a success. Returns the sum since the last success. */
+  series(site: string, task: string, rows: number): number {
+    if (rows === 0) this.#siteToSeries.delete(site);
+    if (rows === 0 || this.#siteToSeries.size >= OPERATORS_MAX) return 0;
+    const series = this.#siteToSeries.get(site) ?? { total: 0, taskToRows: new Map<string, number>() };
+    this.#siteToSeries.set(site, series);
+    series.total += rows - (series.taskToRows.get(task) ?? 0);
+    series.taskToRows.set(task, rows);
+    return series.total;
   }
 
   /** Logs the counts of a job that has ended. */

@@ -119,12 +119,16 @@ export class DriverServicesImpl implements DriverServices {
     if (request.op === "book") return { nowMs, timesMs: [this.#rateLimits.book(request.uses, nowMs)] };
     if (request.op === "pause")
       return { nowMs, timesMs: [this.#rateLimits.pause(request.limitIds, request.delayMs, nowMs)] };
-    if (request.op === "spend" || request.op === "failures") {
+    if (request.op === "spend" || request.op === "failures" || request.op === "series") {
       const { jobId, stageId, partition } = description;
       const { jobs } = this.#dependencies;
       // A stage that jobs share may have been submitted by one that has ended.
       const tally = (jobs.get(jobId) ?? jobs.all().find((job) => job.stage(stageId)))?.options.callTally;
       if (request.op === "spend") return { isGranted: tally?.spend(request.operatorId, request.maxCalls) === true };
+      if (request.op === "series")
+        return {
+          isGranted: (tally?.series(request.site, `${stageId} ${partition}`, request.rows) ?? 0) < request.limit,
+        };
       tally?.failed(request.site, `${stageId} ${partition}`, request.rows, request.error);
       return {};
     }

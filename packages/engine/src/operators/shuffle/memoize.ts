@@ -25,7 +25,8 @@ interface Layout {
 }
 
 interface KeyParams {
-  readonly key: (row: never) => unknown;
+  /** By default, the whole row is the key. */
+  readonly key: ((row: never) => unknown) | undefined;
   readonly kind: CallKind;
   readonly layout: Layout;
 }
@@ -40,8 +41,8 @@ const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
   kind: "memoize.key",
   label: "MapPartitionsRDD",
   shape: "row",
-  bindings: ({ key }) => [key],
-  codeParams: ({ kind }) => kind,
+  bindings: ({ key }) => (key === undefined ? [] : [key]),
+  codeParams: ({ kind, key }) => (key === undefined ? `${kind} by row` : kind),
   async prepare({ inputs, params: { layout } }, tools) {
     const count = await tools.prepared(inputs[0]!);
     const bounds = (until: (partition: number) => number) =>
@@ -56,7 +57,9 @@ const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
     return {
       row(row, next) {
         e.mark(row);
-        const key = e.assign(`${e.binding(0)}(${row.name}${e.params.kind === "mapValues" ? "[1]" : ""})`);
+        const argument = `${row.name}${e.params.kind === "mapValues" ? "[1]" : ""}`;
+        // The array makes a valid key of a row that is null.
+        const key = e.assign(e.params.key === undefined ? `[${argument}]` : `${e.binding(0)}(${argument})`);
         next(tuple(e.assign(`t.rows.memoHash(${key.name})`), e.assign(`[${position}++, ${key.name}, ${row.name}]`)));
       },
     };

@@ -2,6 +2,7 @@
 
 import type { RetryHost } from "../../lib/retry.js";
 import type { DirectoryHandle } from "../stored-files.js";
+import type { FieldHash } from "./repeated-fields.js";
 
 /** A limit that is shared by all calls with the same `limitId`. */
 export interface RateLimit {
@@ -31,8 +32,16 @@ export interface HashRange {
   readonly until: number;
 }
 
-/** `reducedBy` is the kind of the operator, if it has stored only the part of the result that it uses. */
-export type StoredResult = readonly [key: unknown, value: unknown, reducedBy?: string];
+/**
+ * `reducedBy` is the kind of the operator, if it has stored only the part of the result that it uses. `repeated` lists
+ * the fields that the result has in common with the row that it was made for.
+ */
+export type StoredResult = readonly [
+  key: unknown,
+  value: unknown,
+  reducedBy?: string | undefined,
+  repeated?: readonly FieldHash[],
+];
 
 /** A task's access to the memoized results of one range of key hashes. */
 export interface MemoStore {
@@ -68,6 +77,11 @@ export interface CallSession extends RetryHost {
   spend(operatorId: number, maxCalls: number): boolean;
   /** Tells the driver how many rows have ended in `onError` so far, and the first error. */
   reportFailures(site: string, rows: number, error: string): void;
+  /**
+   * Tells the driver that the task's first `rows` rows have failed, or with 0 that a row has succeeded. Returns false
+   * once the action's tasks have `limit` such rows since the last success.
+   */
+  reportSeries(site: string, rows: number, limit: number): boolean;
   /** Waits until no other task uses the range. */
   openMemo(memo: Memo, range: HashRange): Promise<MemoStore>;
   /** Adds rows to the task's progress. */

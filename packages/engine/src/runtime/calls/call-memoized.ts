@@ -15,7 +15,8 @@ import { RowFailure } from "../row-failure.js";
 import type { TaskIo } from "../task-io.js";
 import type { HashRange, Memo, MemoStore } from "./call-host.js";
 import { chunksOf } from "./call-rows.js";
-import { Caller, type CallSettings, type Outcome, outputOf } from "./caller.js";
+import { argumentOf, Caller, type CallSettings, type Outcome, outputOf } from "./caller.js";
+import { type FieldHash, fieldsOf, mismatchError, repeatedFields } from "./repeated-fields.js";
 
 const HASHES = 2 ** 31;
 /** The memory for a window's rows, and again for its results. */
@@ -40,6 +41,8 @@ interface Entry {
   state: "missing" | "stored" | "called" | "failed";
   /** The result, or the error if the call has failed. */
   value: unknown;
+  /** The fields that the result repeats from the row that it was made for. */
+  repeated?: readonly FieldHash[] | undefined;
 }
 
 /** Returns the hash under which a key's result is stored. Changing it makes all stored results unreachable. */
@@ -80,7 +83,7 @@ export async function* callMemoized(
       const entries = window.map((row) => entryFor(row, hashToEntry, () => keys++));
       const range = { from: entries[0]!.hash, until: entries.at(-1)!.hash + 1 };
       last = hashToEntry.get(range.until - 1);
-      store.find(range, hashToEntry, (hash, [key, value, reducedBy]) => {
+      store.find(range, hashToEntry, (hash, [key, value, reducedBy, repeated]) => {
         const entry = findEntry(hashToEntry.get(hash), key);
         if (entry?.state !== "missing") return;
         if (reducedBy !== undefined && reducedBy !== settings.kind)
@@ -90,6 +93,7 @@ export async function* callMemoized(
           );
         entry.state = "stored";
         entry.value = value;
+        entry.repeated = repeated;
       });
       await callMissing(entries, caller, settings, store);
       store.flush();
@@ -137,23 +141,30 @@ function findEntry(first: Entry | undefined, key: unknown): Entry | undefined {
 async function callMissing(entries: readonly Entry[], caller: Caller, settings: CallSettings, store: MemoStore) {
   const missing = new Set(entries.filter(({ state }) => state === "missing"));
   caller.count("rowsReused", entries.filter(({ state }) => state === "stored").length);
-  const reducedBy =
-    settings.kind === "map" || settings.kind === "mapValues" ? ([] as const) : ([settings.kind] as const);
+  const { kind, hasOwnKey } = settings;
+  const reducedBy = kind === "map" || kind === "mapValues" ? undefined : kind;
+  const entryToFields = new Map<Entry, ReadonlyMap<number, string>>();
   const call = async (chunk: readonly Entry[]): Promise<void> => {
     // A key may be a part of its row, which the function may modify.
     for (const entry of chunk)
       if (typeof entry.key === "object") entry.key = decodeValue(encodeValue(entry.key, NO_CLASSES), NO_CLASSES);
+    if (hasOwnKey) for (const entry of chunk) entryToFields.set(entry, fieldsOf(argumentOf(kind, entry.row)));
     await caller.call(chunk, settle);
   };
   const settle = (chunk: readonly Entry[], outcome: Outcome): void => {
     for (const [index, entry] of chunk.entries()) {
       entry.state = outcome.values === undefined ? "failed" : "called";
       entry.value = outcome.values === undefined ? outcome.error : outcome.values[index];
+      const fields = entryToFields.get(entry);
+      entryToFields.delete(entry);
       if (entry.state === "failed") continue;
       try {
         // Once stored, an unusable result would fail every later run.
-        if (settings.kind === "flatMap") checkedIterable(entry.value);
-        store.add(entry.hash, [entry.key, entry.value, ...reducedBy]);
+        const results = kind === "flatMap" ? [...checkedIterable(entry.value)] : [entry.value];
+        entry.repeated = fields && repeatedFields(fields, results);
+        const { hash, key, value, repeated = [] } = entry;
+        if (repeated.length > 0) store.add(hash, [key, value, reducedBy, repeated]);
+        else store.add(hash, reducedBy === undefined ? [key, value] : [key, value, reducedBy]);
       } catch (error) {
         throw new RowFailure(entry.row, error);
       }
@@ -176,6 +187,9 @@ async function outputsOf(
   for (let index = 0; index < window.length; index++) {
     const [position, , row] = window[index]![1];
     const entry = entries[index]!;
+    const isReused = entry.state === "stored" || row !== entry.row;
+    const error = isReused && entry.repeated?.length ? mismatchError(entry.repeated, argumentOf(kind, row)) : undefined;
+    if (error !== undefined) throw new RowFailure(row, error, true);
     const value = entry.state === "failed" ? await caller.recover(entry.value, row) : entry.value;
     if (kind !== "filter" || value) outputs.push([position, outputOf(kind, row, value)]);
   }

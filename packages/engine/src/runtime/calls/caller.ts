@@ -11,7 +11,7 @@ import type { TaskIo } from "../task-io.js";
 import { isTaskError } from "../user-failure.js";
 import type { CallSession, CountInput, LimitUse, RateLimit } from "./call-host.js";
 import { FailureSeries } from "./failure-series.js";
-import { statusOf } from "./http-errors.js";
+import { isProgrammingError, statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
 
 /** `mapValues` passes the value of a pair to the user's functions, and keeps its key. */
@@ -25,6 +25,8 @@ export interface CallSettings {
   /** Whether the function's second parameter receives `{ signal }`. */
   readonly takesSignal: boolean;
   readonly maxConsecutiveFailures: number;
+  /** Whether `memoize` has a `key`, which may be the same for different rows. */
+  readonly hasOwnKey?: boolean | undefined;
   readonly budget?: { readonly operatorId: number; readonly maxCalls: number } | undefined;
   /** Set if the function takes an array of rows. */
   readonly chunkSize?: number | undefined;
@@ -62,6 +64,7 @@ export class Caller {
   readonly #series = new FailureSeries();
   #firstError: string | undefined;
   #recovered = 0;
+  #hasSucceeded = false;
 
   constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo, countInput?: CountInput) {
     this.#f = f;
@@ -75,8 +78,18 @@ export class Caller {
     return this.#session;
   }
 
-  count(...args: Parameters<CallSession["count"]>): void {
-    this.#session?.count(...args);
+  count(outcome: Parameters<CallSession["count"]>[0], rows: number): void {
+    this.#session?.count(outcome, rows);
+    if (this.#hasSucceeded || outcome === "rowsFailed" || rows === 0) return;
+    this.#hasSucceeded = true;
+    this.#reportSeries(0);
+  }
+
+  /** Returns whether the action is still below `maxConsecutiveFailures`. */
+  #reportSeries(rows: number): boolean {
+    const { site, onError, maxConsecutiveFailures } = this.#settings;
+    if (onError === undefined || maxConsecutiveFailures === Infinity) return true;
+    return this.#session?.reportSeries(site, rows, maxConsecutiveFailures) ?? true;
   }
 
   close(): void {
@@ -135,7 +148,11 @@ export class Caller {
       this.#session?.reportFailures(site, 1, this.#firstError);
     }
     for (const { row, position } of chunk) {
-      if (this.#series.add(position) < maxConsecutiveFailures) continue;
+      const before = this.#series.leadingLength;
+      const isBelowInTask = this.#series.add(position) < maxConsecutiveFailures;
+      // Only the first rows count across tasks, because failures tend to arrive sooner than the results between them.
+      const leading = this.#series.leadingLength;
+      if (isBelowInTask && (this.#hasSucceeded || leading <= before || this.#reportSeries(leading))) continue;
       const message = `${maxConsecutiveFailures} consecutive rows failed, most recently with ${describeThrown(error)}. If that is expected, raise maxConsecutiveFailures`;
       throw new RowFailure(row, new VolleyError("TOO_MANY_FAILED_CALLS", message, { cause: error }), true);
     }
@@ -158,7 +175,7 @@ export class Caller {
   }
 
   #attemptWithRetries(rows: readonly unknown[], retry: RetryPolicy): Promise<ArrayLike<unknown>> {
-    const { when = () => true } = retry;
+    const { when = (error: unknown) => !isProgrammingError(error) } = retry;
     const mayRetry = async (error: unknown): Promise<unknown> => {
       try {
         if (RowFailure.is(error) || endsTask(error)) return false;
@@ -268,7 +285,7 @@ export class Caller {
 }
 
 /** Returns what the user's functions receive for a row. */
-function argumentOf(kind: CallKind, row: unknown): unknown {
+export function argumentOf(kind: CallKind, row: unknown): unknown {
   return kind === "mapValues" ? (row as readonly unknown[])[1] : row;
 }
 

@@ -6,6 +6,11 @@ export class FailureSeries {
   /** Maps the first position of each series to its last, and the last to its first. */
   readonly #otherEnd = new Map<number, number>();
 
+  /** The length of the series that starts at the first row. */
+  get leadingLength(): number {
+    return (this.#otherEnd.get(0) ?? -1) + 1;
+  }
+
   /** Returns the length of the series that the failed row belongs to. */
   add(position: number): number {
     const ends = this.#otherEnd;

@@ -36,3 +36,14 @@ export function retryAfterMsOf(error: unknown, nowMs: number): number | undefine
     Date.parse(after ?? "") - nowMs,
   ].find((delayMs): delayMs is number => typeof delayMs === "number" && delayMs >= 0);
 }
+
+/** A SyntaxError is not among these, because it usually comes from parsing a response that is cut off or malformed. */
+const PROGRAMMING_ERRORS: ReadonlySet<unknown> = new Set(["TypeError", "ReferenceError", "RangeError"]);
+/** The messages of the TypeErrors with which implementations of `fetch` report a failed request or a broken response. */
+const NETWORK_FAILURE = /^(?:fetch failed|terminated|failed to fetch|network ?(?:error|request failed))/i;
+
+/** Whether an error points to a defect of the function, which another attempt would repeat. */
+export function isProgrammingError(error: unknown): boolean {
+  const { name, message } = Object(error) as Partial<Error>;
+  return PROGRAMMING_ERRORS.has(name) && statusOf(error) === undefined && !NETWORK_FAILURE.test(String(message));
+}

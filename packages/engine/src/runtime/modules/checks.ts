@@ -1,6 +1,7 @@
 /** `t.checks` in generated code: validates rows and the results of user functions. */
 
 import { VolleyError } from "../../lib/errors.js";
+import { warnOnce } from "../../lib/task-warnings.js";
 import { checkedIterable, describeKind } from "../checked-iterable.js";
 
 export class RowChecks {
@@ -47,6 +48,10 @@ export class RowChecks {
   /** Validates the iterable returned by a flatMap or mapPartitions function. */
   iterable(value: unknown): Iterable<unknown> {
     this.noPromise(value);
+    if (typeof value === "string" && value.length > 1)
+      warnOnce(
+        "a function passed to flatMap or a similar method returned a string, so each of its characters becomes a row. Return [text] for one row, or [...text] if you want the characters",
+      );
     return checkedIterable(value);
   }
 

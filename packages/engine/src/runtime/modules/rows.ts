@@ -50,6 +50,16 @@ export class TaskRows {
     return callMemoized(rows, f, settings, plan, this.#io);
   }
 
+  /** Yields each of the first `n` rows in an array, and requests no further row. */
+  async *first(rows: Iterable<unknown> | AsyncIterable<unknown>, n: number): AsyncIterable<unknown> {
+    let left = n;
+    for await (const row of n === 0 ? [] : rows) {
+      yield [row];
+      left--;
+      if (left === 0) return;
+    }
+  }
+
   /** All rows of an input that may be asynchronous. */
   async gather(rows: Iterable<unknown> | AsyncIterable<unknown>): Promise<unknown[]> {
     const all: unknown[] = [];

@@ -1,0 +1,106 @@
+/**
+ * Finds changes that the driver has made to the result of `vc.setup`, which tasks do not see. Clients also change their
+ * own caches and counters, so a difference counts only if a statement outside the set-up accounts for it.
+ */
+
+import { types } from "node:util";
+import { isOwn, variablesOf } from "./fingerprint.js";
+import { withInspector } from "./inspector/inspector.js";
+import { mapPosition } from "./inspector/source-position.js";
+import { programConfiguration } from "./packages/package-configuration.js";
+import type { CallSite, Site, WriteSite } from "./packages/source-facts.js";
+
+/** Settings are near the top of a client. What lies beyond these limits is data or internal state. */
+const VALUES_MAX = 2_000;
+const MEMBERS_MAX = 200;
+const DEPTH_MAX = 5;
+/** Reading a function's variables takes about a millisecond, so only exported functions and their helpers are read. */
+const FUNCTION_DEPTH_MAX = 2;
+
+const SETTER = /^(?:set|use|switch|select|enable|disable|configure|update)(?:[A-Z_]\w*)?$/;
+const MUTATOR = /^(?:set|add|delete|clear|push|unshift|pop|shift|splice)$/;
+/** Stands for any object, whose members are compared instead. */
+const OBJECT = Symbol("object");
+
+export interface SetupState {
+  /** The names in a path are separated by line breaks. */
+  readonly pathToValue: ReadonlyMap<string, unknown>;
+  readonly methods: ReadonlySet<string>;
+}
+
+/** Reads the data of a result, and the variables of the user's functions in it. */
+export function setupStateOf(result: unknown): SetupState {
+  const [pathToValue, methods, seen] = [new Map<string, unknown>(), new Set<string>(), new Set<unknown>()];
+  const found: [path: string[], value: unknown][] = [[[], result]];
+  withInspector((inspector) => {
+    for (const [path, value] of found) {
+      const isObject = Object(value) === value;
+      pathToValue.set(path.join("\n"), isObject ? OBJECT : value);
+      if (typeof value === "function") methods.add(path.at(-1) ?? "");
+      if (!isObject || seen.has(value) || path.length === DEPTH_MAX || found.length > VALUES_MAX) continue;
+      if (value === process || value === process.env || value === globalThis || types.isProxy(value)) continue;
+      seen.add(value);
+      const members = membersOf(value as object, path.length === 0);
+      if (typeof value !== "function") for (const name of methodsOf(value as object)) methods.add(name);
+      else if (path.length <= FUNCTION_DEPTH_MAX && isOwn(value, inspector))
+        members.push(...variablesOf(value, inspector));
+      for (const [name, member] of members) found.push([[...path, name], member]);
+    }
+  });
+  return { pathToValue, methods };
+}
+
+/** Calls no getter, except at the top level, where those are the exports of a compiled module. */
+function membersOf(object: object, isTop: boolean): (readonly [string, unknown])[] {
+  if (ArrayBuffer.isView(object)) return [];
+  if (types.isSet(object)) return [["size", object.size]];
+  if (types.isMap(object) && object.size > MEMBERS_MAX) return [["size", object.size]];
+  if (types.isMap(object)) return Array.from(object, ([key, value]) => [typeof key === "string" ? key : "", value]);
+  if (Array.isArray(object) && object.length > MEMBERS_MAX) return [["length", object.length]];
+  return Object.keys(object)
+    .slice(0, MEMBERS_MAX)
+    .map((key) => [key, isTop ? Reflect.get(object, key) : Object.getOwnPropertyDescriptor(object, key)?.value]);
+}
+
+function methodsOf(object: object): string[] {
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  if (prototype === null || prototype === Object.prototype || types.isProxy(prototype)) return [];
+  return [...Object.getOwnPropertyNames(prototype), ...methodsOf(prototype)];
+}
+
+/** Returns a warning if a statement outside of `sources`, the code that `vc.setup` runs, has changed the result. */
+export function setupChangeWarning(
+  before: SetupState,
+  result: unknown,
+  sources: readonly string[],
+): string | undefined {
+  const now = setupStateOf(result).pathToValue;
+  const changed = [...new Set([...before.pathToValue.keys(), ...now.keys()])]
+    .filter((path) => !Object.is(before.pathToValue.get(path), now.get(path)))
+    .map((path) => path.split("\n"));
+  if (changed.length === 0) return undefined;
+  const [fields, holders] = [new Set(changed.map((path) => path.at(-1))), new Set(changed.flat())];
+  const isHolder = (expression: string | undefined) => holders.has(/[\w$]+$/.exec(expression ?? "")?.[0] ?? "");
+  const isWriter = ({ name, text }: WriteSite) =>
+    !text.startsWith("this") &&
+    (name === "*" ? isHolder(text.split("[")[0]) : fields.has(name) || (holders.has(name) && text.includes("{")));
+  const isChanger = ({ name, text, result: use }: CallSite) => {
+    if (use === "used" || use === "returned" || text.startsWith("this")) return false;
+    if (text.startsWith("Object.assign(")) return isHolder(text.split(",")[0]);
+    if (MUTATOR.test(name)) return isHolder(text.split(`.${name}(`)[0]);
+    return SETTER.test(name) && before.methods.has(name);
+  };
+  const program = programConfiguration();
+  const isSent = (text: string) => sources.some((source) => source.includes(text));
+  const loaded = program.loadedBy(isSent).files;
+  for (const { file, writes, calls } of program.files.filter(({ file }) => !loaded.has(file.path))) {
+    const statements: Site[] = [...writes.filter(isWriter), ...calls.filter(isChanger)];
+    const statement = statements.find(({ text }) => !isSent(text));
+    if (statement === undefined) continue;
+    const lines = file.source.slice(0, statement.start).split("\n");
+    const place = mapPosition(file.path, lines.length, (lines.at(-1) ?? "").length + 1);
+    // The statement is not quoted, because it may contain a secret.
+    return `the statement at ${place.file}:${place.line} changes a value of vc.setup only on the driver, so tasks still use the value as the set-up has made it. Move the statement into the function passed to vc.setup`;
+  }
+  return undefined;
+}

@@ -1,0 +1,56 @@
+/**
+ * Runs an executor as a worker thread of the driver, so that a debugger that is attached to the driver also sees the
+ * slots, and no further inspector has to be opened. It behaves like the `ChildProcess` of an executor.
+ */
+
+import { EventEmitter } from "node:events";
+import { Worker } from "node:worker_threads";
+import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
+
+/** The other inherited flags apply to the whole process, so a thread has them already and rejects them. */
+const THREAD_FLAG = /^--(?:conditions|require|preserve-symlinks|experimental-)/;
+/** The files through which VS Code and JetBrains IDEs attach. They expect to be loaded in every thread. */
+const EDITOR_PRELOAD =
+  /--require[ =](?:"[^"]*(?:bootloader|debugConnector)\.js"|\S*(?:bootloader|debugConnector)\.js)/g;
+
+export class ExecutorThread extends EventEmitter {
+  readonly pid = undefined;
+  readonly channel = undefined;
+  connected = true;
+  readonly #worker: Worker;
+
+  constructor(entry: string, applicationDir: string, variables: NodeJS.ProcessEnv) {
+    super();
+    const env = { ...executorEnvironment(process.env), ...variables };
+    const preloads = process.env["NODE_OPTIONS"]?.match(EDITOR_PRELOAD) ?? [];
+    env["NODE_OPTIONS"] = [env["NODE_OPTIONS"] ?? "", ...preloads].join(" ").trim() || undefined;
+    this.#worker = new Worker(entry, {
+      name: "executor",
+      argv: [applicationDir],
+      execArgv: executorNodeFlags().filter((flag) => THREAD_FLAG.test(flag)),
+      env: Object.fromEntries(Object.entries(env).filter(([, value]) => value !== undefined)),
+    });
+    this.#worker.on("message", (message) => this.emit("message", message));
+    this.#worker.on("error", (error) => this.emit("error", error));
+    this.#worker.on("exit", (code) => {
+      this.connected = false;
+      this.emit("exit", code, null);
+    });
+  }
+
+  send(message: unknown, _sent: () => void): void {
+    this.#worker.postMessage(message);
+  }
+
+  kill(): void {
+    void this.#worker.terminate();
+  }
+
+  ref(): void {
+    this.#worker.ref();
+  }
+
+  unref(): void {
+    this.#worker.unref();
+  }
+}
