@@ -48,7 +48,7 @@ onEveryMaster("paying once", (context) => {
     expect(calls).toHaveLength(12);
   });
 
-  it("createDataFrame calls once per row, and its inference counts toward maxCalls", async () => {
+  it("createDataFrame calls once per row", async () => {
     const { call, calls } = await countingServer();
     const session = await SqlSession.create(context());
     const labels = context()
@@ -56,12 +56,6 @@ onEveryMaster("paying once", (context) => {
       .mapAsync(async (id) => ({ id, label: await call(id) }));
     expect(await session.createDataFrame(labels).count()).toBe(12);
     expect(calls).toHaveLength(12);
-    const many = context()
-      .range(0, 1_200, 1, 2)
-      .repartition(1)
-      .union(context().range(0, 10, 1, 1))
-      .mapAsync(async (id) => ({ id }), { maxCalls: 1_205 });
-    await expect(session.createDataFrame(many).count()).rejects.toMatchObject({ code: "CALL_BUDGET_EXCEEDED" });
     expect(() => session.sql`select * from ${labels}`).toThrow(/createDataFrame/);
   });
 

@@ -68,6 +68,7 @@ const PROGRAMS: Record<string, (vc: LocalContext) => RDD<unknown>> = {
   },
   "sort": (vc) => vc.parallelize([3, 1, 2], 2).sortBy((x) => -x),
   "union-of-two-ways": (vc) => vc.range(0, 4, 1, 2).map((x) => x + 1).union(vc.parallelize([9], 1)),
+  limit: (vc) => vc.range(0, 8, 1, 4).limit(3),
   "coalesce-and-zip": (vc) => {
     const rows = vc.range(0, 8, 1, 4).coalesce(2);
     return rows.zip(rows.map((x) => `${x}`));

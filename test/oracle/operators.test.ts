@@ -134,7 +134,7 @@ onEveryMaster("operators", (context) => {
     expect(byKey).toEqual(oracle);
   });
 
-  it.each(SEEDS)("zip, zipWithIndex, glom, coalesce, repartition, sliding (seed %i)", async (seed) => {
+  it.each(SEEDS)("zip, zipWithIndex, glom, coalesce, limit, repartition, sliding (seed %i)", async (seed) => {
     const data = new RandomData(seed);
     const words = data.words(90);
     const rdd = context().parallelize(words, 5);
@@ -142,6 +142,7 @@ onEveryMaster("operators", (context) => {
     expect(await rdd.zip(rdd.map((word) => word.length)).collect()).toEqual(words.map((word) => [word, word.length]));
     expect((await rdd.glom().collect()).flat()).toEqual(words);
     expect(await rdd.coalesce(2).collect()).toEqual(words);
+    expect(await rdd.limit(40).collect()).toEqual(words.slice(0, 40));
     expect(sorted(await rdd.repartition(7).collect())).toEqual(sorted(words));
     expect(await rdd.sliding(3).collect()).toEqual(words.slice(2).map((_, index) => words.slice(index, index + 3)));
   });

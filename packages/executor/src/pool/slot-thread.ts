@@ -1,10 +1,12 @@
 /** The main thread's handle for a slot: its worker, the programs sent to it, and its pending call. */
 
 import { once } from "node:events";
+import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import { isDebugged } from "../shared/debugging.js";
 import { failureOf } from "../shared/failure.js";
 import { type HeapSample, readSample } from "../shared/heap-sample.js";
 import {
@@ -93,7 +95,10 @@ export class SlotThread {
     this.#events = events;
     port1.unref();
     ensureWorkingDirectory();
-    this.#worker = new Worker(options.entry, {
+    // Node would pause a debugger at the first line of a thread's entry file.
+    const entry = isDebugged() ? `require(${JSON.stringify(fileURLToPath(options.entry))})` : options.entry;
+    this.#worker = new Worker(entry, {
+      eval: isDebugged(),
       workerData: data,
       transferList: [port2],
       name: `slot ${this.id}`,

@@ -24,7 +24,9 @@ export class ExecutorThread extends EventEmitter {
     const env = { ...executorEnvironment(process.env), ...variables };
     const preloads = process.env["NODE_OPTIONS"]?.match(EDITOR_PRELOAD) ?? [];
     env["NODE_OPTIONS"] = [env["NODE_OPTIONS"] ?? "", ...preloads].join(" ").trim() || undefined;
-    this.#worker = new Worker(entry, {
+    // Node would pause a debugger at the first line of a thread's entry file.
+    this.#worker = new Worker(`require(${JSON.stringify(entry)})`, {
+      eval: true,
       name: "executor",
       argv: [applicationDir],
       execArgv: executorNodeFlags().filter((flag) => THREAD_FLAG.test(flag)),
