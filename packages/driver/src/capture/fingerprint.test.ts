@@ -1,3 +1,4 @@
+import { runInThisContext } from "node:vm";
 import { afterEach, expect, it, vi } from "vitest";
 import { fingerprintOf } from "./fingerprint.js";
 
@@ -47,4 +48,11 @@ it("leaves out what the program has read from the environment", () => {
     return fingerprintOf(() => [region, key, options]);
   });
   expect(new Set(fingerprints).size).toBe(1);
+});
+
+it("is the same under loaders that change only the layout of a function", () => {
+  const of = (source: string) => fingerprintOf(runInThisContext(`((__name) => ${source})((f) => f)`));
+  const written = of(`async (row     ) => { /* A comment. */ const f = (x) => x ?? undefined; return f('a' + row); }`);
+  expect(of(`async row=>{const f=__name(x=>x??void 0,"f");return f("a"+row)}`)).toBe(written);
+  expect(of(`async row=>{const f=__name(x=>x??void 0,"f");return f("b"+row)}`)).not.toBe(written);
 });

@@ -211,14 +211,15 @@ export class SourceFacts {
     if (name === "default") return [...objects];
     const members = objects.map((term) => ({ ...term, path: [...term.path, name] }));
     if (name === COMPUTED_MEMBER) return members;
-    const isByName = !objects.some(
-      (term) => this.#isModule(term) || term.cell.sources.some((one) => this.#isModule(one)),
-    );
+    const isByName = !objects.some((term) => this.#isModule(term));
     return [...members, { cell: this.#property(name), path: [], isIndirect: true, isByName }];
   }
 
-  #isModule({ cell, path }: Term): boolean {
-    return path.length === 0 && this.#modules.has(cell);
+  /** Whether a term is one of the program's modules, or a variable that was initialized with one. */
+  #isModule({ cell, path, isIndirect }: Term): boolean {
+    if (path.length > 0 || isIndirect === true) return false;
+    const [first] = cell.sources;
+    return this.#modules.has(cell) || (first?.path.length === 0 && this.#modules.has(first.cell));
   }
 
   #store(name: string, values: readonly Term[]): void {

@@ -51,9 +51,9 @@ export interface Term {
   readonly isByName?: boolean;
 }
 
-/** Marks the values that flow through a call of `callee`, if that function was found by the name of a property. */
-function through(callee: Term, terms: readonly Term[]): readonly Term[] {
-  return callee.isByName === true ? terms.map((term) => ({ ...term, isByName: true })) : terms;
+/** Marks the values that flow through a call of a function that was found only by the name of a property. */
+function through(isByName: boolean, terms: readonly Term[]): readonly Term[] {
+  return isByName ? terms.map((term) => ({ ...term, isByName })) : terms;
 }
 
 export function termsOf(cell: Cell): Term[] {
@@ -85,11 +85,9 @@ export class ValueFlow {
         passed.get(cell)?.push(...terms);
       };
       for (const { callee, args, receiver = [] } of calls) {
-        for (const term of args.length + receiver.length === 0 ? [] : callee) {
-          for (const callable of this.callables([term])) {
-            pass(callable.receiver, through(term, receiver));
-            for (const [index, cell] of callable.parameters.entries()) pass(cell, through(term, args[index] ?? []));
-          }
+        for (const [callable, isByName] of args.length + receiver.length === 0 ? [] : this.#callees(callee, 0)) {
+          if (receiver.length > 0) pass(callable.receiver, through(isByName, receiver));
+          for (const [index, cell] of callable.parameters.entries()) pass(cell, through(isByName, args[index] ?? []));
         }
       }
       this.#parameterToArguments = passed;
@@ -111,6 +109,14 @@ export class ValueFlow {
 
   callables(terms: readonly Term[], depth = 0): Callable[] {
     return this.#valuesOf(terms, depth).filter((value) => value instanceof Callable);
+  }
+
+  /** Returns the functions that a call may reach, and for each whether only the name of a property leads to it. */
+  #callees(terms: readonly Term[], depth: number): [Callable, boolean][] {
+    const all = this.callables(terms, depth);
+    const exact = all.length === 0 ? [] : terms.filter(({ isByName }) => isByName !== true);
+    const certain = exact.length === terms.length ? all : this.callables(exact, depth);
+    return all.map((callable) => [callable, !certain.includes(callable)]);
   }
 
   #valuesOf(terms: readonly Term[], depth: number): Value[] {
@@ -136,8 +142,8 @@ export class ValueFlow {
     const known = this.#cellToValues.get(cell);
     if (known !== undefined || depth > DEPTH_MAX) return known ?? [];
     this.#cellToValues.set(cell, []); // ends cycles
-    const results = (cell.callee ?? []).flatMap((term) =>
-      this.callables([term], depth + 1).flatMap(({ result }) => through(term, termsOf(result))),
+    const results = this.#callees(cell.callee ?? [], depth + 1).flatMap(([{ result }, isByName]) =>
+      through(isByName, termsOf(result)),
     );
     const sources = [...cell.sources, ...results, ...(this.#parameterToArguments.get(cell) ?? [])];
     const values = this.#valuesOf(sources, depth + 1);
