@@ -28,8 +28,7 @@ export function requireOrder(node: StreamNode, rdds?: ReadonlyMap<StreamNode, RD
   const order = requireOrder(first, rdds);
   if (node.kind === "stateless" && second !== undefined) {
     const left = originsOf(first);
-    if (originsOf(second).some((other) => left.includes(other)))
-      throw noOrder("a union of two streams of one source");
+    if (originsOf(second).some((other) => left.includes(other))) throw noOrder("a union of two streams of one source");
     if (order !== "rows" || requireOrder(second, rdds) !== "rows") throw noOrder("a union with totals");
   }
   if (order === "windows" && node.delayMs === undefined) throw noOrder("a window, once its event time is lost,");
