@@ -5,7 +5,6 @@ import { join } from "node:path";
 import type * as Client from "@kubernetes/client-node";
 import type { ResolvedOptions } from "@volley/driver/config/options.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { checkPeerVersion } from "@volley/storage/peer-versions.js";
 
 const PACKAGE = "@kubernetes/client-node";
 const REQUEST_TIMEOUT_MS = 15_000;
@@ -60,7 +59,6 @@ export function openConnection(givenServer: string | undefined, options: Kuberne
 function loadClient(): typeof Client {
   let failure: unknown;
   for (const base of [import.meta.url, join(process.cwd(), "package.json")]) {
-    checkPeerVersion(PACKAGE, "A Kubernetes master", base);
     try {
       return createRequire(base)(PACKAGE) as typeof Client;
     } catch (error) {

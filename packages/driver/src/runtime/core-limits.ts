@@ -63,3 +63,11 @@ function allocationLimits(options: ResolvedOptions, master: Master): AllocationL
     decommissionMs: options.decommissionTimeoutMs,
   };
 }
+
+/** A debugger may hold any thread for any time, and must not make the scheduler fail or repeat its work. */
+export const DEBUGGING_LIMITS: Partial<CoreLimits> = {
+  heartbeatTimeoutMs: Number.POSITIVE_INFINITY,
+  missingTaskMs: Number.POSITIVE_INFINITY,
+  noExecutorsMs: Number.POSITIVE_INFINITY,
+  startTimeoutMs: Number.POSITIVE_INFINITY,
+};

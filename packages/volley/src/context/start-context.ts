@@ -1,17 +1,18 @@
 /** Starts the driver and the executors of a new context. */
 
+import { isDebugged } from "@volley/driver/capture/inspector/is-debugged.js";
 import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
 import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";
 import { type ResolvedOptions, resolveOptions } from "@volley/driver/config/options.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 import type { LazyModules } from "@volley/driver/context/context-services.js";
-import { DEBUGGING_LIMITS, isDebugged } from "@volley/driver/context/debugging.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
-import { coreLimits } from "@volley/driver/runtime/core-limits.js";
+import { coreLimits, DEBUGGING_LIMITS } from "@volley/driver/runtime/core-limits.js";
 import type { Driver } from "@volley/driver/runtime/driver.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
+import { checkPeerVersion } from "@volley/storage/peer-versions.js";
 import { rejectOtherRuntimes } from "../local/other-runtimes.js";
 import { startLocal } from "../local/start-local.js";
 import { formatsLoader, importArrow } from "./lazy-modules.js";
@@ -41,6 +42,7 @@ export async function startContext(given: VolleyOptions): Promise<ContextParts> 
   rejectOtherRuntimes(process.versions);
   const resolved = resolveOptions(given, process.env);
   const master = parseMaster(resolved.master);
+  if (master.kind === "kubernetes") checkPeerVersion("@kubernetes/client-node", "A Kubernetes master", import.meta.url);
   const debugsTasks = isDebugged() && isLocalMaster(master);
   const options = debugsTasks ? optionsForDebugging(resolved) : resolved;
   const limits = { ...coreLimits(options, master), ...(debugsTasks && DEBUGGING_LIMITS) };

@@ -1,7 +1,7 @@
 /** Runs the executors of a local master as processes that share one application directory, and cleans up both. */
 
 import { join } from "node:path";
-import { isDebugged } from "@volley/driver/context/debugging.js";
+import { isDebugged } from "@volley/driver/capture/inspector/is-debugged.js";
 import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { pendingWorkWarning } from "@volley/driver/runtime/executors/stop-executors.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";

@@ -11,7 +11,7 @@ import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis
 import type { NameUse, Span } from "@volley/engine/analysis/name-use.js";
 import { SPREAD_PREFIX, spreadRewriteOffset } from "@volley/engine/analysis/spread-rewrite.js";
 import type { Template } from "@volley/engine/closure/envelope-format.js";
-import { isDebugged } from "../../context/debugging.js";
+import { isDebugged } from "../inspector/is-debugged.js";
 import { scriptByUrl } from "../inspector/scripts.js";
 import type { Edit } from "./source-edits.js";
 import { applyEdits, blankOf } from "./source-edits.js";
