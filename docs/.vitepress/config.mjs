@@ -26,7 +26,7 @@ const SECTIONS = {
     "kafka-to-postgres",
     "debezium-to-postgres",
   ].map((name) => `recipes/${name}`),
-  "Write functions": ["closures", "tasks", "calls", "servers", "testing"].map((name) => `guide/${name}`),
+  "Write functions": ["closures", "tasks", "calls", "servers", "testing", "debugging"].map((name) => `guide/${name}`),
   "Read and write data": [
     ...["files", "formats", "tables", "delta-lake", "iceberg", "schemas", "storage", "arrow"].map(
       (name) => `guide/${name}`,
