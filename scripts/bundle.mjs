@@ -87,10 +87,9 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
     bundles.push(await bundleUi(out));
     for (const file of WASM_FILES) copyFileSync(join(ROOT, "node_modules", file), join(out, "code", basename(file)));
 
-    const packages = bundledPackages([
-      ...bundles.flatMap(({ files }) => files),
-      ...WASM_FILES.map((file) => `node_modules/${file}`),
-    ]);
+    const inputs = [...bundles.flatMap(({ files }) => files), ...WASM_FILES.map((file) => `node_modules/${file}`)];
+    // A build with only some libraries lacks the packages of the others.
+    const packages = bundledPackages(inputs, undefined, libraries === LIBRARY_ENTRIES);
     writeFileSync(join(out, "THIRD_PARTY_LICENSES.txt"), licenseTexts(packages));
     writeFileSync(join(out, "sbom.cdx.json"), `${JSON.stringify(sbom(packages), null, 2)}\n`);
     moveIntoPlace(out, dist);

@@ -18,7 +18,7 @@ const mitText = (authors) => `Copyright (c) ${authors}\n\n${read(`${NOTICES}/MIT
  * Returns the packages that the given files belong to, each with the libraries that are compiled into it as `parts`.
  * Throws if a license or its text is missing, or if `notices` does not describe exactly the WebAssembly that is shipped.
  */
-export function bundledPackages(files, notices = readJson(`${NOTICES}/contained.json`)) {
+export function bundledPackages(files, notices = readJson(`${NOTICES}/contained.json`), isComplete = true) {
   const foreign = [...new Set(files)].filter((file) => file.includes("node_modules/"));
   const withModule = foreign.filter((file) => file.endsWith(".wasm") || INLINE_MODULE.test(read(file)));
   const compiled = new Set(withModule.flatMap(directoryOf));
@@ -35,7 +35,8 @@ export function bundledPackages(files, notices = readJson(`${NOTICES}/contained.
     packages.set(id, { name, version, license, text, parts, integrity: lock[directory].integrity });
   }
   const unused = Object.keys(notices.compiled).find((id) => !packages.has(id));
-  if (unused !== undefined) throw new Error(`${unused} is not bundled. Remove it from ${NOTICES}/contained.json`);
+  if (isComplete && unused !== undefined)
+    throw new Error(`${unused} is not bundled. Remove it from ${NOTICES}/contained.json`);
   return [...packages.values()];
 }
 

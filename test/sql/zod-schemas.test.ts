@@ -317,9 +317,10 @@ it("does not drop the duplicates of a list that takes the place of a Set", async
   expect(await errorOf(union.collect())).toMatchObject({ message: expect.stringMatching(/"tags".*duplicates/) });
 });
 
-it("says that SQL cannot store a union of objects", () => {
+it("stores a union of objects as a struct with the fields of all of them", async () => {
   const event = z.union([z.object({ a: z.int() }), z.object({ b: z.int() })]);
-  expect(() => session.createDataFrame([], z.object({ event }))).toThrow(/"event", because it is a union/);
+  const rows = [{ event: { a: 1 } }, { event: { b: 2 } }];
+  expect(await session.createDataFrame(rows, z.object({ event })).collect()).toEqual(rows);
 });
 
 it("warns once if a reader and a writer run the same transform", async () => {

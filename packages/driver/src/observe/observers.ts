@@ -13,6 +13,7 @@ import { writeStderr } from "./write-stderr.js";
 
 /** In order of increasing verbosity. Each level includes the ones before it. */
 export const LOG_LEVELS = ["silent", "error", "warn", "info", "debug"] as const;
+/** The least severe kind of message that Volley writes to stderr, or "silent" for none. */
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
 const ADVICE_MAX = 100;

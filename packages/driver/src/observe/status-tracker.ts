@@ -2,31 +2,49 @@ import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import type { VolleyEvent } from "./events.js";
 import { evictFinished } from "./retention.js";
 
+/** The state of a job, as `StatusTracker.getJobInfo` returns it. */
 export interface JobInfo {
+  /** Identifies the job in the application. */
   readonly jobId: number;
+  /** The ids of the job's stages. */
   readonly stageIds: readonly number[];
+  /** Whether the job is running, or how it ended. */
   readonly status: "running" | "succeeded" | "failed" | "cancelled";
+  /** The job's name in the web UI. */
   readonly description: string;
 }
 
+/** The progress of a stage, as `StatusTracker.getStageInfo` returns it. */
 export interface StageInfo {
+  /** Identifies the stage in the application. */
   readonly stageId: number;
   /** The number of earlier runs of the stage, so 0 for the first run. */
   readonly currentAttemptId: number;
+  /** The call that ends the stage, with its file and line. */
   readonly name: string;
+  /** The number of tasks in this run of the stage. */
   readonly numTasks: number;
+  /** The number of tasks that are running. */
   readonly numActiveTasks: number;
+  /** The number of tasks that have succeeded. */
   readonly numCompletedTasks: number;
+  /** The number of attempts that have failed. */
   readonly numFailedTasks: number;
   /** Milliseconds since 1970. */
   readonly submissionTime: number;
 }
 
+/** The state of an executor, as `StatusTracker.getExecutorInfos` returns it. */
 export interface ExecutorInfo {
+  /** Identifies the executor in the application. */
   readonly executorId: string;
+  /** The host that it runs on. */
   readonly host: string;
+  /** The number of tasks that it is running. */
   readonly numRunningTasks: number;
+  /** The number of tasks that it can run at once. */
   readonly slots: number;
+  /** The memory that it last reported as used. */
   readonly memoryUsedBytes: number;
 }
 
