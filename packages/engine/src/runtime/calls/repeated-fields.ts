@@ -13,7 +13,7 @@ export type FieldHash = readonly [name: string, hash: number];
 const DEPTH_MAX = 5;
 /** Bounds the time for each row, and the size of a stored result. */
 const FIELDS_MAX = 1_000;
-/** A longer array of numbers is a vector, whose items equal those of another only by chance. */
+/** A longer array of numbers is a vector, whose items equal those of another only by coincidence. */
 const TUPLE_LENGTH_MAX = 8;
 
 /** Returns the names of a value's scalar fields at any depth, by their hashes. An item of an array is named by its index. */
