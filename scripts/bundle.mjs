@@ -126,9 +126,11 @@ async function bundleLibrary(out, name, libraries, taskCode) {
   return code;
 }
 
-/** Returns the property that gives a bundle the module `id`. Many programs of SQL and streaming need no file format. */
+/** Returns the property that gives a bundle the module `id`. Many programs need no file format, and most streams no SQL. */
 function sharedModule(id, expression) {
-  return id === "volley/formats" ? `"${id}": lazyModule(() => ${expression})` : `"${id}": ${expression}`;
+  return id === "volley/formats" || id === "volley/sql"
+    ? `"${id}": lazyModule(() => ${expression})`
+    : `"${id}": ${expression}`;
 }
 
 /** Writes the entry through which `packages/extend/src/task/load-library.ts` loads a library with the slot's modules. */

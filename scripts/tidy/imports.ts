@@ -49,7 +49,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = {
   "packages/cluster": ["volley/consensus"],
   "packages/sql": ["volley/formats"],
-  "packages/streaming": ["volley/formats"],
+  "packages/streaming": ["volley/formats", "volley/sql"],
 };
 
 export interface Manifest {

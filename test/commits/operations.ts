@@ -2,7 +2,7 @@
 
 import type { SaveMode, VolleyContext } from "volley";
 import { DeltaTable, type SqlSession } from "volley/sql";
-import { fileSink, fileSource, readStream } from "volley/streaming";
+import { deltaSink, fileSink, fileSource, readStream } from "volley/streaming";
 import { z } from "zod";
 
 const Row = z.object({ id: z.string(), day: z.string(), writer: z.string() });
@@ -73,6 +73,48 @@ const unchanged: Operation["apply"] = (before) => before;
 const deltaOverwrite = delta(saveDelta("overwrite"), MODELS.overwrite);
 const { prepare: _, ...deltaCreate } = delta(saveDelta("errorIfExists"), MODELS.errorIfExists);
 
+const upserted: Operation["apply"] = (before, { rows }) => [
+  ...before.filter((old) => rows.every(({ id }) => id !== old.id)),
+  ...rows,
+];
+const upsert: Operation["run"] = (writer, target) => tableOf(writer, target).upsert(rddOf(writer), { key: ["id"] });
+const { prepare: __, ...deltaUpsertCreate } = delta(upsert, upserted);
+
+/** Runs a query of one batch. */
+async function upsertBySink(writer: Writer, target: string): Promise<void> {
+  const source = { latestOffset: () => 1, getBatch: () => rddOf(writer) };
+  const sink = deltaSink(target, { key: "id" });
+  await using query = await readStream(writer.vc, source).writeStream({ sink, trigger: { availableNow: true } });
+  await query.awaitTermination();
+}
+
+/** Version 0 has the first rows, and version 1 has none. */
+function deltaRestore(): Operation {
+  let restored: readonly Row[] = [];
+  const operation = delta(
+    (writer, target) => tableOf(writer, target).restore({ version: 0 }),
+    () => restored,
+  );
+  async function prepare(writer: Writer, target: string) {
+    restored = await operation.prepare!(writer, target);
+    await tableOf(writer, target).delete("true");
+    return [];
+  }
+  return { ...operation, prepare, retry: operation.next! };
+}
+
+/** Every commit writes a checkpoint and removes the log. */
+function deltaLogCleanup(): Operation {
+  const append = delta(saveDelta("append"), MODELS.append);
+  async function prepare(writer: Writer, target: string) {
+    const rows = await append.prepare!(writer, target);
+    const properties = { "delta.checkpointInterval": "1", "delta.logRetentionDuration": "interval 0 seconds" };
+    await tableOf(writer, target).setProperties(properties);
+    return rows;
+  }
+  return { ...append, prepare };
+}
+
 /** Each writer continues the same query, which copies two files in two batches. */
 function copyingQuery(): Operation {
   let input: readonly Row[] = [];
@@ -112,10 +154,20 @@ export const OPERATIONS = {
   "Delta create": deltaCreate,
   "Delta append": delta(saveDelta("append"), MODELS.append),
   "Delta overwrite": deltaOverwrite,
-  "Delta upsert": delta(
-    (writer, target) => tableOf(writer, target).upsert(rddOf(writer), { key: ["id"] }),
-    (before, { rows }) => [...before.filter((old) => rows.every(({ id }) => id !== old.id)), ...rows],
+  "Delta upsert": delta(upsert, upserted),
+  "Delta upsert that creates the table": deltaUpsertCreate,
+  "Delta sink with a key": delta(upsertBySink, upserted),
+  "Delta overwriteSchema": delta(
+    (writer, target) =>
+      rddOf(writer).saveAsDeltaTable(target, { mode: "overwrite", overwriteSchema: true, partitionBy: "day" }),
+    MODELS.overwrite,
   ),
+  "Delta restore": deltaRestore(),
+  "Delta setProperties": {
+    ...delta((writer, target) => tableOf(writer, target).setProperties({ owner: writer.name }), unchanged),
+    retry: deltaOverwrite,
+  },
+  "Delta append that removes the log": deltaLogCleanup(),
   "Delta delete": delta(
     (writer, target) => tableOf(writer, target).delete("day = $day", { day: writer.rows.at(-1)!.day }),
     (before, { rows }) => before.filter(({ day }) => day !== rows.at(-1)!.day),

@@ -177,10 +177,19 @@ it("upserts by a timestamp in a session with a time zone", async () => {
   expect(actionsOf(path, 2).filter(({ remove }) => remove)).toHaveLength(1);
 });
 
-it("upserts with deleteWhere if no row has its field", async () => {
+it("rejects a name in deleteWhere that no given row has, unless there are no rows", async () => {
   const path = await newTable();
-  await tableAt(path).upsert(vc.parallelize([row(1, "a", 5)]), { key: "id", deleteWhere: "op = 'D'" });
-  expect(await read(path)).toEqual(plainRows([row(1, "a", 5), row(2), row(3, "b")]));
+  const changes = [{ ...row(1), op: "gone" }];
+  for (const rows of [vc.parallelize(changes), session.createDataFrame(changes)])
+    for (const [deleteWhere, name] of [
+      ['op = "gone"', /gone/],
+      ["op = 'gone' or kind is null", /kind/],
+    ] as const) {
+      await expect(tableAt(path).upsert(rows, { key: "id", deleteWhere })).rejects.toThrow(name);
+    }
+  expect(await tableAt(path).upsert(vc.emptyRDD<object>(), { key: "id", deleteWhere: "op = 'D'" })).toEqual({
+    version: 0,
+  });
 });
 
 it("rejects the types that Delta lacks", async () => {
@@ -198,8 +207,8 @@ it("writes statistics with all digits, and counts rows from them", async () => {
   for (const path of [fromRows, fromSql]) {
     const { add } = actionsOf(path, 0).at(-1)!;
     expect(add!.stats).toBe(
-      '{"numRecords":1,"minValues":{"id":9007199254740993,"at":"2026-01-05T10:00:00.123Z"},' +
-        '"maxValues":{"id":9007199254740993,"at":"2026-01-05T10:00:00.124Z"},"nullCount":{"id":0,"at":0,"x":0}}',
+      '{"numRecords":1,"minValues":{"id":9007199254740993,"at":"2026-01-05T10:00:00.123Z","x":1},' +
+        '"maxValues":{"id":9007199254740993,"at":"2026-01-05T10:00:00.124Z","x":1},"nullCount":{"id":0,"at":0,"x":0}}',
     );
   }
   const path = await newTable();

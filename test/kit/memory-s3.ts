@@ -87,7 +87,7 @@ class Bucket {
       const slash = query.has("delimiter") ? key.indexOf("/", prefix.length) : -1;
       return slash < 0 ? key : key.slice(0, slash + 1);
     };
-    const after = query.get("continuation-token") ?? "";
+    const after = query.get("continuation-token") ?? query.get("start-after") ?? "";
     const names = [...new Set(this.keys(prefix).map(entryOf))].filter((name) => name > after);
     const page = names.slice(0, Number(query.get("max-keys") ?? 1000));
     const entries = page.map((Key) => {

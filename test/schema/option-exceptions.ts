@@ -32,8 +32,14 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   { direction: "save", options: ["schema"], notIn: ["DataFrames"], why: "A DataFrame already has column types." },
   {
     direction: "save",
-    options: ["mode", "replaceWhere", "singleFile", "signal"],
+    options: ["mode", "replaceWhere", "overwriteSchema", "singleFile", "signal"],
     notIn: ["streams"],
     why: "A sink adds each batch to its target, until the query stops.",
+  },
+  {
+    direction: "save",
+    options: ["key", "autoOptimize"],
+    notIn: ["RDDs", "DataFrames"],
+    why: "Use `upsert` and `optimize` of `DeltaTable`.",
   },
 ];

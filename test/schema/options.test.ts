@@ -195,6 +195,9 @@ const SAVE_CASES: Readonly<Record<Format, readonly SaveCase[]>> = {
   delta: [
     ...SAVE,
     { options: { mergeSchema: true }, shows: /"add"/ },
+    { options: { overwriteSchema: true, mode: "overwrite" }, exists: true, shows: /"remove"/ },
+    { options: { key: "city" }, shows: /"MERGE"/ },
+    { options: { autoOptimize: false }, shows: /"add"/ },
     {
       options: { replaceWhere: { city: "Oslo" }, mode: "overwrite", partitionBy: "city" },
       shows: /INVALID_DATA.*Rome/s,

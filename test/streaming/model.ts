@@ -307,12 +307,17 @@ export const SINKS: Record<string, SinkKind> = {
     }),
   },
   delta: {
-    effects: ["adds"],
+    effects: ["adds", "updates", "replaces"],
     keepsOrder: false,
-    open: (context, path) => ({
-      sink: deltaSink(path, { schema: OUTPUT }),
-      read: () => context.deltaTable(path, { schema: OUTPUT }).collect(),
-    }),
+    open(context, path, effect) {
+      const sink = deltaSink<unknown>(path, { schema: OUTPUT, key: effect === "updates" ? "key" : undefined });
+      // The values of a table must be rows.
+      const withRow = ({ key, value }: Output) => ({ key, value: value === null ? null : { value } });
+      return {
+        sink: { addBatch: (rdd, id, query) => sink.addBatch(query.isTable ? rdd.map(withRow) : rdd, id, query) },
+        read: () => context.deltaTable(path, { schema: OUTPUT }).collect(),
+      };
+    },
   },
 };
 

@@ -16,11 +16,16 @@ export { csvCharacters } from "./csv/csv-characters.js";
 /** @internal */
 export { deltaHistory } from "./delta/history.js";
 /** @internal */
+export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
+/** @internal */
+export { SmallFiles } from "./delta/small-files.js";
+/** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
 export { type DeltaTransaction, deltaTransaction } from "./delta/transaction.js";
 /** @internal */
 export type {
+  DeltaBatch,
   DeltaCall,
   DeltaFileLayout,
   DeltaOperation,
@@ -39,13 +44,22 @@ export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
 export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
 /** @internal */
+export { keyedBatch } from "./keyed-batch.js";
+/** @internal */
 export { checkFormatOptions, type RouteOptions } from "./options.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
 export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
 /** @internal */
-export { checkDeltaSave, saveAsDeltaTable, saveDelta, trialDeltaSave, withEncodedDeltaRows } from "./save-delta.js";
+export {
+  checkDeltaSave,
+  deltaFieldsOfRows,
+  encodeDeltaRows,
+  saveAsDeltaTable,
+  saveDelta,
+  trialDeltaSave,
+} from "./save-delta.js";
 /** @internal */
 export { saveRecords, saveSettings, trialSave } from "./save-records.js";
 /** @internal */

@@ -138,6 +138,7 @@ const RULES = {
       // Without a column, it would select the whole table.
       replaceWhere: [(value) => isSelection(value) && Object.keys(value).length > 0, SELECTION],
       mergeSchema: FLAG,
+      overwriteSchema: FLAG,
     } satisfies Rules<SaveDeltaOptions>,
   },
 };

@@ -177,7 +177,8 @@ function readTable(
   const settings = readSettings(context, "parquet", method, options);
   let type: ValueType;
   const plan = async (planner: Planner) => {
-    const { files, columns, listing } = await readSnapshot(planner);
+    const { files: logged, open, columns, listing } = await readSnapshot(planner);
+    const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);

@@ -1,6 +1,6 @@
 /** Saves an RDD to a Delta table, and prepares one for an upsert. */
 
-import { type DeltaCommit, type RDD, type SaveDeltaOptions, StorageLevel } from "volley";
+import type { DeltaCommit, RDD, SaveDeltaOptions } from "volley";
 import {
   adaptToSizes,
   type Batch,
@@ -19,6 +19,7 @@ import {
   withCallSite,
   type ZodSchema,
 } from "volley/extend";
+import { CHANGE_FIELD } from "./delta/change-rows.js";
 import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-files.js";
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
 import { DeltaTransaction } from "./delta/transaction.js";
@@ -82,7 +83,7 @@ export async function saveDelta(
   };
   const prepare = async (planner: Planner) => {
     // Inference would compute the first rows twice, and the values are checked against the columns anyway.
-    if (transaction.exists && options.mergeSchema !== true) {
+    if (transaction.exists && options.mergeSchema !== true && options.overwriteSchema !== true) {
       const declared = schema === undefined ? await rowTypeOf(rows, planner) : typeOfSchema(schema, "out");
       const rowType = declared.kind === "struct" ? declared : NO_FIELDS;
       return schema === undefined ? { layout: transaction.layoutFor([]), rowType } : layoutFor(rowType);
@@ -95,8 +96,8 @@ export async function saveDelta(
     if (batch !== undefined) {
       // An empty batch is checked against the log too, because it may come from a restored checkpoint.
       const isNew = await transaction.begin();
-      const createsTable = !transaction.exists && schema !== undefined;
-      if (!isNew || (!createsTable && (await site.attribute(() => rdd.isEmpty())))) return await transaction.commit();
+      const needsNoRows = transaction.exists ? options.mode === "overwrite" : schema !== undefined;
+      if (!isNew || (!needsNoRows && (await site.attribute(() => rdd.isEmpty())))) return await transaction.commit();
     }
     const write = writeDataFiles.bind(undefined, validated.bind(undefined, schema));
     return await site.attribute(() => transaction.write(rows, write, prepare));
@@ -142,33 +143,27 @@ async function* inferFields(names: readonly string[] | undefined, batches: Async
   if (type.kind === "struct") yield type;
 }
 
-/** Checks rows as a save does. Besides the columns, they may have the fields `otherNames`, which are in lower case. */
-export async function withEncodedDeltaRows<R>(
-  { site, signal }: DeltaCall,
-  { rdd, columns, otherNames }: { rdd: RDD<unknown>; columns: readonly TableField[]; otherNames: readonly string[] },
-  use: (encoded: EncodedDeltaRows) => Promise<R>,
-): Promise<R> {
-  const named = { name: site.operator };
-  const encode = (rows: RDD<unknown>, others: readonly TableField[]) => {
-    const files = site.attribute(() => mapBatchesAsync(rows, encodeRows.bind(undefined, columns, others), named));
-    return use({ files, others });
-  };
-  if (otherNames.length === 0) return encode(rdd, []);
-  // The types of the other fields take a pass over the rows, which must not run the user's functions twice.
-  const rows = site.attribute(() => rdd.map(same).persist(StorageLevel.MEMORY_AND_DISK));
-  try {
-    const types = await site.attribute(() =>
-      mapBatchesAsync(rows, inferFields.bind(undefined, otherNames), named).collect({ signal }),
-    );
-    return await encode(rows, deltaFields(types.reduce(completeType, NO_FIELDS)));
-  } finally {
-    // It fails only if the context has stopped, which has released the blocks.
-    await Promise.allSettled([rows.unpersist()]);
-  }
+/** Returns the columns that would hold all rows of a cached RDD. */
+export async function deltaFieldsOfRows(rdd: RDD<unknown>, schema?: SaveDeltaOptions["schema"]): Promise<TableField[]> {
+  const settings = { format: "parquet", schema: schema as ZodSchema | undefined } as const;
+  return deltaFields(withoutEmptyStructs(await commonRowType(rdd, settings, isWholeType)));
 }
 
-function same(row: unknown): unknown {
-  return row;
+/**
+ * Checks rows as a save does. Besides the columns, they may have the fields `otherNames`, which are in lower case. Finding
+ * the types of those takes a pass over the rows, which should then be cached.
+ */
+export async function encodeDeltaRows(
+  { site, signal }: DeltaCall,
+  { rdd, columns, otherNames }: { rdd: RDD<unknown>; columns: readonly TableField[]; otherNames: readonly string[] },
+): Promise<EncodedDeltaRows> {
+  const named = { name: site.operator };
+  const infer = () => mapBatchesAsync(rdd, inferFields.bind(undefined, otherNames), named).collect({ signal });
+  const types = otherNames.length === 0 ? [] : await site.attribute(infer);
+  const others = deltaFields(types.reduce(completeType, NO_FIELDS));
+  const isEmpty = others.length < otherNames.length && (await site.attribute(() => rdd.isEmpty({ signal })));
+  const files = site.attribute(() => mapBatchesAsync(rdd, encodeRows.bind(undefined, columns, others), named));
+  return { files, others, absent: isEmpty ? otherNames : [] };
 }
 
 async function* encodeRows(
@@ -184,7 +179,8 @@ async function* encodeRows(
   const add = explainingUnknownFields(
     (row) => {
       const record = requireFields(row, names, "");
-      const given = columns.map(({ name }) => (fieldOf(record, name) === undefined ? "0" : "1"));
+      const isWhole = fieldOf(record, CHANGE_FIELD) === "replace";
+      const given = columns.map(({ name }) => (isWhole || fieldOf(record, name) !== undefined ? "1" : "0"));
       file.add(
         Object.fromEntries([...Array.from(names, (name) => [name, fieldOf(record, name)]), [GIVEN, given.join("")]]),
       );

@@ -32,7 +32,13 @@ export {
   type Selection,
   type Widened,
 } from "./api/data-frame.js";
-export { DeltaTable, type UpsertOptions, type VacuumOptions } from "./api/delta-table.js";
+export {
+  DeltaTable,
+  type HistoryOptions,
+  type RestoreOptions,
+  type UpsertOptions,
+  type VacuumOptions,
+} from "./api/delta-table.js";
 export {
   abs,
   avg,

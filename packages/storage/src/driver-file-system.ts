@@ -167,6 +167,10 @@ export class DriverFileSystem implements FileSystem {
     return listTableFiles(this.#stores.storeOf(path), path);
   }
 
+  listAfter({ path }: StorageDirectory, after: string): Promise<string[]> {
+    return this.#stores.storeOf(path).list(path, after);
+  }
+
   removeTableFiles({ path }: StorageDirectory, names: readonly string[]): Promise<void> {
     return removeTableFiles(this.#stores.storeOf(path), path, names);
   }

@@ -56,9 +56,9 @@ export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof 
           throw error;
         }
       }),
-    async list(directory) {
+    async list(directory, after = "") {
       const names = (await unlessMissing(directory, store.list(directory))) ?? [];
-      return names.filter((name) => !name.startsWith(DRAFT_PREFIX)).sort();
+      return names.filter((name) => name > after && !name.startsWith(DRAFT_PREFIX)).sort();
     },
     remove: (path) => writing(path, () => removeTree(path, store)),
     async removeObjects(paths) {

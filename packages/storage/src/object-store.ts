@@ -24,7 +24,8 @@ export interface ObjectStore extends FileReader {
   read(path: string): Promise<Uint8Array | undefined>;
   write(path: string, bytes: Uint8Array): Promise<void>;
   create(path: string, bytes: Uint8Array): Promise<boolean>;
-  list(directory: string): Promise<string[]>;
+  /** With `after`, returns only the names that sort after it. */
+  list(directory: string, after?: string): Promise<string[]>;
   /** Lists the objects at any depth, in no particular order. It does not follow symbolic links below `directory`. */
   listDeep(directory: string): Promise<StoredObject[]>;
   remove(path: string): Promise<void>;

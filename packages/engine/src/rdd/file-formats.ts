@@ -130,6 +130,11 @@ export interface SaveDeltaOptions extends SaveOptions {
   readonly replaceWhere?: PartitionSelection | undefined;
   /** Whether fields that the table lacks become new nullable columns, or fields of its structs. The default is false. */
   readonly mergeSchema?: boolean | undefined;
+  /**
+   * With the mode "overwrite", also replaces the table's columns by those of the rows, and its partition columns by
+   * `partitionBy`, which then defaults to none. It cannot be combined with `replaceWhere`. The default is false.
+   */
+  readonly overwriteSchema?: boolean | undefined;
 }
 
 /** The result of a change to a Delta table. */

@@ -106,6 +106,8 @@ export interface FileSystem {
   signAwsRequest(request: AwsRequest): Promise<Record<string, string>>;
   /** @internal Lists all files at any depth, including hidden ones, without following symbolic links. */
   listTableFiles(directory: StorageDirectory): Promise<TableFile[]>;
+  /** @internal Like `directory.list()`, but only the names that sort after `after`. S3 and GCS do not send the others. */
+  listAfter(directory: StorageDirectory, after: string): Promise<string[]>;
   /** @internal Removes files that `listTableFiles` has returned. */
   removeTableFiles(directory: StorageDirectory, names: readonly string[]): Promise<void>;
 }

@@ -4,19 +4,27 @@ import { createSourceAsync, fileSystem, type InputFile, postEvent } from "volley
 import { parquetWriter } from "../parquet/parquet-writer.js";
 import { encodeInMemory } from "../write/part-files.js";
 import { type Action, readActions, STATE_COLUMNS } from "./log-actions.js";
+import { removeExpiredLog } from "./log-cleanup.js";
 import {
-  LOG_DIRECTORY,
+  LAST_CHECKPOINT,
+  lastCheckpoint,
   listLog,
   logName,
-  readTableState,
+  readTableLog,
   resolveUri,
   type TableAccess,
   type TableDefinition,
+  type TableLog,
   vectorId,
 } from "./table-log.js";
 import { integerProperty, isEnabled, retentionMs } from "./table-properties.js";
 
-const INTERVAL_DEFAULT = 10;
+/** Unless the table sets an interval, only versions that are multiples of this get a checkpoint. */
+const INTERVAL_MIN = 10;
+/** A reader without a kept state reads at most this many commits after a checkpoint. */
+const INTERVAL_MAX = 1000;
+/** Between these limits, checkpoints add about this much to the log for each commit. */
+const CHECKPOINT_BYTES_PER_COMMIT = 4 << 10;
 
 interface CheckpointSpec {
   readonly path: string;
@@ -25,11 +33,14 @@ interface CheckpointSpec {
   readonly expiredMs: number;
 }
 
-/** Writes a checkpoint of the version if one is due. The version is already committed, so a failure is only a warning. */
+/**
+ * Writes a checkpoint of the version if one is due, and then removes the expired log. The version is already committed, so a
+ * failure is only a warning.
+ */
 export async function checkpointIfDue(table: TableAccess, definition: TableDefinition, version: number): Promise<void> {
-  const interval = integerProperty(definition, "delta.checkpointInterval", INTERVAL_DEFAULT);
-  if (version === 0 || version % Math.max(1, interval) !== 0) return;
+  let outcome = "has no checkpoint";
   try {
+    if (!(await isDue(table, definition, version))) return;
     if (
       isEnabled(definition, "delta.checkpoint.writeStatsAsStruct") ||
       !isEnabled(definition, "delta.checkpoint.writeStatsAsJson", true)
@@ -37,16 +48,28 @@ export async function checkpointIfDue(table: TableAccess, definition: TableDefin
       throw new Error(
         "the table's properties ask for statistics as structs, so its checkpoints are left to other engines",
       );
-    await writeCheckpoint(table, version);
+    const listed = await listLog(table);
+    const log = await readTableLog(table, listed, "metadata", version);
+    await writeCheckpoint(table, log);
+    outcome = "its expired log was not removed";
+    await removeExpiredLog(table, log, listed);
   } catch (error) {
-    const message = `version ${version} of ${table.path} is committed, but has no checkpoint: ${(error as Error).message}`;
+    const message = `version ${version} of ${table.path} is committed, but ${outcome}: ${(error as Error).message}`;
     postEvent(table.context, { kind: "log", level: "warn", message });
   }
 }
 
-async function writeCheckpoint(table: TableAccess, version: number): Promise<void> {
+async function isDue(table: TableAccess, definition: TableDefinition, version: number): Promise<boolean> {
+  const interval = integerProperty(definition, "delta.checkpointInterval", 0);
+  if (version === 0 || version % (interval > 0 ? interval : INTERVAL_MIN) !== 0) return false;
+  const last = interval > 0 ? undefined : await lastCheckpoint(table);
+  if (last === undefined || last.version > version) return true;
+  return version - last.version >= Math.min(INTERVAL_MAX, last.bytes / CHECKPOINT_BYTES_PER_COMMIT);
+}
+
+async function writeCheckpoint(table: TableAccess, state: TableLog): Promise<void> {
   const { context, path } = table;
-  const state = await readTableState(table, await listLog(table), "metadata", version);
+  const { version } = state;
   const expiredMs = Date.now() - (retentionMs(state) ?? Number.POSITIVE_INFINITY);
   const spec: CheckpointSpec = { path, sources: state.sources, expiredMs };
   const [encoded] = await table.collect(() => createSourceAsync(context, [spec], encodeState, { name: "checkpoint" }));
@@ -54,7 +77,7 @@ async function writeCheckpoint(table: TableAccess, version: number): Promise<voi
   const directory = fileSystem(context).directory(path);
   if (!(await directory.create(logName(version, "checkpoint.parquet"), bytes))) return;
   const last = JSON.stringify({ version, size: rows, sizeInBytes: bytes.length });
-  await directory.write(`${LOG_DIRECTORY}/_last_checkpoint`, Buffer.from(last));
+  await directory.write(LAST_CHECKPOINT, Buffer.from(last));
 }
 
 async function encodeState({ path, sources, expiredMs }: CheckpointSpec) {

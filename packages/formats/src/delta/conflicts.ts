@@ -1,11 +1,11 @@
 /**
  * Decides whether a commit can follow those that other writers have made since its job read the table. The rules are
- * those of Delta's WriteSerializable isolation, except that an append to what the job has read is a conflict too.
+ * those of Delta's WriteSerializable isolation, except that only a delete may follow an append to what it has read.
  */
 
 import { realpath } from "node:fs/promises";
 import { VolleyError } from "volley";
-import type { DeltaRead, InputListing } from "volley/extend";
+import { type DeltaRead, type InputListing, isRecord } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import type { TableField } from "../table/table-snapshot.js";
 import type { Action, FileAction } from "./log-actions.js";
@@ -20,6 +20,8 @@ export interface Footprint {
   readonly reads: readonly DeltaRead[];
   /** The absolute paths of the files that the commit removes. */
   readonly removed: ReadonlySet<string>;
+  /** Whether the commit counts as made before an append that has read nothing, whose rows it then leaves alone. */
+  readonly precedesBlindAppends: boolean;
   /** Whether the commit replaces all rows of a file's partition. */
   replaces(file: FileAction): boolean;
 }
@@ -63,6 +65,7 @@ export async function fileConflict(footprint: Footprint, version: number, action
   if (removes.some((remove) => removed.has(resolveUri(path, remove.path))))
     return "removed a file that this job replaces";
   if (adds.some(replaces)) return "added rows where this job replaces all";
+  if (footprint.precedesBlindAppends && removes.length === 0 && isBlindAppend(actions)) return undefined;
   for (const read of reads) {
     const written = new Set([...(readToOwnCommits.get(read)?.values() ?? [])].flat());
     const pathOf = (file: FileAction) => resolveUri(read.path, file.path);
@@ -76,6 +79,13 @@ export async function fileConflict(footprint: Footprint, version: number, action
       return "added rows that this job would have read";
   }
   return undefined;
+}
+
+function isBlindAppend(actions: readonly Action[]): boolean {
+  const { isBlindAppend, operation, operationParameters } = actions.find((each) => each.commitInfo)?.commitInfo ?? {};
+  if (typeof isBlindAppend === "boolean") return isBlindAppend;
+  // `deltalake` records only the mode.
+  return operation === "WRITE" && isRecord(operationParameters) && operationParameters["mode"] === "Append";
 }
 
 /** Whether files that were written for one definition are valid under the other. */

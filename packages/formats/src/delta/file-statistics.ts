@@ -13,11 +13,8 @@ import { integerProperty, propertyOf } from "./table-properties.js";
 import type { DeltaFileLayout, FieldStatistics, WrittenDeltaFile } from "./transaction-types.js";
 
 const INDEXED_FIELDS_DEFAULT = 32;
-/** Some readers pass decimals through a double, which keeps this many digits. */
-const EXACT_DIGITS_MAX = 15;
 const STRING_LENGTH_MAX = 256;
-/** Floats have no bounds, because engines disagree on the place of NaN. */
-const HAS_BOUNDS = /^(byte|short|integer|long|decimal.*|date|timestamp.*|string)$/;
+const HAS_BOUNDS = /^(byte|short|integer|long|float|double|boolean|decimal.*|date|timestamp.*|string)$/;
 
 /** Returns the scalar fields that get statistics, as the table's properties choose them. */
 export function indexedFields(table: TableDefinition, stored: readonly TableField[]): DeltaFileLayout["indexed"] {
@@ -60,7 +57,11 @@ function compare(a: unknown, b: unknown): number {
   return a instanceof Uint8Array ? Buffer.compare(a, b as Uint8Array) : (a as bigint) < (b as bigint) ? -1 : 1;
 }
 
-/** Returns the field `stats` of an `add` action. It is built as text, so that 64-bit integers keep all digits. */
+/**
+ * Returns the field `stats` of an `add` action. It is built as text, so that 64-bit integers keep all digits. `deltalake`
+ * takes a field without bounds for one without values, so a file has the bounds of all fields or of none. A field with a
+ * NaN has none, because engines disagree on its place.
+ */
 export function statisticsJson({ indexed }: DeltaFileLayout, { rowCount, statistics }: WrittenDeltaFile): string {
   const entries = indexed.map((path, index) => {
     const { type } = path.at(-1)!;
@@ -68,11 +69,20 @@ export function statisticsJson({ indexed }: DeltaFileLayout, { rowCount, statist
     const [low, high] = [boundJson(type, min, false), boundJson(type, max, true)];
     const bounds = low !== undefined && high !== undefined ? { minValues: low, maxValues: high } : {};
     const names = path.map(({ physicalName }) => physicalName);
-    return { names, ...bounds, nullCount: nullCount === undefined ? undefined : JSON.stringify(nullCount) };
+    const lacksBounds = HAS_BOUNDS.test(typeName(type)) && nullCount !== rowCount && !("minValues" in bounds);
+    return {
+      names,
+      lacksBounds,
+      ...bounds,
+      nullCount: nullCount === undefined ? undefined : JSON.stringify(nullCount),
+    };
   });
   const section = (key: "minValues" | "maxValues" | "nullCount") =>
     `"${key}":${objectJson(entries.flatMap((entry) => (entry[key] === undefined ? [] : [[entry.names, entry[key]] as const])))}`;
-  return `{"numRecords":${JSON.stringify(rowCount)},${section("minValues")},${section("maxValues")},${section("nullCount")}}`;
+  const bounds = entries.some(({ lacksBounds }) => lacksBounds)
+    ? ""
+    : `${section("minValues")},${section("maxValues")},`;
+  return `{"numRecords":${JSON.stringify(rowCount)},${bounds}${section("nullCount")}}`;
 }
 
 /** Returns nested objects, given the JSON text at each path. */
@@ -99,7 +109,13 @@ function boundJson(type: TableType, text: string | undefined, isMax: boolean): s
     const iso = new Date(Number((shifted - (((shifted % 1000n) + 1000n) % 1000n)) / 1000n)).toJSON() ?? "";
     return /^(?!0000)\d{4}-/.test(iso) ? `"${name === "timestamp" ? iso : iso.slice(0, -1)}"` : undefined;
   }
+  if (name === "boolean") return String(text === "true" || text === "1");
+  if (name === "float" || name === "double") {
+    const value = name === "float" ? Math.fround(Number(text)) : Number(text);
+    // Some readers order -0 before 0.
+    if (value === 0) return isMax ? "0.0" : "-0.0";
+    return Number.isFinite(value) ? String(value) : undefined;
+  }
   const number = text.replace(/^(-?)\./, "$10.");
-  const isExact = type.kind !== "decimal" || number.replace(/\D/g, "").replace(/^0+/, "").length <= EXACT_DIGITS_MAX;
-  return isExact && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(number) ? number : undefined;
+  return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(number) ? number : undefined;
 }

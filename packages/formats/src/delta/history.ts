@@ -4,18 +4,23 @@ import type { DeltaHistoryEntry } from "volley";
 import { fileSystem, type InputFile, isRecord } from "volley/extend";
 import { type Action, readLines } from "./log-actions.js";
 import { COMMIT, findLogSegment } from "./log-segment.js";
-import { accessOf, describeTableFiles, LOG_DIRECTORY, readLogFiles } from "./table-log.js";
+import { accessOf, describeTableFiles, LOG_DIRECTORY, listLog, readLogFiles, type TableAccess } from "./table-log.js";
+import { listRecentLog } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 
 /** Returns the commits that the log still has, the latest first. */
-export async function deltaHistory(call: DeltaCall): Promise<DeltaHistoryEntry[]> {
+export async function deltaHistory(call: DeltaCall, limit: number | undefined): Promise<DeltaHistoryEntry[]> {
   const table = accessOf(call);
   const files = fileSystem(table.context);
   const log = files.directory(`${table.path}/${LOG_DIRECTORY}`);
-  const listed = (await files.listTableFiles(log)).sort((a, b) => (a.name < b.name ? -1 : 1));
-  const names = listed.map(({ name }) => name);
-  const { version } = findLogSegment(table.path, names, undefined);
+  const listed = limit === undefined ? await files.listTableFiles(log) : await lastCommits(table, limit);
+  listed.sort((a, b) => (a.name < b.name ? -1 : 1));
   const commits = listed.filter(({ name }) => COMMIT.test(name));
+  const names = listed.map(({ name }) => name);
+  const version =
+    limit === undefined
+      ? findLogSegment(table.path, names, undefined).version
+      : Number.parseInt(names.at(-1) ?? "0", 10);
   const sizes = new Map(commits.map(({ name, size }) => [`${log.path}/${name}`, size]));
   const described = await describeTableFiles(table, version, [...sizes.keys()], sizes);
   const infos = await readLogFiles(table, [...described.values()], readCommitInfos);
@@ -34,6 +39,17 @@ export async function deltaHistory(call: DeltaCall): Promise<DeltaHistoryEntry[]
     };
   });
   return entries.reverse();
+}
+
+/** Looks up only the files of the last commits. */
+async function lastCommits(table: TableAccess, limit: number) {
+  const recent = await listRecentLog(table, "metadata");
+  const { version } = findLogSegment(table.path, recent, undefined);
+  const lastOf = (listed: string[]) => listed.filter((name) => COMMIT.test(name)).slice(-limit);
+  const names = lastOf(lastOf(recent).length === limit ? recent : await listLog(table));
+  const paths = names.map((name) => `${table.path}/${LOG_DIRECTORY}/${name}`);
+  const files = [...(await describeTableFiles(table, version, paths)).values()];
+  return files.map(({ size, modifiedMs = 0 }, index) => ({ name: names[index]!, size, modifiedMs }));
 }
 
 function readCommitInfos(files: readonly InputFile[]): NonNullable<Action["commitInfo"]>[] {

@@ -15,7 +15,7 @@ export interface LogSegment {
 }
 
 /**
- * `listed` are the sorted names in the log. `_last_checkpoint` is not used, because it only saves listing them.
+ * `listed` are the sorted names in the log. They may begin at a checkpoint.
  *
  * @throws FILE_NOT_FOUND if the version does not exist, or if its commits have been removed
  */
@@ -46,7 +46,7 @@ export function findLogSegment(table: string, listed: readonly string[], wanted:
 }
 
 /** A writer that failed may have left only some parts. */
-function completeCheckpoints(listed: readonly string[]): Map<number, string[]> {
+export function completeCheckpoints(listed: readonly string[]): Map<number, string[]> {
   const partsByName = new Map<string, string[]>();
   const complete = new Map<number, string[]>();
   for (const name of listed) {

@@ -189,6 +189,21 @@ export function withNewFields(
   return defineTable(path, table.protocol, metadata);
 }
 
+/** Returns the table with other columns and partition columns. It keeps its id, its protocol and its properties. */
+export function withOtherColumns(
+  method: string,
+  path: string,
+  table: TableDefinition,
+  fields: readonly TableField[],
+  partitionBy: readonly string[],
+): TableDefinition {
+  const { partitionColumns } = createTable(method, path, fields, partitionBy).metadata;
+  const schemaString = JSON.stringify({ type: "struct", fields: [] });
+  // The old columns stay in the definition, so that new ones get other ids.
+  const emptied = { ...table, metadata: { ...table.metadata, schemaString, partitionColumns } };
+  return withNewFields(method, path, emptied, fields, true);
+}
+
 export function lacksColumn(name: string, columns: readonly TableField[]): string {
   return (
     `the table has no column "${name}". Its columns are ${columns.map((column) => column.name).join(", ")}. ` +

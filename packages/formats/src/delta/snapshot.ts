@@ -4,20 +4,13 @@ import type { DeltaLogOptions, RDD, VolleyContext } from "volley";
 import { type DeltaRead, fileSystem } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
-import type { DeletionVector, DeltaSnapshot, TableField } from "../table/table-snapshot.js";
+import type { DataFile, DeletionVector, DeltaSnapshot, TableField } from "../table/table-snapshot.js";
 import { versionAt } from "./commit-times.js";
 import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 import type { FileAction, VectorDescriptor } from "./log-actions.js";
 import { loggedValues, parseSelection, selectsLogged } from "./partition-values.js";
-import {
-  currentFiles,
-  describeTableFiles,
-  listLog,
-  readTableState,
-  resolveUri,
-  type TableAccess,
-  type TableState,
-} from "./table-log.js";
+import { describeTableFiles, listLog, resolveUri, type TableAccess, type TableDefinition } from "./table-log.js";
+import { readLatestState, readTableState, type StateDetail, type TableState } from "./table-state.js";
 
 /** What a reader needs of a table's log. */
 interface DeltaSnapshotOptions extends DeltaLogOptions {
@@ -32,52 +25,53 @@ export async function readDeltaSnapshot(
   options: DeltaSnapshotOptions,
   collect: <T>(rdd: RDD<T>) => Promise<T[]>,
 ): Promise<DeltaSnapshot> {
-  const { version, timestamp, allowedRoots = [], withStatistics = false } = options;
+  const { allowedRoots = [], withStatistics = false } = options;
   const files = fileSystem(context);
   const { path } = files.directory(location);
   const roots = [path, ...allowedRoots.map(String)];
   const table: TableAccess = { context, path, roots, collect: (create) => collect(create()) };
-  const listed = await listLog(table);
-  const wanted = timestamp === undefined || listed.length === 0 ? version : await versionAt(files, path, timestamp);
-  return snapshotOf(
-    table,
-    await readTableState(table, listed, withStatistics ? "statistics" : "files", wanted),
-    options,
-  );
+  const detail = withStatistics ? "statistics" : "files";
+  return snapshotOf(table, await readStateAsOf(table, options, detail), options);
 }
 
-export async function snapshotOf(
+/** Reads the version that the options choose, by default the latest. */
+export async function readStateAsOf(
   table: TableAccess,
-  { version, metadata, columns, partitionColumns, actions }: TableState,
+  { version, timestamp }: DeltaLogOptions,
+  detail: StateDetail,
+): Promise<TableState> {
+  if (version === undefined && timestamp === undefined) return readLatestState(table, detail);
+  const listed = await listLog(table);
+  const isByTime = timestamp !== undefined && listed.length > 0;
+  const wanted = isByTime ? await versionAt(fileSystem(table.context), table.path, timestamp) : version;
+  return readTableState(table, listed, detail, wanted ?? 0);
+}
+
+type Contents = Pick<DeltaSnapshot, "files" | "statistics"> & { readonly paths: ReadonlySet<string> };
+
+/** Actions that read the same version share its files, and versions share the files that they have in common. */
+const versionToContents = new WeakMap<TableState["files"], Contents>();
+const columnsToFiles = new WeakMap<readonly TableField[], WeakMap<FileAction, DataFile>>();
+
+export function snapshotOf(
+  table: TableAccess,
+  state: TableDefinition & Pick<TableState, "version" | "files">,
   options: DeltaSnapshotOptions = {},
-): Promise<DeltaSnapshot> {
+): DeltaSnapshot {
   const { path } = table;
+  const { version, metadata, columns, partitionColumns } = state;
   const selection = parseSelection("partitions", options.partitions, partitionColumns, "INVALID_ARGUMENT");
   const isSelected = selectsLogged.bind(undefined, path, partitionColumns, selection);
-  const current = decoding(path, () =>
-    Array.from(currentFiles(path, actions), ([file, add]) => ({
-      file,
-      add,
-      partitionValues: partitionTexts(path, partitionColumns, add),
-      vector: add.deletionVector && locateVector(path, add.deletionVector),
-    })),
-  )
-    .filter(({ partitionValues }) => isSelected(partitionValues.map(([, text]) => text)))
-    .sort((a, b) => (a.file < b.file ? -1 : 1));
-
-  const paths = current.flatMap(({ file, vector }) =>
-    typeof vector?.source === "string" ? [file, vector.source] : file,
-  );
-  const sizes = new Map(
-    current.flatMap(({ file, add: { size = 0 } }) => (Number.isSafeInteger(size) && size > 0 ? [[file, size]] : [])),
-  );
-  const stored = await describeTableFiles(table, version, paths, sizes);
+  const contents = versionToContents.get(state.files) ?? decoding(path, () => contentsOf(path, state));
+  versionToContents.set(state.files, contents);
+  const isWhole = options.partitions === undefined;
+  const files = isWhole ? contents.files : contents.files.filter((file) => isInSelection(isSelected, file));
   const delta: DeltaRead = {
     path,
     tableId: metadata.id,
     version,
     isPinned: (options.version ?? options.timestamp) !== undefined,
-    scanned: new Set(current.map(({ file }) => file)),
+    scanned: isWhole ? contents.paths : new Set(files.map((file) => file.path)),
     wouldScan: scansAny.bind(undefined, isSelected),
   };
   return {
@@ -86,26 +80,67 @@ export async function snapshotOf(
     version,
     columns,
     partitionColumns: partitionColumns.map(({ name }) => name),
-    files: current.map(({ file, add: { numRecords }, partitionValues, vector }) => ({
-      ...stored.get(file)!,
-      partitionValues,
-      rowCount: numRecords === undefined ? undefined : numRecords - (vector?.cardinality ?? 0),
-      deletionVector: vector && {
-        ...vector,
-        source: typeof vector.source === "string" ? stored.get(vector.source)! : vector.source,
-      },
-    })),
-    statistics: new Map(
-      current.flatMap(({ file, add: { stats } }) => (stats ? [[stored.get(file)!.path, stats]] : [])),
-    ),
+    files,
+    open: openFiles.bind(undefined, table, version),
+    statistics: contents.statistics,
     listing: { paths: [], subdirectories: "skip", files: [], delta },
     deletedRows,
   };
 }
 
+function contentsOf(table: string, state: Pick<TableState, "files" | "partitionColumns">): Contents {
+  const { partitionColumns } = state;
+  const addToFile = columnsToFiles.get(partitionColumns) ?? new WeakMap<FileAction, DataFile>();
+  columnsToFiles.set(partitionColumns, addToFile);
+  // The files of a partition share their values, so that a filter evaluates them once.
+  const keyToValues = new Map<string, DataFile["partitionValues"]>();
+  const describe = (path: string, add: FileAction): DataFile => {
+    const { size = 0, numRecords } = add;
+    const key = JSON.stringify(add.partitionValues);
+    if (!keyToValues.has(key)) keyToValues.set(key, partitionTexts(table, partitionColumns, add));
+    const vector = add.deletionVector && locateVector(table, add.deletionVector);
+    return {
+      path,
+      size: Number.isSafeInteger(size) && size > 0 ? size : 0,
+      partitionValues: keyToValues.get(key),
+      rowCount: numRecords === undefined ? undefined : numRecords - (vector?.cardinality ?? 0),
+      deletionVector: vector && {
+        ...vector,
+        source: typeof vector.source === "string" ? { path: vector.source, size: 0 } : vector.source,
+      },
+    };
+  };
+  const files: DataFile[] = [];
+  const statistics = new Map<string, string>();
+  for (const [path, add] of state.files) {
+    const file = addToFile.get(add) ?? describe(path, add);
+    addToFile.set(add, file);
+    files.push(file);
+    if (add.stats) statistics.set(path, add.stats);
+  }
+  return { files: files.sort((a, b) => (a.path < b.path ? -1 : 1)), statistics, paths: new Set(state.files.keys()) };
+}
+
+/** Implements `DeltaSnapshot.open`. A file whose size is 0 is looked up in a cloud store too. */
+async function openFiles(table: TableAccess, version: number, files: readonly DataFile[]): Promise<DataFile[]> {
+  const vectorPath = ({ deletionVector: vector }: DataFile) =>
+    vector === undefined || vector.source instanceof Uint8Array ? undefined : vector.source.path;
+  const paths = files.flatMap((file) => [file.path, vectorPath(file) ?? []].flat());
+  const sizes = new Map(files.flatMap(({ path, size }) => (size > 0 ? [[path, size]] : [])));
+  const stored = await describeTableFiles(table, version, paths, sizes);
+  return files.map((file) => {
+    const [vector, source] = [file.deletionVector, stored.get(vectorPath(file) ?? "")];
+    return { ...file, ...stored.get(file.path), deletionVector: vector && source ? { ...vector, source } : vector };
+  });
+}
+
+function isInSelection(isSelected: (strings: (string | null)[]) => boolean, { partitionValues = [] }: DataFile) {
+  return isSelected(partitionValues.map(([, text]) => text));
+}
+
 /** It is not a closure, which would keep the whole log in memory for as long as an RDD of the table. */
 async function scansAny(isSelected: (strings: (string | null)[]) => boolean, files: DeltaSnapshot["files"]) {
-  return files.some(({ partitionValues = [] }) => isSelected(partitionValues.map(([, text]) => text)));
+  return files.some((file) => isInSelection(isSelected, file));
 }
 
 export function locateVector(

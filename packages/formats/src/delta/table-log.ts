@@ -27,10 +27,15 @@ import { isSameName, parseColumns } from "./table-schema.js";
 import type { DeltaCall } from "./transaction-types.js";
 
 export const LOG_DIRECTORY = "_delta_log";
+export const LAST_CHECKPOINT = `${LOG_DIRECTORY}/_last_checkpoint`;
+
+/** The usual size of a row of a checkpoint. */
+const BYTES_PER_ACTION = 50;
 
 /** A task reads about this many bytes of the log, counting each file as at least `OPEN_COST_BYTES`. */
 const PARTITION_BYTES = 8 << 20;
 const OPEN_COST_BYTES = 256 << 10;
+const PLAIN_PATH = /^(?:\w[\w.=-]*\/)*\w[\w.=-]*$/;
 
 /** A table, and the means to read it. */
 export interface TableAccess {
@@ -51,7 +56,8 @@ export interface TableDefinition {
   readonly partitionColumns: readonly TableField[];
 }
 
-export interface TableState extends TableDefinition {
+/** The actions that make up a version. */
+export interface TableLog extends TableDefinition {
   readonly version: number;
   /** In the order in which they are replayed. */
   readonly actions: readonly Action[];
@@ -70,13 +76,26 @@ export function listLog({ context, path }: TableAccess): Promise<string[]> {
   return fileSystem(context).directory(path).list(LOG_DIRECTORY);
 }
 
+/** Returns what `_last_checkpoint` says, or undefined if it is missing or damaged. The checkpoint may not exist. */
+export async function lastCheckpoint({ context, path }: TableAccess) {
+  const bytes = await fileSystem(context).directory(path).read(LAST_CHECKPOINT);
+  try {
+    const { version, size, sizeInBytes } = JSON.parse(new TextDecoder().decode(bytes)) as Record<string, number>;
+    if (version === undefined || !Number.isSafeInteger(version) || version < 0) return undefined;
+    return { version, bytes: Number(sizeInBytes) || Number(size) * BYTES_PER_ACTION || 0 };
+  } catch {
+    // The file only saves work, and some writers do not replace it atomically.
+    return undefined;
+  }
+}
+
 /** Reads a version, by default the latest. `listed` is the result of `listLog`. */
-export async function readTableState(
+export async function readTableLog(
   table: TableAccess,
   listed: readonly string[],
   detail: LogDetail,
   wanted?: number,
-): Promise<TableState> {
+): Promise<TableLog> {
   const { path } = table;
   const { version, names } = findLogSegment(path, listed, wanted);
   const describe = async (paths: string[]) => [...(await describeTableFiles(table, version, paths)).values()];
@@ -147,9 +166,13 @@ export async function readCommit({ context, path }: TableAccess, version: number
   return decoding(file.path, () => lines.flatMap((line) => (line.trim() === "" ? [] : actionsOfLine(parseJson(line)))));
 }
 
-/** Returns the files that were added and not removed, by absolute path. */
-export function currentFiles(table: string, actions: Iterable<Action>): Map<string, FileAction> {
-  const files = new Map<string, FileAction>();
+/** Returns the files that were added and not removed, by absolute path. `before` are those of the preceding version. */
+export function currentFiles(
+  table: string,
+  actions: Iterable<Action>,
+  before?: ReadonlyMap<string, FileAction>,
+): Map<string, FileAction> {
+  const files = new Map(before);
   for (const { add, remove } of actions) {
     if (add !== undefined) files.set(resolveUri(table, add.path), add);
     if (remove === undefined) continue;
@@ -169,6 +192,8 @@ export function vectorId({ deletionVector: vector }: FileAction): string {
 /** A shallow clone refers to the files of another table by absolute URIs. */
 export function resolveUri(table: string, uri: string, base = table): string {
   const isLocal = !isRemote(table);
+  // Most paths need neither decoding nor normalizing, and a log has many.
+  if (PLAIN_PATH.test(uri) && !base.endsWith("/")) return `${base}/${uri}`;
   const [, scheme, rest = uri] = /^([a-z][a-z\d+.-]*):(\/.*)$/is.exec(uri) ?? [];
   const path = decodeURIComponent(rest);
   if (scheme === undefined && !path.startsWith("/")) return isLocal ? joinPath(base, path) : `${base}/${path}`;

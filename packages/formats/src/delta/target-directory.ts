@@ -2,7 +2,8 @@
 
 import { VolleyError } from "volley";
 import { fileSystem } from "volley/extend";
-import { LOG_DIRECTORY, listLog, type TableAccess } from "./table-log.js";
+import { LOG_DIRECTORY, type TableAccess } from "./table-log.js";
+import { listRecentLog, type StateDetail } from "./table-state.js";
 
 /** Files that hold no data. */
 const IGNORED = /^\.(DS_Store|gitignore|gitkeep|keep)$/;
@@ -10,14 +11,18 @@ const IGNORED = /^\.(DS_Store|gitignore|gitkeep|keep)$/;
 const MAY_BE_OF_SAVE = /^(_temporary$|_delta_log$|part-)|=/;
 
 /**
- * Returns the names in the table's log or, if `mayCreate` is set and there is no table yet, undefined.
+ * Returns the recent names in the table's log or, if `mayCreate` is set and there is no table yet, undefined.
  *
  * @throws OUTPUT_EXISTS if a new table would hide other files, and a later vacuum delete them
  */
-export async function listLogOfTarget(table: TableAccess, mayCreate: boolean): Promise<string[] | undefined> {
+export async function listLogOfTarget(
+  table: TableAccess,
+  detail: StateDetail,
+  mayCreate: boolean,
+): Promise<string[] | undefined> {
   // The files may be those of a save that ends at this moment, so they count only if they are found twice.
   for (let other: string | undefined, rounds = 0; ; rounds++) {
-    const listed = await listLog(table);
+    const listed = await listRecentLog(table, detail);
     if (!mayCreate || listed.some((name) => /^\d{20}\./.test(name))) return listed;
     if (rounds === 2)
       throw new VolleyError(

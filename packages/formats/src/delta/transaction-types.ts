@@ -3,6 +3,7 @@
 import type { RDD, SaveDeltaOptions, VolleyContext } from "volley";
 import type { CallSite } from "volley/extend";
 import type { TableField } from "../table/table-snapshot.js";
+import type { FileAction } from "./log-actions.js";
 
 /** One call of the user's on one table. */
 export interface DeltaCall {
@@ -10,6 +11,8 @@ export interface DeltaCall {
   readonly path: string;
   readonly site: CallSite;
   readonly signal: AbortSignal | undefined;
+  /** Receives the files that a commit has added. */
+  readonly onCommit?: ((adds: readonly FileAction[]) => void) | undefined;
 }
 
 /** The batch of a streaming query that a save writes. */
@@ -22,7 +25,13 @@ export interface DeltaBatch {
 /** What a transaction does. The names are those that the table's history shows. */
 export type DeltaOperation =
   | { readonly name: "WRITE"; readonly options: SaveDeltaOptions; readonly batch?: DeltaBatch | undefined }
-  | { readonly name: "MERGE" | "DELETE" | "OPTIMIZE"; readonly parameters: Readonly<Record<string, string>> };
+  | {
+      readonly name: "MERGE" | "DELETE" | "OPTIMIZE" | "RESTORE" | "SET TBLPROPERTIES";
+      readonly parameters: Readonly<Record<string, string>>;
+      /** Only for "MERGE", like `batch`. */
+      readonly options?: Pick<SaveDeltaOptions, "mergeSchema" | "partitionBy"> | undefined;
+      readonly batch?: DeltaBatch | undefined;
+    };
 
 /** What tasks must know to write data files. It is plain data. */
 export interface DeltaFileLayout {
@@ -67,4 +76,6 @@ export interface EncodedDeltaRows {
    * which is "1" if the row has that field.
    */
   readonly others: readonly TableField[];
+  /** The names that were asked for, if there are no rows that could have them. */
+  readonly absent: readonly string[];
 }

@@ -6,11 +6,13 @@
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { type DeltaCommit, type RDD, type SaveDeltaOptions, VolleyError } from "volley";
 import {
   type Batch,
   type DeltaRead,
   fileSystem,
+  type InputFile,
   type InputListing,
   listingsOfRdd,
   type Planner,
@@ -32,7 +34,7 @@ import {
 } from "./conflicts.js";
 import { indexedFields, statisticsJson } from "./file-statistics.js";
 import type { Action, FileAction } from "./log-actions.js";
-import { createTable, withNewFields } from "./new-columns.js";
+import { createTable, withNewFields, withOtherColumns } from "./new-columns.js";
 import {
   canonicalLogged,
   loggedValues,
@@ -44,18 +46,16 @@ import { requireReadable } from "./protocol.js";
 import { snapshotOf } from "./snapshot.js";
 import {
   accessOf,
-  currentFiles,
   defineTable,
   logName,
   readCommit,
-  readTableState,
   resolveUri,
   type TableAccess,
   type TableDefinition,
-  type TableState,
 } from "./table-log.js";
-import { isEnabled } from "./table-properties.js";
+import { isEnabled, propertyOf } from "./table-properties.js";
 import { isSameName } from "./table-schema.js";
+import { findLogFile, isUnchanged, readLatestState, type TableState } from "./table-state.js";
 import { listLogOfTarget } from "./target-directory.js";
 import type { DeltaBatch, DeltaCall, DeltaFileLayout, DeltaOperation, WrittenDeltaFile } from "./transaction-types.js";
 import { type Change, requireWritable } from "./writer-features.js";
@@ -65,6 +65,16 @@ const FREE_VERSION_ATTEMPTS = 20;
 const FREE_VERSION_DELAY_MS = 100;
 /** A warning stays short. */
 const NAMED_PARTITIONS_MAX = 5;
+
+const LOG_IS_GONE = "the log that the commit continues has been removed meanwhile";
+
+const CHANGES: Readonly<Record<Exclude<DeltaOperation["name"], "WRITE">, Change>> = {
+  MERGE: "rewrite",
+  DELETE: "rewrite",
+  OPTIMIZE: "keep",
+  RESTORE: "overwrite",
+  "SET TBLPROPERTIES": "keep",
+};
 
 type NewFile = WrittenDeltaFile & { readonly bytes: number };
 
@@ -83,6 +93,8 @@ export class DeltaTransaction {
   readonly #options: SaveDeltaOptions & { readonly partitionBy: readonly string[] };
   readonly #batch: DeltaBatch | undefined;
   readonly #change: Change;
+  /** Whether the commit sets the metadata as a whole, so that it cannot follow another change of it. */
+  readonly #setsMetadata: boolean;
   /** Identifies the commit, in case its writer is told that it has failed although it has not. */
   readonly #id = randomUUID();
   #begun: Promise<boolean> | undefined;
@@ -98,20 +110,29 @@ export class DeltaTransaction {
     this.#call = call;
     this.#table = accessOf(call);
     this.#operation = operation;
-    const options = operation.name === "WRITE" ? operation.options : {};
+    const { name, options = {}, batch } = operation;
     this.#options = { ...options, partitionBy: [options.partitionBy ?? []].flat() };
-    this.#batch = operation.name === "WRITE" ? operation.batch : undefined;
-    const { mode, replaceWhere } = this.#options;
+    this.#batch = batch;
+    const { mode, replaceWhere, overwriteSchema = false } = this.#options;
     if (replaceWhere !== undefined && mode !== "overwrite")
       throw this.#invalid('replaceWhere needs the mode "overwrite"');
-    const overwrites = mode === "overwrite" || mode === "overwritePartitions";
-    this.#change =
-      operation.name === "MERGE" || operation.name === "DELETE" ? "rewrite" : overwrites ? "overwrite" : "keep";
+    if (overwriteSchema && (mode !== "overwrite" || replaceWhere !== undefined))
+      throw this.#invalid(
+        'overwriteSchema needs the mode "overwrite" without replaceWhere, because it replaces all rows',
+      );
+    const ofSave = mode === "overwrite" || mode === "overwritePartitions" ? "overwrite" : "keep";
+    this.#change = name === "WRITE" ? ofSave : CHANGES[name];
+    this.#setsMetadata = overwriteSchema || name === "RESTORE" || name === "SET TBLPROPERTIES";
   }
 
   /** Whether the table existed when the transaction began. */
   get exists(): boolean {
     return this.#state !== undefined;
+  }
+
+  /** The table when the transaction began, or undefined if it did not exist. */
+  get state(): TableState | undefined {
+    return this.#state;
   }
 
   /** Reads the log, once. Resolves with false if the save has nothing to do, because of its mode or its batch. */
@@ -122,12 +143,13 @@ export class DeltaTransaction {
 
   async #begin(): Promise<boolean> {
     const table = this.#table;
-    const isSave = this.#operation.name === "WRITE";
-    const listed = await listLogOfTarget(table, isSave);
+    const { name } = this.#operation;
+    const ofSave = this.#change === "keep" ? "metadata" : "files";
+    const detail = name === "WRITE" || name === "SET TBLPROPERTIES" ? ofSave : "statistics";
+    const listed = await listLogOfTarget(table, detail, name === "WRITE" || name === "MERGE");
     if (listed === undefined) return true;
     if (this.#mustBeNew() && this.#options.mode !== "ignore") throw this.#exists();
-    const detail = !isSave ? "statistics" : this.#change === "keep" ? "metadata" : "files";
-    const state = await readTableState(table, listed, detail);
+    const state = await readLatestState(table, detail, listed);
     this.#state = state;
     if (this.#mustBeNew()) return false;
     requireWritable(table.path, state, this.#change);
@@ -135,6 +157,7 @@ export class DeltaTransaction {
     const names = state.partitionColumns.map(({ name }) => name);
     if (
       partitionBy.length > 0 &&
+      !this.#setsMetadata &&
       (partitionBy.length !== names.length || !partitionBy.every((name, at) => isSameName(name, names[at]!)))
     )
       throw this.#invalid(
@@ -145,23 +168,36 @@ export class DeltaTransaction {
     return !this.#hasBatch(state);
   }
 
-  /** The version that the transaction starts from, with statistics. Not for "WRITE". */
+  /** The version that the transaction starts from, with statistics, and with the columns that `layoutFor` has added. */
   async snapshot(): Promise<DeltaSnapshot> {
     await this.begin();
-    return snapshotOf(this.#table, this.#state!);
+    this.layoutFor([]);
+    const { version = -1, files = new Map() } = this.#state ?? {};
+    return snapshotOf(this.#table, { ...this.#planned!.definition, version, files });
+  }
+
+  /** Whether any of these listings is a read of this table. */
+  async isReadBy(listings: readonly InputListing[]): Promise<boolean> {
+    return (await readsOfTable(this.#table.path, listings)).length > 0;
   }
 
   /**
    * Decides the table's columns, given the fields of the rows. The name of a primitive type that Delta lacks may be any
-   * other text, which an error then shows.
+   * other text, which an error then shows. A later call starts from the columns of the earlier one.
    */
   layoutFor(fields: readonly TableField[]): DeltaFileLayout {
     const [method, { path }] = [this.#call.site.operator, this.#table];
-    const { mode, partitionBy, replaceWhere, mergeSchema = false } = this.#options;
-    const definition =
-      this.#state === undefined
-        ? createTable(method, path, fields, partitionBy)
-        : withNewFields(method, path, this.#state, fields, mergeSchema);
+    const { partitionBy, mergeSchema = false, overwriteSchema } = this.#options;
+    const known = this.#planned?.definition ?? this.#state;
+    if (known === undefined) return this.#plan(createTable(method, path, fields, partitionBy));
+    if (overwriteSchema === true && known === this.#state)
+      return this.#plan(withOtherColumns(method, path, known, fields, partitionBy));
+    return this.#plan(withNewFields(method, path, known, fields, mergeSchema));
+  }
+
+  #plan(definition: TableDefinition): DeltaFileLayout {
+    const method = this.#call.site.operator;
+    const { mode, replaceWhere } = this.#options;
     const { columns, partitionColumns } = definition;
     if (mode === "overwritePartitions" && partitionColumns.length === 0)
       throw this.#invalid('the mode "overwritePartitions" needs partitionBy, or a table that is partitioned');
@@ -203,8 +239,8 @@ export class DeltaTransaction {
     } catch (error) {
       if (this.#options.mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
       // The table may have been created while the tasks ran. A directory without a log is an error in every mode.
-      const listed = this.exists ? undefined : await listLogOfTarget(this.#table, true);
-      if (listed !== undefined) this.#state = await readTableState(this.#table, listed, "metadata");
+      const listed = this.exists ? undefined : await listLogOfTarget(this.#table, "metadata", true);
+      if (listed !== undefined) this.#state = await readLatestState(this.#table, "metadata", listed);
       if (!this.exists) throw error;
     }
     return this.#finish();
@@ -212,10 +248,35 @@ export class DeltaTransaction {
 
   /** Commits without new files. If nothing changes, it returns the current version. */
   async commit(): Promise<DeltaCommit> {
-    if (this.#replaced.length > 0) {
+    const isRedefined = this.#planned !== undefined && this.#planned.definition !== this.#state;
+    if (this.#replaced.length > 0 || isRedefined) {
       this.layoutFor([]);
       await this.#commit([], this.#listings);
     }
+    return this.#finish();
+  }
+
+  /** Commits other metadata and, for a restore, adds and removes files that exist already. */
+  async redefine(
+    definition: TableDefinition,
+    adds: readonly FileAction[] = [],
+    removed: readonly FileAction[] = [],
+  ): Promise<DeltaCommit> {
+    const { path } = this.#table;
+    requireWritable(path, definition, this.#change);
+    this.#plan(definition);
+    // A restore decides all rows, so it cannot follow any change of them.
+    const replacesAll = this.#change === "overwrite";
+    const footprint: Footprint = {
+      path,
+      partitionColumns: definition.partitionColumns,
+      reads: [],
+      removed: new Set(replacesAll ? this.#state?.files.keys() : []),
+      replaces: () => replacesAll,
+      precedesBlindAppends: false,
+    };
+    if (adds.length > 0 || removed.length > 0 || this.#hasOtherMetadata(this.#state))
+      await this.#commitActions(footprint, adds, removed, { rowCount: 0, reads: [] });
     return this.#finish();
   }
 
@@ -239,14 +300,33 @@ export class DeltaTransaction {
       reads: this.#change === "keep" ? [] : reads,
       removed: new Set(removed.keys()),
       replaces,
+      precedesBlindAppends:
+        this.#operation.name === "DELETE" &&
+        propertyOf(definition, "delta.isolationLevel")?.toLowerCase() !== "serializable",
     };
     await this.#checkEarlierCommits(footprint);
     if (this.#options.mode === "overwritePartitions") this.#warnOfKeptPartitions(files, footprint);
     if (files.length === 0 && removed.size === 0 && definition === this.#state) return;
     if (this.#operation.name === "OPTIMIZE") this.#requireSameRowCount(files);
 
+    const adds = this.#addActions(files, [...removed.values()]);
+    const rowCount = files.reduce((sum, file) => sum + file.rowCount, 0);
+    await this.#commitActions(footprint, adds, [...removed.values()], { rowCount, reads });
+  }
+
+  async #commitActions(
+    footprint: Footprint,
+    adds: readonly FileAction[],
+    removed: readonly FileAction[],
+    { rowCount, reads }: { readonly rowCount: number; readonly reads: readonly DeltaRead[] },
+  ): Promise<void> {
+    const { definition } = this.#planned!;
     const dataChange = this.#operation.name !== "OPTIMIZE";
-    const adds = this.#addActions(files, [...removed.values()], dataChange);
+    const operationMetrics = {
+      numAddedFiles: String(adds.length),
+      numRemovedFiles: String(removed.length),
+      numOutputRows: String(rowCount),
+    };
     const version = await this.#createCommit(footprint, async (current, previous) => {
       const timestamp = Date.now();
       const batch = this.#batch;
@@ -254,18 +334,27 @@ export class DeltaTransaction {
         {
           commitInfo: {
             ...(await this.#commitTime(current, previous, timestamp)),
-            ...this.#commitInfo(timestamp, files, removed.size, reads),
+            ...this.#commitInfo(timestamp, operationMetrics, reads),
           },
         },
         ...(current === undefined ? [{ protocol: definition.protocol }] : []),
-        ...(current === undefined || !hasSameLayout(current, definition) ? [{ metaData: definition.metadata }] : []),
+        ...(this.#hasOtherMetadata(current) ? [{ metaData: definition.metadata }] : []),
         ...(batch ? [{ txn: { appId: batch.queryId, version: batch.batchId, lastUpdated: batch.batchTimeMs } }] : []),
-        ...Array.from(removed.values(), (add) => ({ remove: removeAction(add, timestamp, dataChange) })),
-        ...adds.map((add) => ({ add })),
+        ...removed.map((add) => ({ remove: removeAction(add, timestamp, dataChange) })),
+        ...adds.map((add) => ({ add: { ...add, dataChange } })),
       ];
     });
     this.#committed = { version, definition };
     recordOwnCommit(reads, version, adds);
+    this.#call.onCommit?.(adds);
+  }
+
+  /** Whether the commit must have the planned metadata, if it follows `current`. */
+  #hasOtherMetadata(current: TableDefinition | undefined): boolean {
+    const { definition } = this.#planned!;
+    if (current === undefined) return true;
+    if (!this.#setsMetadata) return !hasSameLayout(current, definition);
+    return !isDeepStrictEqual(current.metadata, definition.metadata);
   }
 
   /** Returns the version of the commit. `actionsAfter` receives the table as of the version before it, if there is one. */
@@ -277,6 +366,8 @@ export class DeltaTransaction {
     const directory = fileSystem(context).directory(path);
     let current: TableDefinition | undefined = this.#state;
     let version = (this.#state?.version ?? -1) + 1;
+    // A version is also free if the table was replaced, or if its commit has expired. The one before it is then gone too.
+    let anchor: InputFile | undefined = this.#state?.anchor;
     for (let failures = 0; failures < FREE_VERSION_ATTEMPTS; ) {
       const winner = await readCommit(this.#table, version);
       if (winner?.some(({ commitInfo }) => commitInfo?.["txnId"] === this.#id)) return version;
@@ -284,9 +375,20 @@ export class DeltaTransaction {
         current = this.#definitionAfter(current, version, winner);
         const problem = await fileConflict(footprint, version, winner);
         if (problem !== undefined) throw conflictError(path, version, winner, problem);
+        const passed = `${path}/${logName(version)}`;
+        anchor = (await findLogFile(this.#table, passed)) ?? { path: passed, size: 0 };
         version++;
         failures = 0;
         continue;
+      }
+      if (anchor !== undefined && !(await isUnchanged(this.#table, anchor))) {
+        if (failures > 0) throw this.#unknownOutcome(version, LOG_IS_GONE);
+        throw conflictError(
+          path,
+          version - 1,
+          [],
+          "is no longer in the log: it has expired, or the table was replaced",
+        );
       }
       if (failures++ > 0) await delay(FREE_VERSION_DELAY_MS * Math.random());
       const lines = (await actionsAfter(current, version - 1)).map((action) => `${JSON.stringify(action)}\n`);
@@ -296,16 +398,20 @@ export class DeltaTransaction {
         throw new VolleyError("CANCELLED", `${site.operator} was cancelled`, { cause: signal.reason });
       const isCreated = await directory
         .create(logName(version), Buffer.from(lines.join("")))
-        .catch((cause: unknown) => {
-          const problem = `${(cause as Error).message}. Version ${version} may or may not have been committed: see the table's history`;
-          throw new VolleyError(VolleyError.is(cause, "UNAUTHORIZED") ? "UNAUTHORIZED" : "OUTPUT_FAILED", problem, {
-            cause,
-            details: { path },
-          });
-        });
-      if (isCreated) return version;
+        .catch((cause: unknown) => Promise.reject(this.#unknownOutcome(version, (cause as Error).message, cause)));
+      if (!isCreated) continue;
+      // The writer may have been paused just before its request. A failed lookup says nothing against the commit.
+      const follows = anchor === undefined || (await isUnchanged(this.#table, anchor).catch(() => true));
+      if (!follows) throw this.#unknownOutcome(version, LOG_IS_GONE);
+      return version;
     }
     throw new VolleyError("OUTPUT_FAILED", `cannot create ${path}/${logName(version)}, although it does not exist`);
+  }
+
+  #unknownOutcome(version: number, problem: string, cause?: unknown): VolleyError {
+    const code = VolleyError.is(cause, "UNAUTHORIZED") ? "UNAUTHORIZED" : "OUTPUT_FAILED";
+    const message = `${problem}. Version ${version} may or may not have been committed: see the table's history`;
+    return new VolleyError(code, message, { cause, details: { path: this.#table.path } });
   }
 
   /** Returns the table after another writer's commit. Throws TABLE_CONFLICT if this transaction cannot follow it. */
@@ -325,6 +431,9 @@ export class DeltaTransaction {
     )
       throw conflict("changed the table's protocol");
     if (current !== undefined && metadata === undefined) return current;
+    if (current !== undefined && this.#setsMetadata) throw conflict("changed the table's schema or properties");
+    // An upsert has not searched the rows of the table that the other writer has created.
+    if (current === undefined && this.#change === "rewrite") throw conflict("created the table");
     const newProtocol = protocol ?? current?.protocol;
     if (newProtocol === undefined || metadata === undefined) throw conflict("created the table");
     requireReadable(path, newProtocol);
@@ -366,6 +475,7 @@ export class DeltaTransaction {
   /** Returns the test of whether the save replaces the partition of a file in the log. */
   #replacedPartitions(files: readonly NewFile[]): Footprint["replaces"] {
     if (this.#change !== "overwrite") return () => false;
+    if (this.#options.overwriteSchema === true) return () => true;
     const { path } = this.#table;
     const { partitionColumns: columns, allowed } = this.#planned!.layout;
     if (this.#options.mode === "overwrite")
@@ -387,7 +497,7 @@ export class DeltaTransaction {
       loggedValues(partitionColumns, add)
         .map((text, index) => `${partitionColumns[index]!.name}=${text}`)
         .join("/");
-    const current = [...currentFiles(path, this.#state?.actions ?? []).values()];
+    const current = [...(this.#state?.files.values() ?? [])];
     const kept = [...new Set(current.filter((add) => wasRead(add) && !replaces(add)).map(nameOf))].sort();
     if (kept.length === 0 && files.length > 0) return;
     const more = kept.length > NAMED_PARTITIONS_MAX ? ` and ${kept.length - NAMED_PARTITIONS_MAX} more` : "";
@@ -405,9 +515,8 @@ export class DeltaTransaction {
 
   /** Returns the `add` actions of the files to remove, by absolute path. */
   #removedFiles(replaces: Footprint["replaces"]): Map<string, FileAction> {
-    const { path } = this.#table;
-    const current = decoding(path, () => currentFiles(path, this.#state?.actions ?? []));
-    const removed = new Map([...current].filter(([, add]) => replaces(add)));
+    const current = this.#state?.files ?? new Map<string, FileAction>();
+    const removed = new Map(this.#change === "overwrite" ? [...current].filter(([, add]) => replaces(add)) : []);
     for (const file of this.#replaced) {
       const add = current.get(file.path);
       if (add === undefined) throw new VolleyError("FILE_UNSUPPORTED", `cannot find the log's entry of ${file.path}`);
@@ -416,7 +525,7 @@ export class DeltaTransaction {
     return removed;
   }
 
-  #addActions(files: readonly NewFile[], removed: readonly FileAction[], dataChange: boolean): FileAction[] {
+  #addActions(files: readonly NewFile[], removed: readonly FileAction[]): FileAction[] {
     const { layout } = this.#planned!;
     // Rewritten rows keep the spelling of their partition, because other engines read a timestamp without a zone in theirs.
     const rewritten = this.#change === "overwrite" ? [] : removed;
@@ -430,7 +539,6 @@ export class DeltaTransaction {
         ),
       size: file.bytes,
       modificationTime: Date.now(),
-      dataChange,
       stats: statisticsJson(layout, file),
     }));
   }
@@ -452,20 +560,16 @@ export class DeltaTransaction {
     return { inCommitTimestamp: Math.max(nowMs, typeof lastMs === "number" ? lastMs + 1 : 0) };
   }
 
-  #commitInfo(timestamp: number, files: readonly NewFile[], removedCount: number, reads: readonly DeltaRead[]) {
+  #commitInfo(timestamp: number, operationMetrics: Readonly<Record<string, string>>, reads: readonly DeltaRead[]) {
     const operation = this.#operation;
     const isSave = operation.name === "WRITE";
     return {
       timestamp,
-      operation: this.#batch === undefined ? operation.name : "STREAMING UPDATE",
+      operation: isSave && this.#batch !== undefined ? "STREAMING UPDATE" : operation.name,
       operationParameters: isSave ? this.#saveParameters() : operation.parameters,
       readVersion: this.#state?.version,
       isBlindAppend: isSave && this.#change === "keep" && reads.length === 0,
-      operationMetrics: {
-        numAddedFiles: String(files.length),
-        numRemovedFiles: String(removedCount),
-        numOutputRows: String(files.reduce((sum, { rowCount }) => sum + rowCount, 0)),
-      },
+      operationMetrics,
       engineInfo: "Volley",
       txnId: this.#id,
     };
@@ -474,7 +578,8 @@ export class DeltaTransaction {
   /** They have Spark's names. */
   #saveParameters(): Record<string, string> {
     const batch = this.#batch;
-    if (batch !== undefined) return { outputMode: "Append", queryId: batch.queryId, epochId: String(batch.batchId) };
+    const outputMode = this.#change === "keep" ? "Append" : "Complete";
+    if (batch !== undefined) return { outputMode, queryId: batch.queryId, epochId: String(batch.batchId) };
     const { mode = "errorIfExists", replaceWhere } = this.#options;
     const { partitionColumns, allowed } = this.#planned!.layout;
     const selected = partitionColumns.flatMap(({ name }, index) => (allowed[index] ? [[name, allowed[index]]] : []));
@@ -486,9 +591,9 @@ export class DeltaTransaction {
   }
 
   /** A restored checkpoint divides the input into other batches, so skipping those in the log would lose or repeat rows. */
-  #hasBatch({ actions }: TableState): boolean {
+  #hasBatch({ txns }: TableState): boolean {
     const batch = this.#batch;
-    const last = batch && actions.findLast(({ txn }) => txn?.appId === batch.queryId)?.txn;
+    const last = batch && txns.get(batch.queryId);
     if (batch === undefined || last === undefined || last.version < batch.batchId) return false;
     if (last.version === batch.batchId && (last.lastUpdated ?? batch.batchTimeMs) === batch.batchTimeMs) return true;
     throw new VolleyError(

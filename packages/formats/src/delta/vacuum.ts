@@ -20,13 +20,15 @@ import {
   LOG_DIRECTORY,
   listLog,
   readLogFiles,
-  readTableState,
+  readTableLog,
   resolveUri,
   type TableAccess,
-  type TableState,
+  type TableDefinition,
+  type TableLog,
 } from "./table-log.js";
 import { propertyOf, RETENTION_PROPERTY, retentionMs } from "./table-properties.js";
 import { isSameName } from "./table-schema.js";
+import { readLatestState } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 import { requireWritable } from "./writer-features.js";
 
@@ -54,9 +56,9 @@ export async function vacuumDelta(call: DeltaCall, options: VacuumOptions): Prom
   const directory = files.directory(table.path);
   const nowMs = Date.now();
   // Most errors should come before a long listing.
-  retainedMs(table, await readTableState(table, await listLog(table), "metadata"), options);
+  retainedMs(table, await readLatestState(table, "metadata"), options);
   const listed = await files.listTableFiles(directory);
-  const state = await readTableState(table, await listLog(table), "tombstones");
+  const state = await readTableLog(table, await listLog(table), "tombstones");
   const cutoffMs = nowMs - retainedMs(table, state, options);
 
   const recent = await recentActions(table, state, listed, cutoffMs);
@@ -91,7 +93,7 @@ export async function vacuumDelta(call: DeltaCall, options: VacuumOptions): Prom
 }
 
 /** Checks the table and the options, and returns how long removed files are kept. */
-function retainedMs({ path }: TableAccess, state: TableState, { retainHours, force }: VacuumOptions): number {
+function retainedMs({ path }: TableAccess, state: TableDefinition, { retainHours, force }: VacuumOptions): number {
   // An unknown feature may refer to files in a way that Volley does not see.
   requireWritable(path, state, "keep");
   if (force && retainHours !== undefined) return retainHours * HOUR_MS;
@@ -111,7 +113,7 @@ function retainedMs({ path }: TableAccess, state: TableState, { retainHours, for
 }
 
 /** A checkpoint drops the tombstones that are older than the table's retention, which may be shorter than the one asked for. */
-async function recentActions(table: TableAccess, state: TableState, listed: readonly TableFile[], cutoffMs: number) {
+async function recentActions(table: TableAccess, state: TableLog, listed: readonly TableFile[], cutoffMs: number) {
   const commits = listed.filter(({ name, modifiedMs }) => {
     const [directory, file = ""] = name.split("/");
     return directory === LOG_DIRECTORY && COMMIT.test(file) && Math.floor(modifiedMs) > cutoffMs;
@@ -163,12 +165,7 @@ function neededTest(table: string, needed: readonly FileAction[], listed: readon
 }
 
 /** Returns the test of whether a file was written for this table. `mentioned` are the files that its log has. */
-function ownershipTest(
-  table: string,
-  state: TableState,
-  mentioned: readonly FileAction[],
-  listed: readonly TableFile[],
-) {
+function ownershipTest(table: string, state: TableLog, mentioned: readonly FileAction[], listed: readonly TableFile[]) {
   const directoryOf = (name: string) => name.slice(0, Math.max(0, name.lastIndexOf("/")));
   const names = new Set(
     mentioned.flatMap((action) => pathsOf(table, action)).flatMap((path) => nameIn(table, path) ?? []),

@@ -88,6 +88,11 @@ export interface TableSnapshot {
   /** The data files, sorted by path. */
   readonly files: readonly DataFile[];
   /**
+   * If it is defined, `files` are only what the log says. It checks and looks up those that are not skipped, and only its
+   * results can be read.
+   */
+  readonly open?: ((files: readonly DataFile[]) => Promise<readonly DataFile[]>) | undefined;
+  /**
    * The statistics of the files that have any, by path, as JSON text in the form of Delta's log. It is empty unless they
    * were requested. For a field that is partitioned by its hash, `bucketCount` and `bucket` are nested like `minValues`.
    */
@@ -108,8 +113,9 @@ export type RowRange = readonly [start: number, end: number];
 
 /** One version of a Delta table. */
 export interface DeltaSnapshot extends TableSnapshot {
-  /** The number of the last commit. */
+  /** The number of the last commit, or -1 if the table is being created. */
   readonly version: number;
+  readonly open: NonNullable<TableSnapshot["open"]>;
   /** Says that all of `files` are read. A save to the same table learns from it which version to start from. */
   readonly listing: InputListing;
 }

@@ -1,24 +1,19 @@
-import { type ActionOptions, type DeltaCommit, type DeltaHistoryEntry, RDD, VolleyError } from "volley";
-import { CallSite, checkOptions } from "volley/extend";
+import { type ActionOptions, type DeltaCommit, type DeltaHistoryEntry, RDD } from "volley";
+import { CallSite, checkOptions, isRecord } from "volley/extend";
 import {
+  checkFormatOptions,
+  type DataFile,
+  type DeltaBatch,
   type DeltaCall,
   type DeltaOperation,
   deltaHistory,
   deltaTransaction,
+  restoreDelta,
+  setDeltaProperties,
   vacuumDelta,
-  withEncodedDeltaRows,
 } from "volley/formats";
-import {
-  type Change,
-  compactFiles,
-  deleteRows,
-  encodedRows,
-  otherNames,
-  type QueryOf,
-  upsertRows,
-} from "../execution/delta-changes.js";
-import type { QueryNode } from "../execution/query-builder.js";
-import { isSameName } from "../execution/saved-columns.js";
+import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta-changes.js";
+import { type Upsert, upsertRows } from "../execution/delta-upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
 import { fromText, SqlSession, textNode } from "./session.js";
@@ -26,13 +21,43 @@ import type { SessionState } from "./session-state.js";
 
 /** The options of `DeltaTable.upsert`. */
 export interface UpsertOptions extends ActionOptions {
-  /** The columns that identify a row. Among the given rows, their values must not be null or repeated. */
+  /** The columns that identify a row. Among the given rows, their values must not be null, nor repeated without `sequenceBy`. */
   readonly key: string | readonly string[];
   /**
    * A SQL condition on the given rows, such as `"op = 'D'"`. A row that passes it deletes its key from the table. The
-   * fields that it uses need not be columns of the table.
+   * fields that it uses need not be columns of the table, and do not become columns. Each must be in some given row.
    */
   readonly deleteWhere?: string | undefined;
+  /**
+   * A column that orders the changes of a key, such as a time. The greatest value wins among the given rows and the stored
+   * one, and a given row wins a tie with that. A deleted key leaves no trace, so a later upsert of an older row inserts it.
+   */
+  readonly sequenceBy?: string | undefined;
+  /** Whether fields that the table lacks become new nullable columns, or fields of its structs. The default is false. */
+  readonly mergeSchema?: boolean | undefined;
+}
+
+/** The options of `DeltaTable.restore`. Exactly one of `version` and `timestamp` is required. */
+export interface RestoreOptions extends ActionOptions {
+  /** The number of the commit to return to. */
+  readonly version?: number | undefined;
+  /** A Date or text in ISO 8601. It selects the last version that was committed at or before it. */
+  readonly timestamp?: Date | string | undefined;
+}
+
+/** The options of `DeltaTable.history`. */
+export interface HistoryOptions extends ActionOptions {
+  /** Returns only this many of the latest commits. The default is all that the log has. */
+  readonly limit?: number | undefined;
+}
+
+/** What `deltaSink` passes for a batch. */
+interface BatchUpsert extends Pick<Upsert, "rows" | "key" | "deleteWhere" | "fieldsOfBatch"> {
+  readonly options: {
+    readonly mergeSchema?: boolean | undefined;
+    readonly partitionBy?: string | readonly string[] | undefined;
+  };
+  readonly batch: DeltaBatch;
 }
 
 /** The options of `DeltaTable.vacuum`. */
@@ -46,13 +71,13 @@ export interface VacuumOptions extends ActionOptions {
 }
 
 const FLAG = [(value: unknown) => typeof value === "boolean", "true or false"] as const;
-const isCondition = (value: unknown) => typeof value === "string" && value.trim() !== "";
+const isText = (value: unknown) => typeof value === "string" && value.trim() !== "";
 
 /**
- * Changes and maintains a Delta Lake table, on disk or in S3. Each call starts from the latest version, and makes at most one
+ * Changes and maintains a Delta Lake table, on disk or in a cloud store. Each call starts from the latest version, and makes at most one
  * commit. After an error, the table is unchanged. Calls fail with `FILE_NOT_FOUND` if there is no table, with
  * `FILE_UNSUPPORTED` if it uses a writer feature that Volley does not have, and with `TABLE_CONFLICT` if another writer has
- * meanwhile changed what they read or replace. They can then be repeated.
+ * meanwhile changed what they read or replace. They can then be repeated, which most upserts and deletes do by themselves.
  *
  * @example await DeltaTable.forPath(session, "warehouse/orders").delete("day < $day", { day: 3 })
  * @see docs/guide/delta-lake.md, and the class of the same name in Delta Lake for Spark
@@ -74,7 +99,7 @@ export class DeltaTable {
 
   /**
    * Updates the rows whose key is among the given ones, and inserts the others. A column that a given row lacks keeps its
-   * value, or is null in a new row. Only the files that have one of the keys are rewritten.
+   * value, or is null in a new row. Only the files with a changed row are rewritten. A missing table is created.
    *
    * @throws INVALID_DATA for a null or repeated key, a field without a column, or a value that does not fit exactly
    * @see MERGE with UPDATE SET * and INSERT *
@@ -83,54 +108,72 @@ export class DeltaTable {
     const method = "upsert";
     checkOptions(options, method, {
       key: undefined,
-      deleteWhere: [isCondition, "a condition in SQL"],
+      deleteWhere: [isText, "a condition in SQL"],
+      sequenceBy: [isText, "the name of a column"],
+      mergeSchema: FLAG,
       signal: undefined,
     });
-    const { deleteWhere } = options;
-    const names: unknown[] = [options.key ?? []].flat();
-    requireNames(names, `${method}: key`, 1);
+    const { deleteWhere, sequenceBy, mergeSchema } = options;
+    const key: unknown[] = [options.key ?? []].flat();
+    requireNames(key, `${method}: key`, 1);
     if (!(rows instanceof RDD || rows instanceof DataFrame))
       throw invalidArgument(method, "an RDD or a DataFrame", rows);
-    const node = rows instanceof DataFrame ? nodeOf(rows, this.#session, method) : undefined;
-    const call = this.#call(method, options);
-    const queryOf = this.#queryOf(call, {});
-    const parameters = { key: JSON.stringify(names), ...(deleteWhere && { deleteWhere }) };
-    return this.#change(call, { name: "MERGE", parameters }, async (change) => {
-      const { columns } = change.snapshot;
-      const keys = names.map((name) => {
-        const column = columns.find((each) => isSameName(each.name, name));
-        if (column !== undefined) return column;
-        const known = columns.map((each) => each.name).join(", ");
-        throw new VolleyError(
-          "INVALID_ARGUMENT",
-          `${method}: the key "${name}" is not a column. The table has ${known}`,
-        );
-      });
-      const others = await otherNames(change, deleteWhere);
-      const upsert = (given: QueryNode) =>
-        upsertRows(change, { rows: given, keys: [...new Set(keys)], deleteWhere, otherNames: others }, queryOf);
-      if (node !== undefined) return upsert(node);
-      return withEncodedDeltaRows(call, { rdd: rows as RDD<unknown>, columns, otherNames: others }, (encoded) =>
-        upsert(encodedRows(change, encoded, others)),
-      );
-    });
+    const given = rows instanceof DataFrame ? nodeOf(rows, this.#session, method) : (rows as RDD<unknown>);
+    return this.#upsert(this.#call(method, options), { rows: given, key, deleteWhere, sequenceBy }, { mergeSchema });
+  }
+
+  /** @internal Upserts a batch of a streaming query, unless the table has it already. */
+  static upsertBatch(table: DeltaTable, call: DeltaCall, { options, batch, ...upsert }: BatchUpsert) {
+    return table.#upsert(call, upsert, options, batch);
+  }
+
+  /** @internal Like `optimize`, for some of the files. */
+  static compact(table: DeltaTable, call: DeltaCall, isChosen: (file: DataFile) => boolean): Promise<DeltaCommit> {
+    const operation = { name: "OPTIMIZE", parameters: { auto: "true" } } as const;
+    return table.#change(call, operation, (change) => compactFiles(change, isChosen));
+  }
+
+  #upsert(
+    call: DeltaCall,
+    upsert: Omit<Upsert, "call" | "mergeSchema" | "queryOf" | "newTransaction">,
+    options: BatchUpsert["options"],
+    batch?: DeltaBatch,
+  ): Promise<DeltaCommit> {
+    const { key, deleteWhere, sequenceBy } = upsert;
+    const parameters = {
+      key: JSON.stringify(key),
+      ...(deleteWhere && { deleteWhere }),
+      ...(sequenceBy && { sequenceBy }),
+    };
+    const newTransaction = () => deltaTransaction(call, { name: "MERGE", parameters, options, batch });
+    const [mergeSchema, queryOf] = [options.mergeSchema === true, this.#queryOf(call, {})];
+    return this.#perform(call, (action) =>
+      upsertRows(action, { ...upsert, call, mergeSchema, queryOf, newTransaction }),
+    );
   }
 
   /**
    * Deletes the rows for which a SQL condition is true. It can have `$name` parameters, and subqueries on the session's
    * views. Only the files that have such a row are rewritten. Earlier versions keep the rows until `vacuum` runs.
+   * Rows that are appended while it runs are not deleted, unless the table's `delta.isolationLevel` is "Serializable".
    */
   async delete(
     condition: string,
     parameters: Readonly<Record<string, unknown>> = {},
     options: ActionOptions = {},
   ): Promise<DeltaCommit> {
-    if (!isCondition(condition)) throw invalidArgument("delete", 'a condition in SQL, such as "id = $id"', condition);
+    if (!isText(condition)) throw invalidArgument("delete", 'a condition in SQL, such as "id = $id"', condition);
     checkOptions(options, "delete", ["signal"]);
     const call = this.#call("delete", options);
     const queryOf = this.#queryOf(call, fromText(condition, parameters).parameters);
     const operation = { name: "DELETE", parameters: { predicate: JSON.stringify([condition]) } } as const;
-    return this.#change(call, operation, (change) => deleteRows(change, condition, queryOf));
+    // A condition that may vary can call the user's functions, which must not be called again.
+    let mayVary = false;
+    const onVarying = () => {
+      mayVary = true;
+    };
+    const attempt = () => this.#change(call, operation, (change) => deleteRows(change, condition, queryOf, onVarying));
+    return repeatOnConflict(attempt, () => !mayVary);
   }
 
   /**
@@ -161,10 +204,46 @@ export class DeltaTable {
   }
 
   /** Returns the commits that the log still has, the latest first. It works for every table, whatever its features. */
-  async history(options: ActionOptions = {}): Promise<DeltaHistoryEntry[]> {
-    checkOptions(options, "history", ["signal"]);
+  async history(options: HistoryOptions = {}): Promise<DeltaHistoryEntry[]> {
+    checkOptions(options, "history", {
+      limit: [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"],
+      signal: undefined,
+    });
     const call = this.#call("history", options);
-    return this.#perform(call, () => deltaHistory(call));
+    return this.#perform(call, () => deltaHistory(call, options.limit));
+  }
+
+  /**
+   * Returns the table to the rows and the schema of an earlier version, in a new commit. It copies no data. The table keeps
+   * its properties, and a streaming query does not write its undone batches again.
+   *
+   * @throws FILE_NOT_FOUND if the log no longer has the version, or `vacuum` has deleted one of its files
+   * @example await table.restore({ version: 41 })
+   * @see RESTORE in Delta Lake for Spark
+   */
+  async restore(options: RestoreOptions): Promise<DeltaCommit> {
+    const without = ["schema", "badRecords", "minPartitions", "columns", "partitions", "allowedRoots"];
+    checkFormatOptions("read", "delta", options, "restore", { without, own: { signal: undefined } });
+    const { version, timestamp } = options;
+    if (version === undefined && timestamp === undefined)
+      throw invalidArgument("restore", "a version or a timestamp, as in { version: 3 }", options);
+    const call = this.#call("restore", options);
+    return this.#perform(call, () => restoreDelta(call, { version, timestamp }));
+  }
+
+  /**
+   * Sets properties of the table, and keeps its others. The values are strings.
+   *
+   * @throws INVALID_ARGUMENT for a property of Delta's that is unknown, has an invalid value, or needs a new protocol
+   * @example await table.setProperties({ "delta.logRetentionDuration": "interval 2 days" })
+   * @see ALTER TABLE SET TBLPROPERTIES
+   */
+  async setProperties(properties: Readonly<Record<string, string>>, options: ActionOptions = {}): Promise<DeltaCommit> {
+    if (!isRecord(properties) || !Object.values(properties).every((value) => typeof value === "string"))
+      throw invalidArgument("setProperties", "an object whose values are strings", properties);
+    checkOptions(options, "setProperties", ["signal"]);
+    const call = this.#call("setProperties", options);
+    return this.#perform(call, () => setDeltaProperties(call, properties));
   }
 
   #call(method: string, { signal }: ActionOptions): DeltaCall {

@@ -26,7 +26,10 @@ export async function snapshotTable(
   action: Action,
   groups?: readonly (readonly DataFile[])[],
 ): Promise<Table> {
-  const files = snapshot.files.map((file) => withSqlPartitionValues(file, snapshot));
+  const hasBinary = snapshot.columns.some(
+    ({ name, type }) => isBinary(type) && snapshot.partitionColumns.includes(name),
+  );
+  const files = hasBinary ? snapshot.files.map((file) => withSqlPartitionValues(file, snapshot)) : snapshot.files;
   const { table, listing, requests, scanned } = await scanSnapshot({ ...snapshot, files }, action, groups);
   const read = snapshot.listing.delta!;
   // A cached DataFrame can be saved after its action has ended, so this has its own analyzer.
@@ -53,9 +56,12 @@ export async function snapshotTable(
   return { ...table, listings: () => listings };
 }
 
+function isBinary(type: TableType): boolean {
+  return type.kind === "primitive" && type.name === "binary";
+}
+
 /** DuckDB casts only ASCII text to BLOB, and takes a backslash as an escape. */
 function withSqlPartitionValues(file: DataFile, { columns }: DeltaSnapshot): DataFile {
-  const isBinary = (type: TableType) => type.kind === "primitive" && type.name === "binary";
   const partitionValues = file.partitionValues?.map(([key, text]) => {
     const isEscaped = text !== null && isBinary(columns.find(({ name }) => name === key)!.type);
     return [key, isEscaped ? Buffer.from(text).toString("hex").replaceAll(/../g, "\\x$&") : text] as const;

@@ -32,6 +32,8 @@ export interface Listing {
   readonly partitionColumns: readonly TableColumn[];
   /** Returns those of the files that a scan must read, if more is known of them than their directories. */
   readonly skip?: ((files: readonly InputFile[], request: ScanRequest) => Promise<readonly InputFile[]>) | undefined;
+  /** Makes the files that a scan has not skipped readable, if they are not yet. */
+  readonly open?: ((files: readonly InputFile[]) => Promise<readonly InputFile[]>) | undefined;
   /** The splits of all files. Cutting CSV files takes a job. */
   splits?: readonly Split[];
 }
@@ -67,14 +69,15 @@ export class FileSource {
       for (const { path } of files) scanned.add(path);
       return files;
     };
+    const { open = async (files) => files } = listing;
     const filesOfAll = async (requests: readonly ScanRequest[] = [WHOLE_TABLE]) => {
       const needed = new Set((await Promise.all(requests.map(filesOf))).flat());
-      return listing.files.filter((file) => needed.has(file));
+      return open(listing.files.filter((file) => needed.has(file)));
     };
     return {
       columns: listing.columns,
       estimatedRows: totalBytes(listing.files) / listing.description.bytesPerRow,
-      scan: async (request) => this.#scan(listing, await filesOf(request), request, action),
+      scan: async (request) => this.#scan(listing, await open(await filesOf(request)), request, action),
       whole: reasonToDistribute(listing) ?? {
         needsRequests:
           listing.partitionColumns.length > 0 ||

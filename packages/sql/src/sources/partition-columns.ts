@@ -48,8 +48,16 @@ export async function prunePartitions(
   const usable = conditions.filter((condition) => !condition.volatile && condition.columns.every(isAvailable));
   if (columns.length === 0 || usable.length === 0 || files.length === 0) return files;
 
-  const valuesOf = (file: InputFile) =>
-    columns.map(({ column }) => `CAST(${literalOf(file, column.name)} AS ${column.type.sql})`).join(", ");
+  // The files of a table's partition share one array of values.
+  const known = new Map<object, string>();
+  const valuesOf = (file: InputFile) => {
+    const key = file.partitionValues ?? file;
+    const values =
+      known.get(key) ??
+      columns.map(({ column }) => `CAST(${literalOf(file, column.name)} AS ${column.type.sql})`).join(", ");
+    known.set(key, values);
+    return values;
+  };
   const directories = [...new Set(files.map(valuesOf))];
   // TRY keeps a directory for which a condition fails, because other conditions may exclude all of its rows.
   const passing = await analyzer.query(

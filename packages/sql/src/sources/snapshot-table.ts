@@ -31,14 +31,14 @@ export function snapshotOfAction<S extends TableSnapshot>(
 
 /**
  * Returns the table, whose scans add to `requests` and to the paths in `scanned`. With `groups`, a scan of the whole table
- * has one task for each group of files.
+ * has one task for each group of files, which must be open.
  */
 export async function scanSnapshot(snapshot: TableSnapshot, action: Action, groups?: readonly (readonly DataFile[])[]) {
-  const { files } = snapshot;
+  const { files, open = async (some) => some } = snapshot;
   const columns = snapshot.columns.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
   const partitionColumns = columns.filter(({ name }) => snapshot.partitionColumns.includes(name));
   const { bytesPerRow = ASSUMED_BYTES_PER_ROW, mayBeLegacy } =
-    files.length === 0 ? {} : await PARQUET.describe(files, undefined, action);
+    files.length === 0 ? {} : await PARQUET.describe(await open(files.slice(0, 1)), undefined, action);
   const layout = { format: "parquet", table: { fields: snapshot.columns, deletedRows: snapshot.deletedRows } } as const;
   const stored = columns.filter((column) => !partitionColumns.includes(column));
   const description = { layout, columns: stored, bytesPerRow, mayBeLegacy };
@@ -48,8 +48,9 @@ export async function scanSnapshot(snapshot: TableSnapshot, action: Action, grou
     requests.push(request);
     return snapshot.statistics.size === 0 ? some : skipByStatistics(snapshot, some, request, action);
   };
-  const splits = groups?.map((group) => ({ parts: group.map((file) => ({ file, start: 0, length: file.size })) }));
-  const listing = { fingerprint: "", files, description, columns, partitionColumns, skip, ...(splits && { splits }) };
+  const listing: Listing = { fingerprint: "", files, description, columns, partitionColumns, skip, open };
+  if (groups !== undefined)
+    listing.splits = groups.map((group) => ({ parts: group.map((file) => ({ file, start: 0, length: file.size })) }));
   const scanned = new Set<string>();
   const plain = new FileSource(PARQUET, [`${snapshot.path} (${snapshot.label})`]).tableOf(listing, action, scanned);
   const withDeletes = files.filter((file) => file.deletionVector ?? file.positionDeletes ?? file.equalityDeletes);

@@ -12,7 +12,7 @@ import { describeType } from "../types/sql-type.js";
 import type { Action } from "./table.js";
 
 /** Bounds the text of one query. */
-const FILES_PER_QUERY = 5000;
+const FILES_PER_QUERY = 20_000;
 /** Some writers pass decimals through a double, which keeps this many digits. */
 const EXACT_DIGITS_MAX = 15;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -37,6 +37,9 @@ const BOUND_FORMS: Readonly<Record<string, RegExp>> = {
 /** Returns the text of a value in the statistics of a file, or undefined if it is unknown. */
 type Statistic = (statistics: unknown) => string | undefined;
 
+/** The statistics that the last filter has used of each file, as a JSON array. Parsing them is most of a filter's cost. */
+const fileToUsed = new WeakMap<InputFile, { readonly fields: string; readonly json: string }>();
+
 /** Returns the files that may have rows which pass the conditions of the scan. */
 export async function skipByStatistics(
   snapshot: TableSnapshot,
@@ -54,15 +57,17 @@ export async function skipByStatistics(
   const hashOf = await constantHashes(snapshot, test, analyzer);
   const fieldToBounds = new Map<string, Bounds | undefined>();
   const used: Statistic[] = [];
+  const usedFields: unknown[] = [];
   const findBounds = ({ column: alias, path }: FieldReference) => {
     // A filter can also test a computed column.
     const column = snapshot.columns[bindings.find(({ name }) => name === alias)?.index ?? -1];
     if (column === undefined || snapshot.partitionColumns.includes(column.name)) return undefined;
+    usedFields.push([column, path]);
     return boundsOf(
       column,
       path,
       { hashOf, isExact: snapshot.hasExactBounds === true },
-      (statistic) => `s${used.push(statistic) - 1}`,
+      (statistic) => `statistics[${used.push(statistic)}]`,
     );
   };
   const condition = (await statisticsFilter(test, { columnsOf }))((field) => {
@@ -72,15 +77,23 @@ export async function skipByStatistics(
   });
   if (used.length === 0) return files;
 
+  // Whether a field's bucket is used depends on the constants, and only Iceberg has buckets.
+  const fields = JSON.stringify([usedFields, used.length, snapshot.bucketHash && condition]);
+  const jsonOf = (file: InputFile) => {
+    const last = fileToUsed.get(file);
+    if (last?.fields === fields) return last.json;
+    const statistics = parseStatistics(snapshot.statistics.get(file.path));
+    const json = JSON.stringify(used.map((statistic) => statistic(statistics)));
+    fileToUsed.set(file, { fields, json });
+    return json;
+  };
   const kept: InputFile[] = [];
   for (let start = 0; start < files.length; start += FILES_PER_QUERY) {
-    const rows = files.slice(start, start + FILES_PER_QUERY).map(({ path }, index) => {
-      const statistics = parseStatistics(snapshot.statistics.get(path));
-      const strings = used.map((statistic) => statistic(statistics));
-      return `(${start + index}, ${strings.map((text) => (text === undefined ? "NULL::VARCHAR" : quoteString(text))).join(", ")})`;
-    });
+    const rows = files.slice(start, start + FILES_PER_QUERY).map(jsonOf);
+    // DuckDB parses one string many times faster than a list of values.
     const passing = await analyzer.query(
-      `SELECT position FROM (VALUES ${rows.join(", ")}) AS files(position, ${used.map((_, index) => `s${index}`).join(", ")})
+      `SELECT ${start} + position - 1
+       FROM unnest(from_json(${quoteString(`[${rows.join()}]`)}, '[["VARCHAR"]]')) WITH ORDINALITY AS files(statistics, position)
        WHERE ${condition} ORDER BY position`,
     );
     for (const [position] of passing) kept.push(files[Number(position)]!);
@@ -110,7 +123,7 @@ async function constantHashes(
   };
 }
 
-/** `select` returns the name of a VARCHAR column that has a statistic of each file. */
+/** `select` returns a VARCHAR expression for a statistic of each file. */
 function boundsOf(
   column: TableField,
   path: readonly string[],

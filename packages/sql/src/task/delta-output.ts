@@ -53,7 +53,8 @@ export function fieldStatistics({ indexed }: DeltaFileLayout, reported: DuckDBVa
     const values = mapOf(pathToValues.get(path.map(({ physicalName }) => quoteName(physicalName)).join(".")));
     const text = (name: string) => (values.get(name) ?? undefined) as string | undefined;
     const nulls = text("null_count");
-    return { nullCount: nulls === undefined ? undefined : Number(nulls), min: text("min"), max: text("max") };
+    const nullCount = nulls === undefined ? undefined : Number(nulls);
+    return text("has_nan") === "true" ? { nullCount } : { nullCount, min: text("min"), max: text("max") };
   });
 }
 

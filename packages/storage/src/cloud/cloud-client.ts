@@ -31,6 +31,8 @@ export interface CloudEntry {
 export interface ListOptions {
   /** Lists the objects at any depth, instead of the objects and subdirectories of the directory itself. */
   readonly isDeep?: boolean | undefined;
+  /** The names up to this one are not needed. A client may still return them. */
+  readonly after?: string | undefined;
   /** Lists only about this many entries. */
   readonly limit?: number | undefined;
 }

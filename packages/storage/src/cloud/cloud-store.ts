@@ -88,8 +88,9 @@ export class CloudStore implements ObjectStore {
     return found?.tag === tag ? found.version : undefined;
   }
 
-  async list(directory: string): Promise<string[]> {
-    return [...new Set((await this.entries(directory)).map(({ name }) => name))].filter((name) => name !== "").sort();
+  async list(directory: string, after?: string): Promise<string[]> {
+    const names = new Set((await this.entries(directory, { after })).map(({ name }) => name));
+    return [...names].filter((name) => name > (after ?? "")).sort();
   }
 
   /**

@@ -57,7 +57,7 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
         onStatus: { 404: undefined },
       }),
 
-    listPage: (path, { isDeep, limit }, pageToken) =>
+    listPage: (path, { isDeep, limit, after }, pageToken) =>
       connection.request({
         path,
         async send({ storage }, { bucket, key }) {
@@ -66,6 +66,7 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
             prefix,
             autoPaginate: false,
             ...(!isDeep && { delimiter: "/" }),
+            ...(after !== undefined && { startOffset: prefix + after }),
             ...(limit !== undefined && { maxResults: limit }),
             ...(pageToken !== undefined && { pageToken }),
           };

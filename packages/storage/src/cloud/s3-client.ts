@@ -46,13 +46,14 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
         onStatus: { 400: undefined, 404: undefined },
       }),
 
-    listPage: (path, { isDeep, limit }, ContinuationToken) =>
+    listPage: (path, { isDeep, limit, after }, ContinuationToken) =>
       connection.request({
         path,
         async send(s3, { bucket, key }) {
           const Prefix = keyPrefix(key);
           const Delimiter = isDeep ? undefined : "/";
-          const page = await s3.listObjectsV2({ Bucket: bucket, Prefix, Delimiter, ContinuationToken, MaxKeys: limit });
+          const range = { StartAfter: after && Prefix + after, ContinuationToken, MaxKeys: limit };
+          const page = await s3.listObjectsV2({ Bucket: bucket, Prefix, Delimiter, ...range });
           const objects = (page.Contents ?? []).map(({ Key = "", Size = 0, ETag, LastModified }) => {
             return { name: Key.slice(Prefix.length), size: Size, version: ETag, modifiedMs: LastModified?.getTime() };
           });

@@ -17,7 +17,7 @@ import { type BatchResult, BatchRunner } from "./batch-runner.js";
 import { progressOf, type StreamingQueryProgress } from "./progress.js";
 import { retryStep } from "./retry-step.js";
 import { SourcePoller } from "./source-poller.js";
-import type { StreamPlan } from "./stream-plan.js";
+import { roleOfSink, type StreamPlan } from "./stream-plan.js";
 import { type StepObserver, watchStep } from "./watch-step.js";
 import { mixedSources, partitionNames, sourcesOf, tableJoinsOf, watermarkFlow } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
@@ -134,7 +134,12 @@ export class QueryExecution {
     const { context, stream, settings, checkpoint, warn } = this.#parts;
     const { queryId } = checkpoint.metadata;
     this.#openPlan = plan;
-    setCurrentQuery(context, { queryId, numPartitions: plan.numPartitions, batchTimeMs: plan.clockMs });
+    setCurrentQuery(context, {
+      queryId,
+      numPartitions: plan.numPartitions,
+      batchTimeMs: plan.clockMs,
+      outputMode: settings.outputMode,
+    });
     const name = settings.queryName ?? queryId.slice(0, 8);
     context.setLocalProperty("spark.job.description", `streaming query ${name}, batch ${plan.batchId}`);
     if (plan.batchId !== settings.skipBatch) return;
@@ -341,7 +346,7 @@ export class QueryExecution {
       rejected.push(...rejectedBySink);
     };
     await write("lateRowSink", settings.lateRowSink, batch.lateRows);
-    await write("the sink", settings.sink, batch.output, settings.isTable ? { isTable: true } : {});
+    await write("the sink", settings.sink, batch.output, roleOfSink(this.#parts.stream, settings));
     if (settings.badRecordSink === undefined) return;
     // It comes last, because the other sinks may add to its records.
     const all = [...batch.badRecords, ...rejected];

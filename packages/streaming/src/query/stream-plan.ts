@@ -6,6 +6,7 @@ import { invalidArgument } from "../core/arguments.js";
 import type { RowFunction } from "../operators/event-time.js";
 import type { OutputMode, StatefulOperator } from "../operators/stateful-operator.js";
 import type { TableJoin } from "../operators/table-join.js";
+import type { SinkRole } from "../sinks/sink.js";
 import type { BuiltInSource } from "../sources/source.js";
 
 interface NodeBase {
@@ -139,6 +140,18 @@ function checkOperator(node: StatefulNode, outputMode: OutputMode): void {
         'times. Use windows and outputMode "append"',
     );
   }
+}
+
+/** Returns what the rows mean that a query passes to its main sink. */
+export function roleOfSink({ nodes }: StreamPlan, settings: { outputMode: OutputMode; isTable?: boolean }): SinkRole {
+  if (settings.isTable) return { isTable: true };
+  if (settings.outputMode === "complete") return { totals: "all" };
+  return settings.outputMode === "update" && hasTotals(nodes.at(-1)!) ? { totals: "changed" } : {};
+}
+
+function hasTotals(node: StreamNode): boolean {
+  const joinsTable = node.kind === "stateful" && node.operator.joinsTable;
+  return isAggregation(node) || (joinsTable ? node.parents.slice(0, 1) : node.parents).some(hasTotals);
 }
 
 function isAggregation(node: StreamNode): boolean {

@@ -21,7 +21,7 @@ import { ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
 import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
 import { QueryExecution, recover } from "./query-execution.js";
-import type { StreamPlan } from "./stream-plan.js";
+import { roleOfSink, type StreamPlan } from "./stream-plan.js";
 import { sourcesOf, tableJoinsOf, withOrderedWatermarks } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
@@ -72,7 +72,7 @@ export async function startQuery(
   context.emptyRDD();
   for (const { source } of stream.sources) source.check(context);
   const sinks = [settings.sink, settings.lateRowSink ?? {}, settings.badRecordSink ?? {}] as AttachableSink[];
-  for (const sink of sinks) sink[CHECK]?.(context);
+  for (const [index, sink] of sinks.entries()) sink[CHECK]?.(context, index === 0 ? roleOfSink(stream, settings) : {});
   const { checkpointLocation } = settings;
   const files = fileSystem(context);
   const directory = checkpointLocation === undefined ? files.temporaryDirectory() : files.directory(checkpointLocation);

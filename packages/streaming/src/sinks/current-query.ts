@@ -5,6 +5,7 @@
 
 import type { VolleyContext } from "volley";
 import { invalidArgument } from "../core/arguments.js";
+import type { OutputMode } from "../operators/stateful-operator.js";
 
 export interface CurrentQuery {
   readonly queryId: string;
@@ -12,6 +13,7 @@ export interface CurrentQuery {
   readonly numPartitions: number;
   /** See `SinkContext`. */
   readonly batchTimeMs: number;
+  readonly outputMode: OutputMode;
 }
 
 const PROPERTY = "volley.streaming.query";

@@ -1,48 +1,151 @@
-import type { SaveDeltaOptions } from "volley";
-import { CallSite } from "volley/extend";
-import { checkDeltaSave, checkFormatOptions, saveDelta, trialDeltaSave } from "volley/formats";
-import { requirePath } from "../core/arguments.js";
+import { type RDD, type SaveDeltaOptions, VolleyError } from "volley";
+import { CallSite, postEvent } from "volley/extend";
+import {
+  checkDeltaSave,
+  checkFormatOptions,
+  type DeltaBatch,
+  type DeltaCall,
+  keyedBatch,
+  SmallFiles,
+  saveDelta,
+  trialDeltaSave,
+} from "volley/formats";
+import { DeltaTable, SqlSession } from "volley/sql";
+import { invalidArgument, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
-import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
+import {
+  type AttachableSink,
+  CHECK,
+  DESTINATION,
+  destinationOfPath,
+  type Sink,
+  type SinkContext,
+  type SinkRole,
+} from "./sink.js";
 import { writeGoodRows } from "./write-good-rows.js";
 
-/** The options of `deltaSink`. They mean the same as in `saveAsDeltaTable`. */
+/** The options of `deltaSink`. `partitionBy` and `mergeSchema` mean the same as in `saveAsDeltaTable`. */
 export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "partitionBy" | "mergeSchema"> {
   /** A zod schema that validates the rows and gives new columns their types. Without it, the rows of a batch do. */
   readonly schema?: { readonly _zod: { readonly input: T } } | undefined;
+  /**
+   * The columns that identify a row. With them, each batch is an upsert, and the removed keys of a table from `toTable` are
+   * deleted. It needs the package that `volley/sql` needs.
+   */
+  readonly key?: string | readonly string[] | undefined;
+  /** Whether the sink compacts a partition that has 100 small files, with `volley/sql`. The default is true. */
+  readonly autoOptimize?: boolean | undefined;
+}
+
+const METHOD = "deltaSink";
+
+function areNames(value: unknown): boolean {
+  const names = [value].flat();
+  return names.length > 0 && names.every((name) => typeof name === "string" && name !== "");
 }
 
 /**
- * Creates a sink that appends each batch to a Delta Lake table in one commit, and creates the table if there is none. Every
+ * Creates a sink that writes each batch to a Delta Lake table in one commit, and creates the table if there is none. Every
  * row is written exactly once, because the commit records the query and the batch, and a batch that the log has is
  * skipped. Other queries and other engines can write to the table at the same time. An empty batch makes no commit.
  *
- * @throws INVALID_ARGUMENT from `writeStream`, if Delta cannot store a field of `schema`
+ * Without `key` it appends, and in the output mode "complete" it replaces the table's rows.
+ *
+ * @throws INVALID_ARGUMENT from `writeStream`, if Delta cannot store a field of `schema`, or if the query writes a table or
+ *   totals in the output mode "update", and there is no `key`
  * @throws INVALID_DATA from the query, if a row does not fit the table and there is no `badRecordSink`
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
  * @throws TABLE_CONFLICT from the query, if the table's schema changes during a batch. A restart continues
  * @example deltaSink("orders", { schema: Order, partitionBy: ["day"] })
  */
-export function deltaSink<T = unknown>(path: string | URL, options: DeltaSinkOptions<T> = {}): Sink<T> {
-  const method = "deltaSink";
-  requirePath(path, `${method}: the table`);
-  checkFormatOptions("save", "delta", options, method, { without: ["mode", "signal", "replaceWhere"] });
-  const saveOptions = { ...options, mode: "append" } as SaveDeltaOptions;
-  const site = new CallSite(method);
-  const sink: Sink<T> & AttachableSink = {
+export function deltaSink<T = unknown>(
+  path: string | URL,
+  options: DeltaSinkOptions<T> = {},
+): Sink<T> & { readonly acceptsTables?: true } {
+  requirePath(path, `${METHOD}: the table`);
+  checkFormatOptions("save", "delta", options, METHOD, {
+    without: ["mode", "signal", "replaceWhere", "overwriteSchema"],
+    own: {
+      key: [areNames, "the name of a column, or an array of them"],
+      autoOptimize: [(value) => typeof value === "boolean", "true or false"],
+    },
+  });
+  const { key, autoOptimize = true, ...shared } = options;
+  const append = { ...shared, mode: "append" } as SaveDeltaOptions;
+  const site = new CallSite(METHOD);
+  let smallFiles: SmallFiles | undefined;
+  const requireKey = ({ isTable, totals }: SinkRole) => {
+    if (key !== undefined || (!isTable && totals !== "changed")) return;
+    const what = isTable ? "the changes of a table" : 'totals in outputMode "update"';
+    throw invalidArgument(
+      `${METHOD} needs the option key to write ${what}, because a later row replaces an earlier one`,
+    );
+  };
+  const sink: Sink<T> & AttachableSink & { readonly acceptsTables: true } = {
+    acceptsTables: true,
     [DESTINATION]: destinationOfPath(path),
-    [CHECK]: () => checkDeltaSave(method, saveOptions),
-    async addBatch(rdd, batchId, query) {
+    [CHECK](_, role) {
+      requireKey(role);
+      checkDeltaSave(METHOD, append);
+    },
+    async addBatch(rdd, batchId, query: SinkContext | undefined) {
       const { context } = rdd;
-      const { queryId, batchTimeMs } = currentQuery(context, method);
+      const { queryId, batchTimeMs, outputMode } = currentQuery(context, METHOD);
+      if (query === undefined && outputMode !== "append")
+        throw invalidArgument(
+          `in outputMode "${outputMode}", ${METHOD} needs all three arguments of addBatch. Pass them on`,
+        );
+      requireKey(query ?? {});
+      const batch = { queryId, batchId, batchTimeMs };
+      const replaces = key === undefined && query?.totals === "all";
+      if (autoOptimize && !replaces) smallFiles ??= new SmallFiles();
       // Stopping the query cancels its jobs.
       const call = { context, path: String(path), site, signal: undefined };
-      await writeGoodRows(rdd, query, {
-        destination: call.path,
-        prepareTrial: () => trialDeltaSave(call, rdd, saveOptions),
-        write: (rows) => saveDelta(call, rows, saveOptions, { queryId, batchId, batchTimeMs }),
-      });
+      const counted: DeltaCall = { ...call, onCommit: (adds) => smallFiles?.add(adds) };
+      if (key !== undefined) await upsertBatch(counted, rdd, query, { options: append, key: [key].flat(), batch });
+      else
+        await writeGoodRows(rdd, query, {
+          destination: call.path,
+          prepareTrial: () => trialDeltaSave(call, rdd, append),
+          write: (rows) => saveDelta(counted, rows, replaces ? { ...append, mode: "overwrite" } : append, batch),
+        });
+      if (smallFiles !== undefined) await compact(call, smallFiles, query?.signal);
     },
   };
   return sink;
+}
+
+async function tableOf({ context, path }: DeltaCall): Promise<DeltaTable> {
+  return DeltaTable.forPath(await SqlSession.create(context), path);
+}
+
+async function upsertBatch(
+  call: DeltaCall,
+  rdd: RDD<unknown>,
+  query: SinkContext | undefined,
+  { options, key, batch }: { options: SaveDeltaOptions; key: readonly string[]; batch: DeltaBatch },
+): Promise<void> {
+  const table = await tableOf(call);
+  const { deleteWhere, rowsOf, fieldsOf, prepareTrial } = keyedBatch(call, options, key, query?.isTable === true);
+  const { mergeSchema, partitionBy } = options;
+  const upsert = { key, deleteWhere, options: { mergeSchema, partitionBy }, batch };
+  await writeGoodRows(rdd, query, {
+    destination: call.path,
+    prepareTrial: () => prepareTrial(rdd),
+    write: (rows) =>
+      DeltaTable.upsertBatch(table, call, { ...upsert, rows: rowsOf(rows), fieldsOfBatch: () => fieldsOf(rows) }),
+  });
+}
+
+/** The batch is committed already, so a failure is only a warning. */
+async function compact(call: DeltaCall, smallFiles: SmallFiles, signal: AbortSignal | undefined): Promise<void> {
+  try {
+    const isChosen = await smallFiles.takeDue(call);
+    if (isChosen !== undefined) await DeltaTable.compact(await tableOf(call), call, isChosen);
+  } catch (error) {
+    // Another writer has changed the files, or the query is stopping.
+    if (VolleyError.is(error, "TABLE_CONFLICT") || signal?.aborted) return;
+    const message = `${METHOD} could not compact the small files of ${call.path}, and will try again later: ${(error as Error).message}`;
+    postEvent(call.context, { kind: "log", level: "warn", message });
+  }
 }

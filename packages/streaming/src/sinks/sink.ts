@@ -16,6 +16,8 @@ export interface SinkContext {
   readonly signal: AbortSignal;
   /** Whether the rows are the changes of a table: `{ key, value }`, in which a null value deletes the key. */
   readonly isTable?: boolean | undefined;
+  /** @internal Set if the rows are totals: "all" of them, or the "changed" ones, which replace those of earlier batches. */
+  readonly totals?: "all" | "changed" | undefined;
   /** @internal Whether the sink is the query's `badRecordSink`. */
   readonly isForBadRecords?: boolean | undefined;
   /** @internal Passes records that the sink cannot write to `badRecordSink`. It is undefined without such a sink. */
@@ -61,6 +63,9 @@ export function destinationOfPath(path: string | URL): string {
   return isRemote(text) ? text.replace(/\/+$/, "") : resolve(text);
 }
 
+/** What the rows of a sink mean. */
+export type SinkRole = Pick<SinkContext, "isTable" | "totals">;
+
 export interface AttachedQuery {
   awaitTermination(): Promise<void>;
   stop(): Promise<void>;
@@ -68,7 +73,7 @@ export interface AttachedQuery {
 
 export interface AttachableSink {
   readonly [DESTINATION]?: string;
-  [CHECK]?(context: VolleyContext): void;
+  [CHECK]?(context: VolleyContext, role: SinkRole): void;
   [ATTACH]?(query: AttachedQuery): void;
 }
 

@@ -1,0 +1,56 @@
+/** The commits that write no data files: restoring a version, and setting properties. */
+
+import { type DeltaCommit, type DeltaLogOptions, VolleyError } from "volley";
+import type { FileAction } from "./log-actions.js";
+import { readStateAsOf, snapshotOf } from "./snapshot.js";
+import { accessOf, defineTable, mappingMode, vectorId } from "./table-log.js";
+import { withProperties } from "./table-properties.js";
+import type { TableState } from "./table-state.js";
+import { DeltaTransaction } from "./transaction.js";
+import type { DeltaCall } from "./transaction-types.js";
+
+/** Implements `DeltaTable.restore`. The table keeps its protocol, its properties and its record of streaming batches. */
+export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Promise<DeltaCommit> {
+  const table = accessOf(call);
+  const old = await readStateAsOf(table, asOf, "statistics");
+  const transaction = new DeltaTransaction(call, { name: "RESTORE", parameters: { version: String(old.version) } });
+  await transaction.begin();
+  const current = transaction.state!;
+  if (mappingMode(old) !== mappingMode(current))
+    throw new VolleyError(
+      "FILE_UNSUPPORTED",
+      `cannot restore version ${old.version} of ${table.path}, because its column mapping has changed since. ` +
+        "Overwrite the table from a copy of that version",
+      { details: { path: table.path } },
+    );
+  const added = filesOnlyIn(old, current);
+  const { files, open } = snapshotOf(table, { ...old, files: added });
+  // This fails if a vacuum has deleted a file. With its size, one in a cloud store would not be looked up.
+  await open(files.map((file) => ({ ...file, size: 0 })));
+  const { schemaString, partitionColumns } = old.metadata;
+  return transaction.redefine(
+    defineTable(table.path, current.protocol, { ...current.metadata, schemaString, partitionColumns }),
+    Array.from(added.values(), ({ numRecords: _, ...add }) => add),
+    [...filesOnlyIn(current, old).values()],
+  );
+}
+
+function filesOnlyIn(state: TableState, other: TableState): Map<string, FileAction> {
+  return new Map(
+    [...state.files].filter(([path, add]) => {
+      const same = other.files.get(path);
+      return same === undefined || vectorId(same) !== vectorId(add);
+    }),
+  );
+}
+
+/** Implements `DeltaTable.setProperties`. */
+export async function setDeltaProperties(
+  call: DeltaCall,
+  properties: Readonly<Record<string, string>>,
+): Promise<DeltaCommit> {
+  const parameters = { properties: JSON.stringify(properties) };
+  const transaction = new DeltaTransaction(call, { name: "SET TBLPROPERTIES", parameters });
+  await transaction.begin();
+  return transaction.redefine(withProperties(transaction.state!, properties));
+}
