@@ -28,12 +28,21 @@ const SECTIONS = {
   ].map((name) => `recipes/${name}`),
   "Write functions": ["closures", "tasks", "calls", "servers", "testing"].map((name) => `guide/${name}`),
   "Read and write data": [
-    ...["files", "formats", "tables", "delta-lake", "iceberg", "schemas", "storage", "arrow"].map(
+    ...["files", "formats", "tables", "delta-lake", "delta-upkeep", "iceberg", "schemas", "storage", "arrow"].map(
       (name) => `guide/${name}`,
     ),
     "libraries/postgres",
   ],
-  Libraries: ["sql", "streaming", "streaming-kafka", "streaming-operations", "ml", "graph", "mapreduce", "consensus"].map((name) => `libraries/${name}`),
+  Libraries: [
+    "sql",
+    "streaming",
+    "streaming-kafka",
+    "streaming-operations",
+    "ml",
+    "graph",
+    "mapreduce",
+    "consensus",
+  ].map((name) => `libraries/${name}`),
   Clusters: ["cluster", "kubernetes", "spark-cluster", "slurm", "standalone"].map((name) => `clusters/${name}`),
   "Make it faster": ["tuning", "caching", "shuffle-and-memory", "web-ui", "monitoring"].map((name) => `guide/${name}`),
   Reference: ["guide/methods", "guide/CONFIG", "guide/ERRORS", "CHANGELOG", "SECURITY"],

@@ -13,7 +13,8 @@ const DELTA_SPARK = "io.delta:delta-spark_4.2_2.13:4.4.1";
 
 /** Returns the path of a Python that has the package `deltalake`. */
 export function installDeltalake(): string {
-  return join(installPython("deltalake", "deltalake", "pyarrow"), "python");
+  // Up to this version of pyarrow, `to_pandas` skips a file that lacks the bounds of a filter's column.
+  return join(installPython("deltalake-pandas", "deltalake", "pyarrow<27", "pandas"), "python");
 }
 
 /** Returns the path of a Python that has PySpark, and the class path of Delta's jars. It needs Maven and a JDK 17. */
@@ -32,6 +33,8 @@ export interface TableQuery {
   readonly table: string;
   readonly version?: number;
   readonly where?: string;
+  /** Only for deltalake: selects the ids by these filters of `to_pandas`, instead of `where`. */
+  readonly filters?: readonly (readonly [column: string, operator: string, value: unknown])[];
   readonly statements?: readonly string[];
 }
 

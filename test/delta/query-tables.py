@@ -3,7 +3,7 @@
 A query has a table, and optionally a version, a filter and statements that Spark runs first. The answers go to argv[1].out.
 """
 
-import json, os, sys
+import decimal, json, os, sys
 from table_rows import plain
 
 if len(sys.argv) > 2:
@@ -23,6 +23,10 @@ else:
 
     def answer(query, select):
         table = DeltaTable(query["table"], version=query.get("version"))
+        if "filters" in query:
+            exact = lambda value: decimal.Decimal(value["decimal"]) if isinstance(value, dict) else value
+            filters = [(column, operator, exact(value)) for column, operator, value in query["filters"]]
+            return pyarrow.Table.from_pandas(table.to_pandas(columns=["id"], filters=filters), preserve_index=False)
         return pyarrow.table(QueryBuilder().register("t", table).execute(select.replace("{t}", "t")).read_all())
 
 

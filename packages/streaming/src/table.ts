@@ -51,7 +51,7 @@ export class StreamTable<K, V> {
 
   /**
    * Starts a query that writes one `{ key, value }` for each key that a batch has changed. The value of a deleted key is
-   * null. `postgresSink` upserts the values and deletes such keys, and `kafkaSink` writes tombstones for them.
+   * null. `postgresSink` and `deltaSink` upsert the values and delete such keys, and `kafkaSink` writes tombstones.
    *
    * @throws the errors of a stream's `writeStream`, and INVALID_ARGUMENT for the output mode "complete"
    * @example await customers.writeStream({ sink: postgresSink({ url, table: "customers", key: "id" }), checkpointLocation })
