@@ -35,10 +35,12 @@ async function newTable(): Promise<string> {
 function onNextCommit(intercept: (create: () => Promise<boolean>, text: string) => Promise<boolean>): void {
   const files = fileSystem(vc);
   const original = files.directory.bind(files);
+  let isDone = false;
   const spy = vi.spyOn(files, "directory").mockImplementation((path) => {
     const directory = original(path);
     const create = (name: string, bytes: Uint8Array) => {
-      if (!name.startsWith("_delta_log/")) return directory.create(name, bytes);
+      if (isDone || !name.startsWith("_delta_log/")) return directory.create(name, bytes);
+      isDone = true;
       spy.mockRestore();
       return intercept(() => directory.create(name, bytes), Buffer.from(bytes).toString());
     };
