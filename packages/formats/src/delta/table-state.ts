@@ -38,6 +38,8 @@ export interface TableState extends TableDefinition {
   readonly txns: ReadonlyMap<string, Txn>;
   /** The file of the log that has this version. While it is unchanged, the table has not been replaced. */
   readonly anchor: InputFile;
+  /** The checkpoint or the first commit from which the state was built. */
+  readonly origin: InputFile;
 }
 
 const contextToStates = new WeakMap<VolleyContext, Map<string, TableState>>();
@@ -96,7 +98,8 @@ export async function readTableState(
   wanted: number,
 ): Promise<TableState> {
   const { actions, sources, ...definition } = await readTableLog(table, listed, detail, wanted);
-  return { ...definition, ...replay(table, actions), anchor: sources.at(-1)! };
+  const origin = sources.find(({ path }) => !path.includes("/_sidecars/")) ?? sources[0]!;
+  return { ...definition, ...replay(table, actions), origin, anchor: sources.at(-1)! };
 }
 
 /** Applies the commits up to `version`. Returns undefined if the log does not continue that of the state. */
@@ -109,7 +112,8 @@ async function advance(
 ): Promise<TableState | undefined> {
   const { path } = table;
   const count = version - state.version;
-  if (count < 0 || count > APPLIED_COMMITS_MAX || !(await isUnchanged(table, state.anchor))) return undefined;
+  if (count < 0 || count > APPLIED_COMMITS_MAX) return undefined;
+  if (!(await isUnchanged(table, state.anchor)) || !(await isUnchanged(table, state.origin))) return undefined;
   if (count === 0) return state;
   const names = Array.from({ length: count }, (_, index) => logName(state.version + 1 + index));
   const present = new Set(listed);
@@ -122,7 +126,7 @@ async function advance(
   const metadata = actions.findLast((action) => action.metaData)?.metaData ?? state.metadata;
   const isSame = protocol === state.protocol && metadata === state.metadata;
   const definition = isSame ? state : defineTable(path, protocol, metadata);
-  return { ...definition, ...replay(table, actions, state), version, anchor: commits.at(-1)! };
+  return { ...definition, ...replay(table, actions, state), version, origin: state.origin, anchor: commits.at(-1)! };
 }
 
 function replay({ path }: TableAccess, actions: readonly Action[], before?: TableState) {
