@@ -5,9 +5,6 @@ import type { Aggregator } from "../tasks/kernel.js";
 import { LOSSES } from "./losses.js";
 import type { BoostedBlock, BoostingPlan, Iteration } from "./plan.js";
 
-/** As in Spark, `validationTol` is a share of at least this loss. */
-const MIN_REFERENCE_LOSS = 0.01;
-
 export interface Progress {
   readonly iterationCount: number;
   /** The last iteration that was an improvement, from 1. Without validation rows, every iteration is one. */
@@ -21,7 +18,7 @@ export function advance(progress: Progress, { validationLoss }: Iteration, plan:
   const iterationCount = progress.iterationCount + 1;
   const isBetter =
     !plan.hasValidation ||
-    progress.bestLoss - validationLoss > plan.validationTol * Math.max(validationLoss, MIN_REFERENCE_LOSS);
+    progress.bestLoss - validationLoss > plan.validationTol * validationLoss;
   return isBetter
     ? { iterationCount, bestIteration: iterationCount, bestLoss: validationLoss }
     : { ...progress, iterationCount };

@@ -17,6 +17,8 @@ export interface ClusteringEvaluatorParams<
 > {
   /** The only metric is "silhouette". */
   readonly metricName?: "silhouette" | undefined;
+  /** Under the cosine, a zero vector is INVALID_DATA. Default: "squaredEuclidean". */
+  readonly distanceMeasure?: "squaredEuclidean" | "cosine" | undefined;
   /** The column of points. Default: "features". */
   readonly featuresCol?: Features | undefined;
   /** The column of cluster indices. Default: "prediction". */
@@ -28,6 +30,7 @@ export interface ClusteringEvaluatorParams<
 const PARAMS = {
   weightCol,
   metricName: z.literal("silhouette").default("silhouette"),
+  distanceMeasure: z.enum(["squaredEuclidean", "cosine"]).default("squaredEuclidean"),
   featuresCol: learnerColumns.featuresCol,
   predictionCol: learnerColumns.predictionCol,
 };
@@ -43,8 +46,8 @@ interface Cluster {
 }
 
 /**
- * Measures the mean silhouette with squared Euclidean distances, from -1 to 1. It takes linear time, and needs at least
- * two clusters.
+ * Measures the mean silhouette with squared Euclidean or cosine distances, from -1 to 1. It takes linear time, and needs
+ * at least two clusters.
  *
  * @example await clusteringEvaluator().evaluate(model.transform(points))
  * @see Spark's ClusteringEvaluator
@@ -56,13 +59,15 @@ export function clusteringEvaluator<
 >(
   params?: ClusteringEvaluatorParams<Features, Prediction, Weight>,
 ): NoInfer<Evaluator<Column<Features, VectorLike> & Column<Prediction | Weight, Numeric>>> {
-  const { featuresCol, predictionCol, weightCol } = parseParams("clusteringEvaluator", params, PARAMS);
+  const { featuresCol, predictionCol, weightCol, distanceMeasure } = parseParams("clusteringEvaluator", params, PARAMS);
   return createEvaluator("clusteringEvaluator", true, async (run, rows) => {
     const dataset = await cacheCompactDataset(run, rows, {
       featuresCol,
       weightCol,
       labelCol: predictionCol,
       maxClasses: MAX_CLASSES,
+      // The squared distance of unit vectors is twice their cosine distance, and the silhouette is a ratio.
+      isNormalized: distanceMeasure === "cosine",
     });
     const { blocks, classCounts, weight } = dataset;
     if (classCounts.filter((size) => size > 0).length === 1)

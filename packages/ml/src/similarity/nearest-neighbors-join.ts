@@ -4,10 +4,10 @@ import { RDD, TaskContext, VolleyError } from "volley";
 import { type Batch, mapBatchesAsync, replicate } from "volley/extend";
 import { z } from "zod";
 import type { VectorLike } from "../data/vector.js";
-import { forEachCandidate, meanOf, packTile, squaredDistanceAt, type Tile } from "../math/tile-product.js";
+import { forEachCandidate, meanOf, packTile, type Tile } from "../math/tile-product.js";
 import { column, parseParams } from "../model/schemas.js";
 import { applyKernel, withArgs } from "../tasks/kernel.js";
-import { bytesOf, packRowTiles, type RowTile, requireSameSize, rowsOf, TileStore } from "./row-tiles.js";
+import { bytesOf, packRowTiles, type RowTile, requireSameSize, rowsOf, squaredDistanceOf, TileStore } from "./row-tiles.js";
 
 /** The parameters of `nearestNeighborsJoin`. Give `k`, `maxDistance` or both. */
 export interface NearestNeighborsParams<Input extends string> {
@@ -34,11 +34,16 @@ type Settings = z.output<z.ZodObject<typeof PARAMS>>;
 const MEMORY_SHARE = 0.25;
 /** The estimated size of a `Neighbor`. */
 const NEIGHBOR_BYTES = 80;
+/** Scaling vectors to the length 1 moves them by less than this, so smaller differences of their distances are ties. */
+const UNIT_VECTOR_ERROR = 1e-12;
+/** The digits of a cosine distance that the scaling leaves intact. */
+const COSINE_DIGITS = 14;
 
 /** A tile of queries during the search. */
 interface Queries {
   readonly tile: RowTile;
-  readonly packed: Tile;
+  /** Undefined for sparse vectors. */
+  readonly packed: Tile | undefined;
   /** For each query, the squared distance beyond which items are of no interest. */
   readonly limits: Float64Array;
   /** The nearest items of each query so far. With `k`, they are in ascending order of distance. */
@@ -118,13 +123,15 @@ function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings
   const { signal } = TaskContext.get()!;
   const first = tiles[0]!;
   for (const tile of tiles) requireSameSize(first, tile, inputCol);
-  const origin = meanOf(first.values, first.size);
-  // The margin covers rounding. Each pair is checked against `maxDistance` itself.
-  const limit = (distanceMeasure === "cosine" ? 2 * maxDistance : maxDistance ** 2) * (1 + 1e-9);
+  const dense = tiles.find(({ sparse }) => sparse === undefined);
+  const origin = dense && meanOf(dense.values, dense.size);
+  const pack = ({ values, sparse }: RowTile) => (origin && sparse === undefined ? packTile(values, origin) : undefined);
+  // The margin covers the rounding of the square. A Euclidean distance is then checked against `maxDistance` itself.
+  const limit = distanceMeasure === "cosine" ? withRounding(2 * maxDistance) : maxDistance ** 2 * (1 + 1e-9);
   const group = tiles.map(
     (tile): Queries => ({
       tile,
-      packed: packTile(tile.values, origin),
+      packed: pack(tile),
       limits: new Float64Array(tile.count).fill(limit),
       neighbors: Array.from({ length: tile.count }, () => []),
     }),
@@ -132,7 +139,7 @@ function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings
   for (let itemTile = 0; itemTile < items.tileCount; itemTile++) {
     const tile = items.get(itemTile);
     requireSameSize(first, tile, inputCol);
-    const packed = packTile(tile.values, origin);
+    const packed = pack(tile);
     let rows: unknown[] | undefined;
     for (const queries of group) {
       signal.throwIfAborted();
@@ -152,31 +159,36 @@ function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings
 }
 
 /** Adds the items of a tile to the neighbors of the queries. Items arrive in order, so the earlier one wins a tie. */
-function compare(
-  queries: Queries,
-  { values, size }: RowTile,
-  packed: Tile,
-  itemTile: number,
-  settings: Settings,
-): void {
+function compare(queries: Queries, items: RowTile, packed: Tile | undefined, itemTile: number, settings: Settings) {
   const { k, maxDistance = Infinity } = settings;
-  const { limits } = queries;
-  forEachCandidate(queries.packed, packed, limits, k === 1, (query, item) => {
-    const squared = squaredDistanceAt(queries.tile.values, query * size, values, item * size, size);
-    if (squared > limits[query]! || distanceOf(squared, settings) > maxDistance) return;
+  const isCosine = settings.distanceMeasure === "cosine";
+  const { limits, tile } = queries;
+  const visit = (query: number, item: number) => {
+    const squared = squaredDistanceOf(tile, query, items, item);
+    if (squared > limits[query]! || (!isCosine && Math.sqrt(squared) > maxDistance)) return;
     const neighbors = queries.neighbors[query]!;
+    const tied = isCosine ? withRounding(squared) : squared;
     let position = neighbors.length;
-    if (k !== undefined) while (position > 0 && neighbors[position - 1]!.squared > squared) position--;
+    if (k !== undefined) while (position > 0 && neighbors[position - 1]!.squared > tied) position--;
     neighbors.splice(position, 0, { queries, query, itemTile, item, squared });
     if (k === undefined || neighbors.length < k) return;
     neighbors.length = k;
     limits[query] = neighbors[k - 1]!.squared;
-  });
+  };
+  if (queries.packed && packed) forEachCandidate(queries.packed, packed, limits, k === 1 && !isCosine, visit);
+  else for (let query = 0; query < tile.count; query++) for (let item = 0; item < items.count; item++) visit(query, item);
 }
 
-/** The cosine distance of unit vectors is half of their squared distance, which is exactly 0 if they are equal. */
-function distanceOf(squared: number, { distanceMeasure }: Settings): number {
-  return distanceMeasure === "cosine" ? Math.min(2, squared / 2) : Math.sqrt(squared);
+/** Returns the largest squared distance of unit vectors that may differ from `squared` only by rounding. */
+function withRounding(squared: number): number {
+  return (Math.sqrt(squared) + UNIT_VECTOR_ERROR) ** 2;
+}
+
+/** The cosine distance of unit vectors is half of their squared distance. */
+function distanceOf(squared: number, { distanceMeasure, maxDistance = Infinity }: Settings): number {
+  if (distanceMeasure === "euclidean") return Math.sqrt(squared);
+  if (squared <= withRounding(0)) return 0;
+  return Math.min(2, maxDistance, Number((squared / 2).toPrecision(COSINE_DIGITS)));
 }
 
 function toPair({ queries, query, item, squared }: Neighbor, itemRows: readonly unknown[], settings: Settings): object {

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { TaskContext, VolleyError } from "volley";
 import { type Batch, deserialize, estimateSize, serialize, showValue } from "volley/extend";
 import { columnError, directionOf, readVector } from "../data/columns.js";
-import { isSparse, sizeOf, toArray, type Vector } from "../data/vector.js";
-import { rowsPerTile } from "../math/tile-product.js";
+import { forEachNonZero, isSparse, sizeOf, toArray, type Vector } from "../data/vector.js";
+import { rowsPerTile, squaredDistanceAt } from "../math/tile-product.js";
 import type { Consumer } from "../tasks/kernel.js";
 
 export interface RowTile {
@@ -15,8 +15,10 @@ export interface RowTile {
   readonly start: number;
   readonly count: number;
   readonly size: number;
-  /** One vector after another. For the cosine, they have the length 1. */
+  /** The stored elements of one vector after another. For the cosine, the vectors have the length 1. */
   readonly values: Float64Array;
+  /** Set if zeros are left out: the index of each value in its vector, and where each vector starts and the last ends. */
+  readonly sparse?: { readonly indices: Int32Array; readonly starts: Int32Array };
   /** The rows stay serialized if possible, because a task needs only those that it has matched. */
   readonly rows: Uint8Array | unknown[];
 }
@@ -26,6 +28,8 @@ const MAX_ROW_BYTES = 2 << 20;
 /** With a large `k`, a tile has fewer rows, so that its queries have about this many neighbors between them. */
 const MAX_NEIGHBORS = 1 << 16;
 const MIN_ROWS = 16;
+/** With a larger share of stored elements, multiplying dense tiles is faster than merging sparse vectors. */
+const MAX_SPARSE_SHARE = 1 / 32;
 /** The square of a larger difference could overflow. */
 const MAX_ELEMENT = 1e150;
 
@@ -42,23 +46,19 @@ export function packRowTiles(
   const vectors: Vector[] = [];
   const maxRows = Math.max(MAX_NEIGHBORS / k, MIN_ROWS);
   let size: number | undefined;
-  let [start, bytes] = [0, 0];
+  let [start, bytes, stored] = [0, 0, 0];
   const flush = () => {
     const count = rows.length;
     if (size === undefined || count === 0) return;
-    const values = new Float64Array(count * size);
-    for (const [index, vector] of vectors.splice(0).entries())
-      values.set(isSparse(vector) ? toArray(vector) : vector, index * size);
-    for (let at = 0; at < values.length; at++)
-      if (Math.abs(values[at]!) > MAX_ELEMENT)
-        throw columnError(
-          inputCol,
-          `has ${values[at]}, whose square overflows`,
-          rows[Math.floor(at / size)],
-          "rescale it",
-        );
-    emit({ partition, start, count, size, values, rows: trySerialize(rows.splice(0)) });
-    [start, bytes] = [start + count, 0];
+    const packed = stored <= MAX_SPARSE_SHARE * count * size ? packSparse(vectors) : packDense(vectors, size);
+    const at = packed.values.findIndex((value) => Math.abs(value) > MAX_ELEMENT);
+    if (at >= 0) {
+      const row = packed.sparse?.starts.findLastIndex((first) => first <= at) ?? Math.floor(at / size);
+      throw columnError(inputCol, `has ${packed.values[at]}, whose square overflows`, rows[row], "rescale it");
+    }
+    emit({ partition, start, count, size, ...packed, rows: trySerialize(rows.splice(0)) });
+    vectors.length = 0;
+    [start, bytes, stored] = [start + count, 0, 0];
   };
   return {
     add(row) {
@@ -67,10 +67,55 @@ export function packRowTiles(
       if (size === 0) throw columnError(inputCol, "has an empty vector", row, "drop such rows with filter");
       vectors.push(distanceMeasure === "cosine" ? directionOf(vector, inputCol, row) : vector);
       bytes += estimateSize(row);
-      if (rows.push(row) >= Math.min(rowsPerTile(size), maxRows) || bytes >= MAX_ROW_BYTES) flush();
+      stored += isSparse(vector) ? vector.values.length : size;
+      rows.push(row);
+      const width = Math.min(size, stored / rows.length / MAX_SPARSE_SHARE);
+      if (rows.length >= Math.min(rowsPerTile(width), maxRows) || bytes >= MAX_ROW_BYTES) flush();
     },
     end: flush,
   };
+}
+
+function packDense(vectors: readonly Vector[], size: number): Pick<RowTile, "values" | "sparse"> {
+  const values = new Float64Array(vectors.length * size);
+  for (const [index, vector] of vectors.entries())
+    values.set(isSparse(vector) ? toArray(vector) : vector, index * size);
+  return { values };
+}
+
+function packSparse(vectors: readonly Vector[]): Pick<RowTile, "values" | "sparse"> {
+  const values: number[] = [];
+  const indices: number[] = [];
+  const starts = new Int32Array(vectors.length + 1);
+  for (const [row, vector] of vectors.entries()) {
+    forEachNonZero(vector, (index, value) => {
+      indices.push(index);
+      values.push(value);
+    });
+    starts[row + 1] = values.length;
+  }
+  return { values: Float64Array.from(values), sparse: { indices: Int32Array.from(indices), starts } };
+}
+
+/** Returns the squared distance of two vectors, in time that is linear in their stored elements. */
+export function squaredDistanceOf(a: RowTile, aRow: number, b: RowTile, bRow: number): number {
+  const { size } = a;
+  const aStart = a.sparse?.starts[aRow] ?? aRow * size;
+  const bStart = b.sparse?.starts[bRow] ?? bRow * size;
+  if (a.sparse === undefined && b.sparse === undefined)
+    return squaredDistanceAt(a.values, aStart, b.values, bStart, size);
+  const aEnd = a.sparse?.starts[aRow + 1] ?? aStart + size;
+  const bEnd = b.sparse?.starts[bRow + 1] ?? bStart + size;
+  let total = 0;
+  for (let i = aStart, j = bStart; i < aEnd || j < bEnd; ) {
+    const aIndex = i < aEnd ? (a.sparse?.indices[i] ?? i - aStart) : size;
+    const bIndex = j < bEnd ? (b.sparse?.indices[j] ?? j - bStart) : size;
+    let difference = 0;
+    if (aIndex <= bIndex) difference += a.values[i++]!;
+    if (bIndex <= aIndex) difference -= b.values[j++]!;
+    total += difference * difference;
+  }
+  return total;
 }
 
 function trySerialize(rows: unknown[]): Uint8Array | unknown[] {
@@ -87,8 +132,8 @@ export function rowsOf({ rows }: RowTile): unknown[] {
   return Array.isArray(rows) ? rows : (deserialize(rows) as unknown[]);
 }
 
-export function bytesOf({ values, rows }: RowTile): number {
-  return values.byteLength + (Array.isArray(rows) ? estimateSize(rows) : rows.byteLength);
+export function bytesOf({ values, sparse, rows }: RowTile): number {
+  return values.byteLength + (sparse?.indices.byteLength ?? 0) + (Array.isArray(rows) ? estimateSize(rows) : rows.byteLength);
 }
 
 /** The error shows a row of each tile, because either may be the wrong one. */

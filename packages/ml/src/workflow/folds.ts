@@ -27,7 +27,9 @@ type Counts = Map<string, number>;
 export async function assignFolds(run: FitRun, rows: RDD<unknown>, rule: FoldRule): Promise<RDD<Assigned>> {
   const { stratifyCol } = rule;
   if (stratifyCol === undefined) return run.persist(applyKernel(run.name, rows, assignIndependently, rule));
-  const counts = await aggregatePartitions(run, run.persist(rows), classCounts, stratifyCol).collect(run.action);
+  // Both passes must see the same rows. They are held in an RDD of the run's own, because the input is the user's.
+  const held = run.persist(applyKernel(run.name, rows, passOn, undefined));
+  const counts = await aggregatePartitions(run, held, classCounts, stratifyCol).collect(run.action);
   // The rows are numbered class after class, and within a class partition after partition.
   const next: Counts = new Map();
   let total = 0;
@@ -40,7 +42,11 @@ export async function assignFolds(run: FitRun, rows: RDD<unknown>, rule: FoldRul
     mergeCounts(next, ofPartition);
     return own;
   });
-  return run.persist(applyKernel(run.name, rows, assignByClass, { ...rule, stratifyCol, ranges }));
+  return run.persist(applyKernel(run.name, held, assignByClass, { ...rule, stratifyCol, ranges }));
+}
+
+function passOn(_: undefined, emit: (row: unknown) => void): Consumer<unknown> {
+  return { add: emit };
 }
 
 function assignIndependently(

@@ -5,7 +5,7 @@
 
 import type { DuckDBConnection, DuckDBInstance, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { BASE_SETTINGS, duckdb, planningError } from "../base/duckdb.js";
+import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, planningError } from "../base/duckdb.js";
 import { quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
@@ -47,6 +47,7 @@ async function createDatabase(): Promise<Database> {
   await connection.run(
     `SET disabled_optimizers = '${DISABLED_OPTIMIZERS.join(",")}'; SET enable_external_access = false`,
   );
+  await connection.run(CORRECTED_FUNCTIONS);
   connection.registerTableFunction(
     api.DuckDBTableFunction.create({
       name: TABLE_FUNCTION,

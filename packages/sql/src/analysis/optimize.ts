@@ -7,6 +7,7 @@ import type { LogicalPlan } from "../logical/nodes.js";
 import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
 import type { Parameters } from "../types/parameters.js";
 import type { Analyzer } from "./analyzer.js";
+import { pinFunctionFilters } from "./pin-function-filters.js";
 import { withSaltedUuids } from "./unique-ids.js";
 
 export interface QueryToOptimize {
@@ -20,7 +21,8 @@ export interface QueryToOptimize {
 }
 
 export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Promise<LogicalPlan> {
-  const { sql, parameters, width, names, columnsOfTable } = query;
+  const { parameters, width, names, columnsOfTable } = query;
+  const sql = await pinFunctionFilters(analyzer, query.sql);
   let builder = new PlanBuilder(names, analyzer.functions);
   let plan: LogicalPlan;
   try {

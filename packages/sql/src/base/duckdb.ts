@@ -17,6 +17,21 @@ export const BASE_SETTINGS = {
   enable_external_file_cache: "false",
 } as const;
 
+const TRUNCATED = "system.main.date_trunc(part, value)";
+const IS_BELOW_A_DAY = "system.main.date_trunc(part, TIMESTAMP '2000-01-01 23:59:59') > TIMESTAMP '2000-01-01'";
+
+/**
+ * The statements that prepare an instance for queries. DuckDB turns a comparison of `date_trunc` into a range of its
+ * argument, which is wrong for a DATE and a part below a day. There, `greatest` hides the call from that rule. The
+ * condition is constant, so all other calls are optimized as before.
+ */
+export const CORRECTED_FUNCTIONS = ["date_trunc", "datetrunc"]
+  .map(
+    (name) => `CREATE MACRO ${name}(part, value) AS
+      CASE WHEN typeof(value) = 'DATE' AND ${IS_BELOW_A_DAY} THEN greatest(${TRUNCATED}) ELSE ${TRUNCATED} END`,
+  )
+  .join("; ");
+
 /** Begins the text of a call of `error()` by which a generated query rejects a row with INVALID_DATA. */
 export const INVALID_DATA_MARK = "[INVALID_DATA] ";
 

@@ -63,8 +63,6 @@ export interface QueryNode {
   inputs?(builder: QueryBuilder): readonly QueryNode[] | Promise<readonly QueryNode[]>;
   /** Whether the inputs get a plan of their own, which cannot read the common tables of the query around it. */
   readonly plansInputsApart?: boolean;
-  /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy for both. */
-  copyOf?: QueryNode;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
@@ -110,7 +108,7 @@ export class QueryBuilder {
       if (this.#inProgress.has(node)) throw new VolleyError("SQL_ANALYSIS", "a view refers to itself");
       this.#inProgress.add(node);
       this.#reused ??= await reusedNodes(node, this);
-      const { cached } = this.#reused.copies.get(node) ?? node;
+      const { cached } = node;
       this.#readsCache ||= useCache && cached !== undefined;
       const table = useCache ? await cached?.(this) : undefined;
       let resolved = table === undefined ? await node.build(this) : await this.table(table);

@@ -6,7 +6,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import type { DuckDBConnection, DuckDBInstance, DuckDBPreparedStatement, DuckDBResult } from "@duckdb/node-api";
 import { TaskContext, VolleyError } from "volley";
 import { deferTermination } from "volley/extend";
-import { BASE_SETTINGS, duckdb, parseError } from "../base/duckdb.js";
+import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, parseError } from "../base/duckdb.js";
 import { FALSE_PARAMETER, quoteString } from "../base/sql-text.js";
 import type { Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
@@ -57,6 +57,9 @@ async function startKernel(task: TaskContext): Promise<Kernel> {
     // Files are local, and reading ahead would fetch row groups that a limit or a filter skips.
     read_ahead_depth: "0",
   });
+  const connection = await instance.connect();
+  await connection.run(CORRECTED_FUNCTIONS);
+  connection.closeSync();
   return { instance, slots: 1, connections: 0, pathToVersion: new Map() };
 }
 
