@@ -61,3 +61,18 @@ it("loads a model whose first tree has the weight 1, and which has no intercepts
   const predict = modelFromJSON({ format: "volley-ml", version: 1, model }).toFunction();
   expect(differences(predict({ features: [1] }).rawPrediction, [-1.1, 1.1], 1e-12)).toEqual([]);
 });
+
+it("stops at the same tree whatever the unit of the label", async () => {
+  const treeCount = async (unit: number) => {
+    const rows = Array.from({ length: 300 }, (_, id) => ({
+      features: [id % 10],
+      label: unit * ((id % 10) + Math.cos(id)),
+      isHeld: id % 3 === 0,
+    }));
+    const stage = gbtRegressor({ validationIndicatorCol: "isHeld", validationTol: 0.05, stepSize: 0.5, patience: 1 });
+    return (await stage.fit(context().parallelize(rows, 1))).numTrees;
+  };
+  const count = await treeCount(1);
+  expect(count).toBeGreaterThan(1);
+  expect(await treeCount(2 ** -12)).toBe(count);
+});

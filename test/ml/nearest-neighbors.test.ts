@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { kMeans, modelFromJSON, nearestNeighborsJoin } from "volley/ml";
-import { differences, errorWith, useContext } from "./kit.ts";
+import { clusteringEvaluator, kMeans, modelFromJSON, nearestNeighborsJoin, toArray, type Vector } from "volley/ml";
+import { differences, errorWith, toSparse, useContext } from "./kit.ts";
 
 const context = useContext();
 const rows = Array.from({ length: 600 }, (_, id) => ({
@@ -91,4 +91,62 @@ it("k-means with the cosine distance clusters directions, whatever their lengths
   await expect(stage.fit(context().parallelize([zero]))).rejects.toEqual(
     errorWith("INVALID_DATA", "zero vector", "wrong"),
   );
+});
+
+it.each(["cosine", "euclidean"] as const)(
+  "compares sparse vectors by their stored values: %s",
+  async (distanceMeasure) => {
+    const stored = rows.slice(0, 40).map(({ id, v }) => ({ id, v: Array.from(v, (x, at) => ((id + at) % 3 ? x : 0)) }));
+    const spread = (size: number, isSparse: (id: number) => boolean) =>
+      stored.map(({ id, v }) => {
+        const { indices, values } = toSparse(v);
+        return { id, v: isSparse(id) ? { size, indices, values } : toArray({ size, indices, values }) };
+      });
+    const pairs = async (points: { id: number; v: Vector }[]) => {
+      const side = context().parallelize(points, 2);
+      const found = await nearestNeighborsJoin(side, side, { inputCol: "v", k: 3, distanceMeasure }).collect();
+      return found
+        .map(({ datasetA, datasetB, distCol }) => `${datasetA.id} ${datasetB.id} ${distCol.toFixed(9)}`)
+        .sort();
+    };
+    const expected = await pairs(stored);
+    // Dense copies of these would take 8 GB each.
+    expect(await pairs(spread(2 ** 30, () => true))).toEqual(expected);
+    expect(await pairs(spread(1000, (id) => id < 20))).toEqual(expected);
+  },
+);
+
+it("keeps the limit and the order of ties under the cosine, despite rounding", async () => {
+  const sets = Array.from({ length: 127 }, (_, id) => ({
+    id,
+    v: Array.from({ length: 7 }, (_, at) => ((id + 1) >> at) & 1),
+  }));
+  const side = context().parallelize(sets, 2);
+  const shared = (a: number[], b: number[]) => a.filter((x, at) => x * b[at]! > 0).length;
+  // A ratio of small integers, so equal similarities are equal numbers.
+  const squaredCosine = (a: number[], b: number[]) => shared(a, b) ** 2 / (shared(a, a) * shared(b, b));
+  const expected = sets.flatMap((a) =>
+    sets
+      .filter((b) => squaredCosine(a.v, b.v) >= 0.25)
+      .sort((x, y) => squaredCosine(a.v, y.v) - squaredCosine(a.v, x.v))
+      .slice(0, 50)
+      .map((b) => `${a.id} ${b.id}`),
+  );
+  const found = await nearestNeighborsJoin(side, side, { inputCol: "v", k: 50, maxDistance: 0.5 }).collect();
+  expect(found.map(({ datasetA, datasetB }) => `${datasetA.id} ${datasetB.id}`).sort()).toEqual(expected.sort());
+});
+
+it("measures the silhouette under the cosine", async () => {
+  const points = rows.slice(0, 30).map(({ id, v }) => ({ features: v.map((x) => x * (id + 1)), prediction: id % 2 }));
+  const scores = points.map((a) => {
+    const [inside, outside] = [true, false].map((isOwn) => {
+      const others = points.filter((b) => b !== a && (b.prediction === a.prediction) === isOwn);
+      return others.reduce((sum, b) => sum + DISTANCES.cosine(a.features, b.features), 0) / others.length;
+    });
+    return (outside! - inside!) / Math.max(inside!, outside!);
+  });
+  const silhouette = await clusteringEvaluator({ distanceMeasure: "cosine" }).evaluate(
+    context().parallelize(points, 2),
+  );
+  expect(silhouette).toBeCloseTo(scores.reduce((a, b) => a + b) / points.length, 9);
 });

@@ -93,6 +93,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
   json: [
     ...READ,
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
+    { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
   ],
   parquet: [...READ_COLUMNS, { options: { mergeSchema: true } }],
   arrow: READ_COLUMNS,

@@ -31,6 +31,7 @@ export const COLUMNS: readonly RouteColumn[] = [
   column("UBIGINT", z.bigint().meta({ stored: "uint64" }), "18446744073709551615", "1"),
   column("FLOAT", z.number().meta({ stored: "float32" }), "0.5", "-1024.25"),
   column("DOUBLE", z.number(), "0.30000000000000004", "1e300", "5e-324", "3"),
+  column("DOUBLE", z.number(), "'nan'", "'-inf'", "0.5"),
   column("DECIMAL(10,2)", decimal(10, 2), "19.99", "-0.5", "12"),
   { ...column("DECIMAL(38,18)", decimal(38, 18), "'1234567890.123456789012345678'", "1"), warning: /decimals/ },
   column("VARCHAR", z.string(), `'東京😀 "a",' || chr(10) || '\\'`, "'007'", "'a;b|c'", "' x '"),
@@ -110,9 +111,30 @@ export const DIFFERENCES: readonly Difference[] = [
       (hop.hasSchema || readsWithSql(hop) !== writesWithSql(hop) || !["parquet", "arrow"].includes(hop.to)),
   },
   {
-    where: "Bytes and maps in CSV and JSON",
-    what: "RDDs and zod schemas use base64 and arrays of pairs. SQL without a zod schema uses DuckDB's `\\xFF` and objects.",
+    where: "Maps in CSV and JSON",
+    what: "RDDs and zod schemas use arrays of pairs. SQL without a zod schema uses objects.",
     changes: "form",
-    applies: (type, hop) => /BLOB|MAP/.test(type) && isText(hop.to),
+    applies: (type, hop) => /MAP/.test(type) && isText(hop.to),
   },
+];
+
+/** Text whose shape changes after the rows from which types are inferred: the usual value, and a late one, as JSON. */
+export const SHAPE_CHANGES: readonly (readonly [usual: string, late: string])[] = [
+  ["null", "12.5"],
+  ['{"a":1,"b":null}', '{"a":1,"b":"x"}'],
+  ["[null]", "[7]"],
+  ["94110", '"02134"'],
+  ["94110", '"+4930"'],
+  ["[1]", '["0x1F"]'],
+  ["7", "7.5"],
+  ["1.5", '"007"'],
+  ["1.5", "89445001021983048201"],
+  ["1.5", "1234567890.123456789012345678"],
+  ['{"a":[1.5]}', '{"a":[1234567890.123456789012345678]}'],
+  ['"x"', "1234567890.123456789012345678"],
+  ["true", "5"],
+  ['"2026-01-05"', '"2026-01-05 10:30:00"'],
+  ['"2026-01-05 10:30:00"', '"2026-01-05 10:30:00+02:00"'],
+  ['"2026-01-05 10:30:00"', '"2026-01-05 10:30:00.123456789"'],
+  ['"10:30:00"', '"10:30:00+02"'],
 ];

@@ -3,13 +3,23 @@
  * writes the first files and judges the result of each hop. ROUTES_SEEDS, such as "1-500" or "17", selects the programs.
  */
 
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { z } from "zod";
 import { startFixture } from "../formats/kit.ts";
-import { COLUMNS, DIFFERENCES, type Format, type Hop, isText, type Route, type RouteColumn } from "./route-columns.ts";
+import {
+  COLUMNS,
+  DIFFERENCES,
+  type Format,
+  type Hop,
+  isText,
+  type Route,
+  type RouteColumn,
+  SHAPE_CHANGES,
+} from "./route-columns.ts";
 import { startRoutes } from "./routes.ts";
 
 const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-25").split("-").map(Number);
@@ -104,6 +114,18 @@ async function writeFirstFile(columns: readonly RouteColumn[]): Promise<string> 
   return path;
 }
 
+function linesIn(directory: string): string[] {
+  const names = readdirSync(directory, { recursive: true, encoding: "utf8" });
+  return names
+    .filter((name) => /(^|\/)part-[^/]*$/.test(name))
+    .flatMap((name) => {
+      const bytes = readFileSync(`${directory}/${name}`);
+      return String(name.endsWith(".gz") ? gunzipSync(bytes) : bytes)
+        .split("\n")
+        .filter(Boolean);
+    });
+}
+
 /** A value that a route cannot hold may fail the action. */
 const REFUSALS = /^(INVALID_DATA|SQL_UNSAFE_INTEGER|INVALID_ARGUMENT .*cannot store)/;
 const refused: string[] = [];
@@ -129,6 +151,8 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       return;
     }
     path = target;
+    // DuckDB also accepts NaN, which strict parsers do not.
+    if (hop.to === "json") for (const line of linesIn(path)) expect(() => JSON.parse(line), program).not.toThrow();
     const table = await tableOf(path, hop, ["id", ...names]);
     expect(await query(`SELECT count(*)::INTEGER FROM ${table}`), program).toEqual([[ROWS]]);
     for (const [at, { type, warning }] of columns.entries()) {
@@ -138,10 +162,17 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       const subject = `${type} after hop ${index + 1} of ${program}`;
       if (!isText(hop.to) && !changed.has("type"))
         expect.soft(await query(`SELECT DISTINCT typeof(c${at}) FROM ${table}`), subject).toEqual([[type]]);
-      if (warnings.some((message) => warning?.test(message))) continue;
+      // A warning of an earlier program does not excuse a hop whose values stay in DuckDB.
+      const staysInSql = hop.route === "DataFrame" && !hop.hasSchema;
+      if (!staysInSql && warnings.some((message) => warning?.test(message))) changed.add("warned");
+      if (changed.has("warned")) continue;
       const isJson = hop.to === "json" && /\[\]|STRUCT/.test(type);
+      // Bytes that have passed through a text file without a schema are still in base64.
+      const bytes = `CASE WHEN typeof(c${at}) = 'BLOB' THEN c${at}::BLOB ELSE from_base64(c${at}::VARCHAR) END`;
       const values = (from: string, cast = "") =>
-        query(`SELECT CAST(TRY_CAST(c${at}${cast} AS ${type}) AS VARCHAR) FROM ${from} ORDER BY id`);
+        query(
+          `SELECT CAST(TRY_CAST(${type === "BLOB" ? bytes : `c${at}${cast}`} AS ${type}) AS VARCHAR) FROM ${from} ORDER BY id`,
+        );
       expect.soft(await values(table, isJson ? "::JSON" : ""), subject).toEqual(await values("original"));
       if (hop.to === "json" && /^U?BIGINT$/.test(type) && !changed.has("type")) {
         const objects = `read_json_objects('${path}/**/*.json*')`;
@@ -150,6 +181,29 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       }
     }
   }
+});
+
+/** More files than any sample has. */
+const USUAL_FILES = 33;
+const lateValues = SHAPE_CHANGES.flatMap(([usual, late]) =>
+  (/^[[{]/.test(usual) ? (["json"] as const) : (["json", "csv"] as const)).map((format) => ({ format, usual, late })),
+);
+
+it.each(lateValues)("$format keeps $late after $usual, or says where it is", async ({ format, usual, late }) => {
+  const [path, target] = [newPath(), newPath()];
+  const field = (json: string) => (format === "json" ? json : json.replace(/^null$|"/g, ""));
+  const record = (id: number, value: string) =>
+    format === "json" ? `{"id":${id},"v":${value}}` : `${id},${field(value)}`;
+  const top = format === "json" ? "" : "id,v";
+  mkdirSync(path);
+  for (let file = 0; file < USUAL_FILES; file++) writeFileSync(`${path}/a${file}`, `${top}\n${record(0, usual)}\n`);
+  writeFileSync(`${path}/late`, `${top}\n${record(0, usual)}\n\n${record(1, late)}\n`);
+  const outcome = await routes.saveFrame(routes.readFrame(format, path, {}), "json", target, {}).then(
+    () => linesIn(target).find((line) => line.startsWith('{"id":1')),
+    (error: Error) => error,
+  );
+  if (outcome instanceof Error) expect(outcome.message).toMatch(/late, line 4\b.* "v\b.*Pass a schema/);
+  else expect(outcome?.replaceAll('"', "")).toBe(`{id:1,v:${late.replaceAll('"', "")}}`);
 });
 
 it("most programs run to their end", () => {

@@ -1,7 +1,7 @@
-import { writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { expr, lit, SqlSession } from "volley/sql";
+import { expr, lit, SqlSession, udf } from "volley/sql";
 import { z } from "zod";
 import { errorOf, startFixture } from "./fixture.ts";
 
@@ -105,4 +105,152 @@ it("has one set of rows for a DataFrame that is also used below a repartition", 
   const some = ids.limit(20);
   expect(await some.repartition(2).join(some.repartition(3, "id"), "id").join(ids, "id").count()).toBe(20);
   expect(await ids.join(ids.repartition(3), "id").explain()).toContain("Join");
+});
+
+function fileWith(name: string, text: string): string {
+  writeFileSync(join(directory, name), text);
+  return join(directory, name);
+}
+
+const LONG = "1234567890.123456789012345678";
+
+it.each(["csv", "json"] as const)("infers types that hold the sample of %s", async (format) => {
+  const values = {
+    id: "89445001021983048201",
+    exact: LONG,
+    short: "0.30000000000000004",
+    padded: "0.10000000000000001",
+  };
+  const entries = Object.entries(values);
+  const text =
+    format === "csv"
+      ? `${Object.keys(values)}\n${Object.values(values)}\n`
+      : `{${entries.map(([name, value]) => `"${name}": ${value}`)}}\n`;
+  const frame = session.read[format](fileWith(`long.${format}`, text));
+  expect(await session.sql`select columns(*)::varchar from ${frame}`.first()).toEqual({ ...values, padded: "0.1" });
+});
+
+it("reads a JSON number into a declared type exactly", async () => {
+  const path = fileWith("exact.json", `{"a":[-${LONG}],"b":${LONG},"c":${LONG},"d":"x: ${LONG}"}\n`);
+  const frame = session.read.json(path, { schema: { a: "decimal(38,18)[]", b: "varchar", c: "double", d: "varchar" } });
+  expect(await session.sql`select a[1]::varchar as a, b, c, d from ${frame}`.first()).toEqual({
+    a: `-${LONG}`,
+    b: LONG,
+    c: Number(LONG),
+    d: `x: ${LONG}`,
+  });
+});
+
+it.each([
+  ["timestamp", "2026-01-05 10:30:00Z", "2026-01-05 10:30+02", {}],
+  ["timestamp", "2026-01-05 10:30:00.123000000+00:00", "2026-01-05 10:30:00 Europe/Oslo", {}],
+  ["timestamp_ms", "2026-01-05 10:30:00.123", "2026-01-05 10:30:00.1234", {}],
+  ["bigint", "007", "9007199254740993.5e0", {}],
+  ["date", "01/02/0001", "01/02/24", { dateFormat: "%m/%d/%Y" }],
+  ["blob", "AP8=", "\\xFF!", {}],
+])("a declared %s takes %s, but not %s", async (v, good, bad, options) => {
+  const path = fileWith("declared.csv", `note,v\n"two\nlines",${good}\nx,${bad}\n`);
+  const { message } = await errorOf(session.read.csv(path, { ...options, schema: { note: "varchar", v } }).collect());
+  expect(message).toContain(`declared.csv, line 4: column "v" has the value "${bad}"`);
+  expect(message).toContain('{ "note": "VARCHAR", "v": "VARCHAR" }');
+});
+
+it.each([
+  ['a,b\n1,"x,\ny"\n2,x,y\n3,x\n', /line 4: .*3 fields.*badRecords/],
+  ["Sales of 2026\na,b\n1,2\n", /line 2: .*is a title/],
+  ['a,b\n1,2\n3,"4\n5,6\n', /line 3: .*quote: ""/],
+  ["a;b\n1,5;2\n2,5;3,5\n", /line 2: .*sep: ";"/],
+])("names the line that keeps %j from being inferred", async (text, message) => {
+  expect((await errorOf(session.read.csv(fileWith("irregular.csv", text)).collect())).message).toMatch(message);
+});
+
+it("separates .tsv files at tabs, and warns of a single column that looks separated", async () => {
+  const tabs = fileWith("cities.tsv", "city\tnote\nOslo\ta,b\n");
+  expect(await vc.csvFile(tabs).collect()).toEqual([{ city: "Oslo", note: "a,b" }]);
+  expect(await session.read.csv(tabs).collect()).toEqual([{ city: "Oslo", note: "a,b" }]);
+  const warnings: string[] = [];
+  vc.addListener({ onEvent: (event) => void (event.kind === "log" && warnings.push(event.message)) });
+  const semicolons = fileWith("cities.csv", "city;note\nOslo;a\n");
+  await vc.csvFile(semicolons).collect();
+  await session.read.csv(semicolons).collect();
+  await expect.poll(() => warnings.filter((text) => text.includes('sep: ";"'))).toHaveLength(2);
+});
+
+it("reads the elements of a JSON array that is longer than the sample and than a chunk", async () => {
+  const rows = Array.from({ length: 50_000 }, (_, id) => ({ id, text: `],\\"{[\n${id}\\`, tags: [[id], []] }));
+  const path = fileWith("array.json", `\ufeff${JSON.stringify(rows, null, 1)}`);
+  const options = { multiLine: true };
+  const frame = session.read.json(path, options);
+  expect(JSON.stringify(await vc.jsonFile(path, { ...options, minPartitions: 4 }).collect())).toBe(
+    JSON.stringify(rows),
+  );
+  expect([await frame.count(), await frame.first()]).toEqual([rows.length, rows[0]]);
+  expect(await frame.where((c) => c.id!.eq(49_999)).collect()).toEqual([rows.at(-1)]);
+  for (const without of [
+    vc.jsonFile(path),
+    session.read.json(path),
+    session.read.json(path, { schema: { id: "int" } }),
+  ])
+    expect((await errorOf(without.count())).message).toContain("multiLine: true");
+  const cut = fileWith("cut.json", '[{"id":1},{"id":2}');
+  for (const incomplete of [vc.jsonFile(cut, { ...options, badRecords: "skip" }), session.read.json(cut, options)])
+    expect((await errorOf(incomplete.count())).message).toContain("ends inside a JSON value");
+});
+
+it("writes strict JSON with bytes in base64, at any depth, and reads it back", async () => {
+  const path = join(directory, "strict");
+  const frame = session.sql`select {r: ['nan'::double, '-inf', 1.5, null], b: '\\xFF'::blob} as s, map {'k': 'inf'::float} as m`;
+  await frame.write.json(path);
+  const [part = ""] = readdirSync(path).filter((name) => name.startsWith("part-"));
+  const written = { s: { r: ["NaN", "-Infinity", 1.5, null], b: "/w==" }, m: { k: "Infinity" } };
+  expect(JSON.parse(readFileSync(join(path, part), "utf8"))).toEqual(written);
+  const schema = { s: "struct(r double[], b blob)", m: "map(varchar, float)" };
+  expect(await session.read.json(path, { schema }).collect()).toEqual(await frame.collect());
+  await session.sql`select json('["nan"]') as j`.write.json(`${path}-text`);
+  expect((await errorOf(session.sql`select json('[NaN]') as j`.write.json(`${path}-bare`))).message).toContain('"j"');
+});
+
+it.each(["auto", "always"] as const)("truncates a DATE to any part in a filter (%s)", async (distribute) => {
+  const own = await SqlSession.create(vc, { distribute });
+  const days = own.read.csv(fileWith("days.csv", "day\n2026-03-01\n2026-03-02\n2026-03-03\n"));
+  const [row] = await own.sql`select
+    (select count(*) from ${days} where date_trunc('hour', day) = timestamp '2026-03-02') as equal,
+    (select count(*) from (select datetrunc('minute', day) as m from ${days}) where m > timestamp '2026-03-02 05:00') as later,
+    (select count(*) from ${days} where date_trunc('month', day) = date '2026-03-01') as month`.collect();
+  expect(row).toEqual({ equal: 1, later: 1, month: 3 });
+});
+
+it("calls a function in a filter with the rows of its DataFrame", async () => {
+  const isOdd = udf(
+    (n) => {
+      if (n > 9) throw new Error(`got ${n}`);
+      return n % 2 === 1;
+    },
+    { args: ["integer"], returns: "boolean" },
+  );
+  const coin = udf(() => Math.random() < 0.5, { args: ["integer"], returns: "boolean" });
+  session.udf.register("is_odd", isOdd);
+  const joined = session.range(0, 100).join(session.range(0, 10), "id");
+  expect(await joined.where((c) => isOdd(c.id).and(c.id.gt(2))).count()).toBe(4);
+  expect(await session.sql`from ${joined} j where is_odd(j.id)`.count()).toBe(5);
+  expect(await session.sql`from range(100) t(id) where id > 9 or is_odd(id)`.count()).toBe(95);
+  const users = session.sql<{ id: number }>`select range % 200 as id from range(20000)`.distinct();
+  expect(await users.where((c) => coin(c.id)).count()).toBeLessThan(160);
+  // The filter also stays below a join that repeats its rows.
+  const visits = session.sql<{ id: number }>`select range % 200 as id from range(2000)`;
+  const sampled = session
+    .range(0, 200)
+    .where((c) => coin(c.id))
+    .join(visits, "id");
+  expect(await sampled.groupBy("id").count().select("count").distinct().collect()).toEqual([{ count: 10 }]);
+});
+
+it("sees new files in a DataFrame that has been split, also next to a part", async () => {
+  mkdirSync(join(directory, "growing"));
+  fileWith("growing/1.csv", "id\n1\n2\n");
+  const frame = session.read.csv(join(directory, "growing"));
+  const [all] = frame.randomSplit([1, 0]);
+  expect(await all.count()).toBe(2);
+  fileWith("growing/2.csv", "id\n3\n");
+  expect(await frame.except(all).collect()).toEqual([{ id: 3 }]);
 });

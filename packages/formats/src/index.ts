@@ -12,7 +12,7 @@ export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 /** @internal */
 export { parseAvro } from "./avro/avro-schema.js";
 /** @internal */
-export { csvCharacters } from "./csv/csv-characters.js";
+export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
 export { deltaHistory } from "./delta/history.js";
 /** @internal */
@@ -37,7 +37,11 @@ export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
+export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
+/** @internal */
 export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
+/** @internal */
+export { mayHaveLongNumber, quoteLongNumbers } from "./json/long-numbers.js";
 /** @internal */
 export { checkFormatOptions, type RouteOptions } from "./options.js";
 /** @internal */

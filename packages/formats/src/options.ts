@@ -103,7 +103,7 @@ const RULES = {
       escape: textOf(1, "one ASCII character other than the separator"),
       multiLine: FLAG,
     } satisfies Rules<ReadCsvOptions<unknown>>,
-    json: { ...READ, encoding: ENCODING } satisfies Rules<ReadTextRecordsOptions<unknown>>,
+    json: { ...READ, encoding: ENCODING, multiLine: FLAG } satisfies Rules<ReadTextRecordsOptions<unknown>>,
     parquet: READ_COLUMNS,
     arrow: READ_COLUMNS,
     delta: {

@@ -32,6 +32,7 @@ import {
   type ZodSchema,
 } from "volley/extend";
 import { csvCharacters } from "./csv/csv-characters.js";
+import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
@@ -204,7 +205,11 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     isInlined: isOptimized(context, "inlineDecoding"),
     compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords,
-    csv: format === "csv" ? { ...csvCharacters(options, method), encoding, header, multiLine } : undefined,
+    isMultiLineJson: format === "json" && options.multiLine === true,
+    csv:
+      format === "csv"
+        ? { ...csvCharacters(options, method), encoding, header, multiLine, hasDefaultSep: options.sep === undefined }
+        : undefined,
   };
 }
 
@@ -213,14 +218,18 @@ async function planPartitions(
   planner: Planner,
   listed: readonly InputFile[],
   { minPartitions, packedMin }: { readonly minPartitions: number; readonly packedMin: number },
-  { format, csv, type }: ReadSettings,
+  { format, csv, type, isMultiLineJson }: ReadSettings,
 ): Promise<InputPartition[]> {
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
   const files = format === "csv" || format === "json" ? listed.filter(({ size }) => size > 0) : listed;
   if (type === undefined) requireSamePartitionKeys(files);
 
-  let ranges = split(files, minPartitions);
-  if (csv?.multiLine === true && csv.quote !== "") ranges = await alignCsvRanges(context, ranges, csv, planner);
+  // The search for the starts of records takes one separator.
+  const [dialect, ...others] = csv === undefined ? [] : files.map((file) => settingsFor(file, csv));
+  const isSplittable = !isMultiLineJson && others.every(({ sep }) => sep === dialect?.sep);
+  let ranges = isSplittable ? split(files, minPartitions) : splitFiles(files, Number.POSITIVE_INFINITY);
+  if (dialect?.multiLine === true && dialect.quote !== "")
+    ranges = await alignCsvRanges(context, ranges, dialect, planner);
 
   // CSV files have no types, so a schema alone decides whether they fit.
   const comparesFiles = files.length > 1 && format !== "json" && (format !== "csv" || type === undefined);

@@ -20,6 +20,8 @@ export interface ReadSettings extends FormatSettings, RowOptions {
   readonly compilesSchema: boolean;
   /** The encoding of a text format, if it has one byte per character. */
   readonly encoding: string | undefined;
+  /** The option of JSON. That of CSV is in `csv`. */
+  readonly isMultiLineJson: boolean;
   /** Any other encoding but UTF-8. The files are converted as they are read. */
   readonly transcodedFrom: string | undefined;
 }

@@ -69,7 +69,14 @@ export {
 } from "./api/functions.js";
 export { Identifier, identifier } from "./api/identifier.js";
 export type { DropnaOptions, FillValue } from "./api/missing-values.js";
-export { type CsvOptions, DataFrameReader, type Paths, type TextOptions, type ZodReadOptions } from "./api/reader.js";
+export {
+  type CsvOptions,
+  DataFrameReader,
+  type JsonOptions,
+  type Paths,
+  type TextOptions,
+  type ZodReadOptions,
+} from "./api/reader.js";
 export type {
   ColumnName,
   Joined,

@@ -48,13 +48,15 @@ export interface ReadRecordsOptions<T> {
 export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
   /** "utf-8" (the default), or another encoding of `textFile`. Files are split only if it has one byte per character. */
   readonly encoding?: string | undefined;
+  /** Whether a value may span lines. The elements of a file's array are then its rows, and files are not split. */
+  readonly multiLine?: boolean | undefined;
 }
 
 /** The options of `csvFile`. */
 export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T> {
   /** Whether each file begins with the column names (the default). If not, they are the schema's, or `_c0`, `_c1`... */
   readonly header?: boolean | undefined;
-  /** The field separator, one ASCII character. The default is a comma. */
+  /** The field separator, one ASCII character. The default is a comma, or a tab in a file that ends in `.tsv`. */
   readonly sep?: string | undefined;
   /** The quote, one ASCII character, or "" for no quoting. The default is a double quote. */
   readonly quote?: string | undefined;

@@ -24,3 +24,12 @@ export function csvCharacters(
   if (characters.escape === sep) throw invalid("escape", "one ASCII character other than the separator");
   return characters;
 }
+
+/**
+ * Whether the name of a file says that tabs separate its fields.
+ *
+ * @internal
+ */
+export function isTabSeparated({ path }: { readonly path: string }): boolean {
+  return /\.tsv(\.(b?gz|gzip|deflate|zstd?|bz2|bzip2))?$/i.test(path);
+}

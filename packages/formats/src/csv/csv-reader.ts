@@ -6,17 +6,22 @@ import {
   isNumeric,
   nullValueHint,
   separatorHint,
+  showValue,
   textParser,
   type ValueType,
+  warnOnce,
 } from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, InlineReader, ReadContext } from "../read/format-reader.js";
 import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
+import { isTabSeparated } from "./csv-characters.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 
 export interface CsvReadSettings extends CsvSyntax {
   readonly header: boolean;
+  /** Whether the user has left out `sep`, so that it depends on the name of a file. */
+  readonly hasDefaultSep: boolean;
   readonly encoding: string | undefined;
 }
 
@@ -29,7 +34,8 @@ interface Header {
 const TEXT_AFTER_QUOTE = "it has text after its closing quote";
 
 export const csvReader: FormatReader<CsvReadSettings> = {
-  *read(range, context, settings) {
+  *read(range, context, given) {
+    const settings = settingsFor(range.file, given);
     const window = new TextWindow(range, { encoding: settings.encoding });
     try {
       const scanner = new CsvScanner(window, settings);
@@ -37,6 +43,8 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       if (header === undefined) return;
       const { names, dataOffset } = header;
       const build = csvRowBuilder(range.file, names, context, settings.sep);
+      const otherSep = names.length === 1 && settings.hasDefaultSep ? separatorHint(names[0]!, settings.sep) : "";
+      if (otherSep !== "") warnOnce(`A CSV file has only the column ${showValue(names[0])}.${otherSep}`);
       const hint = (reason: string) =>
         nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), settings.sep);
       const textOf = () => scanner.recordText();
@@ -54,8 +62,13 @@ export const csvReader: FormatReader<CsvReadSettings> = {
     }
   },
 
-  describe: (file, settings) => readFileHeader(file, settings)?.names.map((name) => ({ name, type: "string" })),
+  describe: (file, settings) =>
+    readFileHeader(file, settingsFor(file, settings))?.names.map((name) => ({ name, type: "string" })),
 };
+
+export function settingsFor(file: InputFile, settings: CsvReadSettings): CsvReadSettings {
+  return settings.hasDefaultSep && isTabSeparated(file) ? { ...settings, sep: "\t" } : settings;
+}
 
 function csvRowBuilder(
   file: InputFile,

@@ -7,32 +7,46 @@ import {
   type InputFile,
   isRecord,
   parseJson,
+  readFile,
   showValue,
   simpleChecks,
   UNKNOWN_TYPE,
   type ValueType,
+  warnOnce,
 } from "volley/extend";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
+import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
 import { LineScanner } from "./line-scanner.js";
+import { mayHaveLongNumber } from "./long-numbers.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
 const BOM_BYTES = 3;
 const INDENT_BYTES_MAX = 16;
 /** The first line of an array that spans several lines: `[` alone, or followed by the first object. */
 const ARRAY_START = /^\s*\[\s*(?:\{(?:.*\}\s*,)?\s*)?$/;
-const NOT_JSON_LINES =
-  "the file is one JSON array or object, but jsonFile reads one value per line. " +
-  "Read it with wholeTextFiles(path).flatMap(([, text]) => JSON.parse(text))";
+const NOT_JSON_LINES = `the file is one JSON array or object, but each line must be a value. ${MULTI_LINE_ADVICE}`;
+/** A double prints at most 17 digits, so a number of this length did not come from one. */
+const DECIMAL_LENGTH_MIN = 20;
 
-export const jsonReader: FormatReader<{ readonly encoding: string | undefined }> = {
-  *read(range, context, { encoding }) {
+interface JsonSettings {
+  readonly encoding: string | undefined;
+  readonly isMultiLineJson?: boolean;
+}
+
+export const jsonReader: FormatReader<JsonSettings> = {
+  *read(range, context, { encoding, isMultiLineJson }) {
     const build = valueBuilder(range.file, context);
     const parse = lineParser(context);
     const scan = encoding === undefined ? scanningReader(range.file, context) : undefined;
-    const window = new TextWindow(range, { encoding });
+    const readFrom = (start: number) => {
+      const stored = readFile(range.file, { start, expectedLength: range.length + 1, reusesBuffer: true });
+      const chunks = context.type === undefined ? warnOfLongDecimals(stored) : stored;
+      return isMultiLineJson ? arrayLines(chunks, range.file.path) : chunks;
+    };
+    const window = new TextWindow(range, { encoding, readFrom });
     try {
       while (window.hasRecord()) {
         const scanned = scan?.(window);
@@ -52,8 +66,11 @@ export const jsonReader: FormatReader<{ readonly encoding: string | undefined }>
         if (line.trim() === "") continue;
         const value = parseLine(line, parse);
         const row = value instanceof Rejection ? value : build(value);
+        const isFirst = !isMultiLineJson && start <= BOM_BYTES && window.positionOf(start).offset <= BOM_BYTES;
+        if (isFirst && Array.isArray(row) && isRecord(row[0]) && context.type === undefined)
+          warnOnce(`A JSON file begins with an array of objects, which is read as one row. ${MULTI_LINE_ADVICE}.`);
         // Skipping the bad lines of a file that is one JSON value would silently lose most or all of its rows.
-        if (row instanceof Rejection && window.positionOf(start).offset <= BOM_BYTES) {
+        if (row instanceof Rejection && isFirst) {
           const position = window.positionOf(start);
           const isArrayOfRows = Array.isArray(value) && isRecord(value[0]) && !window.hasRecord();
           const isIndentedObject = line.trim() === "{" && /^\s+"/.test(window.excerpt(next, next + INDENT_BYTES_MAX));
@@ -70,6 +87,17 @@ export const jsonReader: FormatReader<{ readonly encoding: string | undefined }>
     }
   },
 };
+
+function* warnOfLongDecimals(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  for (const chunk of chunks) {
+    if (mayHaveLongNumber(chunk, DECIMAL_LENGTH_MIN))
+      warnOnce(
+        "A JSON file has decimals with more digits than a JavaScript number holds, so they are rounded. " +
+          "To keep them, read it with session.read.json and a DECIMAL or VARCHAR column.",
+      );
+    yield chunk;
+  }
+}
 
 /**
  * Returns a function that reads a row from the bytes of the next line, if the schema has only scalar fields. For a line

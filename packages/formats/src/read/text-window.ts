@@ -21,7 +21,7 @@ interface WindowOptions {
   readonly encoding?: string | undefined;
   /** How many bytes to fetch ahead from a remote file. The default is the whole range. */
   readonly expectedLength?: number;
-  /** Replaces the file system in tests. */
+  /** Replaces the bytes of the file with as many others. */
   readonly readFrom?: (start: number) => Iterable<Uint8Array>;
 }
 

@@ -16,9 +16,7 @@ export const NO_PROGRESS: Progress = { iterationCount: 0, bestIteration: 0, best
 
 export function advance(progress: Progress, { validationLoss }: Iteration, plan: BoostingPlan): Progress {
   const iterationCount = progress.iterationCount + 1;
-  const isBetter =
-    !plan.hasValidation ||
-    progress.bestLoss - validationLoss > plan.validationTol * validationLoss;
+  const isBetter = !plan.hasValidation || progress.bestLoss - validationLoss > plan.validationTol * validationLoss;
   return isBetter
     ? { iterationCount, bestIteration: iterationCount, bestLoss: validationLoss }
     : { ...progress, iterationCount };

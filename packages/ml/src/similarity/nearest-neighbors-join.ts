@@ -7,7 +7,15 @@ import type { VectorLike } from "../data/vector.js";
 import { forEachCandidate, meanOf, packTile, type Tile } from "../math/tile-product.js";
 import { column, parseParams } from "../model/schemas.js";
 import { applyKernel, withArgs } from "../tasks/kernel.js";
-import { bytesOf, packRowTiles, type RowTile, requireSameSize, rowsOf, squaredDistanceOf, TileStore } from "./row-tiles.js";
+import {
+  bytesOf,
+  packRowTiles,
+  type RowTile,
+  requireSameSize,
+  rowsOf,
+  squaredDistanceOf,
+  TileStore,
+} from "./row-tiles.js";
 
 /** The parameters of `nearestNeighborsJoin`. Give `k`, `maxDistance` or both. */
 export interface NearestNeighborsParams<Input extends string> {
@@ -176,7 +184,8 @@ function compare(queries: Queries, items: RowTile, packed: Tile | undefined, ite
     limits[query] = neighbors[k - 1]!.squared;
   };
   if (queries.packed && packed) forEachCandidate(queries.packed, packed, limits, k === 1 && !isCosine, visit);
-  else for (let query = 0; query < tile.count; query++) for (let item = 0; item < items.count; item++) visit(query, item);
+  else
+    for (let query = 0; query < tile.count; query++) for (let item = 0; item < items.count; item++) visit(query, item);
 }
 
 /** Returns the largest squared distance of unit vectors that may differ from `squared` only by rounding. */

@@ -133,7 +133,9 @@ export function rowsOf({ rows }: RowTile): unknown[] {
 }
 
 export function bytesOf({ values, sparse, rows }: RowTile): number {
-  return values.byteLength + (sparse?.indices.byteLength ?? 0) + (Array.isArray(rows) ? estimateSize(rows) : rows.byteLength);
+  return (
+    values.byteLength + (sparse?.indices.byteLength ?? 0) + (Array.isArray(rows) ? estimateSize(rows) : rows.byteLength)
+  );
 }
 
 /** The error shows a row of each tile, because either may be the wrong one. */

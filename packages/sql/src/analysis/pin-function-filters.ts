@@ -38,7 +38,7 @@ export async function pinFunctionFilters(analyzer: Analyzer, sql: string): Promi
       if (!isSelect(part) || part.from_table.table_name !== "source") return undefined;
       return { ...rewriteChildren(part, fill), from_table: source, where_clause: others ?? null, sample };
     };
-    const alias = source.alias || (source.table_name ?? "");
+    const alias = source.alias || (source.table_name ?? source.function?.function_name ?? "");
     return { ...select, from_table: { ...rewrite(template, fill), alias }, where_clause: null, sample: null };
   };
   const [pinned = sql] = await analyzer.print([rewrite(tree, pin)]);
@@ -58,7 +58,10 @@ function hasFunctionFilter(node: object): node is SelectTree & { readonly where_
   if (!isSelect(node) || node.where_clause === null || !callsFunction(node.where_clause)) return false;
   const aliases = new Set(node.select_list.map(({ alias }) => alias?.toLowerCase()));
   const names = findAll(node.where_clause, isExpression).flatMap(({ column_names }) => column_names?.[0] ?? []);
-  return ["SUBQUERY", "BASE_TABLE"].includes(node.from_table.type) && !names.some((name) => aliases.has(name.toLowerCase()));
+  return (
+    ["SUBQUERY", "BASE_TABLE", "TABLE_FUNCTION"].includes(node.from_table.type) &&
+    !names.some((name) => aliases.has(name.toLowerCase()))
+  );
 }
 
 function conjunction(children: readonly ExpressionTree[]): ExpressionTree | undefined {

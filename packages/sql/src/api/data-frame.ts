@@ -218,7 +218,7 @@ export class DataFrame<T = Row> {
   /**
    * Splits the rows at random, in proportion to the weights. Every row is in exactly one part, in every action, because
    * the first action computes this DataFrame once and caches it for all parts. Each part shuffles the rows. This
-   * DataFrame itself does not read that cache.
+   * DataFrame itself still sees new files.
    *
    * @example const [train, test] = orders.randomSplit([0.8, 0.2], 42)
    * @see Spark's `Dataset.randomSplit`
@@ -236,6 +236,7 @@ export class DataFrame<T = Row> {
     const bound = (index: number) => sumTo(index) / sumTo(weights.length);
     // Computing the input again for each part could give other rows, or lists in another order.
     const stored = this.#derive<T>("randomSplit", (input) => input).cache();
+    stored.node.copyOf = this.node;
     return weights.map((_, index) =>
       stored.#derive("randomSplit", (input, builder) => {
         return rowsWithDraw(input, { seed, from: bound(index), to: bound(index + 1) }, builder);

@@ -17,7 +17,7 @@ import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, Table } from "../sources/table.js";
-import { csvFormat, JSON_LINES } from "../sources/text-formats.js";
+import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
@@ -48,11 +48,17 @@ export interface TextOptions {
   readonly encoding?: string | undefined;
 }
 
+/** The options of JSON files. */
+export interface JsonOptions extends TextOptions {
+  /** Whether a value may span lines. The elements of a file's array are then its rows, and files are not split. */
+  readonly multiLine?: boolean | undefined;
+}
+
 /** The dialect of CSV files. */
 export interface CsvOptions extends TextOptions {
   /** Whether each file starts with the names of the columns. The default is true. */
   readonly header?: boolean | undefined;
-  /** The field separator. The default is a comma. */
+  /** The field separator. The default is a comma, or a tab if the files end in `.tsv`. */
   readonly sep?: string | undefined;
   /** The quote character, or "" for none. The default is `"`. */
   readonly quote?: string | undefined;
@@ -140,14 +146,14 @@ export class DataFrameReader {
   }
 
   /** Reads one JSON object per line, with the fields that a zod schema names. */
-  json<T>(paths: Paths, options: TextOptions & ZodReadOptions<T>): DataFrame<T>;
+  json<T>(paths: Paths, options: JsonOptions & ZodReadOptions<T>): DataFrame<T>;
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
-  json<const S extends Schema>(paths: Paths, options: TextOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
+  json<const S extends Schema>(paths: Paths, options: JsonOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads one JSON object per line, and infers the types as DuckDB does. The type argument is not checked. */
-  json<T = Row>(paths: Paths, options?: TextOptions & { readonly schema?: undefined }): DataFrame<T>;
-  json(paths: Paths, options?: SchemaOptions): DataFrame<unknown> {
+  json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: undefined }): DataFrame<T>;
+  json(paths: Paths, options?: JsonOptions & SchemaOptions): DataFrame<unknown> {
     if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
-    return this.#read(JSON_LINES, paths, options ?? {});
+    return this.#read(jsonFormat(options?.multiLine === true), paths, options ?? {});
   }
 
   /**
@@ -188,7 +194,8 @@ export class DataFrameReader {
           `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
         );
     }
-    return this.#read(csvFormat({ ...characters, header, dateFormat, timestampFormat }), paths, options);
+    const dialect = { ...characters, header, dateFormat, timestampFormat };
+    return this.#read(options.sep === undefined ? csvOrTsvFormat(dialect) : csvFormat(dialect), paths, options);
   }
 
   /** Reads the columns of a Delta Lake table that a zod schema names. Only the option `partitions` skips files. */
@@ -256,6 +263,7 @@ export class DataFrameReader {
       site,
       names: namesInSchema(schema),
       origin: describeRead(method, [location]),
+      readsStorage: true,
       build: async (builder) => builder.table(await (schema === undefined ? inSql : withSchema)(builder.action)),
     });
   }
@@ -283,6 +291,7 @@ export class DataFrameReader {
       site: new CallSite(method),
       names: namesInSchema(schema),
       origin: describeRead(method, list),
+      readsStorage: true,
       build: async (builder) => builder.table(await table(builder.action)),
     });
   }

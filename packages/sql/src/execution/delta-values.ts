@@ -4,8 +4,9 @@ import { childPath } from "volley/extend";
 import type { DeltaFileLayout, TableField, TableType } from "volley/formats";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
-import { isDateOrTimestamp, isMisread } from "../types/changed-values.js";
+import { isDateOrTimestamp } from "../types/changed-values.js";
 import { tableSqlType } from "../types/delta-types.js";
+import { isMisread } from "../types/misread-text.js";
 import { childType, type SqlType } from "../types/sql-type.js";
 import { exactCast, isSameName } from "./saved-columns.js";
 
@@ -45,7 +46,7 @@ export function tableValue(sql: string, from: SqlType, type: TableType, path: st
   if (from.sql === "VARCHAR" && ["DATE", "DECIMAL", "TIMESTAMP_TZ"].includes(to.id)) {
     const isInvalid =
       to.id === "DECIMAL"
-        ? isMisread(sql, from, to)
+        ? isMisread(sql, to, false)
         : `NOT regexp_matches(${sql}, '${to.id === "DATE" ? "^\\d{4}-\\d\\d-\\d\\d$" : INSTANT}') OR ${sql} IS NOT NULL AND TRY_CAST(${sql} AS ${to.sql}) IS NULL`;
     return `CASE WHEN ${isInvalid} THEN ${cannotHold} ELSE CAST(${sql} AS ${to.sql}) END`;
   }

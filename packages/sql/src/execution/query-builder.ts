@@ -63,6 +63,10 @@ export interface QueryNode {
   inputs?(builder: QueryBuilder): readonly QueryNode[] | Promise<readonly QueryNode[]>;
   /** Whether the inputs get a plan of their own, which cannot read the common tables of the query around it. */
   readonly plansInputsApart?: boolean;
+  /** Whether every action reads the files or the table as they are then. */
+  readonly readsStorage?: boolean;
+  /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy, unless it can be stale. */
+  copyOf?: QueryNode;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
@@ -108,7 +112,7 @@ export class QueryBuilder {
       if (this.#inProgress.has(node)) throw new VolleyError("SQL_ANALYSIS", "a view refers to itself");
       this.#inProgress.add(node);
       this.#reused ??= await reusedNodes(node, this);
-      const { cached } = node;
+      const { cached } = this.#reused.copies.get(node) ?? node;
       this.#readsCache ||= useCache && cached !== undefined;
       const table = useCache ? await cached?.(this) : undefined;
       let resolved = table === undefined ? await node.build(this) : await this.table(table);

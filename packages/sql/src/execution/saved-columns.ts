@@ -53,7 +53,12 @@ export function savedColumns(
   const keyCount = new Set(partitionBy.map(indexOf)).size;
   if (keyCount < partitionBy.length || keyCount === columns.length)
     throw new VolleyError("SQL_ANALYSIS", "partitionBy must name each column once, and leave a column for the files");
-  const asText = (index: number) => declaredText(`fragment.c${index}`, columns[index]!.type, columns[index]!.declared);
+  const asText = (index: number) =>
+    declaredText(
+      `fragment.c${index}`,
+      columns[index]!,
+      format === "json" && !partitionBy.some((key) => indexOf(key) === index),
+    );
   const problem = `${action.site.operator}: the rows do not fit the table that has the file ${file?.path}`;
   const unchanged = (index: number) => {
     const { name, type } = columns[index]!;

@@ -11,6 +11,8 @@ export interface Reuse {
   readonly nodes: ReadonlySet<QueryNode>;
   /** The DataFrames below one whose inputs are planned apart. */
   readonly plannedApart: ReadonlySet<QueryNode>;
+  /** The cached copies that the query uses, by their original. */
+  readonly copies: ReadonlyMap<QueryNode, QueryNode>;
 }
 
 export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promise<Reuse> {
@@ -22,7 +24,18 @@ export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promi
   }
   const plannedApart = new Set([...seen].flatMap((node) => (node.plansInputsApart ? nodeToInputs.get(node)! : [])));
   for (const node of plannedApart) for (const input of nodeToInputs.get(node)!) plannedApart.add(input);
-  return { nodes, plannedApart };
+  const canBeStale = (copy: QueryNode) => {
+    const below = new Set([copy]);
+    for (const node of below) for (const input of nodeToInputs.get(node)!) below.add(input);
+    return [...below].some(({ readsStorage }) => readsStorage);
+  };
+  // A copy is the root while its cache is being filled.
+  const copies = new Map(
+    [...seen].flatMap((node) =>
+      node.copyOf && node !== root && !canBeStale(node) ? [[node.copyOf, node] as const] : [],
+    ),
+  );
+  return { nodes, plannedApart, copies };
 }
 
 /** Whether the rows of a query may depend on chance, on a user's function, or on the order of its input. */

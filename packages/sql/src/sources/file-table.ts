@@ -128,7 +128,7 @@ export class FileSource {
     action: Action,
   ): TableScan {
     const onlyCounts = isInferredJson(listing) && requests?.every((request) => request.bindings.length === 0);
-    const layout = onlyCounts ? ({ format: "json", isInferred: false } as const) : listing.description.layout;
+    const layout = { ...listing.description.layout, ...(onlyCounts && { isInferred: false }) };
     const used =
       requests && new Set(requests.flatMap((item) => item.bindings.map(({ index }) => listing.columns[index])));
     const selected = selectColumns(listing, bindings).map((item) => ({

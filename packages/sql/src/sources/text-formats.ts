@@ -8,18 +8,23 @@ import {
   fileSystem,
   type InputFile,
   type Planner,
+  postEvent,
   separatorHint,
   splitFiles,
 } from "volley/extend";
-import { fileList, quoteName, quoteString } from "../base/sql-text.js";
+import { arrayLines, isTabSeparated, mayHaveLongNumber, quoteLongNumbers } from "volley/formats";
+import { fileList, quoteString } from "../base/sql-text.js";
 import { requireSchemaOrder } from "../task/csv-header.js";
 import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
+import { requireJsonLines } from "../task/stage-json.js";
 import { firstLine, readHead } from "../task/text-file.js";
-import { anyScalar, isDateOrTimestamp, withText } from "../types/changed-values.js";
-import { type Field, type SqlType, structType } from "../types/sql-type.js";
+import { withText } from "../types/changed-values.js";
+import { structType } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
+import { requireRegularRecords } from "./irregular-csv.js";
 import type { Action } from "./table.js";
+import { typesThatHold } from "./types-that-hold.js";
 
 export interface CsvDialect extends Quoting {
   readonly header: boolean;
@@ -28,8 +33,6 @@ export interface CsvDialect extends Quoting {
   readonly timestampFormat?: string | undefined;
 }
 
-const ISO_DATE = String.raw`^\s*(\d{4}-\d\d?-\d\d?|-?infinity)`;
-
 /** The numbers of rows and files from which DuckDB infers types. */
 const SAMPLE_ROWS = 20_480;
 const SAMPLE_FILES = { csv: 10, json: 32 };
@@ -37,39 +40,75 @@ const MIN_SAMPLE_BYTES = 2 * 2 ** 20;
 const MAX_SAMPLE_BYTES = 32 * 2 ** 20;
 const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20 };
 
-export const JSON_LINES: FileFormat = {
-  name: "json",
+export function jsonFormat(isMultiLine: boolean): FileFormat {
+  // Tasks read with explicit types, which accept only ISO dates, so no other format may be inferred as a date.
+  const options = "format = 'newline_delimited', records = true, dateformat = 'iso', timestampformat = 'iso'";
 
-  async describe(files, declared, action) {
-    // Tasks read with explicit types, which accept only ISO dates, so no other format may be inferred as a date.
-    const options = "format = 'newline_delimited', records = true, dateformat = 'iso', timestampformat = 'iso'";
-    const columns =
-      declared ??
-      (await inspect(action.settings.timeZone, async (inspector) => {
-        const { paths } = await copySamples(
-          files,
-          { count: SAMPLE_FILES.json, quoting: NO_QUOTING, header: false },
-          inspector,
-          action,
+  async function infer(files: readonly InputFile[], inspector: Inspector, action: Action) {
+    const syntax = { count: SAMPLE_FILES.json, quoting: NO_QUOTING, header: false, isMultiLine };
+    const { samples } = await copySamples(files, syntax, inspector, action);
+    if (!isMultiLine) for (const { bytes, file } of samples) requireJsonLines(bytes, file);
+    const paths = fileList(samples.map(({ path }) => path));
+    const table = (extra = "") => `read_json(${paths}, ${options}, hive_partitioning = false${extra})`;
+    const sniffed = await inspector.columnsOf(table());
+    for (const { bytes, path } of samples)
+      if (mayHaveLongNumber(bytes)) writeFileSync(path, quoteLongNumbers(bytes.toString("latin1")), "latin1");
+    const asText = withText(structType(sniffed), () => true).children;
+    const types = asText.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
+    return typesThatHold(sniffed, {}, table(`, columns = {${types.join(", ")}}, ignore_errors = true`), inspector);
+  }
+
+  return {
+    name: "json",
+
+    async describe(files, declared, action) {
+      const columns =
+        declared ?? (await inspect(action.settings.timeZone, (inspector) => infer(files, inspector, action)));
+      return {
+        layout: { format: "json", isInferred: declared === undefined, isMultiLine },
+        columns,
+        bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json,
+      };
+    },
+
+    namesOverDirectories: async () => [],
+
+    cut: async (files, bytes) => splitFiles(files, isMultiLine ? Number.POSITIVE_INFINITY : bytes),
+  };
+}
+
+/** The format without the option `sep`, in which the name of the first file decides between commas and tabs. */
+export function csvOrTsvFormat(dialect: CsvDialect): FileFormat {
+  const sepOf = (file: InputFile | undefined) => (file !== undefined && isTabSeparated(file) ? "\t" : ",");
+  const formatOf = (file: InputFile | undefined) => csvFormat({ ...dialect, sep: sepOf(file) });
+  return {
+    name: "csv",
+
+    async describe(files, declared, action) {
+      const [first] = files;
+      const other = files.find((file) => sepOf(file) !== sepOf(first));
+      if (other !== undefined)
+        throw new VolleyError(
+          "INVALID_DATA",
+          `the names of ${first?.path} and ${other.path} suggest different separators. Pass sep, or read them separately`,
         );
-        const table = (extra = "") => `read_json(${fileList(paths)}, ${options}, hive_partitioning = false${extra})`;
-        const sniffed = await inspector.columnsOf(table());
-        const asText = withText(structType(sniffed), () => true).children;
-        const types = asText.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
-        const sample = table(`, columns = {${types.join(", ")}}, ignore_errors = true`);
-        return keepIsoDates(sniffed, isDateOrTimestamp, sample, inspector);
-      }));
-    return {
-      layout: { format: "json", isInferred: declared === undefined },
-      columns,
-      bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json,
-    };
-  },
+      const description = await formatOf(first).describe(files, declared, action);
+      const [only, second] = description.columns;
+      const hint = only !== undefined && second === undefined ? separatorHint(only.name, sepOf(first)) : "";
+      if (hint !== "")
+        postEvent(action.context, {
+          kind: "log",
+          level: "warn",
+          message: `${first?.path} has only one column.${hint}`,
+        });
+      return description;
+    },
 
-  namesOverDirectories: async () => [],
+    namesOverDirectories: (file, action) => formatOf(file).namesOverDirectories(file, action),
 
-  cut: async (files, bytes) => splitFiles(files, bytes),
-};
+    cut: (files, ...others) => formatOf(files[0]).cut(files, ...others),
+  };
+}
 
 export function csvFormat(dialect: CsvDialect): FileFormat {
   const { header, sep, quote, nullValue, dateFormat, timestampFormat } = dialect;
@@ -90,7 +129,7 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
   const options = ["skip = 0", ...Object.entries(settings).map(([name, value]) => `${name} = ${quoteString(value)}`)];
 
   async function infer(files: readonly InputFile[], inspector: Inspector, action: Action) {
-    const { paths, headerLine } = await copySamples(
+    const { samples, headerLine } = await copySamples(
       files,
       { count: SAMPLE_FILES.csv, quoting: dialect, header },
       inspector,
@@ -104,14 +143,17 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
         `${files[0]!.path} has text after a closing quote in its first line${hint}`,
       );
     const readOptions = `${options.join(", ")}, header = ${header}`;
-    const table = (extra: string) => `read_csv(${fileList(paths)}, ${readOptions}, hive_partitioning = false${extra})`;
-    const sniffed = await inspector.columnsOf(table(dateFormat === undefined ? ", dateformat = '%Y-%m-%d'" : ""));
-    const isGuessed = (type: SqlType) => isDateOrTimestamp(type) && formats[type.id] === undefined;
+    const paths = fileList(samples.map(({ path }) => path));
+    const table = (extra: string) => `read_csv(${paths}, ${readOptions}, hive_partitioning = false${extra})`;
+    const sniffed = await inspector
+      .columnsOf(table(dateFormat === undefined ? ", dateformat = '%Y-%m-%d'" : ""))
+      .catch((error: unknown) => {
+        for (const { bytes, file } of samples) requireRegularRecords(bytes, file, dialect);
+        throw error;
+      });
     const sample = table(", all_varchar = true, ignore_errors = true");
-    const columns = await keepIsoDates(sniffed, isGuessed, sample, inspector);
-    // Without a format, a later value with a time would be cut to its date.
-    const strictDates = dateFormat === undefined ? ["dateformat = '%Y-%m-%d'"] : [];
-    const layout = { options: [...options, ...strictDates].join(", "), ...(header ? { headerLine } : {}) };
+    const columns = await typesThatHold(sniffed, formats, sample, inspector);
+    const layout = { options: options.join(", "), ...(header ? { headerLine } : {}) };
     return { columns, layout };
   }
 
@@ -131,14 +173,22 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
           : { columns: declared, layout: { options: options.join(", ") } };
       const bytesPerRow = columns.length * ASSUMED_BYTES_PER_VALUE.csv;
       return {
-        layout: { format: "csv", quoting: dialect, header, nullValue, formats, ...layout },
+        layout: {
+          format: "csv",
+          isInferred: declared === undefined,
+          quoting: dialect,
+          header,
+          nullValue,
+          formats,
+          ...layout,
+        },
         columns,
         bytesPerRow,
       };
     },
 
     async namesOverDirectories(file, action) {
-      const line = header ? firstLine(await readSample(file, dialect, action)) : "";
+      const line = header ? firstLine(await readSample(file, { quoting: dialect }, action)) : "";
       return line.split(sep).map((name) => (quote === "" ? name : name.replaceAll(quote, "")));
     },
 
@@ -153,63 +203,57 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
   };
 }
 
-/**
- * DuckDB guesses the order of the day and the month, so an inferred date that is not in ISO 8601 becomes text. `sample`
- * is a table with text in place of the dates.
- */
-async function keepIsoDates(
-  columns: readonly Field[],
-  isGuessed: (type: SqlType) => boolean,
-  sample: string,
-  inspector: Inspector,
-): Promise<readonly Field[]> {
-  const row = structType(columns);
-  const paths: string[] = [];
-  withText(row, (type, path) => isGuessed(type) && paths.push(path) > 0);
-  if (paths.length === 0) return columns;
-  const isOther = (text: string) => `NOT regexp_matches(${text}, ${quoteString(ISO_DATE)})`;
-  const tests = paths.map((wanted) => {
-    const index = Number(wanted.split("/")[1]);
-    const { name, type } = columns[index]!;
-    const asText = withText(type, (_, path) => path === wanted, `/${index}`);
-    return `bool_or(${anyScalar(quoteName(name), asText, type, isOther)})`;
-  });
-  const [hasOthers = []] = await inspector.query(`SELECT ${tests.join(", ")} FROM ${sample}`);
-  return withText(row, (_, path) => hasOthers[paths.indexOf(path)] === true).children;
+interface SampleSyntax {
+  readonly quoting: Quoting;
+  /** Whether the file is JSON whose values may span lines. */
+  readonly isMultiLine?: boolean;
+}
+
+interface Sample {
+  readonly file: InputFile;
+  /** The local copy of `bytes`. */
+  readonly path: string;
+  readonly bytes: Buffer;
 }
 
 /** Copies the start of the first `count` files that have rows. A file with only a header would make every column text. */
 async function copySamples(
   files: readonly InputFile[],
-  { count, quoting, header }: { count: number; quoting: Quoting; header: boolean },
+  { count, header, ...syntax }: SampleSyntax & { count: number; header: boolean },
   inspector: Inspector,
   action: Action,
-): Promise<{ paths: string[]; headerLine: string }> {
-  const paths: string[] = [];
+): Promise<{ samples: Sample[]; headerLine: string }> {
+  const samples: Sample[] = [];
   let headerLine: string | undefined;
   for (const file of files) {
-    const sample = await readSample(file, quoting, action);
+    const sample = await readSample(file, syntax, action);
     const hasRows =
       !header || /[\r\n][^\r\n]/.test(Buffer.from(sample.subarray(0, MIN_SAMPLE_BYTES)).toString("latin1"));
-    if (!hasRows && (paths.length > 0 || file !== files.at(-1))) continue;
+    if (!hasRows && (samples.length > 0 || file !== files.at(-1))) continue;
     const path = inspector.localPath(file);
     writeFileSync(path, sample);
     headerLine ??= firstLine(sample);
-    if (paths.push(path) === count) break;
+    if (samples.push({ file, path, bytes: Buffer.from(sample.buffer, sample.byteOffset, sample.length) }) === count)
+      break;
   }
-  return { paths, headerLine: headerLine ?? "" };
+  return { samples, headerLine: headerLine ?? "" };
 }
 
 /** Returns whole records from the start of a file: as many as DuckDB looks at, unless they are very long. */
-async function readSample(file: InputFile, quoting: Quoting, { context, signal }: Action): Promise<Uint8Array> {
+async function readSample(
+  file: InputFile,
+  { quoting, isMultiLine }: SampleSyntax,
+  { context, signal }: Action,
+): Promise<Uint8Array> {
   for (let bytes = MIN_SAMPLE_BYTES; ; bytes *= 4) {
     // Only tasks can decompress and transcode.
-    const head =
+    const stored =
       (file.codec ?? file.encoding) === undefined
         ? await fileSystem(context).readRange(file, 0, bytes)
         : await createSource(context, [file], readHead.bind(undefined, bytes), { name: "inferSchema" }).first({
             signal,
           });
+    const head = isMultiLine ? Buffer.concat([...arrayLines([stored], file.path, stored.length < bytes)]) : stored;
     if (head.length < bytes) return head;
     const { records, lastRecordEnd } = new CsvScanner(quoting).push(head);
     if (records > SAMPLE_ROWS || bytes >= MAX_SAMPLE_BYTES) return head.subarray(0, lastRecordEnd || head.length);

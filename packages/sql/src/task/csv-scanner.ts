@@ -59,3 +59,16 @@ export function headerRecord(head: Uint8Array, quoting: Quoting, endsAtLineFeed:
 
 /** The quoting of JSON Lines, in which every line feed ends a record. */
 export const NO_QUOTING: Quoting = { sep: "", quote: "", escape: "" };
+
+/** Joins the lines of each record. `line` is the number of its first one, from 1. */
+export function* recordsOf(lines: Iterable<string>, quoting: Quoting): Generator<{ line: number; text: string }> {
+  const scanner = new CsvScanner(quoting);
+  let [line, pending] = [1, [] as string[]];
+  for (const text of lines) {
+    pending.push(text);
+    if (scanner.push(Buffer.from(`${text}\n`)).isInsideQuotes) continue;
+    yield { line, text: pending.join("\n").replace(/\r$/, "") };
+    [line, pending] = [line + pending.length, []];
+  }
+  if (pending.length > 0) yield { line, text: pending.join("\n") };
+}

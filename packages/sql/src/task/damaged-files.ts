@@ -5,8 +5,9 @@ import { nullValueHint, separatorHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
+import { misreadError } from "./misread-line.js";
 import { isConversionError } from "./stored-types.js";
-import { isMisreadError } from "./text-conversions.js";
+import { isMisreadError, misreadPrefix } from "./text-conversions.js";
 
 /** Errors of these kinds say nothing about the input. */
 const UNRELATED = ["Out of Memory", "INTERNAL", "FATAL"];
@@ -30,26 +31,20 @@ export async function findDamagedFile(
   for (const file of staged) {
     bytes += file.part.length;
     if (!file.query || (bytes > MAX_REREAD_BYTES && !isMisreadError(text))) break;
+    // Reading all columns could stop at a value of one that the query does not use.
+    const failed = file.scan?.spec.selected.find(({ column }) => text.startsWith(misreadPrefix(column.name)));
     try {
-      await connection.run(`SELECT max(hash(COLUMNS(*))) FROM (${file.query})`);
+      await connection.run(`SELECT max(hash(${failed?.alias ?? "COLUMNS(*)"})) FROM (${file.query})`);
     } catch (readError) {
       if (VolleyError.is(readError) || UNRELATED.includes(parseError(readError).kind)) return undefined;
       // This read has all selected columns, so it can fail to convert one that the query does not use.
       const found = parseError(readError).text;
-      if ((isConversionError(found) || isMisreadError(found)) && found !== text) continue;
-      const withLine = isMisreadError(found) ? await errorOfReader(file, connection) : undefined;
-      return damagedFileError(withLine ?? readError, file, staged);
+      if (failed === undefined && (isConversionError(found) || isMisreadError(found)) && found !== text) continue;
+      const withLine = isMisreadError(found) && file.scan && (await misreadError(found, file, file.scan, connection));
+      return withLine || damagedFileError(readError, file, staged);
     }
   }
   return undefined;
-}
-
-/** Returns undefined if DuckDB's reader accepts the file, which it does if it only rounds a value. */
-function errorOfReader({ typedQuery }: StagedFile, connection: KernelConnection): Promise<unknown> {
-  return connection.run(`SELECT max(hash(COLUMNS(*))) FROM (${typedQuery})`).then(
-    () => undefined,
-    (error: unknown) => (VolleyError.is(error) ? Promise.reject(error) : error),
-  );
 }
 
 /** Returns the error for a file that DuckDB cannot read, with the user's paths in place of the local copies. */

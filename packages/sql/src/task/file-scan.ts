@@ -18,6 +18,7 @@ import { stageParquet } from "./stage-parquet.js";
 import { stageText } from "./stage-text.js";
 import { type StatisticsFilter, statisticsFilter } from "./statistics.js";
 import { type Conversions, conversionsOf } from "./stored-types.js";
+import type { TextCheck } from "./text-conversions.js";
 
 export type FileLayout =
   | {
@@ -27,9 +28,10 @@ export type FileLayout =
       /** Set if the files belong to a Delta or Iceberg table. */
       readonly table?: TableLayout;
     }
-  | { readonly format: "json"; readonly isInferred: boolean }
+  | { readonly format: "json"; readonly isInferred: boolean; readonly isMultiLine: boolean }
   | {
       readonly format: "csv";
+      readonly isInferred: boolean;
       /** The dialect, as arguments of `read_csv`. */
       readonly options: string;
       readonly quoting: Quoting;
@@ -79,12 +81,13 @@ export interface Split {
 }
 
 export interface StagedFile {
-  readonly localPath: string;
+  /** Staging may replace the file with a corrected copy. */
+  localPath: string;
   readonly part: SplitPart;
   /** Reads the selected columns of this file alone. It is set once the file has been staged. */
   query?: string;
-  /** Like `query`, but DuckDB's reader parses all values, so that its error has the number of the line. */
-  typedQuery?: string;
+  /** How the file is read. It is set with `query`. */
+  scan?: { readonly spec: FileScanSpec; readonly reader: Reader };
 }
 
 /** What a scan needs of the task that runs it. */
@@ -124,8 +127,8 @@ export interface Reader {
   /** Set if the stored columns or rows differ from those of the table. */
   readonly view?: FileView | undefined;
   readonly conversions?: Conversions | undefined;
-  /** For a text file, the `options` with which no conversions are needed. */
-  readonly typedOptions?: string;
+  /** For a text file, the conditions under which the conversions fail. */
+  readonly checks?: readonly TextCheck[];
 }
 
 export interface Scan {
@@ -160,7 +163,9 @@ export async function stageParts(
   for (const [index, part] of parts.entries()) {
     if (rowLimit !== undefined && rowLimit <= 0) break;
     const isWhole = layout.format === "parquet" || (part.length === part.file.size && rowLimit === undefined);
-    const inPlace = isWhole && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
+    const isConverted = layout.format === "json" && layout.isMultiLine;
+    const inPlace =
+      isWhole && !isConverted && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
     const file: StagedFile = { localPath: inPlace ?? scratchPath(`${index}.${layout.format}`), part };
     staged.push(file);
     const own = {
@@ -190,8 +195,7 @@ export async function stageParts(
     for (const { reader, files } of scans)
       for (const file of files) {
         file.query = scanQuery(spec, { reader, files: [file] }, extra);
-        if (reader.typedOptions !== undefined)
-          file.typedQuery = scanQuery(spec, { reader: { options: reader.typedOptions }, files: [file] });
+        file.scan = { spec, reader };
       }
   };
   // The queries tell which file is damaged, if one of the steps below fails.

@@ -3,6 +3,7 @@
 import { truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import { separatorHint } from "volley/extend";
+import { arrayLines } from "volley/formats";
 import { parseError } from "../base/duckdb.js";
 import { fileList, quoteString } from "../base/sql-text.js";
 import { scalarType, structType, type TableColumn } from "../types/sql-type.js";
@@ -12,8 +13,9 @@ import type { FileLayout, FileScanSpec, Reader, SplitPart, Staging } from "./fil
 import type { KernelConnection } from "./kernel.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { scanQuery } from "./scan-query.js";
+import { JSON_HEAD_BYTES, keepLongNumbers, requireJsonLines } from "./stage-json.js";
 import { isMisreadError, textConversions } from "./text-conversions.js";
-import { firstLine, readExactRange, readHead, readLinesInRange } from "./text-file.js";
+import { firstLine, placeOf, readExactRange, readHead, readLinesInRange } from "./text-file.js";
 import { requireKnownFields } from "./unknown-fields.js";
 
 const HEADER_BYTES = 2 ** 20;
@@ -44,7 +46,8 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
   let isComplete = true;
   if (!isInPlace) {
     const needsRecords = layout.format === "csv" || Number.isFinite(maxBytes);
-    const chunks = layout.format === "csv" ? readExactRange(part) : readLinesInRange(part);
+    const bytes = layout.format === "csv" ? readExactRange(part) : readLinesInRange(part);
+    const chunks = layout.format === "json" && layout.isMultiLine ? arrayLines(bytes, part.file.path) : bytes;
     writeChunks(path, chunks, (chunk) => {
       isComplete = !needsRecords || scanner.push(chunk).lastRecordEnd < maxBytes;
       return isComplete;
@@ -54,13 +57,19 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
     for (const chunk of readChunks(path, HEADER_BYTES)) if (scanner.push(chunk).records > 0 && isParallel) break;
   }
   if (layout.format !== "csv") {
+    const isInferred = layout.format === "json" && layout.isInferred;
+    const [head = new Uint8Array()] = readChunks(path, JSON_HEAD_BYTES);
+    if (part.start === 0 && layout.format === "json" && !layout.isMultiLine) requireJsonLines(head, part.file);
     // A scan without columns only counts rows.
-    const isChecked = layout.format === "json" && layout.isInferred && spec.selected.length > 0;
-    if (isChecked) requireKnownFields(path, part.file, structType(stored));
-    const { columns, conversions } = textConversions(stored, { formats: {} });
-    const options = ", format = 'newline_delimited', records = true, ";
-    const typedOptions = options + columnsArgument(stored);
-    return { options: options + columnsArgument(columns), typedOptions, conversions, isComplete };
+    if (isInferred && spec.selected.length > 0)
+      requireKnownFields(path, structType(stored), part.file, (line) => placeOf(part, line, layout));
+    keepLongNumbers(staging, isInferred);
+    const { columns, ...checked } = textConversions(stored, { formats: {}, isInferred });
+    return {
+      options: `, format = 'newline_delimited', records = true, ${columnsArgument(columns)}`,
+      ...checked,
+      isComplete,
+    };
   }
   const options = [
     layout.options,
@@ -77,11 +86,10 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
   // A quoted field of a text column is never null. DuckDB has only one such setting for the columns of all types.
   const inFile = await csvColumns(layout, staging);
   const quotedNull = staging.hasQuotedNulls ? layout.nullValue : undefined;
-  const { columns, conversions } = textConversions(inFile, { formats: layout.formats, quotedNull });
+  const { columns, ...checked } = textConversions(inFile, { ...layout, quotedNull });
   return {
     options: `, ${options}, header = ${hasHeader}, allow_quoted_nulls = false, ${columnsArgument(columns)}`,
-    typedOptions: `, ${options}, header = ${hasHeader}, ${columnsArgument(inFile)}`,
-    conversions,
+    ...checked,
     isComplete,
   };
 }

@@ -1,6 +1,7 @@
 /** Reads parts of CSV and JSON Lines files in a task. */
 
 import { type FileRange, type InputFile, readFile } from "volley/extend";
+import type { FileLayout } from "./file-scan.js";
 
 const LINE_FEED = 10;
 
@@ -47,4 +48,32 @@ export function readHead(bytes: number, file: InputFile): Uint8Array[] {
 /** Returns the first line of a text, without a byte order mark. */
 export function firstLine(head: Uint8Array): string {
   return /^[^\r\n]*/.exec(new TextDecoder().decode(head.subarray(0, 2 ** 20)))?.[0] ?? "";
+}
+
+/** Cuts chunks anew, so that each ends after a line feed or at the end of the text. */
+export function* wholeLines(chunks: Iterable<Uint8Array>): Generator<Buffer> {
+  let pending: Uint8Array[] = [];
+  for (const chunk of chunks) {
+    const end = chunk.lastIndexOf(LINE_FEED) + 1;
+    if (end > 0) {
+      yield Buffer.concat([...pending, chunk.subarray(0, end)]);
+      pending = [];
+    }
+    if (end < chunk.length) pending.push(chunk.subarray(end));
+  }
+  if (pending.length > 0) yield Buffer.concat(pending);
+}
+
+export function* linesOf(chunks: Iterable<Uint8Array>): Generator<string> {
+  for (const chunk of wholeLines(chunks)) {
+    const lines = chunk.toString().split("\n");
+    if (lines.at(-1) === "") lines.pop();
+    yield* lines;
+  }
+}
+
+/** Names a line of the local copy of a part. In a copy of multi-line JSON, each value has one line. */
+export function placeOf({ file, start }: FileRange, line: number, layout: FileLayout): string {
+  const unit = layout.format === "json" && layout.isMultiLine ? "value" : "line";
+  return `${file.path}, ${unit} ${line}${start > 0 ? ` (lines are counted from byte ${start})` : ""}`;
 }

@@ -1,16 +1,18 @@
 /** Finds the fields that inferred types lack, because they first appear after the sample. They would be lost unnoticed. */
 
-import { StringDecoder } from "node:string_decoder";
 import { VolleyError } from "volley";
 import { childPath, entriesOf, type InputFile, isRecord, kindOf, showValue } from "volley/extend";
 import { childType, type SqlType } from "../types/sql-type.js";
 import { readChunks } from "./pieces.js";
+import { linesOf } from "./text-file.js";
 
 /** Returns the path of the first field of a value that is not null and that its type lacks. */
 export type UnknownFieldFinder = (value: unknown) => string | undefined;
 
-/** Returns undefined for a type without structs, whose values need no check. */
+/** Returns undefined for a type whose values need no check. A field that was always null is as unknown as a missing one. */
 export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder | undefined {
+  if (type.id === "SQLNULL" && path !== "")
+    return (value) => (value === null || value === undefined ? undefined : path);
   if (type.id === "LIST" || type.id === "MAP") {
     const find = unknownFieldFinder(childType(type, type.id === "MAP" ? 1 : 0), `${path}[]`);
     if (find === undefined) return undefined;
@@ -41,29 +43,28 @@ export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder
 }
 
 /** Checks the local copy of a part of a JSON Lines file. DuckDB has no such check once the types are given. */
-export function requireKnownFields(localPath: string, file: InputFile, row: SqlType): void {
+export function requireKnownFields(
+  localPath: string,
+  row: SqlType,
+  file: InputFile,
+  placeOf: (line: number) => string,
+): void {
   const find = unknownFieldFinder(row)!;
   const pattern = knownFieldsPattern(row);
   const known = pattern.length <= PATTERN_LENGTH_MAX ? new RegExp(`^${pattern}\\s*$`) : undefined;
-  const check = (line: string) => {
-    if (line.length <= PATTERN_LENGTH_MAX && known?.test(line)) return;
+  let number = 0;
+  for (const line of linesOf(readChunks(localPath))) {
+    number++;
+    if (line.length <= PATTERN_LENGTH_MAX && known?.test(line)) continue;
     const field = find(parseLine(line.trim()));
-    if (field === undefined) return;
+    if (field === undefined) continue;
     throw new VolleyError(
       "INVALID_DATA",
-      `${file.path} has the field ${showValue(field)}, which is not in the rows from which the columns were inferred. ` +
+      `${placeOf(number)} has the field ${showValue(field)}, which has no value in the rows from which the columns were inferred. ` +
         "Pass a schema, which names the fields to read",
       { details: { path: file.path } },
     );
-  };
-  const decoder = new StringDecoder();
-  let rest = "";
-  for (const chunk of readChunks(localPath)) {
-    const lines = (rest + decoder.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length))).split("\n");
-    rest = lines.pop()!;
-    for (const line of lines) check(line);
   }
-  check(rest);
 }
 
 /** Beyond this length of a line or a pattern, matching is no faster than parsing, and needs much stack. */
@@ -74,6 +75,7 @@ const SCALAR = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|[\w.+-]+`;
 function knownFieldsPattern(type: SqlType): string {
   const series = (open: string, item: string, close: string) =>
     String.raw`(?:null|${open}\s*(?:(?:${item})\s*(?:,\s*|(?=${close})))*${close})`;
+  if (type.id === "SQLNULL") return "null";
   if (type.id === "LIST") return series("\\[", knownFieldsPattern(childType(type)), "\\]");
   if (type.id !== "STRUCT") return `(?:${SCALAR})`;
   const keysByPattern = new Map<string, string[]>();

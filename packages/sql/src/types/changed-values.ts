@@ -1,16 +1,7 @@
 /** Writes the SQL conditions under which a cast would silently change a value, at any depth. */
 
 import { quoteString } from "../base/sql-text.js";
-import {
-  childType,
-  fieldType,
-  isInteger,
-  listType,
-  mapType,
-  type SqlType,
-  scalarType,
-  structType,
-} from "./sql-type.js";
+import { childType, fieldType, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 /** Returns the condition for one scalar, or undefined if the cast cannot change it. */
 type ScalarTest = (value: string, stored: SqlType, type: SqlType) => string | undefined;
@@ -45,11 +36,16 @@ export function anyScalar(
 
 /** Returns `type` with VARCHAR for the scalars that `isText` selects. It receives each one's place in the type. */
 export function withText(type: SqlType, isText: (scalar: SqlType, path: string) => boolean, path = ""): SqlType {
-  const child = (index: number) => withText(childType(type, index), isText, `${path}/${index}`);
+  return withScalars(type, (scalar, place) => (isText(scalar, place) ? scalarType("VARCHAR") : scalar), path);
+}
+
+/** Returns `type` with other types for its scalars. */
+export function withScalars(type: SqlType, replace: (scalar: SqlType, path: string) => SqlType, path = ""): SqlType {
+  const child = (index: number) => withScalars(childType(type, index), replace, `${path}/${index}`);
   if (type.id === "LIST") return listType(child(0));
   if (type.id === "MAP") return mapType(child(0), child(1));
   if (type.id === "STRUCT") return structType(type.children.map(({ name }, index) => ({ name, type: child(index) })));
-  return isText(type, path) ? scalarType("VARCHAR") : type;
+  return replace(type, path);
 }
 
 export function isDateOrTimestamp({ id }: SqlType): boolean {
@@ -61,30 +57,4 @@ export function isRounded(value: string, stored: SqlType, type: SqlType): string
   if (["VARCHAR", "VARIANT"].includes(type.id) || stored.id === "SQLNULL") return undefined;
   if (type.id === "DOUBLE" && !/(BIG|HUGE)INT$/.test(stored.id)) return undefined;
   return `TRY_CAST(CAST(${value} AS ${type.sql}) AS ${stored.sql}) IS DISTINCT FROM ${value}`;
-}
-
-/** DuckDB would read 01-02-03 as a day of the year 1. */
-function hasShortYear(text: string): string {
-  return `(substring(${text}, 5, 1) <> '-' OR contains(left(${text}, 4), '-')) AND regexp_matches(${text}, '^\\s*\\d\\d?\\D')`;
-}
-
-/** Whether a text is not a value of an integer, decimal, date or timestamp type. DuckDB's readers would round or cut it. */
-export function isMisread(text: string, _: SqlType, type: SqlType): string {
-  const value = `TRY_CAST(${text} AS ${type.sql})`;
-  const isInvalid = `${text} IS NOT NULL AND ${value} IS NULL`;
-  // The cheap tests come first, and pass almost all values.
-  if (isInteger(type)) {
-    const mayHaveFraction = [".", "e-", "E-"].map((part) => `contains(${text}, '${part}')`).join(" OR ");
-    return `(${isInvalid} OR (${mayHaveFraction}) AND TRY_CAST(${text} AS DOUBLE) % 1 <> 0)`;
-  }
-  if (type.id === "DECIMAL") {
-    const scale = /,\s*(\d+)\)/.exec(type.sql)?.[1] ?? 0;
-    const hasExponent = `contains(${text}, 'e') OR contains(${text}, 'E')`;
-    const differs = `TRY_CAST(${text} AS DOUBLE) <> CAST(CAST(${value} AS VARCHAR) AS DOUBLE)`;
-    const hasMoreDigits = `regexp_matches(${text}, '\\.\\d{${scale},}[1-9]')`;
-    return `(${isInvalid} OR CASE WHEN ${hasExponent} THEN ${differs} ELSE ${hasMoreDigits} END)`;
-  }
-  if (type.id !== "DATE") return `(${isInvalid} OR ${hasShortYear(text)})`;
-  const hasTime = `TRY_CAST(${text} AS TIMESTAMP) <> ${value}`;
-  return `(${isInvalid} OR strlen(${text}) <> 10 AND (${hasShortYear(text)} OR ${hasTime}))`;
 }

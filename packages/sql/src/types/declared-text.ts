@@ -1,26 +1,63 @@
-/** Converts the columns of a zod schema to the forms in which the CSV and JSON readers expect them. */
+/** Converts columns to and from the forms in which CSV and JSON files have them, on every route. */
 
 import type { ValueType } from "volley/extend";
-import { quoteName } from "../base/sql-text.js";
-import { childType, type SqlType } from "./sql-type.js";
+import { INVALID_DATA_MARK } from "../base/duckdb.js";
+import { quoteName, quoteString } from "../base/sql-text.js";
+import { childType, type Field, isFloat, type SqlType } from "./sql-type.js";
 
-/** Returns the expression to write for `sql`. As in `saveAsJsonFile`, decimals are strings and bytes are base64. */
-export function declaredText(sql: string, type: SqlType, declared: ValueType | undefined, depth = 0): string {
-  const item = `x${depth}`;
-  if (declared?.kind === "decimal" && type.id === "DECIMAL") return `CAST(${sql} AS VARCHAR)`;
-  if (declared?.kind === "bytes" && type.id === "BLOB") return `to_base64(${sql})`;
-  if (declared?.kind === "list" && type.id === "LIST")
-    return `list_transform(${sql}, lambda ${item}: ${declaredText(item, childType(type), declared.item, depth + 1)})`;
-  if (declared?.kind === "map" && type.id === "MAP") {
-    const key = declaredText(`struct_extract(${item}, 'key')`, childType(type, 0), declared.key, depth + 1);
-    const value = declaredText(`struct_extract(${item}, 'value')`, childType(type, 1), declared.value, depth + 1);
-    const entries = (pair: string) => `list_transform(map_entries(${sql}), lambda ${item}: ${pair}(${key}, ${value}))`;
-    return declared.isObject === true ? `map_from_entries(${entries("row")})` : entries("json_array");
-  }
-  if (declared?.kind !== "struct" || type.id !== "STRUCT") return sql;
-  const fields = type.children.map((child, index) => {
-    const field = declared.fields.find(({ name }) => name === child.name)?.type;
-    return `${quoteName(child.name)} := ${declaredText(`struct_extract_at(${sql}, ${index + 1})`, child.type, field, depth)}`;
+type Convert = (sql: string, scalar: SqlType, declared: ValueType | undefined) => string;
+
+/**
+ * Returns the expression to write for `sql`. As in `saveAsJsonFile`, bytes are base64, the decimals of a zod schema are
+ * strings, and so are NaN and the infinities, which JSON lacks.
+ */
+export function declaredText(sql: string, { name, type, declared }: Field, isJson: boolean): string {
+  return mapScalars(sql, type, declared, (value, scalar, kind) => {
+    if (kind?.kind === "decimal" && scalar.id === "DECIMAL") return `CAST(${value} AS VARCHAR)`;
+    if (scalar.id === "BLOB") return `to_base64(${value})`;
+    if (!isJson) return value;
+    if (isFloat(scalar)) {
+      const word = `CASE WHEN isnan(${value}) THEN '"NaN"' WHEN ${value} > 0 THEN '"Infinity"' ELSE '"-Infinity"' END`;
+      return `CASE WHEN NOT isfinite(${value}) THEN CAST(${word} AS JSON) ELSE to_json(${value}) END`;
+    }
+    if (scalar.sql !== "JSON" && !["VARIANT", "UNION", "TUPLE"].includes(scalar.id)) return value;
+    const hasWord = String.raw`regexp_matches(CAST(to_json(${value}) AS VARCHAR), '(?i)^("([^"\\]|\\.)*"|[^"])*(nan|inf)')`;
+    const problem = `${INVALID_DATA_MARK}column "${name}" has NaN or an infinity inside a ${scalar.sql} value, which JSON lacks. Replace it with null`;
+    return `CASE WHEN ${hasWord} THEN error(${quoteString(problem)}) ELSE ${value} END`;
   });
-  return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+}
+
+/** Returns `sql`, which has text in place of the bytes of `type`, with those decoded. */
+export function decodedBytes(sql: string, type: SqlType): string {
+  return mapScalars(sql, type, undefined, (value, { id }) => (id === "BLOB" ? `from_base64(${value})` : value));
+}
+
+/** Applies `convert` at any depth. A map of a zod schema becomes an array of pairs, unless it is a record. */
+function mapScalars(sql: string, type: SqlType, declared: ValueType | undefined, convert: Convert, depth = 0): string {
+  const item = `x${depth}`;
+  const inner = (value: string, index: number, kind: ValueType | undefined) =>
+    mapScalars(value, childType(type, index), kind, convert, depth + 1);
+  if (type.id === "LIST" || type.id === "ARRAY") {
+    const element = inner(item, 0, declared?.kind === "list" ? declared.item : undefined);
+    return element === item ? sql : `list_transform(${sql}, lambda ${item}: ${element})`;
+  }
+  if (type.id === "MAP") {
+    const map = declared?.kind === "map" ? declared : undefined;
+    const isObject = map === undefined || map.isObject === true;
+    const [key, value] = [`struct_extract(${item}, 'key')`, `struct_extract(${item}, 'value')`];
+    // The keys of an object are strings anyway.
+    const pair = `${isObject && isFloat(childType(type)) ? key : inner(key, 0, map?.key)}, ${inner(value, 1, map?.value)}`;
+    const entries = (maker: string) => `list_transform(map_entries(${sql}), lambda ${item}: ${maker}(${pair}))`;
+    if (!isObject) return entries("json_array");
+    return pair === `${key}, ${value}` ? sql : `map_from_entries(${entries("row")})`;
+  }
+  if (type.id !== "STRUCT") return convert(sql, type, declared);
+  const fields = type.children.map(({ name }, index) => {
+    const field = declared?.kind === "struct" ? declared.fields.find((each) => each.name === name) : undefined;
+    const stored = `struct_extract_at(${sql}, ${index + 1})`;
+    return { name, stored, value: inner(stored, index, field?.type) };
+  });
+  if (fields.every(({ stored, value }) => stored === value)) return sql;
+  const items = fields.map(({ name, value }) => `${quoteName(name)} := ${value}`);
+  return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${items.join(", ")}) END`;
 }

@@ -288,8 +288,8 @@ export class VolleyContext {
   }
 
   /**
-   * Returns the values of JSON Lines files, which have one value per line. `paths` is as in `csvFile`. A schema converts
-   * strings to bigints and Dates. See docs/guide/formats.md.
+   * Returns the values of JSON Lines files, which have one value per line, or with `multiLine` the elements of each
+   * file's array. `paths` is as in `csvFile`. A schema converts strings to bigints and Dates. See docs/guide/formats.md.
    *
    * @example vc.jsonFile("events/", { schema: z.object({ id: z.bigint(), at: z.date() }), badRecords: "skip" })
    * @throws INVALID_DATA from the action, for a line that is not valid JSON or that the schema rejects

@@ -1,0 +1,48 @@
+/** Turns JSON whose values span lines into JSON Lines, for the option `multiLine`. */
+
+import { VolleyError } from "volley";
+
+const [LF, CR, SPACE, QUOTE, COMMA, BACKSLASH] = [10, 13, 32, 34, 44, 92];
+const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [91, 93, 123, 125];
+
+export const MULTI_LINE_ADVICE = "To read the elements of an array, or values that span lines, pass multiLine: true";
+
+/**
+ * Yields the text with one line for each element of an outermost array, and for each other outermost value. Bytes are
+ * only replaced, so offsets stay the same. The parser of the lines checks the rest of the syntax.
+ *
+ * @param isWhole false for the start of a file, which may end anywhere
+ * @throws INVALID_DATA if the brackets do not match
+ * @internal
+ */
+export function* arrayLines(chunks: Iterable<Uint8Array>, path: string, isWhole = true): Generator<Uint8Array> {
+  const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${path} ${problem}`, { details: { path } });
+  let [depth, offset] = [0, 0];
+  let [isInArray, isInString, isEscaped] = [false, false, false];
+  for (const chunk of chunks) {
+    const bytes = new Uint8Array(chunk);
+    for (let at = 0; at < bytes.length; at++) {
+      const byte = bytes[at];
+      if (isInString) {
+        isInString = isEscaped || byte !== QUOTE;
+        isEscaped = !isEscaped && byte === BACKSLASH;
+      } else if (byte === QUOTE) isInString = true;
+      else if (byte === OPEN_ARRAY && depth === 0 && !isInArray) {
+        isInArray = true;
+        bytes[at] = SPACE;
+      } else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) depth++;
+      else if (byte === CLOSE_ARRAY && depth === 0 && isInArray) {
+        isInArray = false;
+        bytes[at] = LF;
+      } else if (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT) {
+        if (depth === 0) throw invalid(`has a closing bracket without an opening one at byte ${offset + at}`);
+        depth--;
+      } else if (byte === COMMA && depth === 0 && isInArray) bytes[at] = LF;
+      else if ((byte === LF || byte === CR) && (depth > 0 || isInArray)) bytes[at] = SPACE;
+    }
+    offset += bytes.length;
+    yield bytes;
+  }
+  if (isWhole && (isInArray || isInString || depth > 0))
+    throw invalid("ends inside a JSON value. It is incomplete, or a bracket or a quote is missing");
+}

@@ -1,0 +1,83 @@
+/**
+ * The one rule for text: the SQL condition under which a text does not survive the cast to a scalar type. Each condition
+ * begins with cheap tests that pass almost all values.
+ */
+
+import { quoteString } from "../base/sql-text.js";
+import { isDateOrTimestamp } from "./changed-values.js";
+import { decimalDigits, isInteger, type SqlType } from "./sql-type.js";
+
+/** A number that is not also a code, as 007, +49, 0x1F and 1_000 are. */
+const PLAIN_NUMBER = String.raw`(?i)^\s*-?(((0|[1-9]\d*)(\.\d*)?|\.\d+)(e[+-]?\d+)?|nan|inf(inity)?)\s*$`;
+const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
+const UTC = String.raw`(?i)(z|utc|gmt|[+-]00(:?00)?)\s*$`;
+/** A double keeps every number of this many digits. */
+const DOUBLE_DIGITS = 15;
+const FRACTION_DIGITS: Readonly<Record<string, number>> = { S: 0, MS: 3, NS: 9 };
+
+const matches = (text: string, pattern: string) => `regexp_matches(${text}, ${quoteString(pattern)})`;
+
+/** Whether `isMisread` has a condition for a type. A declared DOUBLE asks for the nearest value. */
+export function canBeMisread(type: SqlType, isInferred: boolean): boolean {
+  if (isInteger(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id)) return true;
+  return isInferred && ["DOUBLE", "UUID", "BIGNUM"].includes(type.id);
+}
+
+/** Whether a text is not a value of a type, or the cast would change it. An inferred type must also keep its form. */
+export function isMisread(text: string, type: SqlType, isInferred: boolean): string {
+  const value = `TRY_CAST(${text} AS ${type.sql})`;
+  return `CASE WHEN ${value} IS NULL THEN ${text} IS NOT NULL ELSE ${isChanged(text, value, type, isInferred)} END`;
+}
+
+/** Like `isMisread`, for a date or a timestamp in a `strptime` format, whose `%Y` would take 24 for the year 24. */
+export function isMisreadInFormat(text: string, type: SqlType, format: string): string {
+  const value = `try_strptime(${text}, ${quoteString(format)})`;
+  const tests = [`${text} IS NOT NULL AND ${value} IS NULL`];
+  if (format.includes("%Y")) tests.push(`year(${value}) < 1000 AND NOT contains(${text}, strftime(${value}, '%Y'))`);
+  if (type.id === "DATE" && /%-?[HIMSTX]/.test(format)) tests.push(`CAST(${value} AS DATE) <> ${value}`);
+  return `(${tests.join(" OR ")})`;
+}
+
+function isChanged(text: string, value: string, type: SqlType, isInferred: boolean): string {
+  const isRespelled = `CAST(${value} AS VARCHAR) <> ${text}`;
+  const isCode = isInferred ? `NOT ${matches(text, PLAIN_NUMBER)}` : "FALSE";
+  if (isInteger(type) || type.id === "BIGNUM")
+    return `${isRespelled} AND (${isCode} OR ${hasMoreDecimals(text, value, 0)})`;
+  if (type.id === "DECIMAL") return `${isCode} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
+  if (type.id === "DOUBLE") return isChangedDouble(text, value, isCode);
+  if (type.id === "BOOLEAN") return isInferred ? `${text} IN ('0', '1')` : "FALSE";
+  if (type.id === "UUID") return isRespelled;
+
+  const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;
+  const losses = [`contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${digits},}[1-9]`)}`];
+  if (!type.id.includes("_TZ"))
+    losses.push(`NOT ends_with(${text}, 'Z') AND ${matches(text, ZONE)} AND NOT ${matches(text, UTC)}`);
+  if (type.id === "TIME") return `strlen(${text}) > 5 AND (contains(${text}, '-') OR ${losses.join(" OR ")})`;
+  if (type.id === "DATE") losses.push(`TRY_CAST(${text} AS TIMESTAMP) <> ${value}`);
+  // DuckDB would read 01-02-03 as a day of the year 1.
+  losses.push(matches(text, String.raw`^\s*\d\d?\D`));
+  return `NOT (${text} LIKE '${type.id === "DATE" ? "____-__-__" : "____-__-_____:__:__"}') AND (${losses.join(" OR ")})`;
+}
+
+function hasMoreDecimals(text: string, value: string, scale: number): string {
+  const hasExponent = `contains(${text}, 'e') OR contains(${text}, 'E')`;
+  const differs = `${significantDigits(text)} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)}`;
+  const hasMore = matches(text, String.raw`\.\d{${scale},}[1-9]`);
+  return `CASE WHEN (${hasExponent}) AND NOT contains(${text}, 'x') THEN ${differs} ELSE ${hasMore} END`;
+}
+
+function significantDigits(text: string): string {
+  return `trim(regexp_replace(${text}, '[eE].*|\\D', '', 'g'), '0')`;
+}
+
+/** A long number survives if it is how a program prints that double: as briefly as possible, or with a fixed precision. */
+function isChangedDouble(text: string, value: string, isCode: string): string {
+  const start = `(${text} >= '1' AND ${text} < ':' OR starts_with(${text}, '0.') OR ${text} >= '-1' AND ${text} < '-:' OR starts_with(${text}, '-0.'))`;
+  const isOrdinary = `strlen(${text}) <= ${DOUBLE_DIGITS} AND ${start} AND NOT contains(${text}, '_') AND abs(${value}) BETWEEN 1e-300 AND 1e300`;
+  const digits = significantDigits(text);
+  const printed = `printf('%.*e', CAST(least(greatest(strlen(${digits}) - 1, 0), 100) AS INTEGER), ${value})`;
+  // An integer beyond 2^53 is an identifier, even if a double happens to hold it.
+  const isLongInteger = `abs(${value}) >= ${2 ** 53} AND ${matches(text, String.raw`^\s*-?\d+\s*$`)}`;
+  const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${significantDigits(printed)}`;
+  return `CASE WHEN ${isOrdinary} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isCode} OR ${isLongInteger} OR ${isRounded} END`;
+}

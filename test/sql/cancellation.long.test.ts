@@ -1,0 +1,55 @@
+/** An abort ends a distributed query within seconds, whatever the query is doing. */
+
+import { expect, it } from "vitest";
+import type { VolleyListener } from "volley";
+import { SqlSession } from "volley/sql";
+import { errorOf, startFixture } from "./fixture.ts";
+
+const { vc } = await startFixture();
+const session = await SqlSession.create(vc, { distribute: "always", autoBroadcastJoinThreshold: 1500 });
+session.range(0, 300_000).repartition(2).createOrReplaceTempView("t");
+
+/** Generous, because a cancelled task that does not stop is killed after a few seconds. The queries would take hours. */
+const LIMIT_MS = 20_000;
+const QUERIES = {
+  "nested correlated subqueries": `select sum((select count(*) from t b where hash(b.id, a.id) % 3 = 0
+    and b.id not in (select c.id from t c where hash(c.id, b.id, a.id) % 5 = 0))) from t a`,
+  "a sort of a join": "select a.id from t a join t b on hash(a.id, b.id) % 1000003 = 0 order by 1",
+};
+
+it.each(Object.entries(QUERIES))("aborts %s at each of its events", { timeout: 600_000 }, async (_, sql) => {
+  // After the last event the query is inside DuckDB, and a timer aborts it.
+  for (let events = 0, isLast = false; !isLast; events++) {
+    const controller = new AbortController();
+    let [seen, abortedAt] = [0, 0];
+    const abort = () => {
+      abortedAt ||= performance.now();
+      controller.abort();
+    };
+    const silence = setTimeout(() => {
+      isLast = true;
+      abort();
+    }, 5000);
+    const listener: VolleyListener = {
+      onEvent({ kind }) {
+        if (!/^(queryPlan|job|stage|task)/.test(kind)) return;
+        silence.refresh();
+        if (++seen === events) abort();
+      },
+    };
+    vc.addListener(listener);
+    const failure = errorOf(session.sql(sql).collect({ signal: controller.signal }));
+    if (events === 0) setImmediate(abort);
+    const { code } = await failure;
+    clearTimeout(silence);
+    vc.removeListener(listener);
+    // The slots must be free again too.
+    const count = await vc
+      .range(0, 2, 1, 2)
+      .barrier()
+      .mapPartitions((rows) => rows)
+      .count();
+    expect([code, count], `after ${events} events`).toEqual(["CANCELLED", 2]);
+    expect(performance.now() - abortedAt, `after ${events} events`).toBeLessThan(LIMIT_MS);
+  }
+});
