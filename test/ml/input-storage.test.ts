@@ -52,7 +52,14 @@ const validator = (stratifyCol?: "label") =>
 it.each<[string, (rows: RDD<(typeof ROWS)[number]>) => Promise<unknown>]>([
   ["crossValidator", (rows) => validator().fit(rows)],
   ["crossValidator with strata", (rows) => validator("label").fit(rows)],
-  ["pipeline", (rows) => ml.pipeline(ml.kMeans({ k: 2, maxIter: 1 })).fit(rows)],
+  [
+    "pipeline",
+    (rows) =>
+      ml
+        .pipeline<(typeof ROWS)[number]>()
+        .add(ml.kMeans({ k: 2, maxIter: 1 }))
+        .fit(rows),
+  ],
   ["gbtRegressor", (rows) => ml.gbtRegressor({ maxIter: 2 }).fit(rows)],
   ["als", (rows) => ml.als({ maxIter: 1 }).fit(rows)],
   ["fpGrowth", (rows) => ml.fpGrowth().fit(rows)],
@@ -62,9 +69,10 @@ it.each<[string, (rows: RDD<(typeof ROWS)[number]>) => Promise<unknown>]>([
 });
 
 it("graph algorithms", async () => {
-  const use = async (edges: RDD<[number, number]>) => {
-    const graph = Graph.fromEdgeTuples(edges, 0);
+  const edge = { srcId: 1, dstId: 2, attr: 1 };
+  const use = async (edges: RDD<typeof edge>) => {
+    const graph = Graph.fromEdges(edges, 0);
     for (const result of [await graph.pageRank(0.5), await graph.connectedComponents()]) await result.unpersist();
   };
-  expect(await levelAfter<[number, number]>([[1, 2]], use)).toEqual(StorageLevel.DISK_ONLY);
+  expect(await levelAfter([edge], use)).toEqual(StorageLevel.DISK_ONLY);
 });

@@ -183,8 +183,8 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
   }
 });
 
-/** More files than any sample has. */
-const USUAL_FILES = 33;
+/** As many files as a sample has. */
+const USUAL_FILES = { csv: 10, json: 32 };
 const lateValues = SHAPE_CHANGES.flatMap(([usual, late]) =>
   (/^[[{]/.test(usual) ? (["json"] as const) : (["json", "csv"] as const)).map((format) => ({ format, usual, late })),
 );
@@ -196,7 +196,8 @@ it.each(lateValues)("$format keeps $late after $usual, or says where it is", asy
     format === "json" ? `{"id":${id},"v":${value}}` : `${id},${field(value)}`;
   const top = format === "json" ? "" : "id,v";
   mkdirSync(path);
-  for (let file = 0; file < USUAL_FILES; file++) writeFileSync(`${path}/a${file}`, `${top}\n${record(0, usual)}\n`);
+  for (let file = 0; file < USUAL_FILES[format]; file++)
+    writeFileSync(`${path}/a${file}`, `${top}\n${record(0, usual)}\n`);
   writeFileSync(`${path}/late`, `${top}\n${record(0, usual)}\n\n${record(1, late)}\n`);
   const outcome = await routes.saveFrame(routes.readFrame(format, path, {}), "json", target, {}).then(
     () => linesIn(target).find((line) => line.startsWith('{"id":1')),

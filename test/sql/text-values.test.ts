@@ -126,7 +126,8 @@ it.each(["csv", "json"] as const)("infers types that hold the sample of %s", asy
     format === "csv"
       ? `${Object.keys(values)}\n${Object.values(values)}\n`
       : `{${entries.map(([name, value]) => `"${name}": ${value}`)}}\n`;
-  const frame = session.read[format](fileWith(`long.${format}`, text));
+  const path = fileWith(`long.${format}`, text);
+  const frame = format === "csv" ? session.read.csv(path) : session.read.json(path);
   expect(await session.sql`select columns(*)::varchar from ${frame}`.first()).toEqual({ ...values, padded: "0.1" });
 });
 

@@ -237,7 +237,7 @@ export class StageRunner {
       const [first = context.parallelize([], 1), ...others] = inputs.map(({ rdd, all }) =>
         all ? replicate(rdd, tasks) : start === undefined ? rdd : slicePartitions(rdd, start, start + tasks),
       );
-      const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.name));
+      const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.macro.name));
       return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions, reports) as never, {
         name,
       }) as RDD<T>;

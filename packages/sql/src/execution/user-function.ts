@@ -43,7 +43,8 @@ export class FunctionDefinition {
       return `list_extract(${keepByteOrderMarks(`list_value(${cast})`, listType(type))}, 1)`;
     });
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
-    await analyzer.query(`CREATE MACRO ${this.macro}(${parameters.join(", ")}) AS ${body}`);
-    return { ...signature, f: this.#f };
+    const definition = `CREATE MACRO IF NOT EXISTS ${this.macro}(${parameters.join(", ")}) AS ${body}`;
+    await analyzer.query(definition);
+    return { ...signature, f: this.#f, macro: { name: this.macro, definition } };
   }
 }

@@ -55,7 +55,8 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
       if (mayHaveLongNumber(bytes)) writeFileSync(path, quoteLongNumbers(bytes.toString("latin1")), "latin1");
     const asText = withText(structType(sniffed), () => true).children;
     const types = asText.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
-    return typesThatHold(sniffed, {}, table(`, columns = {${types.join(", ")}}, ignore_errors = true`), inspector);
+    const sample = firstRows(table(`, columns = {${types.join(", ")}}, ignore_errors = true`));
+    return typesThatHold(sniffed, {}, sample, inspector);
   }
 
   return {
@@ -151,7 +152,7 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
         for (const { bytes, file } of samples) requireRegularRecords(bytes, file, dialect);
         throw error;
       });
-    const sample = table(", all_varchar = true, ignore_errors = true");
+    const sample = firstRows(table(", all_varchar = true, ignore_errors = true"));
     const columns = await typesThatHold(sniffed, formats, sample, inspector);
     const layout = { options: options.join(", "), ...(header ? { headerLine } : {}) };
     return { columns, layout };
@@ -201,6 +202,10 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       return isDryRun ? ranges : site.attribute(() => alignCsvRanges(context, ranges, quoting, planner));
     },
   };
+}
+
+function firstRows(table: string): string {
+  return `(FROM ${table} LIMIT ${SAMPLE_ROWS})`;
 }
 
 interface SampleSyntax {

@@ -11,6 +11,7 @@ const ISO_DATE = String.raw`^\s*(\d{4}-\d\d?-\d\d?|-?infinity)`;
 
 /** The type to try if one does not hold the sample, by id. The last resort is text. */
 const WIDER: Readonly<Record<string, SqlType>> = {
+  BIGINT: scalarType("DOUBLE"),
   DOUBLE: scalarType("HUGEINT"),
   HUGEINT: scalarType("DECIMAL", "DECIMAL(38,18)"),
   TIMESTAMP: scalarType("TIMESTAMP_NS"),

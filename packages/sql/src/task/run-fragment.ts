@@ -97,6 +97,7 @@ export async function runFragment(
   bindFunctions(connection, functions, (error) => {
     functionError ??= error;
   });
+  for (const { macro } of functions) if (spec.sql.includes(`${macro.name}(`)) await connection.run(macro.definition);
   const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
   let triesParallelCsv = spec.whole !== undefined && hasCsv;
   let hasQuotedNulls = false;

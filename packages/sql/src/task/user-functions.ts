@@ -18,6 +18,8 @@ export interface FunctionSignature {
 
 export interface UserFunction extends FunctionSignature {
   readonly f: (...args: unknown[]) => unknown;
+  /** The macro around the function. A query still calls it if DuckDB could not export its plan. */
+  readonly macro: { readonly name: string; readonly definition: string };
 }
 
 type ChunkFunction = (input: DuckDBDataChunk, output: DuckDBVector) => void;
