@@ -44,6 +44,21 @@ export function installNpm(name: string, ...packages: string[]): string {
   return join(installOnce(name, script, ...packages), "node_modules");
 }
 
+/** Installs artifacts from Maven, given as `group:name:version`, and returns their class path. */
+export function installMaven(name: string, ...artifacts: string[]): string {
+  const dependencies = artifacts.map((artifact) =>
+    artifact.replace(
+      /(.*):(.*):(.*)/,
+      "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>",
+    ),
+  );
+  const pom = `<project><modelVersion>4.0.0</modelVersion><groupId>volley</groupId><artifactId>${name}</artifactId>
+    <version>1</version><dependencies>${dependencies.join("")}</dependencies></project>`;
+  const script = `mkdir "$DIR"; printf %s "$1" > "$DIR/pom.xml"
+    mvn -q -B -f "$DIR/pom.xml" dependency:copy-dependencies -DoutputDirectory="$DIR/libs"`;
+  return join(installOnce(name, script, pom), "libs", "*");
+}
+
 /** Builds a Go program, given as `module@version`, and returns its directory. */
 export function installGo(name: string, program: string): string {
   return installOnce(name, 'GOBIN="$DIR" CGO_ENABLED=0 go install "$1"', program);
@@ -70,8 +85,14 @@ export function installDebian(...packages: string[]): void {
 }
 
 function runLocked(name: string, script: string, args: string[], env: Record<string, string>): void {
+  // Tests run without the proxy variables (scripts/offline), but package managers need them.
+  const proxies = JSON.parse(process.env.VOLLEY_TEST_PROXIES ?? "{}") as NodeJS.ProcessEnv;
   const command = [join(TOOLS, `${name}.lock`), "sh", "-ec", script, "sh", ...args];
-  const result = spawnSync("flock", command, { env: { ...process.env, ...env }, encoding: "utf8", maxBuffer: 1 << 28 });
+  const result = spawnSync("flock", command, {
+    env: { ...process.env, ...proxies, ...env },
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
   if (result.status === 0) return;
   const output = result.error?.message ?? `${result.stdout}${result.stderr}`.slice(-2_000);
   throw new Error(`Could not install ${args.join(" ") || name}. See "Tests" in docs/internals/HACKING.md.\n${output}`);

@@ -80,6 +80,8 @@ export { partitionValuesOf } from "@volley/storage/listing/partition-directories
 /** @internal */
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
 /** @internal */
+export { outsideClient } from "@volley/storage/outside-client.js";
+/** @internal */
 export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
 export { adaptToSizes } from "./adapt-to-sizes.js";
@@ -87,6 +89,8 @@ export { adaptToSizes } from "./adapt-to-sizes.js";
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { withLinePositions } from "./line-positions.js";
+/** @internal */
+export { loadScope } from "./load-scope.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */

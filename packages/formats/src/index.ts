@@ -47,11 +47,11 @@ export { checkFormatOptions, type RouteOptions } from "./options.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
-export { readDelta, readIceberg, readRecordFiles, readRecords } from "./read-records.js";
+export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
 /** @internal */
-export { checkDeltaSave, saveAsDeltaTable, saveDelta, withEncodedDeltaRows } from "./save-delta.js";
+export { checkDeltaSave, saveAsDeltaTable, saveDelta, trialDeltaSave, withEncodedDeltaRows } from "./save-delta.js";
 /** @internal */
-export { saveRecords, saveSettings } from "./save-records.js";
+export { saveRecords, saveSettings, trialSave } from "./save-records.js";
 /** @internal */
 export type { SaveSettings } from "./save-task.js";
 /** @internal */
@@ -65,5 +65,7 @@ export type {
   TableType,
   TableValue,
 } from "./table/table-snapshot.js";
+/** @internal */
+export type { TrialWrite } from "./trial-write.js";
 /** @internal */
 export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";

@@ -1,6 +1,7 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
 import {
+  type BadRecord,
   type FileFormat,
   type RDD,
   type ReadColumnsOptions,
@@ -37,7 +38,13 @@ import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
 import { checkFormatOptions, invalidOptions } from "./options.js";
-import { findReference, type InputPartition, type ReadSettings, readPartition } from "./read-task.js";
+import {
+  findReference,
+  type InputPartition,
+  type ReadSettings,
+  readPartition,
+  readPartitionWithBadRecords,
+} from "./read-task.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
@@ -80,6 +87,23 @@ export function readRecordFiles<T>(
   options: ReadCsvOptions<T>,
 ): RDD<T> {
   return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, options) as RDD<T>;
+}
+
+/** Like `readRecordFiles`, but returns `{ row }` for each good record, and every bad record among them. */
+export function readRecordsOrBad(
+  context: VolleyContext,
+  format: FileFormat,
+  files: readonly InputFile[],
+  method: string,
+  options: ReadCsvOptions<unknown>,
+): RDD<{ row: unknown } | BadRecord> {
+  const settings = readSettings(context, format, method, options);
+  const { minPartitions = 1 } = options;
+  const encoding = settings.transcodedFrom;
+  const listed = encoding === undefined ? files : files.map((file) => ({ ...file, encoding }));
+  const plan = (planner: Planner) =>
+    planPartitions(context, planner, listed, { minPartitions, packedMin: minPartitions }, settings);
+  return createSource(context, plan, readPartitionWithBadRecords.bind(undefined, settings), { name: method });
 }
 
 function recordSource(

@@ -128,6 +128,8 @@ export interface QueryOperator {
 
 /** An event that a library adds to the application's event log, where listeners and the web UI see it. */
 export type LibraryEvent =
+  /** Is not logged. It hides these values, such as the parameters of a query, in the messages of later events. */
+  | { readonly kind: "secrets"; readonly values: readonly string[] }
   | { readonly kind: "log"; readonly level: "debug" | "info" | "warn" | "error"; readonly message: string }
   | {
       /** A recommendation about performance. It is reported once per rule and site. */
@@ -149,6 +151,16 @@ export type LibraryEvent =
       readonly name?: string;
       /** Finite numbers by name. */
       readonly metrics: Readonly<Record<string, number>>;
+    }
+  | {
+      /** A step of the current computation has been running for a while, or has ended after that. */
+      readonly kind: "libraryStep";
+      /** The library's name, such as "streaming". */
+      readonly library: string;
+      /** What the step does, such as "polling its sources". */
+      readonly step: string;
+      /** When the step began, in epoch milliseconds. It is missing once the step has ended. */
+      readonly startMs?: number;
     }
   | {
       readonly kind: "queryPlan";

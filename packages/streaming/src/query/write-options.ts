@@ -5,7 +5,7 @@ import type { Duration } from "../core/duration.js";
 import type { LateRow } from "../operators/event-time.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
 import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
-import type { BadKafkaRecord } from "../sources/bad-records.js";
+import type { BadStreamRecord } from "../sources/bad-records.js";
 
 /**
  * When batches start. `processingTime` is the least time between two starts. `availableNow` processes the rows that the
@@ -32,18 +32,18 @@ export interface WriteStreamOptions<T> {
   /** Receives the rows of every batch that were dropped as late, with the same batch id and guarantees as `sink`. */
   readonly lateRowSink?: Sink<LateRow> | undefined;
   /**
-   * Receives the records that a `kafkaSource` cannot decode, and those that are too large for a `kafkaSink`, with the same
+   * Receives the records that a built-in source cannot read, and the rows that a built-in sink cannot store, with the same
    * batch id and guarantees as `sink`. It takes the place of the source's option `badRecords`.
    */
-  readonly badRecordSink?: Sink<BadKafkaRecord> | undefined;
+  readonly badRecordSink?: Sink<BadStreamRecord> | undefined;
   /**
    * Repeats the open batch after a failure of a source, a sink or the executors, with the options of `mapAsync`'s `retry`.
    * By default, a failure ends the query, although the built-in connectors retry outages for their `retryTimeout`.
    */
   readonly retry?: RetryOptions | undefined;
   /**
-   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. With
-   * "stateType", your functions must handle keys and state of both the old and the new type. With "sources" and "operators",
+   * Changes that a checkpoint rejects by default. With "numPartitions", the next batch repartitions the state. "stateType"
+   * silences the warning about keys or state of another type than the stored ones. With "sources" and "operators",
    * parts that have a name can be added, which start empty, and removed.
    */
   readonly allowChanges?: readonly ("numPartitions" | "stateType" | "sources" | "operators")[] | undefined;

@@ -1,6 +1,7 @@
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
 import type { RddLike, StorageDirectory } from "volley/extend";
 import type { Offset } from "../core/log-records.js";
+import type { BadStreamRecord } from "./bad-records.js";
 
 /**
  * A source of your own. Offsets are JSON values that only the source interprets. Both methods run on the driver.
@@ -15,7 +16,8 @@ import type { Offset } from "../core/log-records.js";
 export interface CustomSource<T, O = unknown> {
   /**
    * Returns the offset at which the next batch ends. Return `start`, or undefined, if there is nothing new. `start` is
-   * undefined before the first batch. The method may be called several times with the same `start`.
+   * undefined before the first batch. The method may be called several times with the same `start`. If it limits
+   * the size of a batch, it must then return the same offset for a full batch.
    */
   latestOffset(start: O | undefined): O | undefined | PromiseLike<O | undefined>;
   /** Returns the rows between two offsets. After a crash it is called again, and must return the same rows. */
@@ -46,11 +48,13 @@ export interface SourceLog {
 export interface SourceReader<T> {
   /** Makes later polls ignore rows that arrive after this call. */
   limitToAvailable(start: Offset): Promise<void>;
+  /** Undoes `limitToAvailable`. It is not defined for a source that cannot tell where it ends. */
+  removeLimit?(): void;
   /** Returns the end of the next batch, or `start`. All rows up to `start` are committed. */
   poll(start: Offset): Promise<Offset>;
   /** Returns the end of an unfinished batch under the source's current limits. Without this method, it stays `end`. */
   replan?(start: Offset, end: Offset): Promise<Offset>;
-  /** Whether a limit has kept the last poll, which returned `end`, from reaching the end of the source. */
+  /** Whether the size of a batch has kept the last poll, which returned `end`, from reaching all available rows. */
   hasMore?(end: Offset): Promise<boolean>;
   /** Called after each commit. It never rejects. */
   committed?(offset: Offset): Promise<void>;
@@ -59,6 +63,8 @@ export interface SourceReader<T> {
   /** Makes the result of the last poll durable, before the offset log refers to it. */
   logBatch?(): Promise<void>;
   read(start: Offset, end: Offset): Promise<RDD<T>>;
+  /** Like `read`, for a query with a `badRecordSink`, if `read` does not return the bad records itself. */
+  readWithBadRecords?(end: Offset, batchTimeMs: number): Promise<RDD<{ row: T } | BadStreamRecord>>;
   /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */
   partitionsOf?(start: Offset, end: Offset): string[];
   /** With `hasOrderedPartitions`, how many offsets after `offset` the last poll found, for the partitions with any. */
