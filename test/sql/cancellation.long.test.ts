@@ -1,11 +1,15 @@
 /** An abort ends a distributed query within seconds, whatever the query is doing. */
 
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { VolleyListener } from "volley";
 import { SqlSession } from "volley/sql";
 import { errorOf, startFixture } from "./fixture.ts";
 
-const { vc } = await startFixture();
+const { vc, directory } = await startFixture();
 const session = await SqlSession.create(vc, { distribute: "always", autoBroadcastJoinThreshold: 1500 });
 session.range(0, 300_000).repartition(2).createOrReplaceTempView("t");
 
@@ -52,4 +56,26 @@ it.each(Object.entries(QUERIES))("aborts %s at each of its events", { timeout: 6
     expect([code, count], `after ${events} events`).toEqual(["CANCELLED", 2]);
     expect(performance.now() - abortedAt, `after ${events} events`).toBeLessThan(LIMIT_MS);
   }
+});
+
+const PROGRAM = `
+import { VolleyContext } from "volley";
+import { SqlSession, udf } from "volley/sql";
+const vc = await VolleyContext.create({ master: "local[1]", progress: false });
+const session = await SqlSession.create(vc);
+const announce = udf((id) => (id === 100_000 && console.log("running"), id), { args: ["bigint"], returns: "bigint" });
+await session.range(0, 1e12).where((c) => announce(c.id).lt(0)).count();`;
+
+it("prints no error when a signal ends the driver during a query", { timeout: 120_000 }, async () => {
+  const path = join(directory, "signalled.mjs");
+  writeFileSync(path, PROGRAM);
+  symlinkSync(join(import.meta.dirname, "../../node_modules"), join(directory, "node_modules"), "junction");
+  const child = spawn(process.execPath, [path]);
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (text) => {
+      output += text;
+      if (output.includes("running") && !child.killed) child.kill("SIGTERM");
+    });
+  expect([(await once(child, "close"))[1], output]).toEqual(["SIGTERM", expect.not.stringMatching(/error/i)]);
 });

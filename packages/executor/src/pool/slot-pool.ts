@@ -70,6 +70,8 @@ export interface SlotPoolOptions extends SlotOptions {
 const WAIT_FOR_SLOT_MS = 10;
 /** Delays the other early threads until a script with one small job has finished or is busy with its own work. */
 const OTHERS_START_AFTER_MS = 100;
+/** How often a stopping pool looks whether a cancelled task has ended. */
+const LEAVE_POLL_MS = 10;
 
 /** When the application stops, a task that is still running has this long to react to its cancellation. */
 const STOP_TASK_MS = 400;
@@ -202,7 +204,20 @@ export class SlotPool {
     this.#stopped = true;
     for (const timer of this.#timers) clearTimeout(timer);
     const why = failureOf(new VolleyError("EXECUTOR_LOST", "the executor is stopping"));
-    await Promise.all([...this.#slots.values()].map((slot) => slot.thread.leave(why)));
+    await Promise.all([...this.#slots.values()].map((slot) => this.#leave(slot, why)));
+  }
+
+  /**
+   * Terminating a thread that a native library works for, or calls back into, aborts the process with a C++ error. Such a
+   * task is cancelled first. If it does not end, the executor's time limit for stopping ends the process.
+   */
+  async #leave(slot: Slot, why: Failure): Promise<void> {
+    const { thread } = slot;
+    while (thread.hasCalledNative && slot.task !== undefined) {
+      thread.cancel(slot.run);
+      await new Promise<void>((resolve) => this.#after(LEAVE_POLL_MS, resolve));
+    }
+    await thread.leave(why);
   }
 
   validate(): void {

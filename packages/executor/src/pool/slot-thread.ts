@@ -181,6 +181,11 @@ export class SlotThread {
     return Atomics.load(this.#control, CONTROL.nativeCalls) > 0;
   }
 
+  /** Whether a task of this thread has ever asked for that. */
+  get hasCalledNative(): boolean {
+    return Atomics.load(this.#control, CONTROL.hasCalledNative) > 0;
+  }
+
   /** Resolves when the thread is gone, which V8 may delay while native code runs in it. */
   async terminate(why: Failure): Promise<void> {
     this.#exitFailure ??= why;

@@ -39,6 +39,8 @@ export const CONTROL = {
   aheadRun: 11,
   /** The number of native calls in progress, during which terminating the thread would abort the process. */
   nativeCalls: 12,
+  /** 1 once the thread has made such a call. */
+  hasCalledNative: 13,
 } as const;
 export const CONTROL_BYTES = 64;
 

@@ -18,6 +18,7 @@ export class SlotCancellation implements TaskCancellation {
   }
 
   deferTermination(): () => void {
+    Atomics.store(this.#control, CONTROL.hasCalledNative, 1);
     Atomics.add(this.#control, CONTROL.nativeCalls, 1);
     return () => void Atomics.sub(this.#control, CONTROL.nativeCalls, 1);
   }

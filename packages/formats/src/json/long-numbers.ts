@@ -3,9 +3,10 @@
 /** A double keeps all numbers with fewer digits. */
 const LONG_NUMBER_LENGTH = 16;
 const STRING_OR_NUMBER = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|-?\d[\d.eE+-]*/g;
-/** What precedes a number, and the number. The text in a string can look the same. */
-const VALUE = /(?:^|[\s:,[])-?(\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)/y;
-const EXPONENT_LENGTH_MAX = 6;
+/** The bytes that can precede a number. The text in a string can look the same. */
+const BEFORE_NUMBER = new Set(Array.from(" \t\r\n:,[", (character) => character.charCodeAt(0)));
+const IN_EXPONENT = new Set(Array.from("eE+-0123456789", (character) => character.charCodeAt(0)));
+const MINUS = 45;
 
 const isDigitOrPoint = (byte = 0) => (byte >= 48 && byte <= 57) || byte === 46;
 const significantDigits = (number: string) => number.replace(/[eE].*|\D/g, "").replace(/^0+|0+$/g, "");
@@ -29,9 +30,9 @@ export function mayHaveLongNumber(bytes: Uint8Array, minLength = LONG_NUMBER_LEN
     while (start > 0 && isDigitOrPoint(bytes[start - 1])) start--;
     while (at < bytes.length && isDigitOrPoint(bytes[at])) at++;
     if (at - start < minLength) continue;
-    const before = Math.max(0, start - (bytes[start - 1] === 45 ? 2 : 1));
-    VALUE.lastIndex = 0;
-    if (isRounded(VALUE.exec(buffer.toString("latin1", before, at + EXPONENT_LENGTH_MAX))?.[1] ?? "")) return true;
+    if (!BEFORE_NUMBER.has(bytes[start - (bytes[start - 1] === MINUS ? 2 : 1)] ?? 10)) continue;
+    while (IN_EXPONENT.has(bytes[at] ?? 0)) at++;
+    if (isRounded(buffer.toString("latin1", start, at))) return true;
   }
   return false;
 }

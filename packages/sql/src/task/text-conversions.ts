@@ -3,7 +3,7 @@
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, withText } from "../types/changed-values.js";
 import { decodedBytes } from "../types/declared-text.js";
-import { canBeMisread, isMisread, isMisreadInFormat } from "../types/misread-text.js";
+import { canBeMisread, exactValue, isMisread, isMisreadInFormat } from "../types/misread-text.js";
 import { type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import type { Conversions } from "./stored-types.js";
 
@@ -48,7 +48,13 @@ export function textConversions(
     const expected = type.sql + (format === undefined ? "" : ` in the format ${format}`);
     const after = `", which is not of type ${expected.replace(/^BLOB$/, "BLOB in base64")}, or would change. ${ADVICE}`;
     const fail = `error(${quoteString(misreadPrefix(name))} || left(CAST(${field} AS VARCHAR), 200) || ${quoteString(after)})`;
-    conversions.set(name, test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`);
+    // The usual column is a scalar, which then is cast only once.
+    if (format === undefined && canBeMisread(type, isInferred))
+      conversions.set(
+        name,
+        `coalesce(${exactValue(text, type, isInferred)}, CASE WHEN ${text} IS NOT NULL THEN ${fail} END)`,
+      );
+    else conversions.set(name, test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`);
     if (test !== undefined) checks.push({ name, test });
     return { name, type: read };
   });

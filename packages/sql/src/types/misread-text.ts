@@ -17,6 +17,9 @@ const FRACTION_DIGITS: Readonly<Record<string, number>> = { S: 0, MS: 3, NS: 9 }
 
 const matches = (text: string, pattern: string) => `regexp_matches(${text}, ${quoteString(pattern)})`;
 
+const containsAny = (text: string, ...parts: string[]) =>
+  `(${parts.map((part) => `contains(${text}, '${part}')`).join(" OR ")})`;
+
 /** Whether `isMisread` has a condition for a type. A declared DOUBLE asks for the nearest value. */
 export function canBeMisread(type: SqlType, isInferred: boolean): boolean {
   if (isInteger(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id)) return true;
@@ -25,8 +28,13 @@ export function canBeMisread(type: SqlType, isInferred: boolean): boolean {
 
 /** Whether a text is not a value of a type, or the cast would change it. An inferred type must also keep its form. */
 export function isMisread(text: string, type: SqlType, isInferred: boolean): string {
+  return `(${exactValue(text, type, isInferred)} IS NULL AND ${text} IS NOT NULL)`;
+}
+
+/** Returns the value of a text, or null if `isMisread`. */
+export function exactValue(text: string, type: SqlType, isInferred: boolean): string {
   const value = `TRY_CAST(${text} AS ${type.sql})`;
-  return `CASE WHEN ${value} IS NULL THEN ${text} IS NOT NULL ELSE ${isChanged(text, value, type, isInferred)} END`;
+  return `CASE WHEN ${isChanged(text, value, type, isInferred)} THEN NULL ELSE ${value} END`;
 }
 
 /** Like `isMisread`, for a date or a timestamp in a `strptime` format, whose `%Y` would take 24 for the year 24. */
@@ -39,14 +47,13 @@ export function isMisreadInFormat(text: string, type: SqlType, format: string): 
 }
 
 function isChanged(text: string, value: string, type: SqlType, isInferred: boolean): string {
-  const isRespelled = `CAST(${value} AS VARCHAR) <> ${text}`;
-  const isCode = isInferred ? `NOT ${matches(text, PLAIN_NUMBER)}` : "FALSE";
+  const isCode = isInferred ? `(${mayBeCode(text)} AND NOT ${matches(text, PLAIN_NUMBER)})` : "FALSE";
   if (isInteger(type) || type.id === "BIGNUM")
-    return `${isRespelled} AND (${isCode} OR ${hasMoreDecimals(text, value, 0)})`;
+    return `${isCode} OR ${containsAny(text, ".", "-")} AND ${hasMoreDecimals(text, value, 0)}`;
   if (type.id === "DECIMAL") return `${isCode} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
-  if (type.id === "DOUBLE") return isChangedDouble(text, value, isCode);
+  if (type.id === "DOUBLE") return `${isCode} OR ${isRoundedDouble(text, value)}`;
   if (type.id === "BOOLEAN") return isInferred ? `${text} IN ('0', '1')` : "FALSE";
-  if (type.id === "UUID") return isRespelled;
+  if (type.id === "UUID") return `CAST(${value} AS VARCHAR) <> ${text}`;
 
   const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;
   const losses = [`contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${digits},}[1-9]`)}`];
@@ -56,14 +63,22 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   if (type.id === "DATE") losses.push(`TRY_CAST(${text} AS TIMESTAMP) <> ${value}`);
   // DuckDB would read 01-02-03 as a day of the year 1.
   losses.push(matches(text, String.raw`^\s*\d\d?\D`));
-  return `NOT (${text} LIKE '${type.id === "DATE" ? "____-__-__" : "____-__-_____:__:__"}') AND (${losses.join(" OR ")})`;
+  const isUsual = `${text} LIKE '${type.id === "DATE" ? "____-__-__" : "____-__-_____:__:__"}'`;
+  return `CASE WHEN ${isUsual} THEN FALSE ELSE ${losses.join(" OR ")} END`;
+}
+
+/** False for most plain numbers. */
+function mayBeCode(text: string): string {
+  const starts = ["", "-"].map(
+    (sign) => `${text} >= '${sign}1' AND ${text} < '${sign}:' OR starts_with(${text}, '${sign}0.')`,
+  );
+  return `CASE WHEN ${starts.join(" OR ")} OR ${text} = '0' THEN contains(${text}, '_') ELSE TRUE END`;
 }
 
 function hasMoreDecimals(text: string, value: string, scale: number): string {
-  const hasExponent = `contains(${text}, 'e') OR contains(${text}, 'E')`;
   const differs = `${significantDigits(text)} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)}`;
-  const hasMore = matches(text, String.raw`\.\d{${scale},}[1-9]`);
-  return `CASE WHEN (${hasExponent}) AND NOT contains(${text}, 'x') THEN ${differs} ELSE ${hasMore} END`;
+  const hasMore = `contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${scale},}[1-9]`)}`;
+  return `CASE WHEN ${containsAny(text, "e", "E")} THEN ${differs} ELSE ${hasMore} END`;
 }
 
 function significantDigits(text: string): string {
@@ -71,13 +86,12 @@ function significantDigits(text: string): string {
 }
 
 /** A long number survives if it is how a program prints that double: as briefly as possible, or with a fixed precision. */
-function isChangedDouble(text: string, value: string, isCode: string): string {
-  const start = `(${text} >= '1' AND ${text} < ':' OR starts_with(${text}, '0.') OR ${text} >= '-1' AND ${text} < '-:' OR starts_with(${text}, '-0.'))`;
-  const isOrdinary = `strlen(${text}) <= ${DOUBLE_DIGITS} AND ${start} AND NOT contains(${text}, '_') AND abs(${value}) BETWEEN 1e-300 AND 1e300`;
+function isRoundedDouble(text: string, value: string): string {
+  const isShort = `strlen(${text}) <= ${DOUBLE_DIGITS} AND NOT ${containsAny(text, "e", "E")}`;
   const digits = significantDigits(text);
   const printed = `printf('%.*e', CAST(least(greatest(strlen(${digits}) - 1, 0), 100) AS INTEGER), ${value})`;
   // An integer beyond 2^53 is an identifier, even if a double happens to hold it.
   const isLongInteger = `abs(${value}) >= ${2 ** 53} AND ${matches(text, String.raw`^\s*-?\d+\s*$`)}`;
   const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${significantDigits(printed)}`;
-  return `CASE WHEN ${isOrdinary} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isCode} OR ${isLongInteger} OR ${isRounded} END`;
+  return `CASE WHEN ${text} IS NULL OR ${isShort} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isLongInteger} OR ${isRounded} END`;
 }
