@@ -50,7 +50,7 @@ export function firstLine(head: Uint8Array): string {
   return /^[^\r\n]*/.exec(new TextDecoder().decode(head.subarray(0, 2 ** 20)))?.[0] ?? "";
 }
 
-/** Cuts chunks anew, so that each ends after a line feed or at the end of the text. */
+/** Cuts chunks again, so that each ends after a line feed or at the end of the text. */
 export function* wholeLines(chunks: Iterable<Uint8Array>): Generator<Buffer> {
   let pending: Uint8Array[] = [];
   for (const chunk of chunks) {
