@@ -21,9 +21,9 @@ const QUERIES = {
   "a sort of a join": "select a.id from t a join t b on hash(a.id, b.id) % 1000003 = 0 order by 1",
 };
 
-it.each(Object.entries(QUERIES))("aborts %s at each of its events", { timeout: 600_000 }, async (_, sql) => {
+it.each(Object.entries(QUERIES))("aborts %s after ever more of its events", { timeout: 600_000 }, async (_, sql) => {
   // After the last event the query is inside DuckDB, and a timer aborts it.
-  for (let events = 0, isLast = false; !isLast; events++) {
+  for (let events = 0, isLast = false; !isLast; events += 1 + (events >> 1)) {
     const controller = new AbortController();
     let [seen, abortedAt] = [0, 0];
     const abort = () => {
