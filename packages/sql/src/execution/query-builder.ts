@@ -65,7 +65,9 @@ export interface QueryNode {
   inputs?(builder: QueryBuilder): readonly QueryNode[] | Promise<readonly QueryNode[]>;
   /** Whether the inputs get a plan of their own, which cannot read the common tables of the query around it. */
   readonly plansInputsApart?: boolean;
-  /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy for both. */
+  /** Whether every action reads the files or the table as they are then. */
+  readonly readsStorage?: boolean;
+  /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy, unless it can be stale. */
   copyOf?: QueryNode;
   build(builder: QueryBuilder): Promise<Resolved>;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */

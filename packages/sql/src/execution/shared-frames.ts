@@ -24,9 +24,16 @@ export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promi
   }
   const plannedApart = new Set([...seen].flatMap((node) => (node.plansInputsApart ? nodeToInputs.get(node)! : [])));
   for (const node of plannedApart) for (const input of nodeToInputs.get(node)!) plannedApart.add(input);
+  const canBeStale = (copy: QueryNode) => {
+    const below = new Set([copy]);
+    for (const node of below) for (const input of nodeToInputs.get(node)!) below.add(input);
+    return [...below].some(({ readsStorage }) => readsStorage);
+  };
   // A copy is the root while its cache is being filled.
   const copies = new Map(
-    [...seen].flatMap((node) => (node.copyOf && node !== root ? [[node.copyOf, node] as const] : [])),
+    [...seen].flatMap((node) =>
+      node.copyOf && node !== root && !canBeStale(node) ? [[node.copyOf, node] as const] : [],
+    ),
   );
   return { nodes, plannedApart, copies };
 }
