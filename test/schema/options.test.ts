@@ -93,6 +93,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
   json: [
     ...READ,
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
+    { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
   ],
   parquet: [...READ_COLUMNS, { options: { mergeSchema: true } }],
   arrow: READ_COLUMNS,
@@ -195,6 +196,9 @@ const SAVE_CASES: Readonly<Record<Format, readonly SaveCase[]>> = {
   delta: [
     ...SAVE,
     { options: { mergeSchema: true }, shows: /"add"/ },
+    { options: { overwriteSchema: true, mode: "overwrite" }, exists: true, shows: /"remove"/ },
+    { options: { key: "city" }, shows: /"MERGE"/ },
+    { options: { autoOptimize: false }, shows: /"add"/ },
     {
       options: { replaceWhere: { city: "Oslo" }, mode: "overwrite", partitionBy: "city" },
       shows: /INVALID_DATA.*Rome/s,

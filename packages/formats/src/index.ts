@@ -12,15 +12,20 @@ export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 /** @internal */
 export { parseAvro } from "./avro/avro-schema.js";
 /** @internal */
-export { csvCharacters } from "./csv/csv-characters.js";
+export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
 export { deltaHistory } from "./delta/history.js";
+/** @internal */
+export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
+/** @internal */
+export { SmallFiles } from "./delta/small-files.js";
 /** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
 export { type DeltaTransaction, deltaTransaction } from "./delta/transaction.js";
 /** @internal */
 export type {
+  DeltaBatch,
   DeltaCall,
   DeltaFileLayout,
   DeltaOperation,
@@ -37,7 +42,13 @@ export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
+export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
+/** @internal */
 export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
+/** @internal */
+export { mayHaveLongNumber, quoteLongNumbers } from "./json/long-numbers.js";
+/** @internal */
+export { keyedBatch } from "./keyed-batch.js";
 /** @internal */
 export { checkFormatOptions, type RouteOptions } from "./options.js";
 /** @internal */
@@ -45,7 +56,14 @@ export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-lim
 /** @internal */
 export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
 /** @internal */
-export { checkDeltaSave, saveAsDeltaTable, saveDelta, trialDeltaSave, withEncodedDeltaRows } from "./save-delta.js";
+export {
+  checkDeltaSave,
+  deltaFieldsOfRows,
+  encodeDeltaRows,
+  saveAsDeltaTable,
+  saveDelta,
+  trialDeltaSave,
+} from "./save-delta.js";
 /** @internal */
 export { saveRecords, saveSettings, trialSave } from "./save-records.js";
 /** @internal */

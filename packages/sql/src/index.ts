@@ -32,7 +32,13 @@ export {
   type Selection,
   type Widened,
 } from "./api/data-frame.js";
-export { DeltaTable, type UpsertOptions, type VacuumOptions } from "./api/delta-table.js";
+export {
+  DeltaTable,
+  type HistoryOptions,
+  type RestoreOptions,
+  type UpsertOptions,
+  type VacuumOptions,
+} from "./api/delta-table.js";
 export {
   abs,
   avg,
@@ -69,7 +75,14 @@ export {
 } from "./api/functions.js";
 export { Identifier, identifier } from "./api/identifier.js";
 export type { DropnaOptions, FillValue } from "./api/missing-values.js";
-export { type CsvOptions, DataFrameReader, type Paths, type TextOptions, type ZodReadOptions } from "./api/reader.js";
+export {
+  type CsvOptions,
+  DataFrameReader,
+  type JsonOptions,
+  type Paths,
+  type TextOptions,
+  type ZodReadOptions,
+} from "./api/reader.js";
 export type {
   ColumnName,
   Joined,

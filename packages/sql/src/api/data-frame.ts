@@ -217,7 +217,8 @@ export class DataFrame<T = Row> {
 
   /**
    * Splits the rows at random, in proportion to the weights. Every row is in exactly one part, in every action, because
-   * the first action computes this DataFrame once and caches it for all parts. Each part shuffles the rows.
+   * the first action computes this DataFrame once and caches it for all parts. Each part shuffles the rows. This
+   * DataFrame itself still sees new files.
    *
    * @example const [train, test] = orders.randomSplit([0.8, 0.2], 42)
    * @see Spark's `Dataset.randomSplit`
