@@ -98,9 +98,9 @@ describe("a JSON column of Parquet", () => {
     const [path, copy] = [newPath(".parquet"), newPath()];
     await query(`copy (select '{"id": 12345678901234567891}'::json as payload) to '${path}'`);
     expect(await vc.parquetFile(path).collect()).toEqual([{ payload: { id: 12345678901234567891n } }]);
-    const texts = vc.parquetFile(path, { schema: z.object({ payload: z.string() }) });
-    expect(await texts.collect()).toEqual([{ payload: '{"id": 12345678901234567891}' }]);
-    for (const rows of [texts, vc.parquetFile(path)]) {
+    const strings = vc.parquetFile(path, { schema: z.object({ payload: z.string() }) });
+    expect(await strings.collect()).toEqual([{ payload: '{"id": 12345678901234567891}' }]);
+    for (const rows of [strings, vc.parquetFile(path)]) {
       await rows.saveAsParquetFile(copy, { mode: "overwrite" });
       const stored = await query(`select typeof(payload) as type, payload->>'id' as id from '${copy}/*.parquet'`);
       expect(stored).toEqual([{ type: "JSON", id: "12345678901234567891" }]);
@@ -109,13 +109,13 @@ describe("a JSON column of Parquet", () => {
 
   it("keeps its values in a DataFrame, in CSV and in appends to a Delta table, and warns of rounded numbers", async () => {
     const [path, copy, csv, table] = [newPath(".parquet"), newPath(), newPath(), newPath()];
-    const texts = ['{"a":[1]}', '"12"', "12"];
-    await query(`copy (select unnest([${texts.map((text) => `'${text}'`)}])::json as v) to '${path}'`);
+    const strings = ['{"a":[1]}', '"12"', "12"];
+    await query(`copy (select unnest([${strings.map((text) => `'${text}'`)}])::json as v) to '${path}'`);
     const [session, rows] = [await SqlSession.create(vc), vc.parquetFile(path)];
     await session.createDataFrame(rows).write.parquet(copy);
     await rows.saveAsCsvFile(csv);
     for (const mode of ["overwrite", "append"] as const) await rows.saveAsDeltaTable(table, { mode });
-    const expected = texts.map((v) => ({ v }));
+    const expected = strings.map((v) => ({ v }));
     expect(await query(`select v from '${copy}/*.parquet'`)).toEqual(expected);
     expect(await vc.csvFile(csv).collect()).toEqual(expected);
     expect(await vc.deltaTable(table).collect()).toEqual([...expected, ...expected]);

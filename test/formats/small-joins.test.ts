@@ -24,7 +24,7 @@ function joinArrays(left: Pair[], right: Pair[], method: string): string[] {
   ].sort();
 }
 
-const texts = (joined: Joined) => joined.map(([, [a, b]]) => ({ text: `${a?.id} ${b?.id}` }));
+const labeled = (joined: Joined) => joined.map(([, [a, b]]) => ({ text: `${a?.id} ${b?.id}` }));
 
 async function save(rows: RDD<{ text: string }>) {
   const { context } = rows;
@@ -48,7 +48,7 @@ describe.each(["join", "leftOuterJoin", "rightOuterJoin", "fullOuterJoin"] as co
     async (side) => {
       const [large, small] = [vc.parallelize(LARGE, 4), vc.parallelize(SMALL, 2)];
       const joined = (side === "left" ? small[method](large) : large[method](small)) as Joined;
-      const { isBroadcast, rows } = await save(texts(joined));
+      const { isBroadcast, rows } = await save(labeled(joined));
       expect(rows).toEqual(side === "left" ? joinArrays(SMALL, LARGE, method) : joinArrays(LARGE, SMALL, method));
       if (method === "fullOuterJoin") expect(isBroadcast).toBe(false);
       else if (!method.startsWith(side)) expect(isBroadcast).toBe(true);
@@ -66,16 +66,16 @@ it("shuffles both sides if a precondition fails", async () => {
     .join(small())
     .map(([, [, user]]) => ({ text: `${user.id++}` }));
   const variants = [
-    texts(large().join(small(), 4)),
-    texts(large().join(small()).cache()),
-    texts(
+    labeled(large().join(small(), 4)),
+    labeled(large().join(small()).cache()),
+    labeled(
       large()
         .join(small())
         .mapPartitions((pairs) => pairs),
     ),
-    texts(large().coalesce(1).join(vc.parallelize(SMALL, 1))),
-    texts(counted.join(small())),
-    texts(large().join(wide)),
+    labeled(large().coalesce(1).join(vc.parallelize(SMALL, 1))),
+    labeled(counted.join(small())),
+    labeled(large().join(wide)),
     modifying,
   ];
   for (const rows of variants) expect((await save(rows)).isBroadcast).toBe(false);
@@ -84,7 +84,7 @@ it("shuffles both sides if a precondition fails", async () => {
 
 it("can be switched off", async () => {
   await using plain = await VolleyContext.create({ master: "local", optimize: { disable: ["broadcastSmallSide"] } });
-  const { isBroadcast } = await save(texts(plain.parallelize(LARGE, 4).join(plain.parallelize(SMALL, 2))));
+  const { isBroadcast } = await save(labeled(plain.parallelize(LARGE, 4).join(plain.parallelize(SMALL, 2))));
   expect(isBroadcast).toBe(false);
 });
 
@@ -97,7 +97,7 @@ it("keeps its decision and every row when an executor dies with a part of the sm
     }
     yield* LARGE.filter((_, at) => at % 4 === part);
   });
-  expect(await save(texts(large.join(vc.parallelize(SMALL, 2))))).toEqual({
+  expect(await save(labeled(large.join(vc.parallelize(SMALL, 2))))).toEqual({
     isBroadcast: true,
     rows: joinArrays(LARGE, SMALL, "join"),
   });
