@@ -142,7 +142,7 @@ describe("functions over partitions", () => {
 
   test("pipe writes rows as lines", async () => {
     const rdd = new LocalContext().parallelize(["é", 1, { a: 1n }, [1, 2]], 2);
-    expect(await rdd.pipe("cat").collect()).toEqual(["é", "1", '{"a":"1"}', "[1,2]"]);
+    expect(await rdd.pipe("cat").collect()).toEqual(["é", "1", '{"a":1}', "[1,2]"]);
     await expect(rdd.pipe(["false"]).collect()).rejects.toMatchObject({ code: "PROCESS_FAILED" });
   });
 });

@@ -47,6 +47,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   34: "1bf9d9cae158f6ae",
   35: "b0d09335f56159ea",
   36: "cece155e79ac3fb6",
+  37: "a4f12f3fa64e5e4a",
 };
 
 /**
