@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { DuckDBConnection } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
-import { SqlSession } from "volley/sql";
+import { DeltaTable, SqlSession } from "volley/sql";
 import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
 import { failureOf, startFixture } from "./kit.ts";
@@ -78,6 +78,22 @@ describe.each(FORMATS)("%s", (save, read) => {
     expect(await vc[read](path, { schema }).collect()).toEqual(rows);
   });
 
+  it("returns each variant as itself, although the others allow null, and doubles beyond 2^53 in JSON", async () => {
+    const inner = z.union([z.strictObject({ a: z.number().nullable() }), z.strictObject({ b: z.string() })]);
+    const schema = z.discriminatedUnion("type", [
+      z.strictObject({ type: z.literal("x"), note: z.string().nullable(), list: z.array(inner) }),
+      z.strictObject({ type: z.literal("y"), note: z.string().optional(), list: z.array(inner), free: z.json() }),
+    ]);
+    const rows: z.infer<typeof schema>[] = [
+      { type: "x", note: null, list: [{ b: "x" }, { a: null }, { a: 1 }] },
+      { type: "y", list: [], free: { n: [1e18, -(2 ** 53) - 2, 1e30, "1000000000000000000"] } },
+      { type: "y", list: [], free: null },
+    ];
+    const path = newPath();
+    await vc.parallelize(rows, 1)[save](path, { schema });
+    expect(await vc[read](path, { schema }).collect()).toStrictEqual(rows);
+  });
+
   it("keeps free-form JSON, also in an append and beside a field that is inferred", async () => {
     const values = [{}, { a: [1, "2", null, {}], b: { c: 0.1 } }, "12", 12, null, [[]], "", { a: true }];
     const rows = values.map((payload, id) => ({ id, payload, all: [payload], other: id }));
@@ -120,6 +136,21 @@ describe("a JSON column of Parquet", () => {
     expect(await vc.csvFile(csv).collect()).toEqual(expected);
     expect(await vc.deltaTable(table).collect()).toEqual([...expected, ...expected]);
     const schema = z.object({ v: z.json() });
+    const [keyed, numbered] = [newPath(), newPath()];
+    const Keyed = schema.extend({ id: z.int() });
+    await rows
+      .zipWithIndex()
+      .map(([row, id]) => ({ ...row, id }))
+      .saveAsParquetFile(numbered, { schema: Keyed });
+    await DeltaTable.forPath(session, keyed).upsert(vc.parquetFile<object>(numbered), { key: "id" });
+    await DeltaTable.forPath(session, keyed).upsert(vc.parquetFile(numbered, { schema: Keyed }), { key: "id" });
+    expect(
+      await vc
+        .deltaTable(keyed, { schema: Keyed })
+        .sortBy(({ id }) => id)
+        .map(({ v }) => ({ v }))
+        .collect(),
+    ).toEqual(await rows.collect());
     expect(await session.read.parquet(path, { schema }).collect()).toEqual(await rows.collect());
 
     const warnings = warningsOf(vc);

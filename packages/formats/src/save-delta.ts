@@ -17,11 +17,12 @@ import {
   type StructType,
   TypeInference,
   typeOfSchema,
+  type ValueType,
   withCallSite,
   type ZodSchema,
 } from "volley/extend";
 import { CHANGE_FIELD } from "./delta/change-rows.js";
-import { explainingUnknownFields, rowField, writeDataFiles } from "./delta/data-files.js";
+import { explainingUnknownFields, rowField, withJsonColumns, writeDataFiles } from "./delta/data-files.js";
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
 import { DeltaTransaction } from "./delta/transaction.js";
 import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
@@ -165,17 +166,24 @@ export async function encodeDeltaRows(
   const types = otherNames.length === 0 ? [] : await site.attribute(infer);
   const others = deltaFields(types.reduce(completeType, NO_FIELDS));
   const isEmpty = others.length < otherNames.length && (await site.attribute(() => rdd.isEmpty({ signal })));
-  const files = site.attribute(() => mapBatchesAsync(rdd, encodeRows.bind(undefined, columns, others), named));
+  const encode = encodeRows.bind(undefined, columns, others, await rowTypeOf(rdd, { site, signal }));
+  const files = site.attribute(() => mapBatchesAsync(rdd, encode, named));
   return { files, others, absent: isEmpty ? otherNames : [] };
 }
 
 async function* encodeRows(
   columns: readonly TableField[],
   others: readonly TableField[],
+  rowType: ValueType,
   batches: AsyncIterable<Batch<unknown>>,
 ) {
-  const fields = [...[...columns, ...others].map(rowField), { name: GIVEN, type: { kind: "string" } } as const];
-  const inFile = fields.map(({ type }, index): Field => ({ name: `c${index}`, type }));
+  const fields = [
+    ...withJsonColumns([...columns, ...others].map(rowField), rowType),
+    { name: GIVEN, type: { kind: "string" } } as const,
+  ];
+  const inFile = [...[...columns, ...others].map(rowField), ...fields.slice(-1)].map(
+    ({ type }, index): Field => ({ name: `c${index}`, type }),
+  );
   const format = await parquetWriter({ columns: fields, partitionBy: [], compression: undefined }, inFile);
   const names = new Set([...columns, ...others].map(({ name }) => name));
   let file = encodeInMemory(format);

@@ -170,7 +170,7 @@ export abstract class Transformations<T> extends RddBase {
    * Keeps the rows that `take(n)` would return, as an RDD with one partition. It is lazy, and later functions see only
    * these rows, so it suits a trial of an expensive job. Use `repartition` afterwards to spread many rows over tasks.
    *
-   * @example vc.range(1000).limit(3) // [0, 1, 2]
+   * @example vc.range(0, 1000).limit(3) // 0, 1, 2
    * @throws INVALID_ARGUMENT if `n` is negative or not an integer
    * @see Spark's Dataset.limit
    */

@@ -132,7 +132,10 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
     case "undefined":
       return unionOf(Array.from(values ?? [], typeOfLiteral), side);
     case "union":
-      return unionOf(def.options.map(typeOf), side);
+      return unionOf(
+        def.options.map((option) => (side === "in" ? withLiterals(typeOf(option), option) : typeOf(option))),
+        side,
+      );
     case "intersection":
       return side === "in" ? intersectionOf(typeOf(def.left), typeOf(def.right)) : UNKNOWN_TYPE;
     case "nullable":
@@ -240,6 +243,14 @@ function unionOf(alternatives: readonly ValueType[], side: Side): ValueType {
   };
 }
 
+function withLiterals(type: ValueType, { _zod: { def } }: ZodSchema): ValueType {
+  if (type.kind !== "struct" || def.type !== "object") return type;
+  const literals = Object.entries(def.shape).flatMap(([name, { _zod: field }]) =>
+    field.values === undefined ? [] : [{ name, values: [...field.values] }],
+  );
+  return literals.length === 0 ? type : { ...type, literals };
+}
+
 function presenceOf(alternatives: readonly ValueType[]): { isNullable: boolean; isOptional: boolean } {
   return {
     isNullable: alternatives.some((type) => type.isNullable === true),
@@ -249,7 +260,7 @@ function presenceOf(alternatives: readonly ValueType[]): { isNullable: boolean; 
 
 /** A union of objects has the fields of all of them. A union that contains itself, as `z.json()` does, is free-form. */
 function unionOfShapes(known: readonly ValueType[], side: Side): ValueType | undefined {
-  if (known.every(side === "in" ? isClosedStruct : isObjectType)) return unionOfStructs(known as StructType[], side);
+  if (known.every(isObjectType)) return unionOfStructs(known, side);
   const isRecursive = known.some((type) => {
     const part = type.kind === "list" ? type.item : typeOfPart(type, "value");
     return part.kind === "unknown" && part.levelsUp === 1;
@@ -286,7 +297,14 @@ function unionOfStructs(structs: readonly StructType[], side: Side): StructType 
     return { name, type: { ...unionOfFields(types, side), isOptional } };
   });
   const keepsOthers = structs.some(({ otherFields }) => otherFields === "kept");
-  return { kind: "struct", fields, ...(keepsOthers && { otherFields: "kept" }) };
+  const rejectsOthers = structs.every(({ otherFields }) => otherFields === "rejected");
+  return {
+    kind: "struct",
+    fields,
+    ...(keepsOthers && { otherFields: "kept" }),
+    ...(rejectsOthers && { otherFields: "rejected" }),
+    ...(side === "in" && { variants: structs.flatMap((struct) => struct.variants ?? struct) }),
+  };
 }
 
 /** Returns one type for a field that several objects have. If its kind differs among them, it is not converted. */

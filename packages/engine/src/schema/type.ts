@@ -68,6 +68,10 @@ export interface StructType extends Flags {
   readonly otherFields?: "kept" | "rejected" | undefined;
   /** Whether the values are arrays, whose elements are stored as the fields "0", "1" and so on. */
   readonly isTuple?: boolean;
+  /** @internal For the input of a union of objects, whose fields `fields` combines, the type of each object. */
+  readonly variants?: readonly StructType[];
+  /** @internal For one of those variants, the fields that allow only some values, such as a discriminator. */
+  readonly literals?: readonly { readonly name: string; readonly values: readonly unknown[] }[];
 }
 
 /** A number that rows hold as exact text. */

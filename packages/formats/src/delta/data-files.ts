@@ -34,12 +34,7 @@ export async function writeDataFiles(
   { layout, rowType }: { readonly layout: DeltaFileLayout; readonly rowType: StructType },
 ): Promise<WrittenDeltaFile[]> {
   const { stored, partitionColumns } = layout;
-  const { fields: columns } = combineTypes(
-    { kind: "struct", fields: stored.map(checkedField) },
-    rowType,
-    (column, field) =>
-      column.kind === "string" && isJsonColumn(field) ? { ...field, forbidsNull: column.forbidsNull === true } : column,
-  ) as StructType;
+  const columns = withJsonColumns(stored.map(checkedField), rowType);
   const parquet = await parquetWriter(
     {
       columns,
@@ -85,6 +80,13 @@ export async function writeDataFiles(
   for await (const batch of batches) for (const row of batch.rows()) add(validate(row));
   files?.finish();
   return written;
+}
+
+/** A table stores free-form JSON as text, so only the type of the rows tells which values must be converted to it. */
+export function withJsonColumns(fields: readonly Field[], rowType: ValueType): readonly Field[] {
+  const combine = (column: ValueType, field: ValueType) =>
+    column.kind === "string" && isJsonColumn(field) ? { ...field, forbidsNull: column.forbidsNull === true } : column;
+  return (combineTypes({ kind: "struct", fields }, rowType, combine) as StructType).fields;
 }
 
 /** Returns a column as rows have it. */

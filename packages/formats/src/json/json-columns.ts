@@ -7,6 +7,8 @@ export const JSON_TYPE: ValueType = { kind: "unknown", isJson: true, isNullable:
 
 /** Ends the recursion for circular values. */
 const DEPTH_MAX = 512;
+/** A string, or the digits of a number. Matching strings keeps the digits in them from being taken for numbers. */
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|\d+(?:\.\d+)?/g;
 
 export function isJsonColumn(type: ValueType): boolean {
   return type.kind === "unknown" && type.isJson === true;
@@ -14,22 +16,26 @@ export function isJsonColumn(type: ValueType): boolean {
 
 /** Returns the text of a value, or undefined if reading that text would not return an equal value, as for a Date. */
 export function jsonTextOf(value: unknown): string | undefined {
-  return isJsonValue(value, 0)
-    ? toJsonText(value, (_path, _value, problem) => new VolleyError("INVALID_DATA", problem))
-    : undefined;
+  const large = new Set<string>();
+  if (!isJsonValue(value, 0, large)) return undefined;
+  const text = toJsonText(value, (_path, _value, problem) => new VolleyError("INVALID_DATA", problem));
+  // Without an exponent, a double beyond 2^53 would be read as a bigint.
+  const withExponent = (token: string) => (large.has(token) ? Number(token).toExponential() : token);
+  return large.size === 0 ? text : text.replace(STRING_OR_NUMBER, withExponent);
 }
 
-function isJsonValue(value: unknown, depth: number): boolean {
+/** Adds the digits of each double beyond 2^53 to `large`. */
+function isJsonValue(value: unknown, depth: number, large: Set<string>): boolean {
   if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "bigint")
     return true;
+  if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER) large.add(String(Math.abs(value)));
   if (typeof value !== "object" || depth > DEPTH_MAX) return Number.isFinite(value);
-  if (Array.isArray(value)) return !value.includes(undefined) && value.every((item) => isJsonValue(item, depth + 1));
+  const isValid = (part: unknown) => isJsonValue(part, depth + 1, large);
+  if (Array.isArray(value)) return !value.includes(undefined) && value.every(isValid);
   if (!isRecord(value) || typeof value.toJSON === "function") return false;
-  return Object.values(value).every((field) => field === undefined || isJsonValue(field, depth + 1));
+  return Object.values(value).every((field) => field === undefined || isValid(field));
 }
 
-/** A string, or a number that has a fraction. Matching strings keeps the digits in them from being taken for numbers. */
-const STRING_OR_FRACTION = /"[^"\\]*(?:\\.[^"\\]*)*"|\d+\.\d+/g;
 /** The shortest text of a double has at most this many significant digits. */
 const DOUBLE_DIGITS = 17;
 
@@ -37,8 +43,8 @@ const DOUBLE_DIGITS = 17;
 export function parseJsonColumn(text: string): unknown {
   const value = parseJson(text);
   const isRounded = (token: string) =>
-    token[0] !== '"' && token.replace(".", "").replace(/^0+|0+$/g, "").length > DOUBLE_DIGITS;
-  if (/\d[\d.]{18}/.test(text) && text.match(STRING_OR_FRACTION)?.some(isRounded))
+    /^\d+\./.test(token) && token.replace(".", "").replace(/^0+|0+$/g, "").length > DOUBLE_DIGITS;
+  if (/\d[\d.]{18}/.test(text) && text.match(STRING_OR_NUMBER)?.some(isRounded))
     warnOnce(
       "a JSON column has numbers with more digits than a double holds, so they were rounded. To keep all digits, read the column as text, with z.string() in a schema",
     );

@@ -19,6 +19,7 @@ import { compileCached, keyCode } from "../generated-code.js";
 import { Rejection } from "./bad-records.js";
 import type { Column, InlineReader, ReadContext } from "./format-reader.js";
 import { type SelectedColumn, selectColumns } from "./select-columns.js";
+import { hasVariants, withoutOtherVariants } from "./union-variants.js";
 
 /** Returns the row of a record, or a `Rejection`. */
 export type RowBuilder<R> = (record: R) => unknown;
@@ -81,7 +82,10 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
     const row = Object.fromEntries(fields.map((field, at) => [field.name, values[at]]));
     return new RejectedRow(`${describeValueAt(name, values[index])}: expected ${describeKind(type.kind)}`, row);
   });
-  return schema === undefined ? build : (record) => parseRow(schema, build(record));
+  if (schema === undefined) return build;
+  const { type } = context;
+  if (type === undefined || !hasVariants(type)) return (record) => parseRow(schema, build(record));
+  return (record) => parseRow(schema, withoutOtherVariants(build(record), type));
 }
 
 interface BuiltField<R> {
