@@ -145,6 +145,17 @@ it("deltaSink replaces complete totals, and needs a key for updates and tables",
   }
 });
 
+it("deltaSink with a key stores free-form JSON as its text", async () => {
+  const schema = z.object({ id: z.int(), payload: z.json() });
+  const [path, source] = [newPath(), memorySource<z.infer<typeof schema>>()];
+  await using query = await readStream(vc, source).writeStream({ sink: deltaSink(path, { key: "id", schema }) });
+  for (const [id, payload] of [{ a: 1 }, "12"].entries()) {
+    source.addData([{ id, payload }]);
+    await query.processAllAvailable();
+  }
+  await expectRows(path, { id: 0, payload: '{"a":1}' }, { id: 1, payload: '"12"' });
+});
+
 it("deltaSink mirrors a changing table, and sets bad changes aside", async () => {
   const path = newPath();
   const [changes, badRecordSink] = [memorySource<[id: bigint | null, value: object | null]>(), memorySink<unknown>()];

@@ -1,7 +1,7 @@
 /** Prepares a batch of a streaming query for an upsert into a Delta table. */
 
 import type { RDD, SaveDeltaOptions } from "volley";
-import type { ZodSchema } from "volley/extend";
+import { declareRowType, rowTypeOf, typeOfSchema, type ZodSchema } from "volley/extend";
 import { CHANGE_FIELD, type ChangeFormat, storedRows, upsertRow } from "./delta/change-rows.js";
 import type { DeltaCall } from "./delta/transaction-types.js";
 import { deltaFieldsOfRows, trialDeltaSave } from "./save-delta.js";
@@ -14,7 +14,11 @@ export function keyedBatch(call: DeltaCall, options: SaveDeltaOptions, key: read
   const storedOf = (rdd: RDD<unknown>) => (isTable ? rdd.flatMap(storedRows.bind(undefined, format)) : rdd);
   return {
     deleteWhere: isTable ? `${CHANGE_FIELD} = 'delete'` : undefined,
-    rowsOf: (rdd: RDD<unknown>) => rdd.map(upsertRow.bind(undefined, format)),
+    /** The type of the result tells the upsert which fields are free-form JSON. */
+    rowsOf: (rdd: RDD<unknown>) =>
+      declareRowType(rdd.map(upsertRow.bind(undefined, format)), (planner) =>
+        format.schema === undefined ? rowTypeOf(storedOf(rdd), planner) : typeOfSchema(format.schema, "out"),
+      ),
     /** Returns the columns for the rows, or none if they cannot be told. */
     async fieldsOf(rdd: RDD<unknown>): Promise<TableField[]> {
       const fields = await deltaFieldsOfRows(storedOf(rdd), options.schema);
