@@ -4,6 +4,7 @@
  */
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, expect, it } from "vitest";
@@ -96,7 +97,7 @@ async function tableOf(path: string, { to, options }: Hop, names: readonly strin
   const files = `'${path}/**/*.${isText(to) ? `${to}*` : "parquet"}'`;
   if (!isText(to)) return `read_parquet(${files})`;
   const columns = `columns = {${names.map((name) => `${name}: 'VARCHAR'`).join(", ")}}`;
-  if (to === "json") return `read_json(${files}, ${columns})`;
+  if (to === "json") return `read_json('${withQuotedDecimals(path)}/**/*.json', ${columns})`;
   const { sep = ",", header = true, nullValue = "" } = options;
   const dialect = `delim = '${sep}', header = ${header}, nullstr = '${nullValue}', quote = '"', escape = '"'`;
   return `read_csv(${files}, ${columns}, ${dialect}, allow_quoted_nulls = false, auto_detect = false)`;
@@ -112,6 +113,21 @@ async function writeFirstFile(columns: readonly RouteColumn[]): Promise<string> 
   await duckdb.run(`CREATE OR REPLACE TABLE original AS ${rows.join(" UNION ALL ")}`);
   await duckdb.run(`COPY original TO '${path}/rows.parquet'`);
   return path;
+}
+
+/** DuckDB's JSON reader rounds a number to a double even for VARCHAR, so it gets a copy in which long decimals are strings. */
+function withQuotedDecimals(directory: string): string {
+  const copy = `${directory}-quoted`;
+  const quote = (token: string) => (/^-?\d+\.\d+$/.test(token) && token.length > 19 ? `"${token}"` : token);
+  for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
+    if (!/\.json(\.gz)?$/.test(name)) continue;
+    const bytes = readFileSync(`${directory}/${name}`);
+    const text = String(name.endsWith(".gz") ? gunzipSync(bytes) : bytes);
+    const target = `${copy}/${name.replace(/\.gz$/, "")}`;
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(target, text.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, quote));
+  }
+  return copy;
 }
 
 function linesIn(directory: string): string[] {
