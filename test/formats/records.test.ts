@@ -123,6 +123,17 @@ describe("a JSON column of Parquet", () => {
     }
   });
 
+  it("is not encoded twice when SQL's text is appended to it", async () => {
+    const [path, schema] = [newPath(), z.object({ v: z.json() })];
+    await vc.parallelize([{ v: { a: 1 } }], 1).saveAsParquetFile(path, { schema });
+    const rows = await (await SqlSession.create(vc)).sql<{ v: string }>`select '{"a":2}'::json as v`.rdd();
+    await rows.saveAsParquetFile(path, { mode: "append" });
+    const error = await failureOf(rows.map(({ v }) => ({ v })).saveAsParquetFile(path, { mode: "append" }));
+    expect([error.code, error.message]).toEqual(["INVALID_DATA", expect.stringContaining("JSON.parse")]);
+    await rows.map(({ v }) => ({ v: JSON.parse(v) })).saveAsParquetFile(path, { mode: "append", schema });
+    expect(await query(`select sum((v->>'a')::int)::int as sum from '${path}/*.parquet'`)).toEqual([{ sum: 5 }]);
+  });
+
   it("keeps its values in a DataFrame, in CSV and in appends to a Delta table, and warns of rounded numbers", async () => {
     const [path, copy, csv, table] = [newPath(".parquet"), newPath(), newPath(), newPath()];
     const strings = ['{"a":[1]}', '"12"', "12"];

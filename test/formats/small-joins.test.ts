@@ -82,6 +82,17 @@ it("shuffles both sides if a precondition fails", async () => {
   expect(seen.value).toBe(LARGE.length);
 });
 
+it("shows the decision in the plan of a save", async () => {
+  const [large, small] = [vc.parallelize(LARGE, 4), vc.parallelize(SMALL, 2)];
+  const rows = labeled(large.join(small));
+  expect(await rows.explain({ action: "save" })).toMatch(/2 stages.*automatic broadcast join/s);
+  for (const plan of [await rows.explain(), await labeled(large.join(small, 4)).explain({ action: "save" })]) {
+    expect(plan).toContain("3 stages");
+    expect(plan).not.toContain("broadcast");
+  }
+  expect(await save(rows)).toEqual({ isBroadcast: true, rows: joinArrays(LARGE, SMALL, "join") });
+});
+
 it("can be switched off", async () => {
   await using plain = await VolleyContext.create({ master: "local", optimize: { disable: ["broadcastSmallSide"] } });
   const { isBroadcast } = await save(labeled(plain.parallelize(LARGE, 4).join(plain.parallelize(SMALL, 2))));

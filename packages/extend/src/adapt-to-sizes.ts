@@ -52,6 +52,7 @@ const choiceOperator = defineOperator<{ readonly choose: (tools: PrepareTools) =
 const markOperator = defineOperator<object>({
   kind: "extend.markBroadcast",
   label: "MapPartitionsRDD",
+  decision: "automatic broadcast join: every task reads the whole small side, and the large side is not shuffled",
   shape: "row",
   lower: (_, row) => row,
 });

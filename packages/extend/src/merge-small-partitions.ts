@@ -37,6 +37,7 @@ interface Params {
 const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.mergeSmallPartitions",
   label: "CoalescedRDD",
+  decision: "adjacent partitions are merged if they are small",
   shape: "partition",
   countsAtRunTime: true,
   codeParams: () => undefined,

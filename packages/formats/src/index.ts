@@ -4,6 +4,8 @@
  */
 
 /** @internal */
+export { adaptToSizes } from "volley/extend";
+/** @internal */
 export { tableBuilder } from "./arrow/from-rows.js";
 /** @internal */
 export { tableRows } from "./arrow/to-rows.js";

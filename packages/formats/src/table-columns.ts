@@ -56,7 +56,14 @@ export function adoptColumns(
   const adopted = combineTypes({ kind: "struct", fields: table }, { kind: "struct", fields }, (column, field) => {
     // Arrow files store JSON as plain text, and rows may have the text of a JSON column instead of its values.
     if (format === "arrow" && column.kind === "string" && isJsonColumn(field)) return field;
-    if (isJsonColumn(column)) return field.kind === "string" && field.stored === "json" ? field : column;
+    if (isJsonColumn(column) && field.kind === "string") {
+      if (field.stored === "json") return field;
+      throw reject(
+        "they have strings for a JSON column, and those could be JSON text, as from SQL, or values. " +
+          "Parse any JSON text with JSON.parse, and declare the field as z.json() in a schema",
+      );
+    }
+    if (isJsonColumn(column)) return column;
     if (column.kind !== "unknown") return column;
     if (column.opaque !== undefined) throw reject(`Volley cannot write its columns of type ${column.opaque}`);
     return field;

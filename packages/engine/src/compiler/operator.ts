@@ -33,6 +33,8 @@ interface OperatorBase<P> {
   prepare?(node: RddNode<P>, tools: PrepareTools): Promise<unknown>;
   /** @internal True if `prepare` resolves with a prepared node, which is then computed in place of this one. */
   readonly isChoice?: boolean;
+  /** @internal Describes a decision of the planner that this operator stands for. `explain` shows it. */
+  readonly decision?: string;
   /** True if `partitions` depends on the result of `prepare`. */
   readonly countsAtRunTime?: boolean;
   /**
