@@ -241,8 +241,8 @@ async function bundleCode(out, name, input, plugins = []) {
     format: "cjs",
     outfile,
     external: [...options.external, ...externalPackages()],
-    sourcemap: true,
-    // The sources of the bundled packages would more than double the size of the published package.
+    // The maps serve the tests and are not published, because Node applies none to code that `vm` compiles.
+    sourcemap: "external",
     sourcesContent: false,
     metafile: true,
     plugins: [...plugins, undiciPatches],

@@ -10,10 +10,12 @@ export const COMMANDS = {
     biome: command("lint rules and formatting", "biome check ."),
     tidy: command("the project's own rules, such as the direction of imports", "run-source scripts/tidy.ts"),
     knip: command("unused files, exports and dependencies", "knip"),
+    api: command("the public API, compared with its reports", "run-source scripts/api-reference/reports.ts"),
   },
   docs: {
     pages: command("the generated pages and the VolleyOptions type", "run-source scripts/gen-docs.ts"),
-    api: command("the API reference and the list of methods", "run-source scripts/api-reference/generate.ts"),
+    api: command("the list of methods", "run-source scripts/api-reference/generate.ts"),
+    reports: command("the reports of the public API", "run-source scripts/api-reference/reports.ts --write"),
     site: command("the documentation site", "run-source scripts/site/build.ts"),
   },
   bench: {
@@ -87,7 +89,14 @@ export const COMMANDS = {
       STREAMING_BATCHES: "10000",
     }),
   },
+  release: {
+    version: command("sets the version of every workspace", "node scripts/release/set-version.mjs"),
+    pack: command("the tarball to publish", "node scripts/release/pack.mjs"),
+    rehearse: command("publishes on loopback, installs and runs the README", "run test/releases/rehearse.ts"),
+    audit: command("known vulnerabilities of the bundled packages", "node scripts/release/audit.mjs"),
+  },
   record: {
+    release: command("the files of this version that later ones must read", "run test/releases/record.ts"),
     spark: command("Spark's answers for RDD programs", "run-source test/spark/ask-spark.ts"),
     delta: command("Delta tables that Spark writes", "run-source test/delta/record.ts"),
     hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
@@ -99,4 +108,4 @@ export const COMMANDS = {
 };
 
 /** The commands that a script runs when it is given no name. The other scripts list their commands. */
-export const DEFAULTS = { lint: ["biome", "tidy", "knip"], docs: ["pages"] };
+export const DEFAULTS = { lint: ["biome", "tidy", "knip", "api"], docs: ["pages"] };

@@ -2,4 +2,3 @@ export function rewriteLinks(
   markdown: string,
   targetOf: (path: string, isImage: boolean) => string | undefined,
 ): string;
-export function repositoryUrl(path: string, isImage?: boolean): string | undefined;

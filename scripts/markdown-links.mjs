@@ -1,4 +1,4 @@
-/** Rewrites the relative links of Markdown that is published outside the repository: the site, and the package's README. */
+/** Rewrites the relative links of Markdown that is published outside the repository: the site and the package. */
 
 const CODE_OR_LINK =
   /^ *```[\s\S]*?^ *```|(!?)\[((?:[^[\]`]|`[^`]*`)*)\]\((?!\w+:|#)([^)#\s]+)(#[^)\s]*)?\)|`[^`\n]*`/gm;
@@ -14,12 +14,4 @@ export function rewriteLinks(markdown, targetOf) {
     if (target === undefined) return bang === "!" ? "" : text;
     return `${bang}[${text}](${target}${fragment})`;
   });
-}
-
-/** Returns the URL of a file of the repository, or undefined unless GitHub Actions says where the repository is. */
-export function repositoryUrl(path, isImage = false) {
-  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository, GITHUB_SHA: commit } = process.env;
-  return server && repository && commit
-    ? `${server}/${repository}/${isImage ? "raw" : "blob"}/${commit}/${path}`
-    : undefined;
 }

@@ -5,3 +5,4 @@ export const DIST: string;
 export function readJson<T>(path: string): T;
 export function externalPackages(): string[];
 export const LIBRARY_ENTRIES: Readonly<Record<string, string>>;
+export const VERSION: string;

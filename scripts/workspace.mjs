@@ -30,3 +30,6 @@ export function externalPackages() {
   const { dependencies, peerDependencies } = readJson("packages/volley/package.json");
   return Object.keys({ ...dependencies, ...peerDependencies });
 }
+
+/** The version of the published package. */
+export const VERSION = readJson("packages/volley/package.json").version;

@@ -50,7 +50,7 @@ describe("docs", () => {
     const commands = Object.entries(COMMANDS).flatMap(([script, names]) =>
       Object.keys(names).map((name) => `${script} ${name}`),
     );
-    const plain = Object.keys(scripts).filter((script) => !["bench", "stress", "record"].includes(script));
+    const plain = Object.keys(scripts).filter((script) => !["bench", "stress", "release", "record"].includes(script));
     expect(named.sort()).toEqual([...plain, ...commands].sort());
   });
 

@@ -26,6 +26,32 @@ jobs:
       # The long tests install Debian packages and create network namespaces, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:long -- --shard=${{ matrix.shard }}/${{ strategy.job-total }}
 
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm run release audit
+
+  # Volley uses low-level parts of these packages, which can change within the allowed versions.
+  newest-dependencies:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: mamba-org/setup-micromamba@v2
+      - run: npm update zod apache-arrow
+      - run: npm install --save-dev @platformatic/kafka@latest
+      - run: npm test
+      - run: sudo --preserve-env env "PATH=$PATH" npm test -- test/formats test/schema test/streaming/kafka
+
   suites:
     runs-on: ubuntu-latest
     outputs:

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { referencePathOf } from "../../scripts/api-reference/methods-page.ts";
+import { PUBLIC_LIBRARIES } from "../../scripts/workspace.mjs";
 
 const PAGES = join(import.meta.dirname, "pages");
 /** A row of the list of all methods. */
@@ -13,6 +14,7 @@ const SECTIONS = {
     "overview",
     "guide/getting-started",
     "guide/from-spark",
+    "guide/troubleshooting",
     "guide/platforms",
     "guide/cli",
     "guide/notebooks",
@@ -45,7 +47,7 @@ const SECTIONS = {
   ].map((name) => `libraries/${name}`),
   Clusters: ["cluster", "kubernetes", "spark-cluster", "slurm", "standalone"].map((name) => `clusters/${name}`),
   "Make it faster": ["tuning", "caching", "shuffle-and-memory", "web-ui", "monitoring"].map((name) => `guide/${name}`),
-  Reference: ["guide/methods", "guide/CONFIG", "guide/ERRORS", "CHANGELOG", "SECURITY"],
+  Reference: ["guide/methods", "guide/CONFIG", "guide/ERRORS", "guide/releases", "CHANGELOG", "SECURITY"],
   Contributors: ["CONTRIBUTING", ...pagesIn("internals"), "libraries/extending"],
 };
 
@@ -63,23 +65,36 @@ function sidebar() {
   if (unlisted.length > 0)
     throw new Error(`Add these pages to SECTIONS in ${import.meta.filename}: ${unlisted.join(", ")}`);
   const titleOf = (page) => /^# (.*)/m.exec(readFileSync(join(PAGES, `${page}.md`), "utf8"))[1].replaceAll("`", "");
-  return Object.entries(SECTIONS).map(([text, pages]) => ({
+  const guide = Object.entries(SECTIONS).map(([text, pages]) => ({
     text,
     collapsed: text === "Contributors",
     items: pages.map((page) => ({ text: titleOf(page), link: `/${page}` })),
   }));
+  const entries = ["volley", ...PUBLIC_LIBRARIES.map((name) => `volley/${name}`)];
+  return {
+    "/": guide,
+    "/api/": [{ text: "API reference", items: entries.map((text) => ({ text, link: `/api/${text}/` })) }],
+  };
 }
+
+/** Lines of code have up to 120 characters, and the theme's column has room for about 70. On a phone, they scroll. */
+const STYLE = `@media (min-width: 640px) { .vp-doc .language-ts pre code { white-space: pre-wrap; width: auto; } }
+.VPHero .image-src { width: 60%; }`;
 
 const methodId = (name) => name.toLowerCase().replaceAll(".", "-");
 
 export default {
   title: "Volley",
   description: "A Spark-like dataflow engine for TypeScript",
+  // Otherwise each of the several hundred pages would contain the list of all pages.
+  metaChunk: true,
   srcDir: ".vitepress/pages",
-  // scripts/site/dead-links.ts also checks headings, and knows the API reference.
+  // scripts/site/dead-links.ts also checks headings.
   ignoreDeadLinks: true,
-  // Lines of code have up to 120 characters, and the theme's column has room for about 70.
-  head: [["style", {}, ".vp-doc .language-ts pre code { white-space: pre-wrap; width: auto; }"]],
+  head: [
+    ["link", { rel: "icon", href: `${process.env.SITE_BASE ?? "/"}logo.svg` }],
+    ["style", {}, STYLE],
+  ],
   markdown: {
     // The pages link to headings as GitHub names them.
     anchor: {
@@ -98,17 +113,17 @@ export default {
         const id = isMethod ? ` id="${methodId(tokens[index].content)}"` : "";
         const code = render(tokens, index, options, env, self).replace("<code", `<code v-pre${id}`);
         const reference = isMethod ? referencePathOf(tokens[index].content) : undefined;
-        // The reference is not part of VitePress's own routes.
-        return reference === undefined ? code : `<a href="../api/${reference}" target="_self">${code}</a>`;
+        return reference === undefined ? code : `<a href="../api/${reference}">${code}</a>`;
       };
     },
   },
   themeConfig: {
+    logo: "/logo.svg",
     nav: [
       { text: "Guide", link: "/guide/getting-started" },
       { text: "Recipes", link: "/recipes/daily-table" },
       { text: "All methods", link: "/guide/methods" },
-      { text: "API reference", link: "/api/index.html", target: "_self" },
+      { text: "API reference", link: "/api/" },
     ],
     sidebar: sidebar(),
     outline: [2, 3],
@@ -118,7 +133,7 @@ export default {
         detailedView: false,
         // The index has one entry per heading, so each method is indexed as if it had its own.
         _render(source, env, markdown) {
-          if (/^examples\/(?!README)|^internals\/decisions/.test(env.relativePath)) return "";
+          if (/^index|^api\/|^examples\/(?!README)|^internals\/decisions/.test(env.relativePath)) return "";
           if (env.relativePath !== "guide/methods.md") return markdown.render(source, env);
           const entry = ([, name, text]) =>
             `<h2>${name}<a href="#${methodId(name)}"></a></h2><p>${markdown.utils.escapeHtml(text)}</p>`;

@@ -1,7 +1,4 @@
-/**
- * `npm run docs api`: writes the API reference to `docs/api`, which Git ignores, and the list of all methods, which is
- * committed. Fails if TypeDoc reports a problem.
- */
+/** `npm run docs api`: writes the list of all methods, which is committed. Fails if TypeDoc reports a problem. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../workspace.mjs";
@@ -10,7 +7,6 @@ import { apiItems, convert } from "./model.ts";
 
 const { app, project } = await convert();
 app.validate(project);
-await app.generateOutputs(project);
 writeFileSync(join(ROOT, METHODS_PAGE), methodsPage(await apiItems(project)));
-console.log(`wrote docs/api/index.html and ${METHODS_PAGE}`);
+console.log(`wrote ${METHODS_PAGE}`);
 if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1;

@@ -23,8 +23,8 @@ const SECTIONS = [
 export function referencePathOf(name: string): string | undefined {
   const [receiver, method] = [name.slice(0, name.lastIndexOf(".")), name.slice(name.lastIndexOf(".") + 1)];
   const section = SECTIONS.find(({ owner, variable }) => receiver === owner || receiver === variable);
-  const module = section?.owner === "VolleyContext" || section?.owner === "RDD" ? "volley" : "volley_sql";
-  return section && `classes/${module}.${section.owner}.html#${method.toLowerCase()}`;
+  const module = section?.owner === "VolleyContext" || section?.owner === "RDD" ? "volley" : "volley/sql";
+  return section && `${module}/classes/${section.owner}.html#${method.toLowerCase()}`;
 }
 
 export function methodsPage(items: readonly ApiItem[]): string {

@@ -1,4 +1,4 @@
-/** Reads the public API and its doc comments with TypeDoc. The HTML reference and the documentation tests share this. */
+/** Reads the public API and its doc comments with TypeDoc. The reference and the documentation tests share this. */
 import { join } from "node:path";
 import {
   Application,
@@ -8,6 +8,7 @@ import {
   type ProjectReflection,
   ReflectionKind,
 } from "typedoc";
+import { load as markdownPlugin } from "typedoc-plugin-markdown";
 import { PUBLIC_LIBRARIES, ROOT } from "../workspace.mjs";
 
 /** An export, or a member of an exported class or interface, with the comments of all its overloads combined. */
@@ -27,7 +28,8 @@ export interface ApiItem {
 
 /** Converts the sources of the public entry points. This takes a few seconds. */
 export async function convert(): Promise<{ app: Application; project: ProjectReflection }> {
-  const app = await Application.bootstrap({
+  const app = await Application.bootstrapWithPlugins({
+    plugin: [markdownPlugin],
     options: join(ROOT, "scripts/api-reference/typedoc.json"),
     entryPoints: ["volley", ...PUBLIC_LIBRARIES].map((name) => join(ROOT, `packages/${name}/src/index.ts`)),
     // A compiler directive in a doc comment is not documentation.

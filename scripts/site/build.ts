@@ -18,6 +18,10 @@ installGenerator();
 const sources = join(DOCS, ".vitepress/pages");
 rmSync(sources, { recursive: true, force: true });
 collectPages(sources);
+const { app, project } = await convert();
+app.validate(project);
+await app.outputs.writeOutput({ name: "markdown", path: join(sources, "api") }, project);
+
 const vitepress = join(DOCS, "node_modules/vitepress/bin/vitepress.js");
 const env = { ...process.env, NODE_ENV: "production" };
 execFileSync(process.execPath, [vitepress, "build", DOCS, "--outDir", output, "--base", base], {
@@ -25,10 +29,6 @@ execFileSync(process.execPath, [vitepress, "build", DOCS, "--outDir", output, "-
   env,
 });
 rmSync(sources, { recursive: true });
-
-const { app, project } = await convert();
-app.validate(project);
-await app.generateDocs(project, join(output, "api"));
 
 const dead = findDeadLinks(output, base);
 for (const link of dead) console.error(`dead link: ${link}`);

@@ -8,6 +8,7 @@ import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { IDENTITY, withIdentity } from "../../scripts/release/identity.mjs";
 import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
 import { INSTALL_TIMEOUT_MS, installNode } from "../kit/install.ts";
 
@@ -92,6 +93,7 @@ describe("volley, packed and installed into an empty directory", () => {
         "LICENSE",
         "NOTICE",
         "README.md",
+        "SECURITY.md",
         "dist/THIRD_PARTY_LICENSES.txt",
         "dist/sbom.cdx.json",
         "dist/index.cjs",
@@ -265,15 +267,21 @@ describe("the guide's first example, in a project created with npm init", () => 
     await install(cwd);
   });
 
-  it("names the tarball that npm pack writes", () => {
-    expect(block("sh")).toContain(`npm install ../volley/${packed.filename}`);
-    expect(readme).toContain(`--package ./${packed.filename} volley init`);
+  it("names the tarball that npm pack writes, while the package has no name on npm", () => {
+    const unnamed = { ...IDENTITY, packageName: null };
+    expect(withIdentity(section, unnamed)).toContain(`npm install ../volley/${packed.filename}`);
+    expect(withIdentity(readme, unnamed)).toContain(`--package ./${packed.filename} volley init`);
   });
 
-  it("has a README without relative links, whose files the package does not have", () => {
-    const packaged = readFileSync(join(cwd, "node_modules/volley/README.md"), "utf8");
-    expect(packaged).toContain("SQL and typed DataFrames");
-    expect(packaged.match(/\]\((?!https:|#).*/g)).toBeNull();
+  it("has every file that its README, its index of pages and its declarations refer to", () => {
+    const paths = packed.files.map(({ path }) => path);
+    const matches = (path: string, pattern: RegExp) => readFileSync(join(installed, path), "utf8").match(pattern) ?? [];
+    const named = [
+      ...["README.md", "llms.txt"].flatMap((path) => matches(path, /(?<=\]\()(?!https:|#)[^)#]+/g)),
+      ...paths.filter((path) => path.endsWith(".d.ts")).flatMap((path) => matches(path, /\bdocs\/[\w/-]+\.md/g)),
+    ];
+    expect(named).toContain("docs/libraries/sql.md");
+    expect(named.filter((path) => !paths.includes(path))).toEqual([]);
   });
 
   it("makes a project from volley init depend on the tarball", async () => {

@@ -1,8 +1,7 @@
 /** Queries that stay up and can be changed: retries, new plans, new parts, metrics, idle time and old checkpoints. */
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { VolleyContext } from "volley";
 import {
@@ -17,6 +16,7 @@ import {
   type WriteStreamOptions,
 } from "volley/streaming";
 import { freePort } from "../kit/free-port.ts";
+import { restoreFiles } from "../kit/recorded-files.ts";
 import { AVAILABLE_NOW, addFile, allRows, feed, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import { loggedQuery, OPEN_BATCH_ID, RECORDED_END, recordedQuery, times } from "./recorded/query.ts";
 
@@ -179,11 +179,7 @@ describe("recorded checkpoints", () => {
 
   it.each(names)("%s continues, and repeats its open batch whatever the new limits are", async (name) => {
     const directory = newDirectory();
-    const files = JSON.parse(String(gunzipSync(readFileSync(new URL(name, recordings))))) as Record<string, string>;
-    for (const [path, contents] of Object.entries(files)) {
-      mkdirSync(dirname(join(directory, path)), { recursive: true });
-      writeFileSync(join(directory, path), contents, "base64");
-    }
+    restoreFiles(new URL(name, recordings), directory);
     uninterrupted ??= await run(recordedQuery(context(), source(false)), { numPartitions: 1 });
     const continued = await run(recordedQuery(context(), source(true)), {
       checkpointLocation: join(directory, "operators"),

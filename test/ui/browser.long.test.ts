@@ -364,3 +364,21 @@ describe("a finished run", { timeout: 300_000 }, () => {
     expect(await history.ended).toMatchObject({ status: 0, stderr: "" });
   });
 });
+
+it("fits six stages, in a row or side by side, into a window of 1,300 pixels", async () => {
+  const file = join(directory, "wide.html");
+  const context = await VolleyContext.create({ master: "local[1]", reportFile: file });
+  const shuffled = (times: number): RDD<number> =>
+    times === 0 ? context.range(4) : shuffled(times - 1).repartition(1);
+  await shuffled(5).count();
+  await context.union(Array.from({ length: 6 }, () => shuffled(1))).count();
+  await context.stop();
+  const { page } = await openPage(browser, pathToFileURL(file).href);
+  await page.setViewportSize({ width: 1_300, height: 900 });
+  for (const job of [0, 1]) {
+    await visit(page, `jobs/${job}`, `Job ${job}`);
+    expect(await page.locator(".graph .node").count()).toBe(6 + job);
+    expect(await page.locator(".card:has(.graph)").evaluate((card) => card.scrollWidth - card.clientWidth)).toBe(0);
+  }
+  await page.close();
+});

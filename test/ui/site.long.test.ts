@@ -53,7 +53,7 @@ afterAll(async () => {
 it.each(["light", "dark"] as const)("renders in %s mode without requests to other hosts", async (colorScheme) => {
   const { page, problems, requests } = await openPage(browser, home);
   await page.emulateMedia({ colorScheme });
-  for (const path of ["index", "recipes/daily-table", "guide/methods", "guide/web-ui"]) {
+  for (const path of ["index", "recipes/daily-table", "guide/methods", "guide/web-ui", "api/volley/classes/RDD"]) {
     await page.goto(`${home}${path}.html`, { waitUntil: "networkidle" });
     expect(await page.evaluate("document.documentElement.classList.contains('dark')")).toBe(colorScheme === "dark");
     const screenshots = process.env["UI_SCREENSHOTS"];
@@ -71,11 +71,40 @@ it("finds a method by searching, and links to the API reference", async () => {
   await page.locator("a.result", { hasText: "rdd.aggregateByKey" }).click();
   await page.waitForURL(`${home}guide/methods.html#rdd-aggregatebykey`);
   await page.locator("#rdd-aggregatebykey").click();
-  await page.waitForURL(`${home}api/classes/volley.RDD.html#aggregatebykey`);
+  await page.waitForURL(`${home}api/volley/classes/RDD.html#aggregatebykey`);
+  await page.locator(".vp-doc #aggregatebykey").waitFor();
   await page.goBack();
   await page.getByRole("link", { name: "API reference" }).first().click();
   await page.getByRole("link", { name: "volley/sql" }).first().waitFor();
   expect(problems).toEqual([]);
+});
+
+it.each([
+  ["openai", "(guide/calls|recipes/calling-an-api)"],
+  ["breakpoint", "guide/debugging"],
+  ["debug", "guide/debugging"],
+  ["pnpm", "guide/troubleshooting"],
+  ["proxy", "guide/storage"],
+  ["out of memory", "guide/troubleshooting"],
+])("a search for %s finds %s first", async (words, path) => {
+  const { page } = await openPage(browser, home);
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.locator("#localsearch-input").fill(words);
+  expect(await page.locator("a.result").first().getAttribute("href")).toMatch(new RegExp(`^/volley/${path}\\.html`));
+  await page.close();
+});
+
+it.each([375, 1_300])("the home page has a program, commands and pictures, and fits %i pixels", async (width) => {
+  const { page } = await openPage(browser, home);
+  await page.setViewportSize({ width, height: 800 });
+  expect(await page.locator(".vp-doc").textContent()).toMatch(/VolleyContext.*volley init.*Choose DuckDB/s);
+  expect(await page.evaluate("[...document.images].map((image) => image.naturalWidth > 0)")).toEqual(
+    Array(4).fill(true),
+  );
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
+  const screenshots = process.env["UI_SCREENSHOTS"];
+  if (screenshots) await page.screenshot({ path: join(screenshots, `site-home-${width}.png`), fullPage: true });
+  await page.close();
 });
 
 it("the link check finds a missing page and a missing heading", () => {

@@ -1,4 +1,9 @@
-/** The extension API, on which libraries such as `volley/sql` are built. See docs/libraries/extending.md. */
+/**
+ * The extension API, on which libraries such as `volley/sql` are built. See docs/libraries/extending.md.
+ *
+ * @experimental
+ * @module
+ */
 
 export { CallSite } from "@volley/engine/lib/call-site.js";
 export { withCallSite } from "@volley/engine/lib/call-site-errors.js";

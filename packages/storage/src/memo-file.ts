@@ -31,6 +31,11 @@ export function parseMemoFile(name: string): MemoFile | undefined {
   return { name, from: Number(first), until: Number(last) + 1, results: Number(results), bytes: Number(bytes), source };
 }
 
+/** Whether the name is that of a file of results in a later format. */
+export function isNewerMemoFile(name: string): boolean {
+  return Number(/^v(\d+)-/.exec(name)?.[1]) > 1;
+}
+
 /** Describes a new file that consists of `entries`, of which there must be at least one. */
 export function newMemoFile(entries: Uint8Array, source: string): MemoFile {
   let [first, last, results] = [Number.POSITIVE_INFINITY, 0, 0];

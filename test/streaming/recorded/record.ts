@@ -3,12 +3,12 @@
  * seen. Run it once for each new format. It never replaces a recording.
  */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
-import { gzipSync } from "node:zlib";
+import { join } from "node:path";
 import { VolleyContext } from "volley";
 import { foreachBatch } from "volley/streaming";
+import { recordFiles } from "../../kit/recorded-files.ts";
 import { loggedQuery, OPEN_BATCH_ID, RECORDED_END, recordedQuery, times } from "./query.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "volley-record-"));
@@ -26,12 +26,6 @@ for (const [name, stream] of Object.entries(streams)) {
 }
 await vc.stop();
 
-const files = readdirSync(directory, { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile())
-  .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
-  .filter((path) => !/lock|lease/.test(path))
-  .map((path) => [path, readFileSync(join(directory, path), "base64")]);
 const [, version] = /"formatVersion":(\d+)/.exec(readFileSync(join(directory, "log", "metadata"), "latin1"))!;
-const recording = gzipSync(JSON.stringify(Object.fromEntries(files)));
+recordFiles(directory, new URL(`format-${version}.json.gz`, import.meta.url));
 rmSync(directory, { recursive: true });
-writeFileSync(new URL(`format-${version}.json.gz`, import.meta.url), recording, { flag: "wx" });

@@ -5,7 +5,7 @@
 
 import type { Membership, NodeId } from "./membership.js";
 
-/** One position in the replicated log. Indexes start at 1. */
+/** One position in the replicated log. Indexes start at 1. @experimental */
 export interface Entry {
   /** The position in the log. */
   readonly index: number;
@@ -13,7 +13,7 @@ export interface Entry {
   readonly data?: Uint8Array | undefined;
 }
 
-/** The serialized state machine after applying all entries up to and including `index`. */
+/** The serialized state machine after applying all entries up to and including `index`. @experimental */
 export interface Snapshot {
   /** The last entry that the snapshot includes. */
   readonly index: number;
@@ -27,7 +27,7 @@ export interface Addressed {
   readonly to: NodeId;
 }
 
-/** A read is linearizable if it runs after the state machine has applied `index`. */
+/** A read is linearizable if it runs after the state machine has applied `index`. @experimental */
 export interface ConfirmedRead {
   /** The argument of `requestRead`. */
   readonly id: string;
@@ -35,7 +35,7 @@ export interface ConfirmedRead {
   readonly index: number;
 }
 
-/** The contents of a node's stable storage: its latest snapshot, and the records stored with and after it. */
+/** The contents of a node's stable storage: its latest snapshot, and the records stored with and after it. @experimental */
 export interface Stored<LogRecord, Snap> {
   /** The last `Ready.snapshot`, if there has been one. */
   readonly snapshot: Snap | undefined;
@@ -43,7 +43,7 @@ export interface Stored<LogRecord, Snap> {
   readonly records: readonly LogRecord[];
 }
 
-/** A batch of work for the host, which must persist first, then send, then apply, and finally call `advance()`. */
+/** A batch of work for the host, which must persist first, then send, then apply, and finally call `advance()`. @experimental */
 export interface Ready<Message, LogRecord, Snap> {
   /**
    * If present, this snapshot and `records` must atomically replace everything in stable storage. If the snapshot is
@@ -99,7 +99,7 @@ export const DEFAULT_TUNING: Tuning = {
   maxInflightBatches: 8,
 };
 
-/** The arguments of `RaftNode` and `MultiPaxosNode`. */
+/** The arguments of `RaftNode` and `MultiPaxosNode`. @experimental */
 export interface NodeOptions<LogRecord, Snap> {
   /** The node's own id. */
   readonly id: NodeId;
@@ -113,7 +113,7 @@ export interface NodeOptions<LogRecord, Snap> {
   readonly tuning?: Partial<Tuning> | undefined;
 }
 
-/** One participant in a consensus protocol. */
+/** One participant in a consensus protocol. @experimental */
 export interface ConsensusNode<Message extends Addressed = Addressed, LogRecord = unknown, Snap = Snapshot> {
   /** The node's current view of the cluster. */
   readonly status: NodeStatus;

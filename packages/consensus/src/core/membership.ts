@@ -26,7 +26,7 @@ export interface MembershipChange {
   readonly address?: string | undefined;
 }
 
-/** Returns a membership in which all the given nodes vote. */
+/** Returns a membership in which all the given nodes vote. @experimental */
 export function membershipOf(voters: Iterable<NodeId>, addresses: ReadonlyMap<NodeId, string> = new Map()): Membership {
   return { voters: [...voters].sort(), outgoing: [], learners: [], addresses };
 }

@@ -223,7 +223,7 @@ export const OPTIONS = {
     }),
     true,
     "VOLLEY_OPTIMIZE",
-    `Set to \`false\` to switch off every optimization, or to \`{ disable: [names] }\` to switch off some: ${OPTIMIZATION_NAMES.join(", ")}. Results are the same either way.`,
+    `Set to \`false\` to switch off every optimization, or to \`{ disable: [names] }\` to switch off some: ${OPTIMIZATION_NAMES.join(", ")}. Results are the same either way. The names are experimental.`,
   ),
   schedulingMode: row(
     z.enum(["FIFO", "FAIR"]),

@@ -50,7 +50,7 @@ export interface VolleyOptions {
   readonly speculation?: boolean | undefined;
   /** Makes `Math.random` in tasks, and sampling without an explicit seed, reproducible across runs. By default each application has a random seed. */
   readonly seed?: number | undefined;
-  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, arrayPooling, spreadRewrite, stringDictionaries, inlineDecoding, sharedSortKeys, sqlChecks, skewJoin, mergeSmallPartitions, broadcastSmallSide, zodCompiler. Results are the same either way. Default: `true`. */
+  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, arrayPooling, spreadRewrite, stringDictionaries, inlineDecoding, sharedSortKeys, sqlChecks, skewJoin, mergeSmallPartitions, broadcastSmallSide, zodCompiler. Results are the same either way. The names are experimental. Default: `true`. @experimental */
   readonly optimize?: boolean | { disable: readonly ("byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "arrayPooling" | "spreadRewrite" | "stringDictionaries" | "inlineDecoding" | "sharedSortKeys" | "sqlChecks" | "skewJoin" | "mergeSmallPartitions" | "broadcastSmallSide" | "zodCompiler")[] } | undefined;
   /** How concurrent jobs share free slots: FIFO gives priority to the earliest job, and FAIR gives each job a share. Default: `"FIFO"`. */
   readonly schedulingMode?: "FIFO" | "FAIR" | undefined;

@@ -262,7 +262,12 @@ export const EventSchema = z.discriminatedUnion("kind", [
   z.object({ ...base, kind: z.literal("log"), level: z.enum(["debug", "info", "warn", "error"]), message: text }),
 ]);
 
-/** An event of the application, as listeners and the event log receive it. Its `kind` determines the other fields. */
+/**
+ * An event of the application, as listeners and the event log receive it. Its `kind` determines the other fields. Only
+ * `jobStart`, `jobEnd`, `stageSubmitted` and `stageCompleted` are stable.
+ *
+ * @experimental
+ */
 export type VolleyEvent = z.infer<typeof EventSchema>;
 type WithoutBase<E> = E extends unknown ? Omit<E, "seq" | "timeMs"> : never;
 /** An event as passed to the log, which adds the sequence number and timestamp. */

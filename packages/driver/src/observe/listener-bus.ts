@@ -11,11 +11,11 @@ const WAITING_MAX = 10_000;
  * method throws or rejects, the error is reported and has no other effect.
  */
 export interface VolleyListener {
-  /** Called for every event, after the event's specific method. */
+  /** Called for every event, after the event's specific method. @experimental */
   onEvent?(event: VolleyEvent): void;
-  /** The driver has started. */
+  /** The driver has started. @experimental */
   onApplicationStart?(event: EventOf<"applicationStart">): void;
-  /** The context was stopped. */
+  /** The context was stopped. @experimental */
   onApplicationEnd?(event: EventOf<"applicationEnd">): void;
   /** A job was submitted. */
   onJobStart?(event: EventOf<"jobStart">): void;
@@ -25,15 +25,15 @@ export interface VolleyListener {
   onStageSubmitted?(event: EventOf<"stageSubmitted">): void;
   /** A stage has ended. */
   onStageCompleted?(event: EventOf<"stageCompleted">): void;
-  /** A task was launched on an executor. */
+  /** A task was launched on an executor. @experimental */
   onTaskStart?(event: EventOf<"taskStart">): void;
-  /** A task attempt has ended. */
+  /** A task attempt has ended. @experimental */
   onTaskEnd?(event: EventOf<"taskEnd">): void;
-  /** An executor has registered. */
+  /** An executor has registered. @experimental */
   onExecutorAdded?(event: EventOf<"executorAdded">): void;
-  /** An executor was lost or stopped. */
+  /** An executor was lost or stopped. @experimental */
   onExecutorRemoved?(event: EventOf<"executorRemoved">): void;
-  /** A block was cached, moved or dropped. */
+  /** A block was cached, moved or dropped. @experimental */
   onBlockUpdated?(event: EventOf<"blockUpdated">): void;
 }
 

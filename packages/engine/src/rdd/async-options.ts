@@ -73,7 +73,7 @@ export interface AsyncOptions<T = unknown, E = never> {
   // biome-ignore lint/suspicious/noExplicitAny: as in Promise.catch, the caller knows what its function throws
   readonly onError?: ((error: any, row: T) => E | PromiseLike<E>) | undefined;
   /**
-   * Stores each successful result under its row's key in the directory `path`, on disk or in S3. The function is never
+   * Stores each successful result under its row's key in the directory `path`, on disk or in a cloud store. The function is never
    * called for a key that has a result, also in later runs. Keys are compared by value. By default, the whole row is
    * the key. A `key` must determine the result: the job fails if a reused result repeats a field of another row.
    */

@@ -72,7 +72,7 @@ export abstract class SavingRecords extends RddBase {
   }
 
   /**
-   * Writes objects to a Delta Lake table, on disk or in S3, in one commit. A new table gets the column types of
+   * Writes objects to a Delta Lake table, on disk or in a cloud store, in one commit. A new table gets the column types of
    * `saveAsParquetFile`. An existing one keeps its columns in every mode, and a column that a row lacks is null. After an
    * error, the table is unchanged. See docs/guide/delta-lake.md.
    *

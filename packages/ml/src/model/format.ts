@@ -52,7 +52,8 @@ export function decodeModel(json: unknown, openRdd?: (index: number) => RDD<unkn
   if (format !== FORMAT) throw damagedModel(`expected the result of toJSON() or save(), not ${showValue(json)}`);
   if (version !== VERSION) {
     const problem = `the model has format version ${showValue(version)}, but this release of Volley reads version ${VERSION}`;
-    throw new VolleyError("INVALID_DATA", `${problem}; load it with the release that saved it, or fit it again`);
+    const release = version > VERSION ? "the newer release" : "the release";
+    throw new VolleyError("INVALID_DATA", `${problem}; load it with ${release} that saved it, or fit it again`);
   }
   return parseModelData(decodeValue(model, openRdd));
 }

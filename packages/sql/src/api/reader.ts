@@ -201,7 +201,7 @@ export class DataFrameReader {
   /** Reads the columns of a Delta Lake table that a zod schema names. Only the option `partitions` skips files. */
   delta<T>(path: string | URL, options: DeltaLogOptions & ZodReadOptions<T>): DataFrame<T>;
   /**
-   * Reads a Delta Lake table, on disk or in S3. Every action reads the log, and sees the latest version unless `version`
+   * Reads a Delta Lake table, on disk or in a cloud store. Every action reads the log, and sees the latest version unless `version`
    * or `timestamp` selects an earlier one. The type argument is not checked. Actions fail like those of `vc.deltaTable`.
    *
    * @example session.read.delta<{ id: number; total: number }>("s3://shop/orders", { version: 12 })

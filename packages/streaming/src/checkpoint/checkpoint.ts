@@ -171,10 +171,11 @@ export async function lastRecords(
 export async function readMetadata(directory: StorageDirectory): Promise<QueryMetadata> {
   const metadata = await readRecord<QueryMetadata>(directory, "metadata");
   if (metadata.formatVersion >= OLDEST_FORMAT_VERSION && metadata.formatVersion <= FORMAT_VERSION) return metadata;
+  const age = metadata.formatVersion > FORMAT_VERSION ? "newer" : "older";
   throw new VolleyError(
     "CHECKPOINT_MISMATCH",
     `the checkpoint ${directory.path} has the format version ${metadata.formatVersion}, but this version of Volley reads ` +
-      `only ${OLDEST_FORMAT_VERSION} to ${FORMAT_VERSION}. Continue with the version that wrote it, or use a new checkpointLocation, which starts without state`,
+      `only ${OLDEST_FORMAT_VERSION} to ${FORMAT_VERSION}. Continue with the ${age} version that wrote it, or use a new checkpointLocation, which starts without state`,
   );
 }
 

@@ -8,6 +8,8 @@ import { stateClass } from "./status.js";
 const LINE = 18;
 /** A wide graph shrinks to this scale before it scrolls. */
 const SCALE_MIN = 0.7;
+/** The room for a graph in pixels, when the page has its full width. */
+const CARD_WIDTH = 1_200;
 
 export interface Box {
   readonly id: string;
@@ -55,16 +57,25 @@ function layOut({ boxes, width, direction }: GraphProps) {
   for (const { v, w } of edges) graph.setEdge(v, w, { width: 64, height: 20, labelpos: "c" });
   layout(graph);
   return {
+    direction,
     size: graph.graph() as { width: number; height: number },
     centers: boxes.map((_, index) => graph.node(String(index)) as Point),
     edges: edges.map(({ v, w }) => ({ from: Number(v), to: w, ...(graph.edge(v, w) as Point & { points: Point[] }) })),
   };
 }
 
+/** A graph that would scroll sideways is turned, if that makes it narrower. */
+function layOutToFit(props: GraphProps) {
+  const preferred = layOut(props);
+  if (preferred.size.width * SCALE_MIN <= CARD_WIDTH) return preferred;
+  const turned = layOut({ ...props, direction: props.direction === "LR" ? "TB" : "LR" });
+  return turned.size.width < preferred.size.width ? turned : preferred;
+}
+
 export function BoxGraph(props: GraphProps) {
-  const { label, boxes, width, direction } = props;
+  const { label, boxes, width } = props;
   const shape = JSON.stringify(boxes.map(({ id, inputs, lines }) => [id, inputs, lines.length]));
-  const { size, centers, edges } = useMemo(() => layOut(props), [shape]);
+  const { direction, size, centers, edges } = useMemo(() => layOutToFit(props), [shape]);
   return (
     <div class="card">
       <svg

@@ -325,7 +325,7 @@ export class VolleyContext {
   }
 
   /**
-   * Returns the rows of a Delta Lake table, on disk or in S3, with the values of `parquetFile`. Partition columns have
+   * Returns the rows of a Delta Lake table, on disk or in a cloud store, with the values of `parquetFile`. Partition columns have
    * their declared types, and columns that were added later are null in older rows. The first action reads the log, and
    * later actions of this RDD see the same version. See docs/guide/delta-lake.md.
    *

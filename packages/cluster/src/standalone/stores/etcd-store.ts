@@ -16,6 +16,8 @@ const LEASE_SECONDS = 2;
 /** How often the leader renews its lease and the others look for a vacancy. */
 const POLL_MS = 300;
 const START_TIMEOUT_MS = 10_000;
+/** The version of the stored JSON. */
+const FORMAT = 1;
 
 export interface EtcdStoreOptions {
   readonly endpoints: readonly string[];
@@ -95,7 +97,7 @@ export class EtcdStore implements MetadataStore {
       { key: this.#stateKey, modifiedAt: this.#stateRevision },
     ];
     try {
-      const revision = await this.#etcd.putIf(conditions, this.#stateKey, JSON.stringify(state));
+      const revision = await this.#etcd.putIf(conditions, this.#stateKey, JSON.stringify({ format: FORMAT, ...state }));
       if (revision === undefined || epoch !== this.epoch) throw notLeader();
       this.#stateRevision = revision;
       this.state = state;
@@ -134,7 +136,7 @@ export class EtcdStore implements MetadataStore {
     const epoch = await this.#etcd.putIf([isVacant], this.#leaderKey, address, this.#lease);
     if (epoch === undefined) return this.#resign();
     const stored = await this.#etcd.get(this.#stateKey);
-    this.state = stored === undefined ? initialState() : (JSON.parse(stored.value) as ClusterState);
+    this.state = stored === undefined ? initialState() : parseState(stored.value);
     this.#stateRevision = stored?.revision ?? 0;
     this.leader = address;
     this.#setEpoch(epoch);
@@ -154,4 +156,13 @@ export class EtcdStore implements MetadataStore {
     this.epoch = epoch;
     for (const listener of this.#listeners) listener();
   }
+}
+
+function parseState(text: string): ClusterState {
+  const { format = FORMAT, ...state } = JSON.parse(text) as ClusterState & { format?: number };
+  if (format === FORMAT) return state;
+  throw new VolleyError(
+    "DATA_DIR_MISMATCH",
+    `the state in etcd has format ${format}, but this Volley reads format ${FORMAT}; run the newer version that wrote it`,
+  );
 }

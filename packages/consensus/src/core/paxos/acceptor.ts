@@ -1,6 +1,6 @@
 import { compareIds, type Proposal, type ProposalId } from "./proposal.js";
 
-/** An acceptor's promise to accept no proposal below `id`, with the highest proposal that it has accepted. */
+/** An acceptor's promise to accept no proposal below `id`, with the highest proposal that it has accepted. @experimental */
 export interface PrepareReply<Value> {
   /** The sender. */
   readonly acceptorId: string;
@@ -10,7 +10,7 @@ export interface PrepareReply<Value> {
   readonly accepted: Proposal<Value> | undefined;
 }
 
-/** An acceptor's notice to the learners that it has accepted a proposal. */
+/** An acceptor's notice to the learners that it has accepted a proposal. @experimental */
 export interface AcceptReply<Value> {
   /** The sender. */
   readonly acceptorId: string;
@@ -18,7 +18,7 @@ export interface AcceptReply<Value> {
   readonly proposal: Proposal<Value>;
 }
 
-/** Everything that an acceptor must remember across a crash. */
+/** Everything that an acceptor must remember across a crash. @experimental */
 export interface AcceptorState<Value> {
   /** The highest id that it has promised or accepted. */
   readonly promised: ProposalId | undefined;
@@ -34,6 +34,7 @@ export interface AcceptorState<Value> {
  * const acceptor = new Acceptor<string>("a");
  * acceptor.prepare({ round: 2, proposerId: "p" }); // a promise
  * acceptor.accept({ id: { round: 1, proposerId: "q" }, value: "late" }); // undefined
+ * @experimental
  */
 export class Acceptor<Value> {
   readonly #id: string;

@@ -12,6 +12,7 @@ import type { Proposal } from "./proposal.js";
  * learner.receive({ acceptorId: "a", proposal });
  * learner.receive({ acceptorId: "b", proposal });
  * learner.chosen?.value; // "blue"
+ * @experimental
  */
 export class Learner<Value> {
   readonly #majority: number;

@@ -8,7 +8,7 @@ export interface AcceptedEntry extends Entry {
   readonly id: ProposalId;
 }
 
-/** A change to stable storage. "chosen" means that the entries accepted for all slots up to `index` are chosen. */
+/** A change to stable storage. "chosen" means that the entries accepted for all slots up to `index` are chosen. @experimental */
 export type PaxosRecord =
   | { readonly type: "promise"; readonly id: ProposalId }
   | { readonly type: "accept"; readonly entry: AcceptedEntry }
@@ -70,5 +70,5 @@ export interface Rejected {
 
 export type PaxosBody = Canvass | Support | Prepare | Promised | Accept | Accepted | Rejected;
 
-/** A message between Multi-Paxos nodes. */
+/** A message between Multi-Paxos nodes. @experimental */
 export type PaxosMessage = PaxosBody & Addressed;

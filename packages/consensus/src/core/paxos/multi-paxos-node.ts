@@ -49,6 +49,7 @@ type State =
  *   node.advance();
  * }
  * node.status.role; // "leader"
+ * @experimental
  */
 export class MultiPaxosNode implements ConsensusNode<PaxosMessage, PaxosRecord, Snapshot> {
   readonly #id: NodeId;

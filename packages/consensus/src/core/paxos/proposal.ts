@@ -1,6 +1,6 @@
 /** Proposal numbers, as in section 2.2 of Lamport's "Paxos Made Simple". */
 
-/** A proposal number. The proposer's id breaks ties, so two proposers never use the same number. */
+/** A proposal number. The proposer's id breaks ties, so two proposers never use the same number. @experimental */
 export interface ProposalId {
   /** Rises with each attempt. */
   readonly round: number;
@@ -8,7 +8,7 @@ export interface ProposalId {
   readonly proposerId: string;
 }
 
-/** A value together with the number under which it is proposed. */
+/** A value together with the number under which it is proposed. @experimental */
 export interface Proposal<Value> {
   /** The proposal number. */
   readonly id: ProposalId;

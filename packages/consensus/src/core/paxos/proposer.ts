@@ -12,6 +12,7 @@ import { compareIds, type Proposal, type ProposalId } from "./proposal.js";
  * const id = proposer.prepare(1);
  * proposer.receive(acceptors[0]!.prepare(id)!); // undefined
  * proposer.receive(acceptors[1]!.prepare(id)!); // { id: { round: 1, proposerId: "p" }, value: "blue" }
+ * @experimental
  */
 export class Proposer<Value> {
   readonly #proposerId: string;

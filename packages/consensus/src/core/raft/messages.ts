@@ -9,7 +9,7 @@ export interface RaftEntry extends Entry {
   readonly membership?: Membership | undefined;
 }
 
-/** A snapshot with the term and membership at its last entry. */
+/** A snapshot with the term and membership at its last entry. @experimental */
 export interface RaftSnapshot extends Snapshot {
   /** The term of the entry at `index`. */
   readonly term: number;
@@ -17,7 +17,7 @@ export interface RaftSnapshot extends Snapshot {
   readonly membership: Membership;
 }
 
-/** A change to stable storage. An entry replaces any stored entries at or after its index. */
+/** A change to stable storage. An entry replaces any stored entries at or after its index. @experimental */
 export type RaftRecord =
   | { readonly type: "term"; readonly term: number; readonly votedFor: NodeId | undefined }
   | { readonly type: "entry"; readonly entry: RaftEntry }
@@ -102,5 +102,5 @@ export type RaftBody =
   | TimeoutNow
   | StaleTerm;
 
-/** A message between Raft nodes. `term` is always the sender's current term. */
+/** A message between Raft nodes. `term` is always the sender's current term. @experimental */
 export type RaftMessage = RaftBody & Addressed & { readonly term: number };

@@ -43,6 +43,7 @@ type State =
  *   node.advance();
  * }
  * node.status.role; // "leader"
+ * @experimental
  */
 export class RaftNode implements ConsensusNode<RaftMessage, RaftRecord, RaftSnapshot> {
   readonly #id: NodeId;

@@ -38,13 +38,15 @@ export async function checkIdentity(dir: string, expected: Identity): Promise<Id
   const path = join(dir, IDENTITY_FILE);
   const contents = await readIfExists(path);
   if (contents === undefined) return undefined;
-  const stored = parse(path, contents);
-  if (stored.format !== FORMAT) {
+  // A later format may have other fields, which must not be reported as damage.
+  const { format } = parse(IdentityFile.pick({ format: true }), path, contents);
+  if (format !== FORMAT) {
     throw volleyError(
       "DATA_DIR_MISMATCH",
-      `${dir} has format ${stored.format}, but this Volley reads format ${FORMAT}`,
+      `${dir} has format ${format}, but this Volley reads format ${FORMAT}; run the newer version that wrote it`,
     );
   }
+  const stored = parse(IdentityFile, path, contents);
   if (describe(stored) !== describe(expected)) {
     throw volleyError(
       "DATA_DIR_MISMATCH",
@@ -58,9 +60,9 @@ export async function writeIdentity(dir: string, identity: StoredIdentity): Prom
   await writeAtomically(join(dir, IDENTITY_FILE), `${JSON.stringify({ format: FORMAT, ...identity })}\n`);
 }
 
-function parse(path: string, contents: Buffer): IdentityFile {
+function parse<T>(schema: z.ZodType<T>, path: string, contents: Buffer): T {
   try {
-    return IdentityFile.parse(JSON.parse(contents.toString()));
+    return schema.parse(JSON.parse(contents.toString()));
   } catch (cause) {
     throw volleyError("LOG_DAMAGED", `${path} is damaged; replace this replica with a new member`, cause);
   }

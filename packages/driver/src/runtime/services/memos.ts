@@ -9,7 +9,13 @@ import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
 import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";
 import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
 import { claimDirectory, type DirectoryClaim } from "@volley/storage/claim-directory.js";
-import { type MemoFile, overlaps, parseMemoFile, RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
+import {
+  isNewerMemoFile,
+  type MemoFile,
+  overlaps,
+  parseMemoFile,
+  RESULTS_DIRECTORY,
+} from "@volley/storage/memo-file.js";
 import { HttpError } from "../../net/http-error.js";
 import type { Requester } from "./rate-limits.js";
 
@@ -111,7 +117,14 @@ export class Memos {
 }
 
 async function listFiles(directory: StorageDirectory): Promise<MemoFile[]> {
-  return (await directory.list(RESULTS_DIRECTORY)).flatMap((name) => parseMemoFile(name) ?? []);
+  const names = await directory.list(RESULTS_DIRECTORY);
+  // Ignoring such files would repeat all of their calls.
+  if (names.some(isNewerMemoFile))
+    throw new VolleyError(
+      "FILE_UNSUPPORTED",
+      `the results in ${directory.path} were stored by a newer version of Volley. Upgrade Volley, or choose a new path for memoize, which repeats the calls`,
+    );
+  return names.flatMap((name) => parseMemoFile(name) ?? []);
 }
 
 function inUse(problem: string): VolleyError {

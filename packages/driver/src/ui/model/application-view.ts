@@ -212,7 +212,7 @@ export class ApplicationView {
     if (version === undefined) notices.push("The start of this event log is missing or cannot be read.");
     else if (version !== EVENT_LOG_VERSION) {
       notices.push(
-        `This event log has format version ${version}, but this release of Volley reads version ${EVENT_LOG_VERSION}. Some data may be missing or wrong.`,
+        `This event log has format version ${version}, but this release of Volley reads version ${EVENT_LOG_VERSION}. Some data may be missing or wrong. Open it with the newer release that wrote it.`,
       );
     }
     if (this.#skippedLines > 0) {
