@@ -1,4 +1,4 @@
-/** Lists the third-party code in the bundles: a CycloneDX software bill of materials (SBOM), and the license texts. */
+/** Lists the third-party code in the bundles: a CycloneDX software bill of materials (SBOM), and the license notices. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PATCH_NOTES } from "./patches/plugin.mjs";
@@ -60,11 +60,11 @@ export function cratesIn(file) {
 }
 
 function crates() {
-  const { crates, texts } = readJson(`${NOTICES}/crates.json`);
+  const { crates, notices } = readJson(`${NOTICES}/crates.json`);
   const recorded = crates.flatMap(({ name, version }) => (version === undefined ? [] : `${name},${version}`));
   if (String(recorded.sort()) !== String([...cratesIn(PARQUET_MODULE)].sort()))
     throw new Error(`the libraries in ${PARQUET_MODULE} have changed. Run node ${NOTICES}/record-crates.mjs`);
-  return crates.map((crate) => ({ ...crate, type: "cargo", text: crate.texts.map((at) => texts[at]).join("\n\n") }));
+  return crates.map((crate) => ({ ...crate, type: "cargo", text: crate.notices.map((at) => notices[at]).join("\n\n") }));
 }
 
 export function licenseTexts(packages) {

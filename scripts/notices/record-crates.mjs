@@ -1,5 +1,5 @@
 /**
- * Writes crates.json: the Rust libraries in the WebAssembly module of parquet-wasm, with their license texts. The module
+ * Writes crates.json: the Rust libraries in the WebAssembly module of parquet-wasm, with their license notices. The module
  * names those that can panic, with their versions. Their dependencies may be inlined, and are listed without a version.
  * It needs cargo.
  */
@@ -52,7 +52,7 @@ function linkedCrates({ packages, resolve: { root, nodes } }) {
 }
 
 /** Where a crate offers a choice, the MIT license is taken. zstd-sys has the license of the C library in a subdirectory. */
-function textsOf({ manifest_path: manifest, license, authors }) {
+function noticesOf({ manifest_path: manifest, license, authors }) {
   const directory = dirname(manifest);
   const all = readdirSync(directory).filter((name) => /^(licen[cs]e|notice|copying)/i.test(name));
   const isChoice = !license.includes(" AND ") && all.some((name) => /mit/i.test(name)) && /OR|\//.test(license);
@@ -65,8 +65,8 @@ function textsOf({ manifest_path: manifest, license, authors }) {
 }
 
 const named = cratesIn(PARQUET_MODULE);
-const texts = [];
-const indexOf = (text) => (texts.includes(text) ? texts.indexOf(text) : texts.push(text) - 1);
+const notices = [];
+const indexOf = (text) => (notices.includes(text) ? notices.indexOf(text) : notices.push(text) - 1);
 const linked = linkedCrates(resolve(named)).filter(({ name, version }) => (named.get(name) ?? version) === version);
 const crates = [...new Map(linked.map((crate) => [crate.name, crate])).values()]
   .sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -74,6 +74,6 @@ const crates = [...new Map(linked.map((crate) => [crate.name, crate])).values()]
     name: crate.name,
     version: named.get(crate.name),
     license: crate.license.replace(/ ?\/ ?/, " OR "),
-    texts: textsOf(crate).map(indexOf),
+    notices: noticesOf(crate).map(indexOf),
   }));
-writeFileSync(join(import.meta.dirname, "crates.json"), `${JSON.stringify({ crates, texts }, null, 2)}\n`);
+writeFileSync(join(import.meta.dirname, "crates.json"), `${JSON.stringify({ crates, notices }, null, 2)}\n`);

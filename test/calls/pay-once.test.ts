@@ -7,9 +7,9 @@ import { warningsOf } from "../kit/warnings.ts";
 import { countingServer, temporaryDirectory } from "./counting-server.ts";
 
 onEveryMaster("paying once", (context) => {
-  const tickets = (...texts: string[]) =>
+  const tickets = (...messages: string[]) =>
     context().parallelize(
-      texts.map((text, id) => ({ id, text })),
+      messages.map((text, id) => ({ id, text })),
       2,
     );
 

@@ -1,10 +1,11 @@
 /** Text from data or from an executor never chooses what the driver opens, and cannot control the user's terminal. */
 
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { inspect } from "node:util";
+import { runInThisContext } from "node:vm";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { warnOnce, withChecksum } from "volley/extend";
@@ -106,6 +107,18 @@ describe("an error", () => {
     expect(error.message).toContain(`${privateFile}:1:1`);
     expect(inspect(error)).not.toMatch(new RegExp(`${PRIVATE}|only-in-the-map`));
   });
+});
+
+it("a profile does not read the source map of a file that a task names", async () => {
+  plant("profiled.js.map", JSON.stringify({ version: 3, sources: ["only-in-the-map.ts"], mappings: "AAAA" }));
+  const filename = plant("profiled.js", "\n//# sourceMappingURL=profiled.js.map");
+  const profileFile = join(root, "tasks.cpuprofile");
+  await using profiled = await VolleyContext.create({ master: "local[1]", profileFile });
+  const busy = "(function busy() { for (const end = Date.now() + 300; Date.now() < end; ); })()";
+  await profiled.range(1).foreach(() => runInThisContext(busy, { filename }));
+  await profiled.stop();
+  expect(readFileSync(profileFile, "utf8")).toContain(filename);
+  expect(readFileSync(profileFile, "utf8")).not.toContain("only-in-the-map");
 });
 
 it("terminal escapes are removed from errors and warnings", async () => {

@@ -11,6 +11,7 @@ import { request } from "node:https";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { connect } from "node:tls";
 import { fileURLToPath } from "node:url";
 import { ExecutorClient } from "@volley/driver/net/executor-client.js";
 import { createSecrets } from "@volley/driver/net/secrets.js";
@@ -205,6 +206,18 @@ describe("with a running driver and executor", () => {
     const response = client.kill({ epoch: executor.epoch, taskIds: [], reason: "r" });
     await expect(response).rejects.toMatchObject({ code: "UNAUTHORIZED" });
     await client.close();
+  });
+
+  it("only a caller with TLS 1.3 and a certificate gets a response", async () => {
+    const isAnswered = (port: number, options: object) =>
+      new Promise((resolve) => {
+        const socket = connect({ host: "127.0.0.1", port, ca: authority.cert, ...options });
+        socket.on("data", () => resolve(true)).on("error", () => resolve(false)).on("close", () => resolve(false));
+        socket.write("GET / HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
+      });
+    const callers = [good, { ...good, maxVersion: "TLSv1.2" }, {}];
+    for (const port of [executor.port, Number(new URL(vc.driver.url).port)])
+      expect(await Promise.all(callers.map((options) => isAnswered(port, options)))).toEqual([true, false, false]);
   });
 
   it("sockets that do not speak TLS are dropped", async () => {

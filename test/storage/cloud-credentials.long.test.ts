@@ -1,12 +1,13 @@
 /** How the driver finds and renews the credentials of Google Cloud Storage and Azure, and what executors get of them. */
 
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inspect } from "node:util";
+import { inspect, promisify } from "node:util";
 import { driverSettings } from "@volley/storage/cloud/driver-settings.js";
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
@@ -14,6 +15,7 @@ import { boot } from "../cluster/boot-process.ts";
 import { CLOUD_SERVERS, type CloudServer } from "../kit/cloud-servers.ts";
 import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { PACKAGE_ENTRY } from "../kit/script-process.ts";
 
 let gcs: CloudServer;
 let azure: CloudServer;
@@ -103,4 +105,32 @@ it("reports missing and wrong credentials without showing them", async () => {
   expect(errors.map(({ code }) => code)).toEqual(["UNAUTHORIZED", "UNAUTHORIZED", "INVALID_ARGUMENT"]);
   expect(errors[0].message).toContain("no Google credentials were found");
   expect(inspect(errors, { depth: 9 })).not.toContain("wrongsignature");
+});
+
+it.each(["gcs", "azure"] as const)("%s is reached through the proxy, unless NO_PROXY names it", async (name) => {
+  const server = { gcs, azure }[name];
+  const logins: unknown[] = [];
+  // Only the proxy knows the host store.test.
+  const proxy = await listen((incoming, response) => {
+    logins.push(incoming.headers["proxy-authorization"]);
+    incoming.url = incoming.url!.replace(/^http:\/\/[^/]+/, "");
+    incoming.headers.host = new URL(server.endpoint).host;
+    const source = incoming.headers["x-ms-copy-source"];
+    if (source !== undefined) incoming.headers["x-ms-copy-source"] = String(source).replace("store.test", "127.0.0.1");
+    forwardRequest(new URL(server.endpoint).origin, incoming, response);
+  });
+  // Azure's SDK reads the variables once per process.
+  const copy = async (endpoint: string, target: string) => {
+    const script = `import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
+      const vc = await VolleyContext.create(${JSON.stringify({ master: "local[1]", ...server.options(endpoint) })});
+      await vc.textFile("${server.root}/in.txt", 1).saveAsTextFile("${server.root}/${target}");
+      await vc.stop();`;
+    const env = { ...process.env, HTTP_PROXY: `http://user:pass@${proxy}`, NO_PROXY: "127.0.0.1" };
+    await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], { env });
+    expect(String(await server.get((await server.keys(`${target}/part-`))[0]!))).toBe("a\nb\n");
+  };
+  await copy(server.endpoint, "direct");
+  expect(logins).toEqual([]);
+  await copy(server.endpoint.replace("127.0.0.1", "store.test"), "proxied");
+  expect(new Set(logins)).toEqual(new Set([`Basic ${btoa("user:pass")}`]));
 });

@@ -4,9 +4,10 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { type SaveMode, VolleyContext } from "volley";
 import { appears, blockUntil } from "../kit/marker-files.ts";
+import { warningsOf } from "../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-permissions-"));
 const vc = await VolleyContext.create({ master: "local[1]" });
@@ -78,4 +79,40 @@ it("stages rows in a directory that is as private as their table", async () => {
   writeFileSync(go, "");
   await saving;
   expect(modes).toEqual(["700"]);
+});
+
+/** Leaves only these shell scripts on the PATH. */
+function usePrograms(nameToScript: Record<string, string>): void {
+  const directory = mkdtempSync(join(root, "bin-"));
+  for (const [name, script] of Object.entries(nameToScript))
+    writeFileSync(join(directory, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  vi.stubEnv("PATH", directory);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+it.each([
+  ["is missing", {}],
+  ["does not mark ACLs", { ls: '[ "$1" != --version ] && echo "drwxr-x--- 2 0 0"' }],
+])("warns of a target that may be opened to its group if ls %s", async (_, programs) => {
+  const warnings = warningsOf(vc);
+  const [open, restricted, file] = [newTarget(), newTarget(), newTarget()];
+  for (const target of [open, restricted]) await save(target, "errorIfExists");
+  writeFileSync(file, "");
+  chmodSync(open, 0o755);
+  chmodSync(restricted, 0o750);
+  await save(restricted, "append", "mon");
+  setAcls("access", restricted, "access", file);
+  usePrograms(programs);
+  for (const target of [open, restricted]) await save(target, "append", "mon");
+  await vc.parallelize([{ n: 1 }], 1).saveAsJsonFile(file, { singleFile: true, mode: "overwrite" });
+  await expect.poll(() => warnings).toEqual([restricted, file].map((path) => expect.stringContaining(`whether ${path} has`)));
+});
+
+it("fails and leaves the target as it was if it finds an ACL and has no tar", async () => {
+  const target = newTarget();
+  await save(target, "errorIfExists", "mon");
+  setAcls("access", target);
+  usePrograms({ ls: 'exec /bin/ls "$@"' });
+  await expect(save(target, "overwrite", "tue")).rejects.toThrow("access control list cannot be kept");
+  expect(readdirSync(target).sort()).toEqual(["_SUCCESS", "day=mon"]);
 });

@@ -16,6 +16,7 @@ const proxy = createServer((incoming, response) => {
   seen.push({ method: incoming.method!, url, headers: incoming.headers });
   incoming.url = url.pathname + url.search;
   if (url.hostname === "s3.test") forwardRequest(s3.endpoint, incoming, response);
+  else if (url.hostname === "moved.test") response.writeHead(307, { location: "http://elsewhere.test/" }).end();
   else response.writeHead(url.hostname === "files.test" ? 200 : 404).end("text");
 });
 await once(proxy.listen(0, "127.0.0.1"), "listening");
@@ -55,4 +56,9 @@ it("saves to S3 through the proxy, and asks for the encryption of every object",
 
 it("asks an Iceberg catalog through the proxy", async () => {
   await expect(vc.icebergTable("a.b", { catalog: { uri: "http://catalog.test" } }).count()).rejects.toThrow("404");
+});
+
+it.each([{ token: "secret" }, { credential: "id:secret" }])("follows no redirect of a catalog that gets %j", async (login) => {
+  await expect(vc.icebergTable("a.b", { catalog: { uri: "http://moved.test", ...login } }).count()).rejects.toThrow(/redirect|307/);
+  expect(seen.map(({ url }) => url.host)).not.toContain("elsewhere.test");
 });

@@ -129,7 +129,8 @@ export class Executor {
     const code = config.remote && new CodeFetcher(this.#driver, config.remote.root);
     const storeSettings: SettingsSource = async (store) => {
       // The SDK is loaded once the settings have arrived, and a cluster host must have it by then.
-      await code?.fetchPeer(SDK_PACKAGES[store.service]);
+      const sdk = SDK_PACKAGES[store.service];
+      if (sdk !== undefined) await code?.fetchPeer(sdk);
       return this.#driver.storeSettings(store);
     };
     this.#service = new SlotService({

@@ -4,6 +4,7 @@
  */
 
 import { execFile } from "node:child_process";
+import { statSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { errorCode } from "./file-store.js";
@@ -16,14 +17,20 @@ const TAR_OPTIONS =
   process.platform === "linux" ? ["--acls", "--xattrs", "--xattrs-include=system.nfs4_acl"] : ["--acls"];
 
 /** Implements `FileStore.copyAccessLists`. */
-export async function copyAccessLists(from: string, to: string, subdirectories: readonly string[] = []): Promise<void> {
+export async function copyAccessLists(from: string, to: string, subdirectories: readonly string[], warn?: (message: string) => void): Promise<void> {
   if (process.platform === "win32") return;
   const all = [".", ...subdirectories.map((name) => `./${name}`)];
   for (let start = 0; start < all.length; start += NAMES_MAX) {
     const names = all.slice(start, start + NAMES_MAX);
     const [sources, copies] = [names.map((name) => join(from, name)), names.map((name) => join(to, name))];
     // A copy may have inherited entries that its source does not have.
-    if ((await countLists([...sources, ...copies])) === 0) continue;
+    if ((await countLists([...sources, ...copies])) === 0) {
+      if (!(await mayHideList(sources))) continue;
+      return warn?.(
+        `cannot tell whether ${from} has an access control list. If it has one, the save removes it and gives its permissions to the file's group. ` +
+          "Install coreutils and GNU tar, or move the list to the parent directory",
+      );
+    }
     try {
       if ((await stat(from)).isDirectory()) {
         const archive = await run("tar", ["-c", "-f", "-", ...TAR_OPTIONS, "--no-recursion", "-C", from, ...names]);
@@ -39,6 +46,15 @@ export async function copyAccessLists(from: string, to: string, subdirectories: 
       );
     }
   }
+}
+
+/** Whether `ls` cannot show ACLs, and the loss of one would open a path to its group. */
+async function mayHideList(paths: readonly string[]): Promise<boolean> {
+  if (process.platform !== "linux") return false;
+  const modes = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.mode ?? 0);
+  if (modes.every((mode) => ((mode >> 3) & ~mode & 0o7) === 0)) return false;
+  // BusyBox rejects this option.
+  return run("ls", ["--version"]).then((version) => !version.includes("coreutils"), () => true);
 }
 
 async function countLists(paths: readonly string[]): Promise<number> {

@@ -14,14 +14,14 @@ const SUPPORTED: Readonly<Record<string, readonly [oldest: string, newestMajor: 
   "@aws-sdk/client-s3": ["3.750.0", 3],
   "@azure/identity": ["4.10.0", 4],
   "@azure/storage-blob": ["12.28.0", 12],
-  "@google-cloud/storage": ["7.16.0", 7],
-  "@kubernetes/client-node": ["1.4.0", 1],
-  "@platformatic/kafka": ["1.35.0", 1],
+  "@google-cloud/storage": ["7.16.0", 9],
+  "@kubernetes/client-node": ["1.4.0", 2],
+  "@platformatic/kafka": ["1.35.0", 2],
   avsc: ["5.7.9", 5],
   pg: ["8.13.0", 8],
   "pg-copy-streams": ["7.0.0", 7],
   "pg-cursor": ["2.12.0", 2],
-  protobufjs: ["8.8.1", 8],
+  protobufjs: ["7.5.0", 8],
 };
 
 const checked = new Set<string>();
@@ -40,15 +40,16 @@ export function checkPeerVersion(name: string, feature: string, from: string): v
     .find((path) => existsSync(path));
   if (manifest === undefined) return;
   const { version } = JSON.parse(readFileSync(manifest, "utf8")) as { version: string };
-  const install = `npm install ${name}@${newestMajor}`;
+  // The newest major version may need a newer Node, so an update names the oldest.
+  const install = (major: number) => `npm install ${name}@${major}`;
   if (version.localeCompare(oldest, "en", { numeric: true }) < 0)
     throw new VolleyError(
       "PACKAGE_UNAVAILABLE",
-      `${feature} needs ${name} ${oldest} or later, but version ${version} is installed. Update it with: ${install}`,
+      `${feature} needs ${name} ${oldest} or later, but version ${version} is installed. Update it with: ${install(Number.parseInt(oldest, 10))}`,
     );
   checked.add(name);
   if (Number.parseInt(version, 10) <= newestMajor) return;
-  const warning = `${feature} has not been tested with ${name} ${version}. If it fails, run: ${install}`;
+  const warning = `${feature} has not been tested with ${name} ${version}. If it fails, run: ${install(newestMajor)}`;
   if (isMainThread) process.emitWarning(warning, "VolleyWarning");
   else warnOnce(warning);
 }

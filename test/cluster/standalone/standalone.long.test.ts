@@ -57,6 +57,14 @@ describe("the standalone cluster", () => {
     expect((await volley("status")).stdout).toMatch(/<large> +killed +0/);
   });
 
+  it("prints the name of an application without its terminal escapes", async () => {
+    const appName = "be\x1b[2J\x9b1mfore";
+    await using vc = await VolleyContext.create({ ...cluster.options, appName, executorCores: 3, logLevel: "silent" });
+    const { stdout } = await volley("status");
+    expect(stdout).toMatch(new RegExp(`${vc.applicationId} +before`));
+    expect(stdout + onlyMaster()[1].output.stderr).not.toMatch(/(?!\n)\p{Cc}/u);
+  });
+
   it("reports why no executor starts", async () => {
     await using vc = await VolleyContext.create({ ...cluster.options, executorCores: 3, noExecutorsTimeoutMs: 3000 });
     await expect(vc.range(0, 10).count()).rejects.toThrow(/no worker offers 3 cores/);

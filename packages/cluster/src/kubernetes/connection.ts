@@ -100,9 +100,10 @@ export function statusOf(error: unknown): number | undefined {
 
 /** Returns the API server's own explanation if there is one. The client's message also lists all headers. */
 export function reasonOf(error: unknown): string {
-  const { body, message, name } = error as Error & { body?: unknown };
-  if (name === "AbortError") return `no response within ${REQUEST_TIMEOUT_MS / 1000} s`;
-  if (statusOf(error) === undefined) return message;
+  const { body, message, name, cause } = error as Error & { body?: unknown };
+  if (name === "AbortError" || name === "TimeoutError") return `no response within ${REQUEST_TIMEOUT_MS / 1000} s`;
+  // Version 2 of the client says only "fetch failed", and has the reason in the cause.
+  if (statusOf(error) === undefined) return (cause instanceof Error && cause.message) || message;
   try {
     return String((typeof body === "string" ? JSON.parse(body) : body).message);
   } catch {

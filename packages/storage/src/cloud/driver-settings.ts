@@ -1,14 +1,14 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CloudService, SettingsOf, SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
 import { AZURE_PACKAGE, azureSettingsResolver } from "./azure-settings.js";
-import { GCS_PACKAGE, gcsSettingsResolver } from "./gcs-settings.js";
+import { gcsSettingsResolver } from "./gcs-settings.js";
 import { S3_PACKAGE, s3SettingsResolver } from "./s3-settings.js";
 import type { VendedCredentials } from "./vended-credentials.js";
 
-/** The SDK that an executor needs for each service. */
-export const SDK_PACKAGES: Readonly<Record<CloudService, string>> = {
+/** The SDK that an executor needs for each service. Only the driver uses Google's. */
+export const SDK_PACKAGES: Readonly<Record<CloudService, string | undefined>> = {
   s3: S3_PACKAGE,
-  gcs: GCS_PACKAGE,
+  gcs: undefined,
   azure: AZURE_PACKAGE,
 };
 

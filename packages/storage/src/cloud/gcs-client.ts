@@ -1,34 +1,62 @@
-/** Google Cloud Storage. The parts of an upload are objects in the job's directory, which the commit composes. */
+/**
+ * Google Cloud Storage. The parts of an upload are objects in the job's directory, which the commit composes.
+ *
+ * These are plain requests to the JSON API, and Google's SDK only finds the credentials. Its major versions differ in their
+ * listings, errors and rules for proxies, and its downloads hang if the server closes the connection early.
+ *
+ * @see https://cloud.google.com/storage/docs/json_api/v1/objects
+ */
 
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { STATUS_CODES } from "node:http";
 import { buffer } from "node:stream/consumers";
-import type { FileMetadata, Storage, StorageOptions } from "@google-cloud/storage";
 import type { GcsSettings } from "@volley/engine/wire/store-settings.js";
 import { fileChanged } from "../file-errors.js";
 import { httpClient } from "../http-client.js";
 import { type CloudClient, keyPrefix, type ObjectInfo, readBody, type VersionCondition } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Connection, type Failure } from "./connection.js";
-import { EMULATOR_VARIABLE, loadGcsSdk } from "./gcs-settings.js";
 
 /** The service's limit on the sources of one request. */
 const COMPOSED_MAX = 32;
 const TAG = "volley-write";
 const ENDPOINT = "https://storage.googleapis.com";
+const CONTENT_TYPE = "application/octet-stream";
 
-interface Gcs {
-  readonly storage: Storage;
-  readonly settings: GcsSettings;
+interface GcsObject {
+  readonly name: string;
+  readonly size?: string;
+  readonly generation: string;
+  readonly updated?: string;
+  readonly metadata?: Readonly<Record<string, string>>;
 }
 
-const fileOf = ({ storage }: Gcs, { bucket, key }: CloudUrl) => storage.bucket(bucket).file(key);
+interface GcsListing {
+  readonly items?: readonly GcsObject[];
+  readonly prefixes?: readonly string[];
+  readonly nextPageToken?: string;
+}
+
+interface GcsRequest {
+  readonly method?: "POST" | "DELETE";
+  readonly query?: Readonly<Record<string, string | number | undefined>>;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Buffer;
+}
+
+const objectsOf = ({ bucket }: CloudUrl) => `/storage/v1/b/${encodeURIComponent(bucket)}/o`;
+const objectOf = (url: CloudUrl) => `${objectsOf(url)}/${encodeURIComponent(url.key)}`;
+/** Generation 0 stands for an object that does not exist. */
+const matching = (condition?: VersionCondition) => ({ ifGenerationMatch: condition && (condition.version ?? 0) });
 
 export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
-  const connection = new Connection<Gcs>({
+  const connection = new Connection<GcsSettings>({
     name: "Google Cloud Storage",
     bucketNoun: "bucket",
-    connect: async () => connect(await settings()),
+    async connect() {
+      const current = await settings();
+      return { sdk: current, expiresAt: current.expiresAt };
+    },
     describe,
   });
 
@@ -38,12 +66,14 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
       path,
       isWrite: true,
       isTransfer: true,
-      async send({ storage }, { bucket, key }) {
-        await storage.bucket(bucket).combine(
-          sources.map((source) => parseCloudUrl(source).key),
-          key,
-          condition === undefined ? {} : { ifGenerationMatch: condition.version ?? 0 },
-        );
+      async send(gcs, url, aborted) {
+        const sourceObjects = sources.map((source) => ({ name: parseCloudUrl(source).key }));
+        await requestJson(gcs, `${objectOf(url)}/compose`, aborted, {
+          method: "POST",
+          query: matching(condition),
+          headers: { "content-type": "application/json" },
+          body: JSON.stringify({ sourceObjects, destination: { contentType: CONTENT_TYPE } }),
+        });
         return true;
       },
       onStatus: { 404: false, 412: false },
@@ -53,26 +83,25 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
     head: (path) =>
       connection.request({
         path,
-        send: async (gcs, url) => infoOf((await fileOf(gcs, url).getMetadata())[0]),
+        send: async (gcs, url, aborted) => infoOf(await requestJson<GcsObject>(gcs, objectOf(url), aborted)),
         onStatus: { 404: undefined },
       }),
 
     listPage: (path, { isDeep, limit, after }, pageToken) =>
       connection.request({
         path,
-        async send({ storage }, { bucket, key }) {
-          const prefix = keyPrefix(key);
+        async send(gcs, url, aborted) {
+          const prefix = keyPrefix(url.key);
           const query = {
             prefix,
-            autoPaginate: false,
-            ...(!isDeep && { delimiter: "/" }),
-            ...(after !== undefined && { startOffset: prefix + after }),
-            ...(limit !== undefined && { maxResults: limit }),
-            ...(pageToken !== undefined && { pageToken }),
+            delimiter: isDeep ? undefined : "/",
+            startOffset: after === undefined ? undefined : prefix + after,
+            maxResults: limit,
+            pageToken,
           };
-          const [files, , response] = await storage.bucket(bucket).getFiles(query).catch(missingBucket);
-          const { prefixes = [], nextPageToken } = response as { prefixes?: string[]; nextPageToken?: string };
-          const objects = files.map(({ name, metadata }) => ({ name: name.slice(prefix.length), ...infoOf(metadata) }));
+          const listing = await requestJson<GcsListing>(gcs, objectsOf(url), aborted, { query }).catch(missingBucket);
+          const { items = [], prefixes = [], nextPageToken } = listing;
+          const objects = items.map((item) => ({ name: item.name.slice(prefix.length), ...infoOf(item) }));
           const directories = prefixes.map((child) => ({ name: child.slice(prefix.length, -1) }));
           return { entries: [...objects, ...directories], next: nextPageToken || undefined };
         },
@@ -114,16 +143,10 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
         path,
         isWrite: true,
         isTransfer: true,
-        async send(gcs, url) {
-          const file = fileOf(gcs, url);
-          const conditional = condition && {
-            preconditionOpts: { ifGenerationMatch: condition.version ?? 0 },
-            metadata: { metadata: { [TAG]: condition.tag } },
-          };
-          const contents = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-          // The SDK's default checksum is computed in JavaScript, which is several times slower than MD5.
-          await file.save(contents, { resumable: false, validation: "md5", ...conditional }).catch(missingBucket);
-          return String(file.metadata.generation);
+        async send(gcs, url, aborted) {
+          const upload = uploadRequest(url.key, bytes, condition);
+          const written = requestJson<GcsObject>(gcs, `/upload${objectsOf(url)}`, aborted, upload);
+          return infoOf(await written.catch(missingBucket)).version;
         },
         onStatus: condition === undefined ? {} : { 412: undefined },
       }),
@@ -132,7 +155,7 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
       await connection.request({
         path,
         isWrite: true,
-        send: (gcs, url) => fileOf(gcs, url).delete(),
+        send: async (gcs, url, aborted) => (await request(gcs, objectOf(url), aborted, { method: "DELETE" })).body.dump(),
         onStatus: { 404: undefined },
       });
     },
@@ -158,50 +181,59 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
   return client;
 }
 
-/** The SDK's downloads hang if the server closes the connection early, so they are plain requests to the JSON API. */
-async function download(
-  { settings }: Gcs,
-  { bucket, key }: CloudUrl,
-  signal: AbortSignal,
-  generation?: string,
-  range?: string,
-) {
-  const { origin, pathname } = new URL(settings.endpoint ?? ENDPOINT);
-  const query = new URLSearchParams({ alt: "media", ...(generation !== undefined && { generation }) });
-  const path = `${pathname.replace(/\/$/, "")}/storage/v1/b/${bucket}/o/${encodeURIComponent(key)}?${query}`;
+function uploadRequest(name: string, bytes: Uint8Array, condition: VersionCondition | undefined): GcsRequest {
+  // The service stores nothing if the bytes that arrive have another hash.
+  const md5Hash = createHash("md5").update(bytes).digest("base64");
+  const object = JSON.stringify({ name, md5Hash, metadata: condition && { [TAG]: condition.tag } });
+  // Data could contain a fixed boundary.
+  const boundary = randomUUID();
+  const part = (type: string) => `--${boundary}\r\nContent-Type: ${type}\r\n\r\n`;
+  const head = `${part("application/json; charset=UTF-8")}${object}\r\n${part(CONTENT_TYPE)}`;
+  return {
+    method: "POST",
+    query: { uploadType: "multipart", name, ...matching(condition) },
+    headers: { "content-type": `multipart/related; boundary=${boundary}` },
+    body: Buffer.concat([Buffer.from(head), bytes, Buffer.from(`\r\n--${boundary}--`)]),
+  };
+}
+
+function download(gcs: GcsSettings, url: CloudUrl, signal: AbortSignal, generation?: string, range?: string) {
   // Without this header, the service would decompress an object that is stored with gzip, and ignore the range.
-  const headers = { ...settings.headers, "accept-encoding": "gzip", ...(range !== undefined && { range }) };
-  const response = await (await httpClient.dispatcher()).request({ method: "GET", origin, path, headers, signal });
-  if (response.statusCode < 300) return response;
-  await response.body.dump();
-  throw Object.assign(new Error(STATUS_CODES[response.statusCode]), { code: response.statusCode });
+  const headers = { "accept-encoding": "gzip", ...(range !== undefined && { range }) };
+  return request(gcs, objectOf(url), signal, { query: { alt: "media", generation }, headers });
 }
 
-function connect(settings: GcsSettings) {
-  const { endpoint, headers, expiresAt } = settings;
-  // The SDK needs only this method of a client. The token has come from the driver, so there is nothing to look up.
-  const authClient = { getRequestHeaders: async () => ({ ...headers }) } as NonNullable<StorageOptions["authClient"]>;
-  // The SDK would take this variable for the whole URL of the API. Other tools, and `endpoint`, take it for the host.
-  const emulator = process.env[EMULATOR_VARIABLE];
-  delete process.env[EMULATOR_VARIABLE];
-  const storage = new (loadGcsSdk().Storage)({
-    ...(endpoint !== undefined && { apiEndpoint: endpoint }),
-    authClient,
-    // Requests for objects name no project, but without one the SDK would search the environment for it.
-    projectId: "unused",
-    useAuthWithCustomEndpoint: true,
-    retryOptions: { autoRetry: false },
+async function requestJson<T>(gcs: GcsSettings, path: string, signal: AbortSignal, options: GcsRequest = {}) {
+  return (await (await request(gcs, path, signal, options)).body.json()) as T;
+}
+
+async function request(gcs: GcsSettings, path: string, signal: AbortSignal, options: GcsRequest) {
+  const { method = "GET", query = {}, headers, body = null } = options;
+  const { origin, pathname } = new URL(gcs.endpoint ?? ENDPOINT);
+  const search = Object.entries(query)
+    .flatMap(([name, value]) => (value === undefined ? [] : `${name}=${encodeURIComponent(value)}`))
+    .join("&");
+  const response = await (await httpClient.dispatcher()).request({
+    method,
+    origin,
+    path: pathname.replace(/\/$/, "") + path + (search && `?${search}`),
+    headers: { ...gcs.headers, ...headers },
+    body,
+    signal,
   });
-  if (emulator !== undefined) process.env[EMULATOR_VARIABLE] = emulator;
-  return { sdk: { storage, settings }, expiresAt };
+  if (response.statusCode < 300) return response;
+  // The error of a download or of a proxy is not JSON, and its status is enough.
+  const failure = (await response.body.json().catch(() => null)) as { error?: { message?: string } } | null;
+  const message = failure?.error?.message ?? STATUS_CODES[response.statusCode];
+  throw Object.assign(new Error(message), { status: response.statusCode });
 }
 
-function infoOf({ size, generation, updated, metadata }: FileMetadata): ObjectInfo {
+function infoOf({ size, generation, updated, metadata }: GcsObject): ObjectInfo {
   return {
     size: Number(size ?? 0),
     version: String(generation),
     modifiedMs: timeOf(updated),
-    tag: metadata?.[TAG]?.toString(),
+    tag: metadata?.[TAG],
   };
 }
 
@@ -210,14 +242,11 @@ function timeOf(text: string | undefined): number | undefined {
 }
 
 /** For a request that names no existing object, status 404 can refer only to the bucket. */
-function missingBucket(error: Error & { code?: unknown }): never {
-  throw Object.assign(error, { isMissingBucket: error.code === 404 });
+function missingBucket(error: Error & Partial<Failure>): never {
+  throw Object.assign(error, { isMissingBucket: error.status === 404 });
 }
 
-function describe({ code, isMissingBucket = false }: Error & { code?: unknown; isMissingBucket?: boolean }): Failure {
-  return {
-    status: typeof code === "number" ? code : 0,
-    isMissingBucket,
-    isTemporary: code === "FILE_NO_UPLOAD",
-  };
+function describe({ status = 0, isMissingBucket = false, message }: Error & Partial<Failure>): Failure {
+  // An upload that was damaged on its way can be sent again.
+  return { status, isMissingBucket, isTemporary: status === 400 && message.includes("MD5") };
 }

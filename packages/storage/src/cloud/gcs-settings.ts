@@ -5,10 +5,10 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { GcsOptions, GcsSettings } from "@volley/engine/wire/store-settings.js";
 import { requirePeer } from "../require-peer.js";
 
-export const GCS_PACKAGE = "@google-cloud/storage";
-export const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
+const GCS_PACKAGE = "@google-cloud/storage";
+const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
 
-export function loadGcsSdk(): typeof import("@google-cloud/storage") {
+function loadGcsSdk(): typeof import("@google-cloud/storage") {
   return requirePeer(GCS_PACKAGE, "Reading and writing gs:// URLs", `${GCS_PACKAGE}@7`);
 }
 
@@ -29,7 +29,8 @@ export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): (
     if (url !== undefined && !url.startsWith("https:") && !namesCredentials) return { endpoint: url, headers: {} };
     try {
       const client = await auth.getClient();
-      const headers = await client.getRequestHeaders();
+      // The result is a plain object or a `Headers`, depending on the version.
+      const headers = Object.fromEntries(new Headers(await client.getRequestHeaders()));
       return { endpoint: url, headers, expiresAt: client.credentials.expiry_date ?? 0 };
     } catch (error) {
       throw new VolleyError(

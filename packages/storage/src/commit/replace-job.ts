@@ -117,7 +117,9 @@ export class ReplaceJob implements Output {
       if ((await store.realPath(join(target, name))) === join(await store.realPath(target), name)) existing.push(name);
     }
     await store.copyPermissions(target, directory);
-    await store.copyAccessLists?.(target, directory, existing);
+    // The commit repeats this for the result, and one warning is enough.
+    const warn = directory === this.#work ? undefined : this.#options.warn;
+    await store.copyAccessLists?.(target, directory, existing, warn);
   }
 
   /** Lists the target at any depth. Symbolic links are not followed, because a save removes only the links. */

@@ -59,7 +59,7 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
         await checkSize(join(directory, file), bytes, store);
         await checkTarget(target, mode, store);
         await check?.(() => true);
-        await publish(join(directory, file), target, mode);
+        await publish(join(directory, file), target, mode, tools);
         await store.syncDirectory(dirname(target));
       });
       return leftoverOf(removeTree(directory, store));
@@ -69,11 +69,11 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
   return withLeases(output, target, [directory], tools);
 }
 
-async function publish(draft: string, target: string, mode: SaveMode): Promise<void> {
+async function publish(draft: string, target: string, mode: SaveMode, { warn }: WaitTools): Promise<void> {
   if (mode === "overwrite") {
     if (await store.occupied(target)) {
       await store.copyPermissions(target, draft).catch(unlessMissing);
-      await store.copyAccessLists?.(target, draft);
+      await store.copyAccessLists?.(target, draft, [], warn);
     }
     return store.rename(draft, target);
   }

@@ -49,7 +49,7 @@ export interface KafkaMessage<K = string | Uint8Array, V = string | Uint8Array> 
 /**
  * Creates a sink that writes to a Kafka topic, exactly once for consumers with `isolation.level=read_committed`. A
  * batch is partitioned by key. Each partition is written in one transaction together with the batch's id, so a repeated
- * batch skips the partitions that were committed. It needs the package `@platformatic/kafka` 1.x.
+ * batch skips the partitions that were committed. It needs the package `@platformatic/kafka` 1 or 2.
  *
  * @throws KAFKA_FAILED from the query, if no broker is reachable, the topic or a permission is missing, or a record is rejected
  * @throws OUTPUT_EXISTS from the query, if the topic has batches that a restored checkpoint lacks

@@ -84,8 +84,8 @@ const MAX_OFFSETS_DEFAULT = 100_000;
 
 /**
  * Creates a source of the committed records of Kafka topics. Each Kafka partition is read by one task, and offsets are
- * stored in the checkpoint, not in a consumer group. It needs the package `@platformatic/kafka` 1.x, and for those
- * formats `avsc` 5 or `protobufjs` 8.
+ * stored in the checkpoint, not in a consumer group. It needs the package `@platformatic/kafka` 1 or 2, and for those
+ * formats `avsc` 5 or `protobufjs` 7 or 8.
  *
  * @throws KAFKA_FAILED from the query, if no broker is reachable, a topic is missing or was recreated, or unread records
  * have been deleted
