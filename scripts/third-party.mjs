@@ -64,7 +64,11 @@ function crates() {
   const recorded = crates.flatMap(({ name, version }) => (version === undefined ? [] : `${name},${version}`));
   if (String(recorded.sort()) !== String([...cratesIn(PARQUET_MODULE)].sort()))
     throw new Error(`the libraries in ${PARQUET_MODULE} have changed. Run node ${NOTICES}/record-crates.mjs`);
-  return crates.map((crate) => ({ ...crate, type: "cargo", text: crate.notices.map((at) => notices[at]).join("\n\n") }));
+  return crates.map((crate) => ({
+    ...crate,
+    type: "cargo",
+    text: crate.notices.map((at) => notices[at]).join("\n\n"),
+  }));
 }
 
 export function licenseTexts(packages) {

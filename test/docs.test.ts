@@ -33,7 +33,10 @@ describe("docs", () => {
       /`(?:\w+=\S+ )?npm test -- ([^`]+)`/g,
     ))
       named.push(...words.split(" "));
-    for (const row of readFileSync(join(ROOT, "docs/internals/faults.md"), "utf8").matchAll(/^\|.*\| (.*) \|$/gm))
+    const tables = ["faults", "security-tests"].map((name) =>
+      readFileSync(join(ROOT, `docs/internals/${name}.md`), "utf8"),
+    );
+    for (const row of tables.join("").matchAll(/^\|.*\| (.*) \|$/gm))
       for (const [, word = ""] of row[1]!.matchAll(/`([^`]+)`/g)) if (!word.startsWith("npm run ")) named.push(word);
     expect(named.length).toBeGreaterThan(100);
     expect(named.filter((word) => !tests.some((path) => path.includes(word)))).toEqual([]);

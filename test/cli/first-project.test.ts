@@ -1,25 +1,11 @@
 /** Programs in a project of their own, as `volley run` starts them. */
-import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { WebSocket } from "undici";
-import { expect, it, onTestFinished, vi } from "vitest";
-import { ROOT } from "../../scripts/workspace.mjs";
-import { temporaryDirectory } from "../calls/counting-server.ts";
+import { setTimeout as delay } from "node:timers/promises";
+import { expect, it, onTestFinished } from "vitest";
 import { runVolley, startVolley } from "../kit/volley-command.ts";
+import { debug, project } from "./kit.ts";
 
 const START = `import { VolleyContext } from "volley";
 const vc = await VolleyContext.create({ master: "local[1]", executorLossTimeoutMs: 1000, heartbeatIntervalMs: 100 });`;
-
-function project(files: Record<string, string>): string {
-  const cwd = realpathSync(temporaryDirectory());
-  for (const [name, text] of Object.entries({ "package.json": '{ "type": "module" }', ...files })) {
-    mkdirSync(dirname(join(cwd, name)), { recursive: true });
-    writeFileSync(join(cwd, name), text);
-  }
-  mkdirSync(join(cwd, "node_modules"), { recursive: true });
-  symlinkSync(join(ROOT, "packages/volley"), join(cwd, "node_modules/volley"));
-  return cwd;
-}
 
 it("vc.setup loads TypeScript without tsx, and warns of the driver's changes but not of caches", async () => {
   const cwd = project({
@@ -77,41 +63,14 @@ it("a debugger stops in a task for longer than every timeout, and sees its varia
   });
   const run = startVolley(["run", "--inspect-brk", "--inspect-port", "0", "main.ts"], { cwd });
   onTestFinished(() => void run.child.kill());
-  const address = await vi.waitUntil(() => /ws:\/\/127\.0\.0\.1\S+/.exec(run.output.stderr)?.[0], 30_000);
-  const socket = new WebSocket(address);
-  await new Promise((resolve) => socket.addEventListener("open", resolve));
-  let id = 0;
-  const send = (method: string, params: object = {}, sessionId?: string): void => {
-    const message = JSON.stringify({ id: ++id, method, params });
-    if (sessionId === undefined) socket.send(message);
-    else send("NodeWorker.sendMessageToWorker", { sessionId, message });
-  };
-  const attach = (sessionId?: string) => {
-    send("Debugger.enable", {}, sessionId);
-    send("Debugger.setBreakpointByUrl", { urlRegex: "main\\.ts$", lineNumber: 4 }, sessionId);
-    send("Runtime.runIfWaitingForDebugger", {}, sessionId);
-  };
   const seen: unknown[] = [];
-  const receive = (text: string, sessionId?: string): void => {
-    const { method, params, result } = JSON.parse(text);
-    if (method === "NodeWorker.attachedToWorker") attach(params.sessionId);
-    if (method === "NodeWorker.receivedMessageFromWorker") receive(params.message, params.sessionId);
-    if (method === "Debugger.scriptParsed" && sessionId !== undefined && params.url.endsWith("main.ts"))
-      seen.push(params.sourceMapURL.slice(0, 5));
-    if (result?.result?.value !== undefined) seen.push(result.result.value);
-    if (method !== "Debugger.paused") return;
-    if (sessionId === undefined) return send("Debugger.resume");
-    const [{ callFrameId, location }] = params.callFrames;
-    seen.push(location.lineNumber);
-    send("Debugger.evaluateOnCallFrame", { callFrameId, expression: "row + ' ' + factor" }, sessionId);
+  const breakpoint = { urlRegex: "main\\.ts$", lineNumber: 4 };
+  await debug(run, breakpoint, async ({ isDriver, sourceMapURL, location, evaluate }) => {
+    if (isDriver) return;
+    seen.push(sourceMapURL.slice(0, 5), location.lineNumber, await evaluate("row + ' ' + factor"));
     // The length of the pause is what this test is about.
-    setTimeout(() => send("Debugger.resume", {}, sessionId), 1_500);
-  };
-  socket.addEventListener("message", ({ data }) => receive(String(data)));
-  send("NodeWorker.enable", { waitForDebuggerOnStart: true });
-  attach();
-  await vi.waitUntil(() => run.output.stderr.includes("Waiting for the debugger to disconnect"), 50_000);
-  socket.close();
+    await delay(1_500);
+  });
   const { status, stdout, stderr } = await run.ended;
   expect({ status, stdout, seen }, stderr).toEqual({ status: 0, stdout: "[ 21 ]\n", seen: ["data:", 4, "7 3"] });
   expect(stderr).not.toContain("volley:");

@@ -53,7 +53,13 @@ async function runDriver({ token = "right", ca = authority.cert, ending = "await
   writeFileSync(kubeconfig, JSON.stringify(config));
   const podTemplate = join(dir, "pod.yaml");
   writeFileSync(podTemplate, "metadata:\n  labels:\n    team: data\n");
-  const options = { master: "k8s", driverHost: "127.0.0.1", executors: 1, executorMemoryMiB: 256, kubernetes: { podTemplate } };
+  const options = {
+    master: "k8s",
+    driverHost: "127.0.0.1",
+    executors: 1,
+    executorMemoryMiB: 256,
+    kubernetes: { podTemplate },
+  };
   const script = `import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
     const vc = await VolleyContext.create(${JSON.stringify(options)});
     console.log(String(await vc.range(10).sum()));
@@ -73,5 +79,7 @@ it("deletes the secret, which owns the pods, when the driver exits without stopp
 
 it("gives the reasons for a refused request and for a failed connection", async () => {
   await expect(runDriver({ token: "wrong" })).rejects.toThrow("Kubernetes refused a request: no such role");
-  await expect(runDriver({ ca: new Authority("other").cert })).rejects.toThrow(/cannot reach Kubernetes at https.*certificate/);
+  await expect(runDriver({ ca: new Authority("other").cert })).rejects.toThrow(
+    /cannot reach Kubernetes at https.*certificate/,
+  );
 });

@@ -36,6 +36,8 @@ const USES: Record<string, (secret: string, vc: VolleyContext, session: SqlSessi
   "a SAS in an input": (secret, vc) => vc.textFile(`http://files.test/a?sv=1&sig=${secret}`).count(),
   "a SAS in an Azure URL": (secret, vc) => failWith(vc, `abfss://c@a.dfs.core.windows.net/a?sv=1&sig=${secret}`),
   "a connection string": (secret, vc) => failWith(vc, `AccountName=a;AccountKey=${secret};`),
+  "a quoted password": (secret, vc) =>
+    failWith(vc, `password='a \\' ${secret}' Password="a ${secret}";Pwd={a;${secret}}`),
 };
 
 it("keeps every kind of secret out of every output", async () => {
@@ -81,7 +83,10 @@ it("gives each application its own secrets, which are in no argument, variable, 
   await using vc = await VolleyContext.create({ master: "local[1]", eventLogDir, logLevel: "debug", uiPort: 0 });
   const secrets = [vc, other].flatMap(({ driver }) => Object.values(driver.secrets));
   expect(new Set(secrets).size).toBe(6);
-  const ofExecutor = await vc.parallelize(["cmdline", "environ"], 1).map((name) => readFileSync(`/proc/self/${name}`, "utf8")).collect();
+  const ofExecutor = await vc
+    .parallelize(["cmdline", "environ"], 1)
+    .map((name) => readFileSync(`/proc/self/${name}`, "utf8"))
+    .collect();
   await vc.stop();
   const logs = readdirSync(eventLogDir).map((name) => readFileSync(join(eventLogDir, name), "utf8"));
   const visible = String([ofExecutor, logs, write.mock.calls]);

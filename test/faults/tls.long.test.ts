@@ -212,7 +212,10 @@ describe("with a running driver and executor", () => {
     const isAnswered = (port: number, options: object) =>
       new Promise((resolve) => {
         const socket = connect({ host: "127.0.0.1", port, ca: authority.cert, ...options });
-        socket.on("data", () => resolve(true)).on("error", () => resolve(false)).on("close", () => resolve(false));
+        socket
+          .on("data", () => resolve(true))
+          .on("error", () => resolve(false))
+          .on("close", () => resolve(false));
         socket.write("GET / HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
       });
     const callers = [good, { ...good, maxVersion: "TLSv1.2" }, {}];

@@ -1,10 +1,14 @@
 /** A cleaner of temporary files may delete the application's directory at any time. */
 
+import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { StorageLevel, VolleyContext } from "volley";
+import { temporaryDirectory } from "../calls/counting-server.ts";
+import { PACKAGE_ENTRY } from "../kit/script-process.ts";
 
 const ROWS = 12_000;
 const SUM = (ROWS * (ROWS - 1)) / 2;
@@ -41,3 +45,18 @@ it.each(["local-cluster[1,2,16]", "local-cluster[5,1,16]"])(
     expect(readdirSync(localDir)).toEqual([]);
   },
 );
+
+it("is not removed by an application in another container, which cannot see its process", async () => {
+  const options = { master: "local[1]", localDir: temporaryDirectory() };
+  await using vc = await VolleyContext.create(options);
+  await vc.range(1).count();
+  const before = readdirSync(options.localDir);
+  const script = `import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
+    const vc = await VolleyContext.create(${JSON.stringify(options)});
+    await vc.range(1).count();
+    await vc.stop();`;
+  const container = ["--map-root-user", "--pid", "--fork", "--mount-proc"];
+  await promisify(execFile)("unshare", [...container, process.execPath, "--input-type=module", "-e", script]);
+  expect(before).toHaveLength(1);
+  expect(readdirSync(options.localDir)).toEqual(before);
+});

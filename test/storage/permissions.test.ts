@@ -105,7 +105,9 @@ it.each([
   usePrograms(programs);
   for (const target of [open, restricted]) await save(target, "append", "mon");
   await vc.parallelize([{ n: 1 }], 1).saveAsJsonFile(file, { singleFile: true, mode: "overwrite" });
-  await expect.poll(() => warnings).toEqual([restricted, file].map((path) => expect.stringContaining(`whether ${path} has`)));
+  await expect
+    .poll(() => warnings)
+    .toEqual([restricted, file].map((path) => expect.stringContaining(`whether ${path} has`)));
 });
 
 it("fails and leaves the target as it was if it finds an ACL and has no tar", async () => {

@@ -58,7 +58,12 @@ it("asks an Iceberg catalog through the proxy", async () => {
   await expect(vc.icebergTable("a.b", { catalog: { uri: "http://catalog.test" } }).count()).rejects.toThrow("404");
 });
 
-it.each([{ token: "secret" }, { credential: "id:secret" }])("follows no redirect of a catalog that gets %j", async (login) => {
-  await expect(vc.icebergTable("a.b", { catalog: { uri: "http://moved.test", ...login } }).count()).rejects.toThrow(/redirect|307/);
-  expect(seen.map(({ url }) => url.host)).not.toContain("elsewhere.test");
-});
+it.each([{ token: "secret" }, { credential: "id:secret" }])(
+  "follows no redirect of a catalog that gets %j",
+  async (login) => {
+    await expect(vc.icebergTable("a.b", { catalog: { uri: "http://moved.test", ...login } }).count()).rejects.toThrow(
+      /redirect|307/,
+    );
+    expect(seen.map(({ url }) => url.host)).not.toContain("elsewhere.test");
+  },
+);

@@ -17,7 +17,12 @@ const TAR_OPTIONS =
   process.platform === "linux" ? ["--acls", "--xattrs", "--xattrs-include=system.nfs4_acl"] : ["--acls"];
 
 /** Implements `FileStore.copyAccessLists`. */
-export async function copyAccessLists(from: string, to: string, subdirectories: readonly string[], warn?: (message: string) => void): Promise<void> {
+export async function copyAccessLists(
+  from: string,
+  to: string,
+  subdirectories: readonly string[],
+  warn?: (message: string) => void,
+): Promise<void> {
   if (process.platform === "win32") return;
   const all = [".", ...subdirectories.map((name) => `./${name}`)];
   for (let start = 0; start < all.length; start += NAMES_MAX) {
@@ -54,7 +59,10 @@ async function mayHideList(paths: readonly string[]): Promise<boolean> {
   const modes = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.mode ?? 0);
   if (modes.every((mode) => ((mode >> 3) & ~mode & 0o7) === 0)) return false;
   // BusyBox rejects this option.
-  return run("ls", ["--version"]).then((version) => !version.includes("coreutils"), () => true);
+  return run("ls", ["--version"]).then(
+    (version) => !version.includes("coreutils"),
+    () => true,
+  );
 }
 
 async function countLists(paths: readonly string[]): Promise<number> {

@@ -65,7 +65,12 @@ export interface FileStore extends ListingStore {
    * Gives a file or directory the access control list of another, and does the same for these subdirectories of both.
    * Rejects with OUTPUT_FAILED if it finds a list that it cannot copy, and calls `warn` if it may have missed one.
    */
-  copyAccessLists?(from: string, to: string, subdirectories: readonly string[], warn?: (message: string) => void): Promise<void>;
+  copyAccessLists?(
+    from: string,
+    to: string,
+    subdirectories: readonly string[],
+    warn?: (message: string) => void,
+  ): Promise<void>;
   removeFile(path: string): Promise<void>;
   /** Removes an empty directory; ENOTEMPTY otherwise. */
   removeDirectory(path: string): Promise<void>;

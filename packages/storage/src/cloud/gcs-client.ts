@@ -155,7 +155,8 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
       await connection.request({
         path,
         isWrite: true,
-        send: async (gcs, url, aborted) => (await request(gcs, objectOf(url), aborted, { method: "DELETE" })).body.dump(),
+        send: async (gcs, url, aborted) =>
+          (await request(gcs, objectOf(url), aborted, { method: "DELETE" })).body.dump(),
         onStatus: { 404: undefined },
       });
     },
