@@ -36,8 +36,9 @@ const USES: Record<string, (secret: string, vc: VolleyContext, session: SqlSessi
   "a SAS in an input": (secret, vc) => vc.textFile(`http://files.test/a?sv=1&sig=${secret}`).count(),
   "a SAS in an Azure URL": (secret, vc) => failWith(vc, `abfss://c@a.dfs.core.windows.net/a?sv=1&sig=${secret}`),
   "a connection string": (secret, vc) => failWith(vc, `AccountName=a;AccountKey=${secret};`),
-  "a quoted password": (secret, vc) =>
-    failWith(vc, `password='a \\' ${secret}' Password="a ${secret}";Pwd={a;${secret}}`),
+  "a quoted password": (secret, vc) => failWith(vc, `password='a \\' ${secret}'`),
+  "a password in double quotes": (secret, vc) => failWith(vc, `Password="a ${secret}";`),
+  "a password of ODBC": (secret, vc) => failWith(vc, `Pwd={a;${secret}}`),
 };
 
 it("keeps every kind of secret out of every output", async () => {

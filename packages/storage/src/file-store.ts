@@ -59,8 +59,11 @@ export interface FileStore extends ListingStore {
    * has no hard links.
    */
   link(from: string, to: string): Promise<void>;
-  /** Gives a directory the mode of another, and its owner and group where that is permitted. */
-  copyPermissions(from: string, to: string): Promise<void>;
+  /**
+   * Gives a directory the mode of another, and its owner and group where that is permitted. Rejects with OUTPUT_FAILED if
+   * another group would gain read access, and calls `warn` if it would gain other access.
+   */
+  copyPermissions(from: string, to: string, warn?: (message: string) => void): Promise<void>;
   /**
    * Gives a file or directory the access control list of another, and does the same for these subdirectories of both.
    * Rejects with OUTPUT_FAILED if it finds a list that it cannot copy, and calls `warn` if it may have missed one.

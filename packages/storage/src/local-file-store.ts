@@ -19,6 +19,7 @@ import {
   unlink,
 } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
 import { copyAccessLists } from "./access-lists.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
@@ -113,14 +114,22 @@ export const localFileStore: FileStore = {
       if (found.isFile()) await sync(to, IS_WINDOWS ? "r+" : "r");
     }
   },
-  async copyPermissions(from, to) {
+  async copyPermissions(from, to, warn) {
     const { mode, uid, gid } = await stat(from);
     // Only root can change the owner, and only a member of the group can change the group.
     await chown(to, process.getuid?.() === 0 ? uid : -1, gid).catch((error: unknown) => {
       if (!UNSUPPORTED_CODES.includes(errorCode(error))) throw error;
     });
+    const copy = await stat(to);
+    const onlyOfGroup = (mode >> 3) & ~mode & 0o7;
+    if (copy.gid !== gid && onlyOfGroup !== 0) {
+      const problem = `this user is not in the group ${gid} of ${from}, so a save gives that group's permissions to the group ${copy.gid}. Join the group, or change it with chgrp`;
+      if ((onlyOfGroup & 0o4) !== 0)
+        throw new VolleyError("OUTPUT_FAILED", `cannot keep the rows private: ${problem}`, { details: { path: from } });
+      warn?.(problem);
+    }
     // File systems without permissions give all directories the same mode, and may reject the call.
-    if ((await stat(to)).mode !== mode) await chmod(to, mode);
+    if (copy.mode !== mode) await chmod(to, mode);
   },
   copyAccessLists,
   removeFile: (path) =>

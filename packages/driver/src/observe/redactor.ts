@@ -11,9 +11,11 @@ const DISTINCT_LENGTH = 12;
 const FREE_TEXT = new Set(["message", "report", "detail", "plan", "steps", "details", "output"]);
 
 const URL_PATTERN = /(?<![a-z0-9+])[a-z][a-z0-9+]{0,15}:\/\/[^\s"`<>]+/gi;
-/** The signature of an Azure SAS, and the secrets of connection strings, which may be in quotes or, for ODBC, in braces. */
-const ASSIGNED_SECRET =
-  /\b(sig|AccountKey|SharedAccessKey|password|pwd)=(?:(?:'(?:\\.|[^'\\\n])*')+|(?:"[^"\n]*")+|\{[^{}\n]*\}|["']?[^\s&;"'`]+)/gi;
+/**
+ * The signature of an Azure SAS, and the secrets of connection strings. One in quotes, or in ODBC's braces, is hidden with
+ * the rest of its line, because a message may have escaped it or cut it off.
+ */
+const ASSIGNED_SECRET = /\b(sig|AccountKey|SharedAccessKey|password|pwd)=(?:\\*["'{].*|[^\s&;"'`]+)/gi;
 
 export class Redactor {
   readonly #values = new Set<string>();

@@ -8,8 +8,16 @@ import { requirePeer } from "../require-peer.js";
 const GCS_PACKAGE = "@google-cloud/storage";
 const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
 
-function loadGcsSdk(): typeof import("@google-cloud/storage") {
-  return requirePeer(GCS_PACKAGE, "Reading and writing gs:// URLs", `${GCS_PACKAGE}@7`);
+function createAuth(projectId: string | undefined): Storage["authClient"] {
+  const sdk = requirePeer<{ Storage: typeof Storage }>(
+    GCS_PACKAGE,
+    "Reading and writing gs:// URLs",
+    `${GCS_PACKAGE}@7`,
+  );
+  const options = projectId === undefined ? {} : { projectId };
+  // Version 9 has moved the client to `storageTransport`.
+  const storage: Storage & { storageTransport?: Pick<Storage, "authClient"> } = new sdk.Storage(options);
+  return (storage.storageTransport ?? storage).authClient;
 }
 
 /** Returns undefined for Google's own endpoint. */
@@ -21,7 +29,7 @@ export function gcsEndpoint({ endpoint }: GcsOptions = {}): string | undefined {
 export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): () => Promise<GcsSettings> {
   let auth: Storage["authClient"] | undefined;
   return async () => {
-    auth ??= new (loadGcsSdk().Storage)(projectId === undefined ? {} : { projectId }).authClient;
+    auth ??= createAuth(projectId);
     const { env } = process;
     const url = gcsEndpoint({ endpoint });
     const namesCredentials = Boolean(env["GOOGLE_APPLICATION_CREDENTIALS"] || env["GCE_METADATA_HOST"]);

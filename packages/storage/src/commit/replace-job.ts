@@ -116,9 +116,9 @@ export class ReplaceJob implements Output {
       // Only the mode of a link's destination is copied, because an archive would have the link itself.
       if ((await store.realPath(join(target, name))) === join(await store.realPath(target), name)) existing.push(name);
     }
-    await store.copyPermissions(target, directory);
     // The commit repeats this for the result, and one warning is enough.
     const warn = directory === this.#work ? undefined : this.#options.warn;
+    await store.copyPermissions(target, directory, warn);
     await store.copyAccessLists?.(target, directory, existing, warn);
   }
 

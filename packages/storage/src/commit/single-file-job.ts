@@ -72,7 +72,7 @@ function localFile(target: string, mode: SaveMode, tools: WaitTools): Output {
 async function publish(draft: string, target: string, mode: SaveMode, { warn }: WaitTools): Promise<void> {
   if (mode === "overwrite") {
     if (await store.occupied(target)) {
-      await store.copyPermissions(target, draft).catch(unlessMissing);
+      await store.copyPermissions(target, draft, warn).catch(unlessMissing);
       await store.copyAccessLists?.(target, draft, [], warn);
     }
     return store.rename(draft, target);

@@ -30,3 +30,37 @@ it("reads Confluent's decimal type as exact text", () => {
   // 0xfb2e is -1234 in two's complement.
   expect(decode(Buffer.from("000a060a02fb2e1802", "hex"))).toEqual({ price: "-12.34" });
 });
+
+it("tells unset fields from defaults, and reads enums, 64-bit integers and Google's types", () => {
+  const text = `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/wrappers.proto";
+    message Row {
+      enum Kind { NONE = 0; SOME = 1; }
+      int32 plain = 1; optional int32 maybe = 2; oneof choice { string word = 3; bool flag = 4; }
+      Kind kind = 5; uint64 big = 6; repeated sint64 list = 7;
+      google.protobuf.Timestamp at = 8; google.protobuf.Int32Value wrapped = 9;
+    }`;
+  const decode = protobufDecoder({ type: "PROTOBUF", text, references: [] }, UNKNOWN_TYPE);
+  const unset = {
+    plain: 0,
+    maybe: null,
+    word: null,
+    flag: null,
+    kind: "NONE",
+    big: 0n,
+    list: [],
+    at: null,
+    wrapped: null,
+  };
+  expect(decode(Buffer.of(0))).toEqual(unset);
+  const fields = ["1000", "2000", "2807", "30ffffffffffffffffff01", "3a020104", "42020801", "4a00"];
+  const given = {
+    maybe: 0,
+    flag: false,
+    kind: "7",
+    big: 2n ** 64n - 1n,
+    list: [-1n, 2n],
+    at: new Date(1000),
+    wrapped: 0,
+  };
+  expect(decode(Buffer.from(`00${fields.join("")}`, "hex"))).toEqual({ ...unset, ...given });
+});
