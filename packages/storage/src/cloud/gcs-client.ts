@@ -182,7 +182,11 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
   return client;
 }
 
-function uploadRequest(name: string, bytes: Uint8Array, condition: VersionCondition | undefined): GcsRequest {
+function uploadRequest(
+  name: string,
+  bytes: Uint8Array,
+  condition?: VersionCondition & { readonly tag: string },
+): GcsRequest {
   // The service stores nothing if the bytes that arrive have another hash.
   const md5Hash = createHash("md5").update(bytes).digest("base64");
   const object = JSON.stringify({ name, md5Hash, metadata: condition && { [TAG]: condition.tag } });
