@@ -5,11 +5,19 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { GcsOptions, GcsSettings } from "@volley/engine/wire/store-settings.js";
 import { requirePeer } from "../require-peer.js";
 
-export const GCS_PACKAGE = "@google-cloud/storage";
-export const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
+const GCS_PACKAGE = "@google-cloud/storage";
+const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
 
-export function loadGcsSdk(): typeof import("@google-cloud/storage") {
-  return requirePeer(GCS_PACKAGE, "Reading and writing gs:// URLs", `${GCS_PACKAGE}@7`);
+function createAuth(projectId: string | undefined): Storage["authClient"] {
+  const sdk = requirePeer<{ Storage: typeof Storage }>(
+    GCS_PACKAGE,
+    "Reading and writing gs:// URLs",
+    `${GCS_PACKAGE}@7`,
+  );
+  const options = projectId === undefined ? {} : { projectId };
+  // Version 9 has moved the client to `storageTransport`.
+  const storage: Storage & { storageTransport?: Pick<Storage, "authClient"> } = new sdk.Storage(options);
+  return (storage.storageTransport ?? storage).authClient;
 }
 
 /** Returns undefined for Google's own endpoint. */
@@ -21,7 +29,7 @@ export function gcsEndpoint({ endpoint }: GcsOptions = {}): string | undefined {
 export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): () => Promise<GcsSettings> {
   let auth: Storage["authClient"] | undefined;
   return async () => {
-    auth ??= new (loadGcsSdk().Storage)(projectId === undefined ? {} : { projectId }).authClient;
+    auth ??= createAuth(projectId);
     const { env } = process;
     const url = gcsEndpoint({ endpoint });
     const namesCredentials = Boolean(env["GOOGLE_APPLICATION_CREDENTIALS"] || env["GCE_METADATA_HOST"]);
@@ -29,7 +37,8 @@ export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): (
     if (url !== undefined && !url.startsWith("https:") && !namesCredentials) return { endpoint: url, headers: {} };
     try {
       const client = await auth.getClient();
-      const headers = await client.getRequestHeaders();
+      // The result is a plain object or a `Headers`, depending on the version.
+      const headers = Object.fromEntries(new Headers(await client.getRequestHeaders()));
       return { endpoint: url, headers, expiresAt: client.credentials.expiry_date ?? 0 };
     } catch (error) {
       throw new VolleyError(
