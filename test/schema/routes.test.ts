@@ -3,6 +3,8 @@
  * writes the first files and judges the result of each hop. ROUTES_SEEDS, such as "1-500" or "17", selects the programs.
  */
 
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -142,6 +144,16 @@ function linesIn(directory: string): string[] {
     });
 }
 
+/** Python's readers and our own must accept the text files of a hop. DuckDB is more lenient, for example about NaN. */
+async function expectReadable(path: string, { to, options }: Hop, width: number, program: string): Promise<void> {
+  const script = fileURLToPath(new URL("read-strictly.py", import.meta.url));
+  const ids = execFileSync("python3", ["-IS", script, path, to, JSON.stringify({ ...options, width })]);
+  expect(JSON.parse(String(ids)), program).toEqual(Array.from({ length: ROWS }, (_, id) => id));
+  const dialect = { sep: String(options["sep"] ?? ","), header: options["header"] !== false };
+  const rows = to === "csv" ? vc.csvFile(path, dialect) : vc.jsonFile(path, { schema: z.object({ id: z.unknown() }) });
+  expect(await rows.collect(), program).toHaveLength(ROWS);
+}
+
 /** A value that a route cannot hold may fail the action. */
 const REFUSALS = /^(INVALID_DATA|SQL_UNSAFE_INTEGER|INVALID_ARGUMENT .*cannot store)/;
 const refused: string[] = [];
@@ -167,8 +179,7 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       return;
     }
     path = target;
-    // DuckDB also accepts NaN, which strict parsers do not.
-    if (hop.to === "json") for (const line of linesIn(path)) expect(() => JSON.parse(line), program).not.toThrow();
+    if (isText(hop.to)) await expectReadable(path, hop, names.length + 1, program);
     const table = await tableOf(path, hop, ["id", ...names]);
     expect(await query(`SELECT count(*)::INTEGER FROM ${table}`), program).toEqual([[ROWS]]);
     for (const [at, { type, warning }] of columns.entries()) {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { expr, lit, SqlSession, udf } from "volley/sql";
 import { z } from "zod";
+import { warningsOf } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
 const { vc, duckDb, directory } = await startFixture();
@@ -254,4 +255,55 @@ it("sees new files in a DataFrame that has been split, also next to a part", asy
   expect(await all.count()).toBe(2);
   fileWith("growing/2.csv", "id\n3\n");
   expect(await frame.except(all).collect()).toEqual([{ id: 3 }]);
+});
+
+it.each([
+  "from many a join few b using (id) where checked(a.id)",
+  "select a.id, b.* from many a, few b where a.id = b.id and checked(a.id) and a.id < 90 order by b.id desc limit 2",
+  "select a.id % 3 as k, count(*)::int as n from many a semi join few using (id) where checked(id) group by all",
+  "select id + 0 as n from (from many join few using (id)) where checked(n)",
+  "select id from many join few using (id) group by id having checked(id)",
+  "select count(*)::int as n from many join few using (id) where checked(1)",
+  "from many a join few using (id) where a.id in (select id + 2 from few where id > 3) or checked(a.id)",
+  "from few o where exists (from many a join few b using (id) where b.id = o.id and checked(a.id))",
+])("calls a function in SQL text after the join: %s", async (query) => {
+  const checked = (n: number) => {
+    if (n > 9) throw new Error(`got ${n}`);
+    return n % 2 === 1;
+  };
+  session.udf.register("checked", udf(checked, { args: ["integer"], returns: "boolean" }));
+  await duckDb.run("CREATE OR REPLACE MACRO checked(n) AS n % 2 = 1");
+  for (const [name, ids] of Object.entries({ many: [...Array(100).keys()], few: [1, 2, 3, 4, 6, 7, 500] })) {
+    const path = fileWith(`${name}.csv`, `id\n${ids.join("\n")}\n`);
+    // The filter gives the query a parameter.
+    session.sql`from ${session.read.csv(path, { schema: { id: "int" } })} where id > ${-1}`.createOrReplaceTempView(name);
+    await duckDb.run(`CREATE OR REPLACE VIEW ${name} AS SELECT id::int AS id FROM '${path}'`);
+  }
+  const expected = await (await duckDb.run(query)).getRows();
+  const rows = await session.sql(query).collect();
+  expect(rows.map((row) => Object.values(row)).sort()).toEqual(expected.sort());
+});
+
+it("jsonFile never rounds a long decimal silently", async () => {
+  const warnings = warningsOf(vc);
+  const path = fileWith("decimals.json", `{"v":[0.10000000000000001]}\n{"v":[${LONG}]}\n`);
+  const read = (item: z.ZodType) => vc.jsonFile(path, { schema: z.object({ v: z.array(item) }) }).flatMap(({ v }) => v).collect();
+  expect((await errorOf(vc.jsonFile(path).collect())).message).toMatch(/decimals.json, byte 28: field "v.0".*z.coerce.string/);
+  expect(await read(z.coerce.string())).toEqual(["0.10000000000000001", LONG]);
+  expect(await read(z.number())).toEqual([0.1, Number(LONG)]);
+  expect(warnings).toEqual([]);
+  await vc.jsonFile(fileWith("cents.json", '{"v":90071992547409.93}\n')).collect();
+  await expect.poll(() => warnings).toEqual([expect.stringContaining("rounded")]);
+});
+
+it("does not parse text that only has the name of a JSON column", async () => {
+  const frame = session.createDataFrame([{ v: { id: "12" } }], z.object({ v: z.json() }));
+  expect(await session.sql`select v ->> 'id' as v from ${frame}`.collect()).toEqual([{ v: "12" }]);
+});
+
+it("writes a single .tsv file with tabs", async () => {
+  const [fromRdd, fromSql] = [join(directory, "rdd.tsv"), join(directory, "sql.tsv")];
+  await vc.parallelize([{ a: 1, b: 2 }]).saveAsCsvFile(fromRdd, { singleFile: true });
+  await session.sql`select 1 as a, 2 as b`.write.csv(fromSql, { singleFile: true });
+  for (const path of [fromRdd, fromSql]) expect(readFileSync(path, "utf8")).toBe("a\tb\n1\t2\n");
 });

@@ -287,3 +287,20 @@ it("toTable refuses rows that have no order, unless they are sorted", async () =
   expect(await run(shuffled.transform((rdd) => rdd.sortBy(Number)))).toEqual([{ key: "key", value: "3" }]);
   expect(await run(rows.transform((rdd) => rdd.map(Number)))).toEqual([{ key: "key", value: "2" }]);
 });
+
+it("a table whose iterable always outruns the query does not starve the stream", async () => {
+  let written = 0;
+  function* versions() {
+    for (;;) yield ++written;
+  }
+  const source = iterableSource(versions(), { maxRowsPerTrigger: 2, catchUpTimeout: 1 });
+  const table = readStream(context(), source).toTable(() => "key", Number);
+  const [rows, sink, warnings] = [memorySource<number>(), memorySink<[number, number]>(), warningsOf(context())];
+  await using _query = await readStream(context(), rows).join(table, { key: () => "key" }).writeStream({ sink, numPartitions: 1 });
+  for (const count of [1, 2]) {
+    rows.addData([written]);
+    await expect.poll(() => allRows(sink), { timeout: 20_000 }).toHaveLength(count);
+  }
+  for (const [writtenBefore, seen] of allRows(sink)) expect(seen).toBeGreaterThanOrEqual(writtenBefore);
+  expect(warnings).toEqual([expect.stringContaining("catchUpTimeout")]);
+});

@@ -76,6 +76,7 @@ export function readRecords(
  *
  * @param method the function that the user called
  * @param options accepted by `checkFormatOptions`
+ * @param usedFields the only fields that the caller reads. The others are validated, but rows may lack them.
  * @throws INVALID_ARGUMENT for options that do not fit together
  * @example readRecordFiles(vc, "csv", await fileSystem(vc).listFiles("orders"), "readOrders", { schema: Order })
  */
@@ -85,8 +86,9 @@ export function readRecordFiles<T>(
   files: readonly InputFile[],
   method: string,
   options: ReadCsvOptions<T>,
+  usedFields?: readonly string[],
 ): RDD<T> {
-  return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, options) as RDD<T>;
+  return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, { ...options, usedFields }) as RDD<T>;
 }
 
 /** Like `readRecordFiles`, but returns `{ row }` for each good record, and every bad record among them. */
@@ -111,7 +113,7 @@ function recordSource(
   format: FileFormat,
   input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
   minPartitionsFor: (totalBytes: number) => number,
-  options: ReadOptions,
+  options: ReadOptions & Pick<ReadSettings, "usedFields">,
 ): RDD<unknown> {
   const method = "files" in input ? input.method : `${format}File`;
   const settings = readSettings(context, format, method, options);
@@ -126,7 +128,7 @@ function recordSource(
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
-  const rows: RDD<unknown> = createSource(context, plan, readPartition.bind(undefined, settings), {
+  const rows: RDD<unknown> = createSource(context, plan, readPartition.bind(undefined, { ...settings, usedFields: options.usedFields }), {
     name: method,
     prunesFields: true,
   });

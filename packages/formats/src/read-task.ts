@@ -24,6 +24,8 @@ export interface ReadSettings extends FormatSettings, RowOptions {
   readonly isMultiLineJson: boolean;
   /** Any other encoding but UTF-8. The files are converted as they are read. */
   readonly transcodedFrom: string | undefined;
+  /** Set by a caller whose use of the rows the stage compiler cannot see. */
+  readonly usedFields?: readonly string[] | undefined;
 }
 
 export interface InputPartition {
@@ -48,7 +50,7 @@ export function readPartition(
   _partition: number,
   usedFields?: readonly string[],
 ): Iterable<unknown> {
-  return readRanges(settings, input, new BadRecords(settings.badRecords), usedFields);
+  return readRanges(settings, input, new BadRecords(settings.badRecords), settings.usedFields ?? usedFields);
 }
 
 /** Yields `{ row }` for each good record, and each bad record itself. */

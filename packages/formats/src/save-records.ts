@@ -20,7 +20,7 @@ import {
   type ZodSchema,
 } from "volley/extend";
 import { ARROW } from "./arrow/arrow-types.js";
-import { csvCharacters } from "./csv/csv-characters.js";
+import { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 import { findExistingTable } from "./existing-table.js";
 import { checkFormatOptions, invalidOptions } from "./options.js";
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
@@ -82,7 +82,9 @@ export async function saveRecords(
  * @throws INVALID_ARGUMENT for options that do not fit together, or a schema that the format cannot store
  */
 export function saveSettings(format: FileFormat, method: string, options: SaveFileOptions, path: string): SaveSettings {
-  const { sep, nullValue } = csvCharacters(options, method);
+  // Readers take the separator from the name of a file.
+  const defaultSep = options.singleFile === true && isTabSeparated({ path }) ? "\t" : ",";
+  const { sep, nullValue } = csvCharacters({ ...options, sep: options.sep ?? defaultSep }, method);
   const { compression, header = true, partitionBy = [] } = options;
   const schema = options.schema as ZodSchema | undefined;
   const settings = { format, schema, partitionBy: [partitionBy].flat(), compression, header, sep, nullValue };

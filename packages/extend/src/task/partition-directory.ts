@@ -1,5 +1,7 @@
 /** Writes Hive's `key=value` directory names, which `listFiles`, Spark and DuckDB read. */
 
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { describeValueAt } from "@volley/engine/schema/values.js";
 import { warnOnce } from "@volley/engine/lib/task-warnings.js";
 
 const NULL_VALUE = "__HIVE_DEFAULT_PARTITION__";
@@ -8,17 +10,29 @@ const EMPTY_VALUE_WARNING =
   "To tell the two apart, replace the empty string before saving";
 /** The characters that Hive escapes on any platform, and the comma, which separates input paths. */
 const ESCAPED = /[\p{Cc}"#%'*/:=?\\{}[\]^<>|,]/gu;
+/** The limit of common file systems. It applies in cloud stores too, so that a table can be copied to a disk. */
+const NAME_BYTES_MAX = 255;
 
 /**
  * Returns the relative directory for rows with these partition values. Special characters are percent-encoded, and null
  * is `__HIVE_DEFAULT_PARTITION__`. This is the inverse of `InputFile.partitionValues`, except that the empty string
  * becomes null, with a warning.
  *
+ * @throws INVALID_DATA if a name would be longer than 255 bytes
  * @example partitionDirectory([["year", "2026"], ["route", "JFK/LAX"]]) // "year=2026/route=JFK%2FLAX"
  * @see Spark's ExternalCatalogUtils.getPartitionPathString
  */
 export function partitionDirectory(values: readonly (readonly [key: string, value: string | null])[]): string {
-  return values.map(([key, value]) => `${escapeKey(key)}=${escapeValue(value)}`).join("/");
+  return values.map(([key, value]) => directoryName(key, value)).join("/");
+}
+
+function directoryName(key: string, value: string | null): string {
+  const name = `${escapeKey(key)}=${escapeValue(value)}`;
+  if (Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
+  throw new VolleyError(
+    "INVALID_DATA",
+    `partitionBy: ${describeValueAt(key, value)}: the name of its directory would be longer than ${NAME_BYTES_MAX} bytes`,
+  );
 }
 
 /** Readers skip names that begin with `.`, and the commit protocol reserves those that begin with `part-`. */

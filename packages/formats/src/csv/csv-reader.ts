@@ -38,7 +38,7 @@ export const csvReader: FormatReader<CsvReadSettings> = {
     const settings = settingsFor(range.file, given);
     const window = new TextWindow(range, { encoding: settings.encoding });
     try {
-      const scanner = new CsvScanner(window, settings);
+      const scanner = new CsvScanner(window, settings, context.badRecords.isComplete);
       const header = headerOf(range, scanner, context, settings);
       if (header === undefined) return;
       const { names, dataOffset } = header;
@@ -53,7 +53,7 @@ export const csvReader: FormatReader<CsvReadSettings> = {
         isInData ||= scanner.position.offset >= dataOffset;
         // In a file with one column, a blank line is a null.
         if (!isInData || (scanner.isBlankLine && names.length > 1)) continue;
-        const row = syntaxProblem(scanner, names) ?? build(scanner);
+        const row = scanner.damage ?? syntaxProblem(scanner, names) ?? build(scanner);
         if (row instanceof Rejection) context.badRecords.report(scanner.position, row, textOf, hint);
         else yield row;
       }
@@ -166,6 +166,7 @@ function readFileHeader(file: InputFile, settings: CsvReadSettings): Header | un
 function scanHeader(scanner: CsvScanner, { header: hasNames, sep }: CsvReadSettings): Header | undefined {
   while (scanner.next()) {
     if (scanner.isBlankLine) continue;
+    if (hasNames && scanner.damage !== undefined) throw invalidRecord(scanner.position, scanner.damage.reason);
     if (hasNames && scanner.malformedField >= 0) {
       const name = JSON.stringify(scanner.text(scanner.malformedField));
       throw invalidRecord(

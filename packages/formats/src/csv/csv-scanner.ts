@@ -4,7 +4,7 @@
  */
 
 import { shortDate, shortNumber } from "../read/ascii-values.js";
-import { BAD_TEXT_LENGTH_MAX, invalidRecord, type RecordPosition } from "../read/bad-records.js";
+import { BAD_TEXT_LENGTH_MAX, invalidRecord, type RecordPosition, Rejection } from "../read/bad-records.js";
 import { CR, LF, type TextWindow } from "../read/text-window.js";
 
 export interface CsvSyntax {
@@ -39,8 +39,12 @@ export class CsvScanner {
   #fields = new Int32Array(3 * 32);
   #recordStart = 0;
   #recordEnd = 0;
+  readonly #readsAnyRecord: boolean;
+  #openQuote: Rejection | undefined;
 
-  constructor(window: TextWindow, syntax: CsvSyntax) {
+  /** With `readsAnyRecord`, a quote that is never closed is read as text, and the caller must check `damage`. */
+  constructor(window: TextWindow, syntax: CsvSyntax, readsAnyRecord = false) {
+    this.#readsAnyRecord = readsAnyRecord;
     this.#window = window;
     this.#syntax = syntax;
     this.#sep = syntax.sep.charCodeAt(0);
@@ -68,11 +72,15 @@ export class CsvScanner {
     return this.#window.positionOf(this.#recordStart);
   }
 
+  /** An unclosed quote or invalid UTF-8 in the record, if those do not throw. */
+  get damage(): Rejection | undefined {
+    if (!this.#readsAnyRecord) return undefined;
+    return this.#openQuote ?? this.#window.encodingProblem(this.#recordStart, this.#recordEnd);
+  }
+
   recordText(): string {
-    return this.#window.excerpt(
-      this.#recordStart,
-      Math.min(this.#recordEnd, this.#recordStart + 4 * BAD_TEXT_LENGTH_MAX),
-    );
+    const end = Math.min(this.#recordEnd, this.#recordStart + 4 * BAD_TEXT_LENGTH_MAX);
+    return this.#window.excerpt(this.#recordStart, this.#readsAnyRecord ? this.#recordEnd : end);
   }
 
   text(field: number): string {
@@ -118,6 +126,7 @@ export class CsvScanner {
     let at = window.at;
     let field = 0;
     this.malformedField = -1;
+    this.#openQuote = undefined;
     for (; ; field++, at++) {
       if (3 * field === this.#fields.length) this.#growFields();
       const fields = this.#fields;
@@ -162,7 +171,7 @@ export class CsvScanner {
         quoting = QUOTED_WITH_ESCAPES;
         at++;
       } else if (byte !== quote) {
-        if (!multiLine && (byte === LF || byte === CR)) throw this.#unclosedQuote(field, start, at);
+        if (!multiLine && (byte === LF || byte === CR)) return this.#unclosedQuote(field, start, at);
       } else if (at + 1 < bytes.length && bytes[at + 1] === quote) {
         quoting = QUOTED_WITH_ESCAPES;
         at++;
@@ -173,17 +182,19 @@ export class CsvScanner {
         return at + 1;
       }
     }
-    if (isAtEndOfFile) throw this.#unclosedQuote(field, start, bytes.length);
+    if (isAtEndOfFile) return this.#unclosedQuote(field, start, bytes.length);
     return -1;
   }
 
-  #unclosedQuote(field: number, start: number, end: number): Error {
+  #unclosedQuote(field: number, start: number, end: number): number {
     const window = this.#window;
     const text = JSON.stringify(window.excerpt(start, Math.min(end, start + 40)));
     const limit = end === window.bytes.length ? "before the end of the file" : "on its line, and multiLine is false";
     const hint = this.escapeHint(window.excerpt(start, Math.min(end, start + BAD_TEXT_LENGTH_MAX)));
     const reason = `field ${field + 1}, which begins with ${text}, has an unclosed quote: it is not closed ${limit}${hint}`;
-    return invalidRecord(window.positionOf(window.at), reason);
+    if (!this.#readsAnyRecord) throw invalidRecord(window.positionOf(window.at), reason);
+    this.#openQuote = new Rejection(reason);
+    return start;
   }
 
   #growFields(): void {

@@ -2,13 +2,14 @@
 
 import { VolleyError } from "volley";
 import { isRecord, parseJson, type StructType, toJsonText, typeOfPart, type ValueType, warnOnce } from "volley/extend";
+import { isChanged } from "./long-numbers.js";
 
 export const JSON_TYPE: ValueType = { kind: "unknown", isJson: true, isNullable: true };
 
 /** Ends the recursion for circular values. */
 const DEPTH_MAX = 512;
 /** A string, or the digits of a number. Matching strings keeps the digits in them from being taken for numbers. */
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|\d+(?:\.\d+)?/g;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
 export function isJsonColumn(type: ValueType): boolean {
   return type.kind === "unknown" && type.isJson === true;
@@ -36,15 +37,10 @@ function isJsonValue(value: unknown, depth: number, large: Set<string>): boolean
   return Object.values(value).every((field) => field === undefined || isValid(field));
 }
 
-/** The shortest text of a double has at most this many significant digits. */
-const DOUBLE_DIGITS = 17;
-
 /** Parses the text of a JSON column, and warns if that rounds a number. */
 export function parseJsonColumn(text: string): unknown {
   const value = parseJson(text);
-  const isRounded = (token: string) =>
-    /^\d+\./.test(token) && token.replace(".", "").replace(/^0+|0+$/g, "").length > DOUBLE_DIGITS;
-  if (/\d[\d.]{18}/.test(text) && text.match(STRING_OR_NUMBER)?.some(isRounded))
+  if (/\d[\d.]{15}/.test(text) && text.match(STRING_OR_NUMBER)?.some((token) => !token.startsWith('"') && isChanged(token)))
     warnOnce(
       "a JSON column has numbers with more digits than a double holds, so they were rounded. To keep all digits, read the column as text, with z.string() in a schema",
     );

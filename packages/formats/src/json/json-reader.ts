@@ -20,7 +20,8 @@ import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
 import { LineScanner } from "./line-scanner.js";
-import { mayHaveLongNumber } from "./long-numbers.js";
+import { withExactNumbers } from "./exact-numbers.js";
+import { isChanged, isRounded, mayHaveLongNumber } from "./long-numbers.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
 const BOM_BYTES = 3;
@@ -28,8 +29,6 @@ const INDENT_BYTES_MAX = 16;
 /** The first line of an array that spans several lines: `[` alone, or followed by the first object. */
 const ARRAY_START = /^\s*\[\s*(?:\{(?:.*\}\s*,)?\s*)?$/;
 const NOT_JSON_LINES = `the file is one JSON array or object, but each line must be a value. ${MULTI_LINE_ADVICE}`;
-/** A double prints at most 17 digits, so a number of this length did not come from one. */
-const DECIMAL_LENGTH_MIN = 20;
 
 interface JsonSettings {
   readonly encoding: string | undefined;
@@ -42,11 +41,11 @@ export const jsonReader: FormatReader<JsonSettings> = {
     const parse = lineParser(context);
     const scan = encoding === undefined ? scanningReader(range.file, context) : undefined;
     const readFrom = (start: number) => {
-      const stored = readFile(range.file, { start, expectedLength: range.length + 1, reusesBuffer: true });
-      const chunks = context.type === undefined ? warnOfLongDecimals(stored) : stored;
+      const chunks = readFile(range.file, { start, expectedLength: range.length + 1, reusesBuffer: true });
       return isMultiLineJson ? arrayLines(chunks, range.file.path) : chunks;
     };
     const window = new TextWindow(range, { encoding, readFrom });
+    const needsExactNumbers = longNumberFinder(window, context);
     try {
       while (window.hasRecord()) {
         const scanned = scan?.(window);
@@ -61,10 +60,11 @@ export const jsonReader: FormatReader<JsonSettings> = {
           continue;
         }
         const start = window.at;
-        const line = window.decode(start, end);
         window.at = next;
+        const damage = context.badRecords.isComplete ? window.encodingProblem(start, end) : undefined;
+        const line = damage === undefined ? window.decode(start, end) : window.excerpt(start, end);
         if (line.trim() === "") continue;
-        const value = parseLine(line, parse);
+        const value = damage ?? (needsExactNumbers() ? parseExactly(line, context) : parseLine(line, parse));
         const row = value instanceof Rejection ? value : build(value);
         const isFirst = !isMultiLineJson && start <= BOM_BYTES && window.positionOf(start).offset <= BOM_BYTES;
         if (isFirst && Array.isArray(row) && isRecord(row[0]) && context.type === undefined)
@@ -88,15 +88,28 @@ export const jsonReader: FormatReader<JsonSettings> = {
   },
 };
 
-function* warnOfLongDecimals(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
-  for (const chunk of chunks) {
-    if (mayHaveLongNumber(chunk, DECIMAL_LENGTH_MIN))
-      warnOnce(
-        "A JSON file has decimals with more digits than a JavaScript number holds, so they are rounded. " +
-          "To keep them, read it with session.read.json and a DECIMAL or VARCHAR column.",
-      );
-    yield chunk;
-  }
+/** Returns a function that tells whether the window may have a number that must not simply be rounded. */
+function longNumberFinder(window: TextWindow, { type, schema }: ReadContext): () => boolean {
+  // Such a schema accepts a number only where it asks for the nearest one.
+  if (type !== undefined && (schema === undefined || simpleChecks(schema) !== undefined)) return () => false;
+  let searched: Uint8Array | undefined;
+  let isFound = false;
+  return () => {
+    if (window.bytes !== searched) isFound = mayHaveLongNumber(window.bytes, type === undefined ? isChanged : isRounded);
+    searched = window.bytes;
+    return isFound;
+  };
+}
+
+function parseExactly(line: string, { type }: ReadContext): unknown {
+  const value = parseLine(line, parseJson);
+  if (value instanceof Rejection) return value;
+  if (type !== undefined) return withExactNumbers(value, line, type);
+  let rejection: Rejection | undefined;
+  withExactNumbers(value, line, UNKNOWN_TYPE, (reason) => {
+    rejection ??= new Rejection(reason);
+  });
+  return rejection ?? value;
 }
 
 /**

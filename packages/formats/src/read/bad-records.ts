@@ -24,12 +24,13 @@ export interface RecordPosition {
 /** Applies the `badRecords` option in one partition. */
 export class BadRecords {
   readonly #option: BadRecordsOption;
-  readonly #isComplete: boolean;
+  /** A stream must get past every record, also one whose encoding or open quote makes other readers reject the file. */
+  readonly isComplete: boolean;
   #collected = 0;
 
   /** With `isComplete`, the option gets every bad record, with all of its text. */
   constructor(option: BadRecordsOption, isComplete = false) {
-    this.#isComplete = isComplete;
+    this.isComplete = isComplete;
     this.#option = option;
   }
 
@@ -50,9 +51,9 @@ export class BadRecords {
         position,
         `${reason}${hint?.(reason) ?? ""}\nTo skip or collect such records, set the option badRecords.`,
       );
-    if (!this.#isComplete && this.#collected++ >= COLLECTED_MAX) return;
+    if (!this.isComplete && this.#collected++ >= COLLECTED_MAX) return;
     // The copy does not retain the chunk that the text is a slice of.
-    const text = Buffer.from(textOf().slice(0, this.#isComplete ? undefined : BAD_TEXT_LENGTH_MAX)).toString();
+    const text = Buffer.from(textOf().slice(0, this.isComplete ? undefined : BAD_TEXT_LENGTH_MAX)).toString();
     this.#option.add({ path: position.path, offset: position.offset, text, reason });
   }
 }

@@ -5,7 +5,7 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import { type FileRange, readFile, requireText, showValue, singleByteDecoder } from "volley/extend";
-import { invalidRecord, type RecordPosition } from "./bad-records.js";
+import { invalidRecord, type RecordPosition, Rejection } from "./bad-records.js";
 
 export const LF = 10;
 export const CR = 13;
@@ -127,11 +127,15 @@ export class TextWindow {
   decode(from: number, until: number): string {
     const text = this.excerpt(from, until);
     if (this.#isAscii || this.#decodeSingleBytes !== undefined || !text.includes("\ufffd")) return text;
-    if (isUtf8(this.bytes.subarray(from, until))) return text;
-    throw invalidRecord(
-      this.positionOf(from),
-      `${showValue(text)} is not valid UTF-8. Set the option encoding, for example to "windows-1252"`,
-    );
+    const problem = this.encodingProblem(from, until);
+    if (problem === undefined) return text;
+    throw invalidRecord(this.positionOf(from), problem.reason);
+  }
+
+  encodingProblem(from: number, until: number): Rejection | undefined {
+    if (this.#isAscii || this.#decodeSingleBytes !== undefined || isUtf8(this.bytes.subarray(from, until))) return undefined;
+    const text = showValue(this.excerpt(from, until));
+    return new Rejection(`${text} is not valid UTF-8. Set the option encoding, for example to "windows-1252"`);
   }
 
   /** Decodes text for a message. It may end inside a character, so invalid bytes become U+FFFD. */

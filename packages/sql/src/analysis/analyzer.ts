@@ -112,8 +112,8 @@ export class Analyzer {
     return result;
   }
 
-  query(sql: string, parameters?: Parameters): Promise<DuckDBValue[][]> {
-    return this.withConnection(async (connection) => {
+  query(sql: string, parameters?: Parameters, optimizes = true): Promise<DuckDBValue[][]> {
+    const run = async (connection: DuckDBConnection) => {
       // `prepare` rejects several statements, whereas `run` would execute all of them.
       const statement = await connection.prepare(sql);
       try {
@@ -122,6 +122,11 @@ export class Analyzer {
       } finally {
         statement.destroySync();
       }
+    };
+    return this.withConnection(async (connection) => {
+      if (optimizes) return run(connection);
+      await connection.run("SET enable_optimizer = false");
+      return run(connection).finally(() => connection.run("SET enable_optimizer = true"));
     });
   }
 

@@ -7,7 +7,7 @@ import type { LogicalPlan } from "../logical/nodes.js";
 import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
 import type { Parameters } from "../types/parameters.js";
 import type { Analyzer } from "./analyzer.js";
-import { pinFunctionFilters } from "./pin-function-filters.js";
+import { FUNCTION_PREFIX, filtersWithFunctions, needsBinding, pinFunctionFilters } from "./pin-function-filters.js";
 import { withSaltedUuids } from "./unique-ids.js";
 
 export interface QueryToOptimize {
@@ -18,17 +18,18 @@ export interface QueryToOptimize {
   readonly width: number;
   readonly names: NameGenerator;
   readonly columnsOfTable: (table: number) => readonly string[];
+  readonly warn: (message: string) => void;
 }
 
 export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Promise<LogicalPlan> {
-  const { parameters, width, names, columnsOfTable } = query;
-  const sql = await pinFunctionFilters(analyzer, query.sql);
+  const { width, names, columnsOfTable } = query;
+  const { sql, parameters } = await withPinnedFilters(analyzer, query);
   let builder = new PlanBuilder(names, analyzer.functions);
   let plan: LogicalPlan;
   try {
     plan = buildPlan(await withSaltedUuids(analyzer, await exportPlan(analyzer, sql, parameters)), width, builder);
   } catch (error) {
-    const isNotExported = VolleyError.is(error, "SQL_UNSUPPORTED") || VolleyError.is(error, "SQL_PARSE");
+    const isNotExported = isExportFailure(error);
     if (!isNotExported && !(error instanceof NoOperator)) throw error;
     const reason = isNotExported ? "a query whose plan DuckDB cannot export" : `a query with ${error.message}`;
     builder = new PlanBuilder(names, analyzer.functions);
@@ -39,8 +40,33 @@ export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Prom
   return plan;
 }
 
-async function exportPlan(analyzer: Analyzer, sql: string, parameters: Parameters): Promise<QueryTree> {
-  const [row] = await analyzer.query(`EXPLAIN (SQL) ${sql}`, parameters);
+function isExportFailure(error: unknown): boolean {
+  return VolleyError.is(error, "SQL_UNSUPPORTED") || VolleyError.is(error, "SQL_PARSE");
+}
+
+async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, warn }: QueryToOptimize) {
+  if (!sql.includes(FUNCTION_PREFIX)) return { sql, parameters };
+  const tree = await analyzer.parse(sql);
+  const filters = filtersWithFunctions(tree);
+  if (filters.length === 0) return { sql, parameters };
+  if (filters.some(needsBinding)) {
+    try {
+      const bound = await exportPlan(analyzer, sql, parameters, false);
+      // The plan has the values of the parameters.
+      return { sql: await pinFunctionFilters(analyzer, bound, true), parameters: { values: {}, types: {} } };
+    } catch (error) {
+      if (!isExportFailure(error)) throw error;
+      warn(
+        "A JavaScript function in a filter of this query may get rows from before a join or a grouping. " +
+          "To prevent that, call it in the WHERE of an outer query.",
+      );
+    }
+  }
+  return { sql: await pinFunctionFilters(analyzer, tree, false), parameters };
+}
+
+async function exportPlan(analyzer: Analyzer, sql: string, parameters: Parameters, optimizes = true): Promise<QueryTree> {
+  const [row] = await analyzer.query(`EXPLAIN (SQL) ${sql}`, parameters, optimizes);
   // DuckDB cuts SQL text at a NUL character, which a string constant in the plan may contain.
   return analyzer.parse(String(row?.at(-1)).replaceAll("\0", "' || chr(0) || '"));
 }

@@ -10,6 +10,7 @@ import {
   TypeInference,
   type ValueType,
   withCallSite,
+  postEvent,
 } from "volley/extend";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
@@ -369,7 +370,8 @@ export class QueryBuilder {
   #optimize(sql: string, width: number): Promise<LogicalPlan> {
     const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
     const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
-    return optimize(this.action.analyzer, query);
+    const warn = (message: string) => postEvent(this.action.context, { kind: "log", level: "warn", message });
+    return optimize(this.action.analyzer, { ...query, warn });
   }
 
   #parametersOf(sql: string): Parameters {

@@ -70,11 +70,11 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };
 }
 
-/** A computed list or map that takes the name of a column is not converted like it, which could merge its elements. */
+/** A computed value that takes the name of a column is not converted like it, which could merge elements or parse text. */
 function forgetComputedCollections(tree: QueryTree, declared: Map<string, ValueType>): void {
   for (const { alias = "", column_names } of findAll(tree, isExpression)) {
     const kind = declared.get(alias.toLowerCase())?.kind;
-    if (column_names === undefined && (kind === "list" || kind === "map")) declared.delete(alias.toLowerCase());
+    if (column_names === undefined && (kind === "list" || kind === "map" || kind === "unknown")) declared.delete(alias.toLowerCase());
   }
 }
 

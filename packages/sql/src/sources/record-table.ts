@@ -75,8 +75,9 @@ async function scanRecords(
 
   const minPartitions = Math.max(1, Math.ceil(totalBytes(files) / splitBytes(files, action)));
   const name = `read.${format.name}`;
+  const usedFields = selected.map(({ column }) => column.name);
   const records = site.attribute(() =>
-    readRecordFiles(context, format.name, files, name, { ...options, minPartitions }),
+    readRecordFiles(context, format.name, files, name, { ...options, minPartitions }, usedFields),
   );
   const count = isDryRun ? minPartitions : await site.attribute(() => records.getNumPartitions({ signal }));
   const columns = selected.length === 0 ? [PLACEHOLDER] : selected.map(({ column }) => column);

@@ -5,7 +5,7 @@ import { nullValueHint, separatorHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
-import { misreadError } from "./misread-line.js";
+import { misreadError, misshapenError } from "./misread-line.js";
 import { isConversionError } from "./stored-types.js";
 import { isMisreadError, misreadPrefix } from "./text-conversions.js";
 
@@ -26,7 +26,7 @@ export async function findDamagedFile(
   const { kind, text } = parseError(error);
   if (VolleyError.is(error) || UNRELATED.includes(kind)) return undefined;
   const named = staged.find(({ localPath, query }) => query === undefined || text.includes(localPath));
-  if (named !== undefined) return damagedFileError(error, named, staged);
+  if (named !== undefined) return (await misshapenError(text, named, connection)) ?? damagedFileError(error, named, staged);
   let bytes = 0;
   for (const file of staged) {
     bytes += file.part.length;
@@ -51,7 +51,7 @@ export async function findDamagedFile(
 export function damagedFileError(error: unknown, { part }: StagedFile, staged: readonly StagedFile[]): VolleyError {
   // The rest of the message suggests reader options that Volley does not have.
   const advice =
-    /Possible (?:fixes|solution)|Try auto-detecting|Candidate bindings|Column \S+ is being converted|The search space/i;
+    /Possible (?:fixes|solution)|Try auto-detecting|Try setting|Candidate bindings|Column \S+ is being converted|The search space/i;
   let detail = parseError(error).text.split(advice)[0]!;
   for (const file of staged) detail = detail.replaceAll(file.localPath, file.part.file.path);
   detail = detail.trim().replace(/\s*\n\s*/g, "; ");

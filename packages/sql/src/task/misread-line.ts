@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { nullValueHint } from "volley/extend";
+import { parseError } from "../base/duckdb.js";
 import { fileList, NO_HIVE_PARTITIONING } from "../base/sql-text.js";
 import { withText } from "../types/changed-values.js";
 import type { TableColumn } from "../types/sql-type.js";
@@ -19,9 +20,10 @@ const SHOWN_COLUMNS_MAX = 30;
 export async function misreadError(
   problem: string,
   { localPath, part }: StagedFile,
-  { spec: { layout, stored }, reader }: { readonly spec: FileScanSpec; readonly reader: Reader },
+  { spec, reader }: { readonly spec: FileScanSpec; readonly reader: Reader },
   connection: KernelConnection,
 ): Promise<VolleyError | undefined> {
+  const { layout, stored } = spec;
   const check = reader.checks?.find(({ name }) => problem.startsWith(misreadPrefix(name)));
   if (check === undefined) return undefined;
   const table = `read_${layout.format}(${fileList([localPath])}, ${NO_HIVE_PARTITIONING}${reader.options})`;
@@ -29,23 +31,52 @@ export async function misreadError(
   const [found] = await (await connection.run(`SELECT number FROM ${numbered} WHERE fails LIMIT 1`)).getRows();
   if (found === undefined) return undefined;
 
-  const isCsv = layout.format === "csv";
-  let remaining = Number(found[0]) + (isCsv && layout.header && part.start === 0 ? 1 : 0);
-  for (const { line, text } of recordsOf(linesOf(readChunks(localPath)), isCsv ? layout.quoting : NO_QUOTING)) {
-    // In CSV with one column, a blank line is a null.
-    const isRow = isCsv ? text !== "" || stored.length === 1 : text.trim() !== "";
-    if (isRow) remaining--;
-    if (remaining > 0) continue;
-    const message = `cannot read ${placeOf(part, line, layout)}: ${problem}, such as ${schemaWithText(stored, check.name)}`;
-    return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem), { details: { path: part.file.path } });
+  const row = Number(found[0]) + (layout.format === "csv" && layout.header && part.start === 0 ? 1 : 0);
+  const place = placeOf(part, lineOfRow(row, localPath, spec), layout);
+  const message = `cannot read ${place}: ${problem}, such as ${schemaWithText(stored, check.name)}`;
+  return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem), { details: { path: part.file.path } });
+}
+
+/** Names the column in which JSON has something else than the expected list or object, which DuckDB's error does not. */
+export async function misshapenError(
+  problem: string,
+  { localPath, part, query, scan }: StagedFile,
+  connection: KernelConnection,
+): Promise<VolleyError | undefined> {
+  const [, number, detail] = /^JSON transform error .*?, in line (\d+): E(xpected .{0,200})/.exec(problem) ?? [];
+  if (detail === undefined || scan === undefined) return undefined;
+  const { layout, selected, stored } = scan.spec;
+  for (const { alias, column } of selected.filter((item) => item.column.type.children.length > 0)) {
+    const isCause = await connection.run(`SELECT max(hash(${alias})) FROM (${query})`).then(
+      () => false,
+      (error: unknown) => parseError(error).text === problem,
+    );
+    if (!isCause) continue;
+    const place = placeOf(part, lineOfRow(Number(number), localPath, scan.spec), layout);
+    const advice = `Pass a schema with a type that holds it, such as ${schemaWithText(stored, column.name, "JSON")}`;
+    const message = `cannot read ${place}: column "${column.name}" has another shape: e${detail}. ${advice}`;
+    return new VolleyError("FILE_DAMAGED", message, { details: { path: part.file.path } });
   }
   return undefined;
 }
 
-function schemaWithText(columns: readonly TableColumn[], failed: string): string {
+/** Rows and lines are counted from 1, and a header is a row. */
+function lineOfRow(row: number, localPath: string, { layout, stored }: FileScanSpec): number {
+  const isCsv = layout.format === "csv";
+  let remaining = row;
+  for (const { line, text } of recordsOf(linesOf(readChunks(localPath)), isCsv ? layout.quoting : NO_QUOTING)) {
+    // In CSV with one column, a blank line is a null.
+    const isRow = isCsv ? text !== "" || stored.length === 1 : text.trim() !== "";
+    if (isRow) remaining--;
+    if (remaining === 0) return line;
+  }
+  return row;
+}
+
+function schemaWithText(columns: readonly TableColumn[], failed: string, wanted?: string): string {
   const shown = columns.length > SHOWN_COLUMNS_MAX ? columns.filter(({ name }) => name === failed) : columns;
   const entries = shown.map(({ name, type }) => {
-    const { sql } = withText(type, () => name === failed);
+    const sql = name === failed ? (wanted ?? withText(type, () => true).sql) : type.sql;
     return `${JSON.stringify(name)}: ${JSON.stringify(sql)}`;
   });
   return `{ ${entries.join(", ")}${shown === columns ? "" : ", ..."} }`;

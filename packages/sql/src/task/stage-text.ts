@@ -16,7 +16,7 @@ import { scanQuery } from "./scan-query.js";
 import { JSON_HEAD_BYTES, keepLongNumbers, requireJsonLines } from "./stage-json.js";
 import { isMisreadError, textConversions } from "./text-conversions.js";
 import { firstLine, placeOf, readExactRange, readHead, readLinesInRange } from "./text-file.js";
-import { requireKnownFields } from "./unknown-fields.js";
+import { PLAIN_VALUES, requireKnownFields } from "./unknown-fields.js";
 
 const HEADER_BYTES = 2 ** 20;
 /** A scan with a limit copies this much text first, and then ever more until it has enough rows. */
@@ -56,21 +56,7 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
   } else if (layout.format === "csv") {
     for (const chunk of readChunks(path, HEADER_BYTES)) if (scanner.push(chunk).records > 0 && isParallel) break;
   }
-  if (layout.format !== "csv") {
-    const isInferred = layout.format === "json" && layout.isInferred;
-    const [head = new Uint8Array()] = readChunks(path, JSON_HEAD_BYTES);
-    if (part.start === 0 && layout.format === "json" && !layout.isMultiLine) requireJsonLines(head, part.file);
-    // A scan without columns only counts rows.
-    if (isInferred && spec.selected.length > 0)
-      requireKnownFields(path, structType(stored), part.file, (line) => placeOf(part, line, layout));
-    keepLongNumbers(staging, isInferred);
-    const { columns, ...checked } = textConversions(stored, { formats: {}, isInferred });
-    return {
-      options: `, format = 'newline_delimited', records = true, ${columnsArgument(columns)}`,
-      ...checked,
-      isComplete,
-    };
-  }
+  if (layout.format !== "csv") return { ...jsonReader(staging), isComplete };
   const options = [
     layout.options,
     // DuckDB would take the first line break as the line end, even one inside quotes.
@@ -92,6 +78,29 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
     ...checked,
     isComplete,
   };
+}
+
+/** Files share a scan only if they are read alike, so after one file that is not plain, a task treats none as plain. */
+const checkedTasks = new WeakSet<Staging["staged"]>();
+
+function jsonReader(staging: Staging): Reader {
+  const { layout, stored, selected } = staging.spec;
+  const { localPath, part } = staging.file;
+  const isInferred = layout.format === "json" && layout.isInferred;
+  const [head = new Uint8Array()] = readChunks(localPath, JSON_HEAD_BYTES);
+  if (part.start === 0 && layout.format === "json" && !layout.isMultiLine) requireJsonLines(head, part.file);
+  // A scan without columns only counts rows.
+  const isPlain =
+    isInferred &&
+    selected.length > 0 &&
+    requireKnownFields(localPath, structType(stored), part.file, (line) => placeOf(part, line, layout)).isPlain;
+  if (!isPlain) {
+    checkedTasks.add(staging.staged);
+    keepLongNumbers(staging, isInferred);
+  }
+  const exactIds = checkedTasks.has(staging.staged) ? [] : Object.keys(PLAIN_VALUES);
+  const { columns, ...checked } = textConversions(stored, { formats: {}, isInferred, exactIds });
+  return { options: `, format = 'newline_delimited', records = true, ${columnsArgument(columns)}`, ...checked };
 }
 
 /** Whether DuckDB could not convert a quoted null, which pandas writes for a missing number if it quotes all fields. */

@@ -15,6 +15,8 @@ export interface TextSyntax {
   readonly formats: Readonly<Record<string, string | undefined>>;
   /** Set if this text stands for null also in quotes, in the columns that are not VARCHAR. */
   readonly quotedNull?: string | undefined;
+  /** The ids of the types whose values in this file are known to need no check. */
+  readonly exactIds?: readonly string[];
 }
 
 export interface TextCheck {
@@ -26,7 +28,7 @@ export interface TextCheck {
 /** Returns the columns that the reader is to return, and the SQL that checks those whose type has changed. */
 export function textConversions(
   stored: readonly TableColumn[],
-  { isInferred, formats, quotedNull }: TextSyntax,
+  { isInferred, formats, quotedNull, exactIds = [] }: TextSyntax,
 ): { columns: TableColumn[]; conversions: Conversions; checks: TextCheck[] } {
   const conversions = new Map<string, string>();
   const checks: TextCheck[] = [];
@@ -34,7 +36,7 @@ export function textConversions(
     const format = formats[type.id];
     // DuckDB's reader applies a format to the dates inside a list.
     const isChecked = (scalar: SqlType) =>
-      scalar.id === "BLOB" || (canBeMisread(scalar, isInferred) && formats[scalar.id] === format);
+      scalar.id === "BLOB" || (canBeMisread(scalar, isInferred) && formats[scalar.id] === format && !exactIds.includes(scalar.id));
     const asText = withText(type, isChecked);
     const read = quotedNull === undefined ? asText : scalarType("VARCHAR");
     if (read.sql === type.sql) return { name, type };

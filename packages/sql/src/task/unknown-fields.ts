@@ -2,9 +2,10 @@
 
 import { VolleyError } from "volley";
 import { childPath, entriesOf, type InputFile, isRecord, kindOf, showValue } from "volley/extend";
+import { mayHaveLongNumber } from "volley/formats";
 import { childType, type SqlType } from "../types/sql-type.js";
 import { readChunks } from "./pieces.js";
-import { linesOf } from "./text-file.js";
+import { wholeLines } from "./text-file.js";
 
 /** Returns the path of the first field of a value that is not null and that its type lacks. */
 export type UnknownFieldFinder = (value: unknown) => string | undefined;
@@ -42,45 +43,72 @@ export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder
   };
 }
 
-/** Checks the local copy of a part of a JSON Lines file. DuckDB has no such check once the types are given. */
+/**
+ * Checks the local copy of a part of a JSON Lines file. DuckDB has no such check once the types are given. The same pass
+ * finds out whether the file has only `PLAIN_VALUES` and no rounded number, which saves checking those columns as text.
+ */
 export function requireKnownFields(
   localPath: string,
   row: SqlType,
   file: InputFile,
   placeOf: (line: number) => string,
-): void {
+): { isPlain: boolean } {
   const find = unknownFieldFinder(row)!;
-  const pattern = knownFieldsPattern(row);
-  const known = pattern.length <= PATTERN_LENGTH_MAX ? new RegExp(`^${pattern}\\s*$`) : undefined;
+  const [isPlainLine, isKnownLine] = [lineTest(row, PLAIN_VALUES), lineTest(row, {})];
+  let isPlain = true;
   let number = 0;
-  for (const line of linesOf(readChunks(localPath))) {
-    number++;
-    if (line.length <= PATTERN_LENGTH_MAX && known?.test(line)) continue;
-    const field = find(parseLine(line.trim()));
-    if (field === undefined) continue;
-    throw new VolleyError(
-      "INVALID_DATA",
-      `${placeOf(number)} has the field ${showValue(field)}, which has no value in the rows from which the columns were inferred. ` +
-        "Pass a schema, which names the fields to read",
-      { details: { path: file.path } },
-    );
+  for (const chunk of wholeLines(readChunks(localPath, CHUNK_BYTES))) {
+    isPlain &&= !mayHaveLongNumber(chunk);
+    const lines = chunk.toString().split("\n");
+    if (lines.at(-1) === "") lines.pop();
+    for (const line of lines) {
+      number++;
+      isPlain &&= isPlainLine(line);
+      const field = isPlain || isKnownLine(line) ? undefined : find(parseLine(line.trim()));
+      if (field === undefined) continue;
+      throw new VolleyError(
+        "INVALID_DATA",
+        `${placeOf(number)} has the field ${showValue(field)}, which has no value in the rows from which the columns were inferred. ` +
+          "Pass a schema, which names the fields to read",
+        { details: { path: file.path } },
+      );
+    }
   }
+  return { isPlain };
 }
 
+type Patterns = Readonly<Record<string, string>>;
+
+/** The JSON values that DuckDB's reader converts exactly, by the id of their type. */
+export const PLAIN_VALUES: Patterns = {
+  BIGINT: String.raw`-?\d{1,18}|null`,
+  DOUBLE: String.raw`-?\d{1,15}(?:\.\d+)?(?:[eE][+-]?\d\d?)?|null`,
+  BOOLEAN: "true|false|null",
+};
+
+function lineTest(row: SqlType, scalars: Patterns): (line: string) => boolean {
+  const pattern = knownFieldsPattern(row, scalars);
+  if (pattern.length > PATTERN_LENGTH_MAX) return () => false;
+  const expression = new RegExp(`^${pattern}?\\s*$`);
+  return (line) => line.length <= PATTERN_LENGTH_MAX && expression.test(line);
+}
+
+/** Text of this size stays in the CPU's cache and in V8's young generation. */
+const CHUNK_BYTES = 64 << 10;
 /** Beyond this length of a line or a pattern, matching is no faster than parsing, and needs much stack. */
 const PATTERN_LENGTH_MAX = 8192;
 const SCALAR = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|[\w.+-]+`;
 
 /** Matches only JSON values without unknown fields, several times faster than parsing. The rest has to be parsed. */
-function knownFieldsPattern(type: SqlType): string {
+function knownFieldsPattern(type: SqlType, scalars: Patterns): string {
   const series = (open: string, item: string, close: string) =>
     String.raw`(?:null|${open}\s*(?:(?:${item})\s*(?:,\s*|(?=${close})))*${close})`;
   if (type.id === "SQLNULL") return "null";
-  if (type.id === "LIST") return series("\\[", knownFieldsPattern(childType(type)), "\\]");
-  if (type.id !== "STRUCT") return `(?:${SCALAR})`;
+  if (type.id === "LIST") return series("\\[", knownFieldsPattern(childType(type), scalars), "\\]");
+  if (type.id !== "STRUCT") return `(?:${scalars[type.id] ?? SCALAR})`;
   const keysByPattern = new Map<string, string[]>();
   for (const field of type.children) {
-    const pattern = knownFieldsPattern(field.type);
+    const pattern = knownFieldsPattern(field.type, scalars);
     const key = JSON.stringify(field.name).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
     keysByPattern.set(pattern, [...(keysByPattern.get(pattern) ?? []), key]);
   }

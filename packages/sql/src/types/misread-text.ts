@@ -63,7 +63,9 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   if (type.id === "DATE") losses.push(`TRY_CAST(${text} AS TIMESTAMP) <> ${value}`);
   // DuckDB would read 01-02-03 as a day of the year 1.
   losses.push(matches(text, String.raw`^\s*\d\d?\D`));
-  const isUsual = `${text} LIKE '${type.id === "DATE" ? "____-__-__" : "____-__-_____:__:__"}'`;
+  const times = ["___:__:__", "___:__:__Z", ...(digits < 3 ? [] : ["___:__:__.___Z"])];
+  const forms = (type.id === "DATE" ? [""] : times).map((time) => `____-__-__${time}`);
+  const isUsual = forms.map((form) => `strlen(${text}) = ${form.length} AND ${text} LIKE '${form}'`).join(" OR ");
   return `CASE WHEN ${isUsual} THEN FALSE ELSE ${losses.join(" OR ")} END`;
 }
 

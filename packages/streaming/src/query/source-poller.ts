@@ -122,6 +122,7 @@ export class SourcePoller {
       const limited = group.filter((index) => readers[index]!.removeLimit !== undefined);
       await Promise.all(limited.map((index) => readers[index]!.limitToAvailable(start[index])));
     }
+    for (const index of this.#tableGroups.flat()) readers[index]!.beginRound?.();
     this.#round = { ends: [...end], isDraining, warnAtMs: performance.now() + SLOW_ROUND_MS };
   }
 

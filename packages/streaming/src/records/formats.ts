@@ -17,7 +17,7 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/extend";
-import { avroDecoder, avroEncoder, parseAvro } from "volley/formats";
+import { avroDecoder, avroEncoder, mayHaveLongNumber, parseAvro, withExactNumbers } from "volley/formats";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import { deriveAvro } from "./avro-schema.js";
 import { protobufDecoder } from "./protobuf.js";
@@ -146,7 +146,7 @@ export class FieldDecoder {
     const format = this.#format;
     if (bytes === null || format === undefined) return bytes && Buffer.from(bytes);
     let value: unknown;
-    if (format.registry === undefined) value = format.format === "json" ? decodeJson(bytes) : decodeText(bytes);
+    if (format.registry === undefined) value = format.format === "json" ? decodeJson(bytes, format.type) : decodeText(bytes);
     else {
       const id = schemaIdOf(bytes);
       if (id === undefined) throw new Error("it does not start with the magic byte 0 and a schema id");
@@ -175,7 +175,7 @@ export class FieldDecoder {
     const { resolved, typeToDecoder } = cached;
     if (resolved.type !== format.toUpperCase())
       return reject(`its schema, with the id ${id}, is ${resolved.type} and not ${format}`);
-    if (format === "json") return decodeJson;
+    if (format === "json") return (bytes) => decodeJson(bytes, type);
     const key = JSON.stringify(type);
     const compile = () =>
       format === "avro" ? avroDecoder(parseAvro(resolved), type) : protobufDecoder(resolved, type);
@@ -196,10 +196,12 @@ function decodeText(bytes: Buffer): string {
   return text;
 }
 
-function decodeJson(bytes: Buffer): unknown {
+function decodeJson(bytes: Buffer, type = UNKNOWN_TYPE): unknown {
   if (bytes[0] === 0)
     throw new Error("it is not JSON, but starts with a zero byte as the records of a Schema Registry do");
-  return parseJson(decodeText(bytes));
+  const text = decodeText(bytes);
+  const value = parseJson(text);
+  return mayHaveLongNumber(bytes) ? withExactNumbers(value, text, type) : value;
 }
 
 /** A schema that cannot be compiled says nothing about the records, so they must not count as bad. */

@@ -3,6 +3,7 @@ import { checkOptions, deserialize, serialize, showValue, userFunctionError, wit
 import { verified } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { invalidArgument, requireCount } from "../core/arguments.js";
+import { type Duration, parsePositiveDuration } from "../core/duration.js";
 import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, distribute, type ReaderContext, type SourceReader } from "./source.js";
 
@@ -10,6 +11,11 @@ import { BuiltInSource, distribute, type ReaderContext, type SourceReader } from
 export interface IterableSourceOptions {
   /** The largest number of rows in one batch. The default is 10,000. */
   readonly maxRowsPerTrigger?: number | undefined;
+  /**
+   * For a table, how long the stream of a join waits while the iterable keeps having more rows ready. The query then warns,
+   * and the stream waits only for the rows that were read ahead. The default is one minute, and no limit for an array.
+   */
+  readonly catchUpTimeout?: Duration | undefined;
 }
 
 type Rows<T> = AsyncIterable<T> | Iterable<T>;
@@ -19,6 +25,13 @@ const SILENCE_MS = 1000;
 const SILENCE_CHECK_MS = 10;
 /** The stream of a join waits at most this long in total for the first rows of a table, which may never be silent. */
 const TABLE_WAIT_MS = 5000;
+/** An endless iterable looks like a long backlog, so only time tells them apart. */
+const CATCH_UP_TIMEOUT_MS = 60_000;
+
+interface Limits {
+  readonly maxRows: number;
+  readonly catchUpTimeoutMs: number;
+}
 
 /**
  * Creates a source of the rows of an async iterable, in order. The driver reads at most two batches ahead of the sink,
@@ -31,24 +44,27 @@ const TABLE_WAIT_MS = 5000;
 export function iterableSource<T>(rows: Rows<T>, options: IterableSourceOptions = {}): BuiltInSource<T> {
   if (typeof rows !== "object" || rows === null || !(Symbol.asyncIterator in rows || Symbol.iterator in rows))
     throw invalidArgument(`iterableSource takes an async iterable, such as a stream, not ${showValue(rows)}`);
-  checkOptions(options, "iterableSource", ["maxRowsPerTrigger"]);
+  checkOptions(options, "iterableSource", ["maxRowsPerTrigger", "catchUpTimeout"]);
   requireCount(options.maxRowsPerTrigger, "iterableSource: maxRowsPerTrigger");
-  return new IterableSource(rows, options.maxRowsPerTrigger ?? 10_000);
+  const { maxRowsPerTrigger: maxRows = 10_000, catchUpTimeout } = options;
+  let catchUpTimeoutMs = Array.isArray(rows) ? Number.POSITIVE_INFINITY : CATCH_UP_TIMEOUT_MS;
+  if (catchUpTimeout !== undefined) catchUpTimeoutMs = parsePositiveDuration(catchUpTimeout, "iterableSource: catchUpTimeout");
+  return new IterableSource(rows, { maxRows, catchUpTimeoutMs });
 }
 
 class IterableSource<T> extends BuiltInSource<T> {
   readonly kind = "iterableSource";
   readonly #rows: Rows<T>;
-  readonly #maxRows: number;
+  readonly #limits: Limits;
 
-  constructor(rows: Rows<T>, maxRows: number) {
+  constructor(rows: Rows<T>, limits: Limits) {
     super();
     this.#rows = rows;
-    this.#maxRows = maxRows;
+    this.#limits = limits;
   }
 
   open(context: ReaderContext): SourceReader<T> {
-    return new IterableReader(context, this.#rows, this.#maxRows);
+    return new IterableReader(context, this.#rows, this.#limits);
   }
 }
 
@@ -64,6 +80,7 @@ class IterableReader<T> implements SourceReader<T> {
   readonly #query: ReaderContext;
   readonly #iterator: AsyncIterator<T> | Iterator<T>;
   readonly #maxRows: number;
+  readonly #catchUpTimeoutMs: number;
   /** The rows that are not committed yet. `#pending` is a prefix of them. */
   readonly #buffer: T[] = [];
   #pending: { readonly name: string; readonly rows: readonly T[] } | undefined;
@@ -73,15 +90,24 @@ class IterableReader<T> implements SourceReader<T> {
   #endsWhenSilent = false;
   #isDraining = false;
   #tableWaitMs = TABLE_WAIT_MS;
+  /** How many rows of `#buffer` were read before the rows of the stream that is waiting. */
+  #owedRows = 0;
+  /** Set from when a stream first waits for a backlog until a batch takes the last row of that backlog. */
+  #backlog: { readonly sinceMs: number; hasTimedOut: boolean } | undefined;
 
-  constructor(query: ReaderContext, rows: Rows<T>, maxRows: number) {
+  constructor(query: ReaderContext, rows: Rows<T>, { maxRows, catchUpTimeoutMs }: Limits) {
     this.#query = query;
     this.#iterator = Symbol.asyncIterator in rows ? rows[Symbol.asyncIterator]() : rows[Symbol.iterator]();
     this.#maxRows = maxRows;
+    this.#catchUpTimeoutMs = catchUpTimeoutMs;
   }
 
   async limitToAvailable(): Promise<void> {
     this.#endsWhenSilent = true;
+  }
+
+  beginRound(): void {
+    this.#owedRows = this.#buffer.length;
   }
 
   stopReading(): void {
@@ -89,7 +115,7 @@ class IterableReader<T> implements SourceReader<T> {
   }
 
   async poll(start: Offset): Promise<Offset> {
-    if (this.#pending?.name === start) this.#buffer.splice(0, this.#pending?.rows.length);
+    if (this.#pending?.name === start) this.#owedRows -= this.#buffer.splice(0, this.#pending?.rows.length).length;
     this.#pending = undefined;
     if (parseOffset(start)[1] !== undefined) return this.replan(start, start);
     if (!this.#isReading) void this.#readAhead();
@@ -98,6 +124,7 @@ class IterableReader<T> implements SourceReader<T> {
     if (this.#endsWhenSilent && !this.#isDraining) await this.#waitForRows();
 
     if (this.#buffer.length === 0 && this.#failure !== undefined) throw this.#failure.error;
+    if (this.#buffer.length < this.#maxRows) this.#backlog = undefined;
     this.hasEnded = this.#buffer.length === 0 && (this.#isDone || this.#endsWhenSilent);
     if (this.#buffer.length === 0) return start;
     const sequence = start === null ? 0 : sequenceOf(start as string) + 1;
@@ -107,7 +134,8 @@ class IterableReader<T> implements SourceReader<T> {
 
   async hasMore(end: Offset): Promise<boolean> {
     const taken = this.#pending?.rows.length ?? 0;
-    if (parseOffset(end)[1] !== undefined || this.#buffer.length > taken) return true;
+    if (parseOffset(end)[1] !== undefined || this.#owedRows > taken) return true;
+    if (this.#buffer.length > taken) return this.#waitsForBacklog();
     if (this.#tableWaitMs <= 0 || this.#isDraining) return false;
     if (!this.#isReading) void this.#readAhead();
     const startedAt = performance.now();
@@ -147,6 +175,19 @@ class IterableReader<T> implements SourceReader<T> {
     // and cannot report an error.
     if (this.#isReading) closing.catch(() => {});
     else await closing;
+  }
+
+  #waitsForBacklog(): boolean {
+    this.#backlog ??= { sinceMs: performance.now(), hasTimedOut: false };
+    if (performance.now() - this.#backlog.sinceMs < this.#catchUpTimeoutMs) return true;
+    if (!this.#backlog.hasTimedOut)
+      this.#query.warn(
+        "joins a table whose iterable has more rows ready than the query can read, so the table may lack keys or have " +
+          "old values. To wait longer, raise the catchUpTimeout of iterableSource",
+      );
+    this.#backlog.hasTimedOut = true;
+    this.#tableWaitMs = 0;
+    return false;
   }
 
   async #loggedRows(entry: string): Promise<T[]> {

@@ -50,6 +50,8 @@ export interface SourceReader<T> {
   limitToAvailable(start: Offset): Promise<void>;
   /** Undoes `limitToAvailable`. It is not defined for a source that cannot tell where it ends. */
   removeLimit?(): void;
+  /** Tells a table without `removeLimit` that new rows of a stream begin to wait until `hasMore` is false. */
+  beginRound?(): void;
   /** Returns the end of the next batch, or `start`. All rows up to `start` are committed. */
   poll(start: Offset): Promise<Offset>;
   /** Returns the end of an unfinished batch under the source's current limits. Without this method, it stays `end`. */
