@@ -45,5 +45,10 @@ for (const format of ["json", "csv"] as const) {
   if (options.baseline !== undefined)
     report(`inferred ${format}, relative to the baseline`, inferred, await cost(options.baseline, format), 1.15);
   report(`${format} with a zod schema of types, relative to none`, await cost(".", format, EVENT), inferred, 1.5);
-  report(`${format} with a zod schema with checks, relative to none`, await cost(".", format, WITH_CHECKS), inferred, 1.5);
+  report(
+    `${format} with a zod schema with checks, relative to none`,
+    await cost(".", format, WITH_CHECKS),
+    inferred,
+    1.5,
+  );
 }

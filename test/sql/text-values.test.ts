@@ -276,7 +276,9 @@ it.each([
   for (const [name, ids] of Object.entries({ many: [...Array(100).keys()], few: [1, 2, 3, 4, 6, 7, 500] })) {
     const path = fileWith(`${name}.csv`, `id\n${ids.join("\n")}\n`);
     // The filter gives the query a parameter.
-    session.sql`from ${session.read.csv(path, { schema: { id: "int" } })} where id > ${-1}`.createOrReplaceTempView(name);
+    session.sql`from ${session.read.csv(path, { schema: { id: "int" } })} where id > ${-1}`.createOrReplaceTempView(
+      name,
+    );
     await duckDb.run(`CREATE OR REPLACE VIEW ${name} AS SELECT id::int AS id FROM '${path}'`);
   }
   const expected = await (await duckDb.run(query)).getRows();
@@ -287,8 +289,14 @@ it.each([
 it("jsonFile never rounds a long decimal silently", async () => {
   const warnings = warningsOf(vc);
   const path = fileWith("decimals.json", `{"v":[0.10000000000000001]}\n{"v":[${LONG}]}\n`);
-  const read = (item: z.ZodType) => vc.jsonFile(path, { schema: z.object({ v: z.array(item) }) }).flatMap(({ v }) => v).collect();
-  expect((await errorOf(vc.jsonFile(path).collect())).message).toMatch(/decimals.json, byte 28: field "v.0".*z.coerce.string/);
+  const read = (item: z.ZodType) =>
+    vc
+      .jsonFile(path, { schema: z.object({ v: z.array(item) }) })
+      .flatMap(({ v }) => v)
+      .collect();
+  expect((await errorOf(vc.jsonFile(path).collect())).message).toMatch(
+    /decimals.json, byte 28: field "v.0".*z.coerce.string/,
+  );
   expect(await read(z.coerce.string())).toEqual(["0.10000000000000001", LONG]);
   expect(await read(z.number())).toEqual([0.1, Number(LONG)]);
   expect(warnings).toEqual([]);

@@ -69,17 +69,23 @@ it("every bad record of a file reaches a table whole, whatever its text", async 
 it.each([
   ["json", '{"a":"1"}', ['{"a":"\xff"}'], '{"a":"2"}'],
   ["csv", "a\n1", ["\xff", `x,${"y".repeat(20_000)}`, '"open'], "2"],
-] as const)("a record of %s with a wrong byte or an open quote does not stop the query", async (format, top, bad, last) => {
-  const [input, sink, badRecordSink] = [newDirectory(), memorySink<unknown>(), memorySink<BadStreamRecord>()];
-  writeFileSync(join(input, "rows"), [top, ...bad, last].join("\n"), "latin1");
-  await run<unknown>(readStream(context(), fileSource(input, { format })), { sink, badRecordSink });
-  expect(allRows(sink)).toEqual([{ a: "1" }, { a: "2" }]);
-  expect(allRows(badRecordSink).map(textOf)).toEqual(bad.map((text) => text.replace("\xff", "\ufffd")));
-});
+] as const)(
+  "a record of %s with a wrong byte or an open quote does not stop the query",
+  async (format, top, bad, last) => {
+    const [input, sink, badRecordSink] = [newDirectory(), memorySink<unknown>(), memorySink<BadStreamRecord>()];
+    writeFileSync(join(input, "rows"), [top, ...bad, last].join("\n"), "latin1");
+    await run<unknown>(readStream(context(), fileSource(input, { format })), { sink, badRecordSink });
+    expect(allRows(sink)).toEqual([{ a: "1" }, { a: "2" }]);
+    expect(allRows(badRecordSink).map(textOf)).toEqual(bad.map((text) => text.replace("\xff", "\ufffd")));
+  },
+);
 
 it("a value that is too long for the name of a directory is a bad record", async () => {
   const [source, path, badRecordSink] = [memorySource<object>(), newDirectory(), memorySink<BadStreamRecord>()];
-  const [good, bad] = [{ id: 1, text: "é".repeat(125) }, { id: 2, text: "é".repeat(126) }];
+  const [good, bad] = [
+    { id: 1, text: "é".repeat(125) },
+    { id: 2, text: "é".repeat(126) },
+  ];
   source.addData([good, bad]);
   await run(readStream(context(), source), { sink: deltaSink(path, { partitionBy: ["text"] }), badRecordSink });
   expect(await context().deltaTable(path).collect()).toEqual([good]);

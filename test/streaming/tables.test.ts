@@ -296,7 +296,9 @@ it("a table whose iterable always outruns the query does not starve the stream",
   const source = iterableSource(versions(), { maxRowsPerTrigger: 2, catchUpTimeout: 1 });
   const table = readStream(context(), source).toTable(() => "key", Number);
   const [rows, sink, warnings] = [memorySource<number>(), memorySink<[number, number]>(), warningsOf(context())];
-  await using _query = await readStream(context(), rows).join(table, { key: () => "key" }).writeStream({ sink, numPartitions: 1 });
+  await using _query = await readStream(context(), rows)
+    .join(table, { key: () => "key" })
+    .writeStream({ sink, numPartitions: 1 });
   for (const count of [1, 2]) {
     rows.addData([written]);
     await expect.poll(() => allRows(sink), { timeout: 20_000 }).toHaveLength(count);

@@ -44,9 +44,9 @@ export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
 export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
 /** @internal */
-export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
-/** @internal */
 export { withExactNumbers } from "./json/exact-numbers.js";
+/** @internal */
+export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
 export { mayHaveLongNumber, quoteLongNumbers } from "./json/long-numbers.js";
 /** @internal */
 export { keyedBatch } from "./keyed-batch.js";

@@ -88,7 +88,10 @@ export function readRecordFiles<T>(
   options: ReadCsvOptions<T>,
   usedFields?: readonly string[],
 ): RDD<T> {
-  return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, { ...options, usedFields }) as RDD<T>;
+  return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, {
+    ...options,
+    usedFields,
+  }) as RDD<T>;
 }
 
 /** Like `readRecordFiles`, but returns `{ row }` for each good record, and every bad record among them. */
@@ -128,10 +131,15 @@ function recordSource(
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
-  const rows: RDD<unknown> = createSource(context, plan, readPartition.bind(undefined, { ...settings, usedFields: options.usedFields }), {
-    name: method,
-    prunesFields: true,
-  });
+  const rows: RDD<unknown> = createSource(
+    context,
+    plan,
+    readPartition.bind(undefined, { ...settings, usedFields: options.usedFields }),
+    {
+      name: method,
+      prunesFields: true,
+    },
+  );
   let type: ValueType | undefined;
   const findType = async (planner: Planner) => {
     await planner.numPartitions(rows);

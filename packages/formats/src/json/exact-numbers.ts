@@ -11,7 +11,12 @@ const ADVICE = "Pass a schema with z.coerce.string() to keep all digits, or with
  *
  * @internal
  */
-export function withExactNumbers(value: unknown, text: string, type: ValueType, reject?: (reason: string) => void): unknown {
+export function withExactNumbers(
+  value: unknown,
+  text: string,
+  type: ValueType,
+  reject?: (reason: string) => void,
+): unknown {
   const visit = (rounded: unknown, exact: unknown, declared: ValueType, path: string): unknown => {
     if (isContainer(rounded) && isContainer(exact)) {
       const fields = declared.kind === "struct" && declared.otherFields !== "kept" ? declared.fields : undefined;
@@ -24,7 +29,9 @@ export function withExactNumbers(value: unknown, text: string, type: ValueType, 
     if (!isChanged(exact)) return rounded;
     // Programs differ in the last digit that they print of a double, so only a longer number is certainly not one.
     if (reject !== undefined && significantDigits(exact).length > DOUBLE_DIGITS)
-      reject(`${path === "" ? "the line" : `field ${JSON.stringify(path)}`} has the value ${exact.slice(0, 100)}, which would be rounded. ${ADVICE}`);
+      reject(
+        `${path === "" ? "the line" : `field ${JSON.stringify(path)}`} has the value ${exact.slice(0, 100)}, which would be rounded. ${ADVICE}`,
+      );
     else warnOnce(`JSON input has decimals with more digits than a double holds, so they were rounded. ${ADVICE}.`);
     return rounded;
   };

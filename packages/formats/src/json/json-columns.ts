@@ -40,7 +40,10 @@ function isJsonValue(value: unknown, depth: number, large: Set<string>): boolean
 /** Parses the text of a JSON column, and warns if that rounds a number. */
 export function parseJsonColumn(text: string): unknown {
   const value = parseJson(text);
-  if (/\d[\d.]{15}/.test(text) && text.match(STRING_OR_NUMBER)?.some((token) => !token.startsWith('"') && isChanged(token)))
+  if (
+    /\d[\d.]{15}/.test(text) &&
+    text.match(STRING_OR_NUMBER)?.some((token) => !token.startsWith('"') && isChanged(token))
+  )
     warnOnce(
       "a JSON column has numbers with more digits than a double holds, so they were rounded. To keep all digits, read the column as text, with z.string() in a schema",
     );

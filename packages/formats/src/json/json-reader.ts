@@ -19,8 +19,8 @@ import type { Column, FormatReader, ReadContext } from "../read/format-reader.js
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
-import { LineScanner } from "./line-scanner.js";
 import { withExactNumbers } from "./exact-numbers.js";
+import { LineScanner } from "./line-scanner.js";
 import { isChanged, isRounded, mayHaveLongNumber } from "./long-numbers.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
@@ -95,7 +95,8 @@ function longNumberFinder(window: TextWindow, { type, schema }: ReadContext): ()
   let searched: Uint8Array | undefined;
   let isFound = false;
   return () => {
-    if (window.bytes !== searched) isFound = mayHaveLongNumber(window.bytes, type === undefined ? isChanged : isRounded);
+    if (window.bytes !== searched)
+      isFound = mayHaveLongNumber(window.bytes, type === undefined ? isChanged : isRounded);
     searched = window.bytes;
     return isFound;
   };

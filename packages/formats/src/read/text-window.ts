@@ -133,7 +133,8 @@ export class TextWindow {
   }
 
   encodingProblem(from: number, until: number): Rejection | undefined {
-    if (this.#isAscii || this.#decodeSingleBytes !== undefined || isUtf8(this.bytes.subarray(from, until))) return undefined;
+    if (this.#isAscii || this.#decodeSingleBytes !== undefined || isUtf8(this.bytes.subarray(from, until)))
+      return undefined;
     const text = showValue(this.excerpt(from, until));
     return new Rejection(`${text} is not valid UTF-8. Set the option encoding, for example to "windows-1252"`);
   }

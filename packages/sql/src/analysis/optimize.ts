@@ -18,7 +18,7 @@ export interface QueryToOptimize {
   readonly width: number;
   readonly names: NameGenerator;
   readonly columnsOfTable: (table: number) => readonly string[];
-  readonly warn: (message: string) => void;
+  readonly warn?: (message: string) => void;
 }
 
 export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Promise<LogicalPlan> {
@@ -40,7 +40,7 @@ export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Prom
   return plan;
 }
 
-function isExportFailure(error: unknown): boolean {
+function isExportFailure(error: unknown): error is VolleyError {
   return VolleyError.is(error, "SQL_UNSUPPORTED") || VolleyError.is(error, "SQL_PARSE");
 }
 
@@ -56,7 +56,7 @@ async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, warn }: 
       return { sql: await pinFunctionFilters(analyzer, bound, true), parameters: { values: {}, types: {} } };
     } catch (error) {
       if (!isExportFailure(error)) throw error;
-      warn(
+      warn?.(
         "A JavaScript function in a filter of this query may get rows from before a join or a grouping. " +
           "To prevent that, call it in the WHERE of an outer query.",
       );
@@ -65,7 +65,12 @@ async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, warn }: 
   return { sql: await pinFunctionFilters(analyzer, tree, false), parameters };
 }
 
-async function exportPlan(analyzer: Analyzer, sql: string, parameters: Parameters, optimizes = true): Promise<QueryTree> {
+async function exportPlan(
+  analyzer: Analyzer,
+  sql: string,
+  parameters: Parameters,
+  optimizes = true,
+): Promise<QueryTree> {
   const [row] = await analyzer.query(`EXPLAIN (SQL) ${sql}`, parameters, optimizes);
   // DuckDB cuts SQL text at a NUL character, which a string constant in the plan may contain.
   return analyzer.parse(String(row?.at(-1)).replaceAll("\0", "' || chr(0) || '"));

@@ -6,28 +6,35 @@
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { MARKER } from "../logical/builder.js";
 import {
+  columnReference,
   type ExpressionTree,
   findAll,
   isExpression,
   isTable,
-  columnReference,
   type QueryTree,
-  selectTree,
   rewrite,
   rewriteChildren,
   type SelectTree,
+  selectTree,
 } from "../logical/syntax-tree.js";
 import type { Analyzer } from "./analyzer.js";
 
 export const FUNCTION_PREFIX = `${GENERATED_PREFIX}udf_`;
 const KEEP = `${GENERATED_PREFIX}keep`;
-const ONE: ExpressionTree = { class: "CONSTANT", type: "VALUE_CONSTANT", alias: "", literal: { kind: "INTEGER", text: "1" } };
+const ONE: ExpressionTree = {
+  class: "CONSTANT",
+  type: "VALUE_CONSTANT",
+  alias: "",
+  literal: { kind: "INTEGER", text: "1" },
+};
 /** CASE evaluates its condition as a filter does, so an operand of AND or OR can still guard a later one. */
 const TEMPLATE = `FROM (SELECT * EXCLUDE (${KEEP})
   FROM (SELECT *, CASE WHEN calls THEN TRUE END AS ${KEEP} FROM source WHERE others) WHERE ${KEEP})`;
 
 export function filtersWithFunctions(tree: QueryTree): SelectTree[] {
-  return findAll(tree, isSelect).filter((select) => callsFunction([select.where_clause, select.having, select.qualify]));
+  return findAll(tree, isSelect).filter((select) =>
+    callsFunction([select.where_clause, select.having, select.qualify]),
+  );
 }
 
 /**

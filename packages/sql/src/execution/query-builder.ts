@@ -10,7 +10,6 @@ import {
   TypeInference,
   type ValueType,
   withCallSite,
-  postEvent,
 } from "volley/extend";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";

@@ -74,7 +74,8 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
 function forgetComputedCollections(tree: QueryTree, declared: Map<string, ValueType>): void {
   for (const { alias = "", column_names } of findAll(tree, isExpression)) {
     const kind = declared.get(alias.toLowerCase())?.kind;
-    if (column_names === undefined && (kind === "list" || kind === "map" || kind === "unknown")) declared.delete(alias.toLowerCase());
+    if (column_names === undefined && (kind === "list" || kind === "map" || kind === "unknown"))
+      declared.delete(alias.toLowerCase());
   }
 }
 

@@ -26,7 +26,8 @@ export async function findDamagedFile(
   const { kind, text } = parseError(error);
   if (VolleyError.is(error) || UNRELATED.includes(kind)) return undefined;
   const named = staged.find(({ localPath, query }) => query === undefined || text.includes(localPath));
-  if (named !== undefined) return (await misshapenError(text, named, connection)) ?? damagedFileError(error, named, staged);
+  if (named !== undefined)
+    return (await misshapenError(text, named, connection)) ?? damagedFileError(error, named, staged);
   let bytes = 0;
   for (const file of staged) {
     bytes += file.part.length;

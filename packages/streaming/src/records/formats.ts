@@ -146,7 +146,8 @@ export class FieldDecoder {
     const format = this.#format;
     if (bytes === null || format === undefined) return bytes && Buffer.from(bytes);
     let value: unknown;
-    if (format.registry === undefined) value = format.format === "json" ? decodeJson(bytes, format.type) : decodeText(bytes);
+    if (format.registry === undefined)
+      value = format.format === "json" ? decodeJson(bytes, format.type) : decodeText(bytes);
     else {
       const id = schemaIdOf(bytes);
       if (id === undefined) throw new Error("it does not start with the magic byte 0 and a schema id");

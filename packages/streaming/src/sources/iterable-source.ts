@@ -48,7 +48,8 @@ export function iterableSource<T>(rows: Rows<T>, options: IterableSourceOptions 
   requireCount(options.maxRowsPerTrigger, "iterableSource: maxRowsPerTrigger");
   const { maxRowsPerTrigger: maxRows = 10_000, catchUpTimeout } = options;
   let catchUpTimeoutMs = Array.isArray(rows) ? Number.POSITIVE_INFINITY : CATCH_UP_TIMEOUT_MS;
-  if (catchUpTimeout !== undefined) catchUpTimeoutMs = parsePositiveDuration(catchUpTimeout, "iterableSource: catchUpTimeout");
+  if (catchUpTimeout !== undefined)
+    catchUpTimeoutMs = parsePositiveDuration(catchUpTimeout, "iterableSource: catchUpTimeout");
   return new IterableSource(rows, { maxRows, catchUpTimeoutMs });
 }
 
