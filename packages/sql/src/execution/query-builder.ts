@@ -369,7 +369,8 @@ export class QueryBuilder {
   #optimize(sql: string, width: number): Promise<LogicalPlan> {
     const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
     const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
-    return optimize(this.action.analyzer, query);
+    const warn = (message: string) => postEvent(this.action.context, { kind: "log", level: "warn", message });
+    return optimize(this.action.analyzer, { ...query, warn });
   }
 
   #parametersOf(sql: string): Parameters {
