@@ -65,6 +65,9 @@ export function withSpeedFigures(readme: string, results: string): string {
     return [...new Set([Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2)))].join(" to ");
   };
   const cpu = "CPU, Volley / Spark";
+  const slowerThanDuckdb = matching(/^W1[789] /)
+    .filter((row) => row["duckdb ms"])
+    .map((row) => Number(row["volley ms"]) / Number(row["duckdb ms"]));
   const sentences = [
     `On two cores, Volley runs shuffles, sorts and joins in ${range(/^W(3|4|5|6a|6b|7|9|13|14|15) /)} times Spark's time.`,
     matching(/^W17 /).length > 0 &&
@@ -73,6 +76,8 @@ export function withSpeedFigures(readme: string, results: string): string {
       `Filtering and summing Parquet, JSON or CSV takes ${range(/^W18 /, cpu)} times their CPU time.`,
     matching(/^W8 .*iteration/).length > 0 &&
       `Iterations over cached vectors take ${range(/^W8 .*iteration/)} times Spark's time, and most if each row allocates a vector.`,
+    slowerThanDuckdb.length > 0 &&
+      `DuckDB is ${Math.min(...slowerThanDuckdb).toFixed(0)} to ${Math.max(...slowerThanDuckdb).toFixed(0)} times as fast as Volley's RDDs on the jobs that read files of records.`,
   ];
   const text = sentences.filter((sentence) => sentence !== false).join("\n");
   return readme.replace(

@@ -88,7 +88,7 @@ function init(directory: string): void {
   // A package manager would remove a package that was put there by hand.
   if (!isInstalled || hadVolley) installTypes(manager, project);
   const command =
-    manifest.scripts.start === start ? `${manager} start` : `${manager === "npm" ? "npx" : "pnpm exec"} ${start}`;
+    manifest.scripts.start === start ? `${manager} start` : `${manager === "npm" ? "npx" : `${manager} exec`} ${start}`;
   console.log(`Created ${script}. Run it with: ${directory === "." ? "" : `cd ${directory} && `}${command}`);
 }
 
@@ -101,15 +101,25 @@ function readManifest(path: string): Manifest {
   }
 }
 
-type PackageManager = "npm" | "pnpm";
+const PACKAGE_MANAGERS = ["npm", "pnpm", "yarn"] as const;
+type PackageManager = (typeof PACKAGE_MANAGERS)[number];
 
-/** npm refuses to run in a project that names pnpm, and cannot update the packages that pnpm has installed. */
+/** The same dependencies have just been fetched for this command, so the registry need not be asked again. */
+const INSTALL_FLAGS: Readonly<Record<PackageManager, readonly string[]>> = {
+  npm: ["--prefer-offline", "--no-audit", "--no-fund"],
+  pnpm: ["--prefer-offline"],
+  yarn: [],
+};
+
+/** npm refuses to run in a project that names another manager, and cannot update the packages that one has installed. */
 function packageManagerOf(project: string, { packageManager, devEngines }: Manifest): PackageManager {
   const named = packageManager ?? devEngines?.packageManager?.name;
-  if (named !== undefined) return named.startsWith("pnpm") ? "pnpm" : "npm";
+  const managerIn = (text = "") => PACKAGE_MANAGERS.find((name) => text.startsWith(name)) ?? "npm";
+  if (named !== undefined) return managerIn(named);
   const has = (name: string) => existsSync(join(project, name));
   if (has("pnpm-lock.yaml") || has("pnpm-workspace.yaml")) return "pnpm";
-  return !has("package-lock.json") && process.env["npm_config_user_agent"]?.startsWith("pnpm") ? "pnpm" : "npm";
+  if (has("yarn.lock")) return "yarn";
+  return has("package-lock.json") ? "npm" : managerIn(process.env["npm_config_user_agent"]);
 }
 
 /** Only editors and tsc need these types, so the project also works if they cannot be downloaded. */
@@ -118,16 +128,15 @@ function installTypes(manager: PackageManager, cwd: string): void {
   const verb = manager === "npm" ? "install" : "add";
   if (
     !existsSync(join(cwd, "node_modules/@types/node")) &&
-    !install(manager, cwd, [verb, "--save-dev", "--silent", types])
+    !install(manager, cwd, [verb, "-D", "--silent", types])
   )
-    console.error(`volley: warn: could not install Node's types. Run: ${manager} ${verb} --save-dev ${types}`);
+    console.error(`volley: warn: could not install Node's types. Run: ${manager} ${verb} -D ${types}`);
 }
 
 function install(manager: PackageManager, cwd: string, args: readonly string[]): boolean {
-  // Both are scripts on Windows, so they need a shell there.
+  // They are scripts on Windows, so they need a shell there.
   const shell = process.platform === "win32";
-  // The same dependencies have just been fetched for this command, so the registry need not be asked again.
-  const flags = ["--prefer-offline", ...(manager === "npm" ? ["--no-audit", "--no-fund"] : [])];
+  const flags = [...INSTALL_FLAGS[manager]];
   // In CI, pnpm would refuse to add Volley to the lockfile.
   if (manager === "pnpm" && args[0] === "install") flags.push("--no-frozen-lockfile");
   return spawnSync(manager, [...args, ...flags], { cwd, shell, stdio: ["ignore", 2, 2] }).status === 0;

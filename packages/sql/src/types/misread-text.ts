@@ -48,8 +48,11 @@ export function isMisreadInFormat(text: string, type: SqlType, format: string): 
 
 function isChanged(text: string, value: string, type: SqlType, isInferred: boolean): string {
   const isCode = isInferred ? `(${mayBeCode(text)} AND NOT ${matches(text, PLAIN_NUMBER)})` : "FALSE";
-  if (isInteger(type) || type.id === "BIGNUM")
-    return `${isCode} OR ${containsAny(text, ".", "-")} AND ${hasMoreDecimals(text, value, 0)}`;
+  if (isInteger(type) || type.id === "BIGNUM") {
+    // Among integers, 12E4 is a code. Programs print a number as 1e+05 or 1.2E5.
+    const hasLetter = isInferred ? `${containsAny(text, "e", "E")} AND NOT ${containsAny(text, "+", ".")}` : "FALSE";
+    return `${isCode} OR ${hasLetter} OR ${containsAny(text, ".", "-")} AND ${hasMoreDecimals(text, value, 0)}`;
+  }
   if (type.id === "DECIMAL") return `${isCode} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
   if (type.id === "DOUBLE") return `${isCode} OR ${isRoundedDouble(text, value)}`;
   if (type.id === "BOOLEAN") return isInferred ? `${text} IN ('0', '1')` : "FALSE";
@@ -63,6 +66,7 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   if (type.id === "DATE") losses.push(`TRY_CAST(${text} AS TIMESTAMP) <> ${value}`);
   // DuckDB would read 01-02-03 as a day of the year 1.
   losses.push(matches(text, String.raw`^\s*\d\d?\D`));
+  if (isInferred) losses.push(matches(text, "(?i)epoch"));
   const times = ["___:__:__", "___:__:__Z", ...(digits < 3 ? [] : ["___:__:__.___Z"])];
   const forms = (type.id === "DATE" ? [""] : times).map((time) => `____-__-__${time}`);
   const isUsual = forms.map((form) => `strlen(${text}) = ${form.length} AND ${text} LIKE '${form}'`).join(" OR ");
