@@ -1,5 +1,9 @@
+import { JOB_OPEN } from "@volley/storage/cloud/uploads.js";
 import { startMemoryS3 } from "../kit/memory-s3.ts";
 import { testCommits } from "./interrupt.ts";
 import { inCloud } from "./places.ts";
 
-testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite"], /^(PUT|POST|DELETE)/);
+// These requests prepare, make and publish the commit. commits.long.test.ts has every point of every operation.
+const POINTS = new RegExp(`^PUT .*/(${JOB_OPEN}|_SUCCESS)\\b`);
+
+testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite"], POINTS);

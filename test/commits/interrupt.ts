@@ -18,6 +18,9 @@ const TIMEOUT_MS = 900_000;
 /** A failure is no excuse for a raw error of the storage. */
 const RAW_ERROR = /ENOENT|ENOTEMPTY|status 4\d\d/;
 
+/** These requests change nothing, so a kill before one leaves the same state as a kill before the next change. */
+const READ = /^(GET|HEAD|lstat|readdir) /;
+
 const rowsOf = (writer: string, days: string[]) => days.map((day) => ({ id: day, day, writer }));
 const textOf = (rows: readonly Row[]) => String(rows.map(({ writer, id, day }) => `${writer}:${id}:${day}`).sort());
 const errorOf = (action: Promise<unknown>) =>
@@ -31,11 +34,13 @@ class Interruption {
   request: string | undefined;
   readonly reached: Promise<void>;
   readonly #released: Promise<boolean>;
+  readonly #fate: Fate;
   #remaining: number;
   #reach = () => {};
   release = (_isAlive: boolean) => {};
 
-  constructor(point: number) {
+  constructor(point: number, fate: Fate) {
+    this.#fate = fate;
     this.#remaining = point;
     this.reached = new Promise((resolve) => {
       this.#reach = resolve;
@@ -45,7 +50,8 @@ class Interruption {
     });
   }
 
-  async pass(request: string, isPoint: boolean): Promise<boolean> {
+  async pass(request: string, isSelected: boolean): Promise<boolean> {
+    const isPoint = isSelected && !(this.#fate === "killed" && READ.test(request));
     if (this.request === undefined && (!isPoint || this.#remaining-- > 0)) return true;
     this.request ??= request;
     this.#reach();
@@ -125,7 +131,7 @@ export function testCommits(open: (gate: Gate) => Promise<Place>, names: readonl
       const problems: string[] = [];
       let point = 0;
       do {
-        interruption = new Interruption(point++);
+        interruption = new Interruption(point++, fate);
         const problem = await problemOf(OPERATIONS[name], fate).catch(String);
         if (problem !== undefined) problems.push(`point ${point}, ${interruption.request}: ${problem}`);
       } while (interruption.request !== undefined);

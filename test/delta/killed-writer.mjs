@@ -26,7 +26,7 @@ if (kind === "save") {
   const query = await readStream(vc, source)
     .map((id) => ({ id }))
     .writeStream({
-      sink: deltaSink(table),
+      sink: deltaSink(table, kind === "keyed stream" ? { key: "id" } : {}),
       checkpointLocation: `${table}.checkpoint`,
       trigger: { availableNow: true },
     });

@@ -1,12 +1,13 @@
-/** deltalake and Spark read a table after each kind of repair, and after the removal of its log. */
+/** deltalake and Spark read a table after each kind of repair, the removal of its log, races and kills. */
 
-import { cpSync, readdirSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it, vi } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySource, readStream } from "volley/streaming";
 import { startFixture } from "../formats/kit.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
+import { ScriptProcess } from "../kit/script-process.ts";
 import { plainRows } from "./kit.ts";
 import { askOracle, type TableQuery } from "./oracles.ts";
 
@@ -27,7 +28,7 @@ beforeAll(async () => {
     expected.push(plainRows(rows));
   };
   await table.upsert(vc.parallelize([{ id: 1n }, { id: 2n }], 1), { key: "id" });
-  await table.upsert(vc.parallelize([{ id: 2n, name: "b" }], 1), { key: "id", mergeSchema: true });
+  await table.upsert(vc.parallelize([{ id: 2n, name: "b" }, { id: 2n, name: "a" }], 1), { key: "id", mergeSchema: true, sequenceBy: "name" });
   expectNow({ id: 1, name: null }, { id: 2, name: "b" });
   const replacing = { mode: "overwrite", overwriteSchema: true, partitionBy: "day" } as const;
   await vc.parallelize([{ id: "x", day: "a" }], 1).saveAsDeltaTable(path, replacing);
@@ -54,12 +55,62 @@ beforeAll(async () => {
     const frame = session.sql(`select id, x::double as x, x::float as f, id = 2 as paid,
       (id + 1234567890123456789012.25)::decimal(30, 2) as d from (values ${values}) t(id, x)`);
     await frame.write.delta(fromSql, { mode: "append" });
-    await (await frame.rdd()).saveAsDeltaTable(fromRows, { mode: "append" });
+    // The RDD of a DataFrame would round the decimals.
+    const exact = newPath();
+    await frame.write.delta(exact);
+    await vc.deltaTable(exact).saveAsDeltaTable(fromRows, { mode: "append" });
   }
   for (const table of [fromSql, fromRows]) {
     queries.push({ table, where: "x > 100 or f < 1" }, { table, where: "paid" });
     expected.push(ids(2, 3, 4), ids(2));
   }
+}, INSTALL_TIMEOUT_MS);
+
+// A keyed stream is killed twice while it removes the log.
+beforeAll(async () => {
+  const path = newPath();
+  const table = DeltaTable.forPath(session, path);
+  await table.upsert(vc.parallelize([{ id: 0 }], 1), { key: "id" });
+  await table.setProperties({ "delta.checkpointInterval": "1", "delta.logRetentionDuration": "interval 0 seconds" });
+  const latest = () => Math.max(...readdirSync(join(path, "_delta_log")).map((name) => Number.parseInt(name, 10) || 0));
+  for (const killedAt of [3, 5, undefined]) {
+    const directory = newPath();
+    mkdirSync(directory);
+    const program = join(import.meta.dirname, "killed-writer.mjs");
+    const script = new ScriptProcess(program, ["keyed stream", path, "0"], directory, INSTALL_TIMEOUT_MS, () => {});
+    if (killedAt !== undefined) {
+      await vi.waitUntil(() => latest() >= killedAt, { timeout: 120_000, interval: 10 });
+      script.child.kill("SIGKILL");
+    }
+    const { code, stderr } = await script.ended;
+    if (killedAt === undefined) expect(code, stderr).toBe(0);
+  }
+  queries.push({ table: path });
+  expected.push(ids(...Array(60).keys()));
+}, INSTALL_TIMEOUT_MS);
+
+// A stream compacts its table, and then races with a delete and an upsert.
+beforeAll(async () => {
+  const path = newPath();
+  const table = DeltaTable.forPath(session, path);
+  await vc.range(0, 100, 1, 100).map((id) => ({ id })).saveAsDeltaTable(path);
+  const source = memorySource<object>();
+  await using query = await readStream(vc, source).writeStream({ sink: deltaSink(path) });
+  const stream = async (...values: number[]) => {
+    for (const id of values) {
+      source.addData([{ id }]);
+      await query.processAllAvailable();
+    }
+  };
+  await stream(100);
+  expect(await table.history({ limit: 1 })).toMatchObject([{ operation: "OPTIMIZE" }]);
+  await Promise.all([
+    stream(101, 102, 103, 104),
+    table.delete("id < 99"),
+    table.upsert(vc.parallelize([{ id: 99 }, { id: 200 }], 1), { key: "id" }),
+  ]);
+  queries.push({ table: path });
+  expected.push(ids(99, 100, 101, 102, 103, 104, 200));
 }, INSTALL_TIMEOUT_MS);
 
 it.each(["deltalake", "spark"] as const)("%s reads the tables", { timeout: INSTALL_TIMEOUT_MS }, async (engine) => {

@@ -56,6 +56,7 @@ it("upsert creates a table, adds columns, orders by sequenceBy and leaves unchan
   expect(actionsOf(path, 1).filter(({ remove }) => remove)).toEqual([]);
   await expect(upsert(change(1, 6, "x"), change(1, 6, "y"))).rejects.toThrow("repeated");
   await expect(upsert(change(1, null, "x"))).rejects.toThrow("sequenceBy");
+  await expect(upsert(change(1, Number.NaN, "x"))).rejects.toThrow("sequenceBy");
   const frame = session.sql`from (values (1, 6, 'U', true), (2, 4, 'D', null), (4, 2, 'D', null)) t(id, "at", op, seen)`;
   await expect(tableAt(path).upsert(frame, options)).rejects.toThrow('no column "seen"');
   await tableAt(path).upsert(frame, { ...options, mergeSchema: true });

@@ -71,13 +71,16 @@ export type { SaveSettings } from "./save-task.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */
-export type {
-  DataFile,
-  DeltaSnapshot,
-  TableField,
-  TableSnapshot,
-  TableType,
-  TableValue,
+export {
+  type DataFile,
+  type DeltaSnapshot,
+  type FileBlock,
+  type PackedFiles,
+  type TableField,
+  type TableSnapshot,
+  type TableType,
+  type TableValue,
+  unpackFiles,
 } from "./table/table-snapshot.js";
 /** @internal */
 export type { TrialWrite } from "./trial-write.js";

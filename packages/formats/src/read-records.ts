@@ -48,7 +48,7 @@ import {
 import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
-import type { TableSnapshot } from "./table/table-snapshot.js";
+import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
 /** The options of any reader, which `checkFormatOptions` has accepted. */
@@ -178,7 +178,8 @@ function readTable(
   const settings = readSettings(context, "parquet", method, options);
   let type: ValueType;
   const plan = async (planner: Planner) => {
-    const { files: logged, open, columns, listing } = await readSnapshot(planner);
+    const { files: packed, open, columns, listing } = await readSnapshot(planner);
+const logged = unpackFiles(packed);
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));

@@ -6,7 +6,7 @@ import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import { damagedFile } from "../read/random-access.js";
 import { mapMetadata } from "../table/column-mapping.js";
-import type { TableField, TableType } from "../table/table-snapshot.js";
+import type { FileBlock, TableField, TableType } from "../table/table-snapshot.js";
 import type { Protocol } from "./protocol.js";
 
 export type StringMap = Readonly<Record<string, string | null>>;
@@ -58,6 +58,8 @@ export interface Txn {
 export interface Action {
   readonly add?: FileAction;
   readonly remove?: FileAction;
+  /** Not part of the log: `add` actions of a checkpoint, at the details "files" and "statistics". */
+  readonly block?: FileBlock;
   readonly metaData?: Metadata;
   readonly protocol?: Protocol;
   readonly txn?: Txn;
@@ -67,6 +69,9 @@ export interface Action {
   /** Its fields are up to the writer. Only `actionsOfLine` returns it. */
   readonly commitInfo?: Readonly<Record<string, unknown>>;
 }
+
+/** A filter skips a block as a whole if it can, and otherwise tests its files in one query. */
+const FILES_PER_BLOCK = 4096;
 
 const [TEXT, INT, LONG, FLAG] = [
   { kind: "string" },
@@ -124,15 +129,45 @@ export function* readActions(detail: LogDetail, files: readonly InputFile[]): Ge
   const inCommits = detail === "metadata" ? without("add", "remove") : COLUMNS;
   const inCheckpoints = detail === "files" || detail === "statistics" ? without("remove") : inCommits;
   for (const file of files) {
+    // The order of a checkpoint's actions does not matter.
+    const isCheckpoint = file.path.endsWith(".parquet");
+    const packed: FileAction[] = [];
     for (const line of readLines(file, inCheckpoints)) {
       for (const action of stateActions(line, inCommits)) {
-        const { add } = action;
-        if (add?.stats === undefined || detail === "tombstones") yield action;
-        else
-          yield { add: { ...add, numRecords: countIn(add.stats), stats: detail === "files" ? undefined : add.stats } };
+        const add = detail === "tombstones" ? undefined : action.add;
+        if (add?.stats !== undefined)
+          Object.assign(add, { numRecords: countIn(add.stats), stats: detail === "files" ? undefined : add.stats });
+        if (add === undefined || !isCheckpoint || !canPack(add)) yield action;
+        else if (packed.push(add) === FILES_PER_BLOCK) yield { block: pack(packed.splice(0)) };
       }
     }
+    if (packed.length > 0) yield { block: pack(packed) };
   }
+}
+
+/** The planner must see deletion vectors and files in other stores, and the rest must fit in lines of JSON. */
+function canPack(add: FileAction): boolean {
+  if (add.deletionVector !== undefined || add.stats?.includes("\n") || /^[\w+.-]+:/.test(add.path)) return false;
+  return Object.values(add).every((value) => typeof value !== "bigint");
+}
+
+function pack(adds: FileAction[]): FileBlock {
+  adds.sort((a, b) => (a.path < b.path ? -1 : 1));
+  const partitions: StringMap[] = [];
+  const keyToIndex = new Map<string, number>();
+  const partitionIndexes = adds.map(({ partitionValues = {} }) => {
+    const key = JSON.stringify(partitionValues);
+    const index = keyToIndex.get(key) ?? partitions.push(partitionValues) - 1;
+    keyToIndex.set(key, index);
+    return index;
+  });
+  return {
+    adds: adds.map((add) => JSON.stringify({ ...add, partitionValues: undefined, stats: undefined })).join("\n"),
+    statistics: adds.map(({ stats = "" }) => stats).join("\n"),
+    partitions,
+    partitionIndexes,
+    bytes: adds.reduce((sum, { size = 0 }) => sum + size, 0),
+  };
 }
 
 /** Yields the lines of a commit, or the rows of a checkpoint with the given actions. */
@@ -159,7 +194,7 @@ export function actionsOfLine(line: unknown): Action[] {
 
 function stateActions(line: unknown, columns: readonly Field[]): Action[] {
   if (!isRecord(line)) return [];
-  return columns.flatMap(({ name, type }) => (line[name] ? [{ [name]: asJson(line[name], type) }] : []));
+  return columns.filter(({ name }) => line[name]).map(({ name, type }) => ({ [name]: asJson(line[name], type) }));
 }
 
 function storedField({ name, type }: Field): TableField {
@@ -176,8 +211,10 @@ function asJson(value: unknown, type: ValueType): unknown {
   if (type.kind === "map") return Object.fromEntries(entriesOf(value) ?? []);
   if (type.kind !== "struct" || !isRecord(value)) return value;
   const fields: Record<string, unknown> = {};
-  for (const { name, type: fieldType } of type.fields)
-    if (value[name] !== null && value[name] !== undefined) fields[name] = asJson(value[name], fieldType);
+  for (const { name, type: fieldType } of type.fields) {
+    const field = value[name];
+    if (field !== null && field !== undefined) fields[name] = asJson(field, fieldType);
+  }
   return fields;
 }
 

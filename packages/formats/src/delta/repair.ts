@@ -1,6 +1,8 @@
 /** The commits that write no data files: restoring a version, and setting properties. */
 
 import { type DeltaCommit, type DeltaLogOptions, VolleyError } from "volley";
+import { unpackFiles } from "../table/table-snapshot.js";
+import { listOfAdds } from "./file-list.js";
 import type { FileAction } from "./log-actions.js";
 import { readStateAsOf, snapshotOf } from "./snapshot.js";
 import { accessOf, defineTable, mappingMode, vectorId } from "./table-log.js";
@@ -24,9 +26,9 @@ export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Prom
       { details: { path: table.path } },
     );
   const added = filesOnlyIn(old, current);
-  const { files, open } = snapshotOf(table, { ...old, files: added });
+  const { files, open } = snapshotOf(table, { ...old, files: listOfAdds(table.path, added.values()) });
   // This fails if a vacuum has deleted a file. With its size, one in a cloud store would not be looked up.
-  await open(files.map((file) => ({ ...file, size: 0 })));
+  await open(unpackFiles(files).map((file) => ({ ...file, size: 0 })));
   const { schemaString, partitionColumns } = old.metadata;
   return transaction.redefine(
     defineTable(table.path, current.protocol, { ...current.metadata, schemaString, partitionColumns }),
@@ -37,7 +39,7 @@ export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Prom
 
 function filesOnlyIn(state: TableState, other: TableState): Map<string, FileAction> {
   return new Map(
-    [...state.files].filter(([path, add]) => {
+    [...state.files.all()].filter(([path, add]) => {
       const same = other.files.get(path);
       return same === undefined || vectorId(same) !== vectorId(add);
     }),

@@ -1,9 +1,10 @@
 /** Decides when a streaming sink compacts a partition, without reading the table's list of files for every batch. */
 
-import type { DataFile } from "../table/table-snapshot.js";
+import { type DataFile, unpackFiles } from "../table/table-snapshot.js";
 import type { FileAction } from "./log-actions.js";
+import { partitionTexts, snapshotOf } from "./snapshot.js";
 import { accessOf } from "./table-log.js";
-import { readLatestState, type TableState } from "./table-state.js";
+import { readLatestState } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 
 /** Larger files are left alone, so that a growing file is not rewritten for every hundred batches. */
@@ -12,16 +13,18 @@ const SMALL_FILES_MAX = 100;
 
 /** Counts the small files of each partition of one table. */
 export class SmallFiles {
-  /** Undefined until the table's files have been counted. It lacks those that other writers have added since. */
-  #partitionToCount: Map<string, number> | undefined;
-  readonly #written = new Set<string>();
+  /** It has the partitions whose files have been counted, but not the files that other writers have added since. */
+  readonly #partitionToCount = new Map<string, number>();
+  /** One new file of each partition. */
+  readonly #partitionToWritten = new Map<string, FileAction>();
 
   /** Records the files of a commit. */
   add(adds: readonly FileAction[]): void {
     for (const add of adds.filter(isSmall)) {
       const key = partitionKey(add);
-      this.#written.add(key);
-      this.#partitionToCount?.set(key, (this.#partitionToCount.get(key) ?? 0) + 1);
+      this.#partitionToWritten.set(key, add);
+      const count = this.#partitionToCount.get(key);
+      if (count !== undefined) this.#partitionToCount.set(key, count + 1);
     }
   }
 
@@ -30,33 +33,31 @@ export class SmallFiles {
    * written since the last call are considered. Their count starts again, whether the compaction succeeds or not.
    */
   async takeDue(call: DeltaCall): Promise<((file: DataFile) => boolean) | undefined> {
-    const written = [...this.#written];
-    this.#written.clear();
-    const isFull = (key: string) => (this.#partitionToCount?.get(key) ?? 0) >= SMALL_FILES_MAX;
-    if (written.length === 0 || (this.#partitionToCount !== undefined && !written.some(isFull))) return undefined;
-    this.#partitionToCount = new Map();
-    const partitionToPaths = smallFilesOf(await readLatestState(accessOf(call), "statistics"));
-    for (const [key, paths] of partitionToPaths) this.#partitionToCount.set(key, paths.length);
-    const due = written.filter(isFull);
-    for (const key of due) this.#partitionToCount.set(key, 1);
-    const paths = new Set(due.flatMap((key) => partitionToPaths.get(key) ?? []));
-    return paths.size === 0 ? undefined : ({ path }) => paths.has(path);
+    const mayBeFull = (key: string) => (this.#partitionToCount.get(key) ?? SMALL_FILES_MAX) >= SMALL_FILES_MAX;
+    const written = [...this.#partitionToWritten].filter(([key]) => mayBeFull(key));
+    this.#partitionToWritten.clear();
+    if (written.length === 0) return undefined;
+    for (const [key] of written) this.#partitionToCount.set(key, 1);
+    const table = accessOf(call);
+    const state = await readLatestState(table, "statistics");
+    const valuesOf = (add: FileAction) => JSON.stringify(partitionTexts(table.path, state.partitionColumns, add));
+    const valuesToCount = new Map(written.map(([, add]) => [valuesOf(add), 0]));
+    const isChosen = (file: DataFile) => isSmall(file) && valuesToCount.has(JSON.stringify(file.partitionValues));
+    for (const file of unpackFiles(snapshotOf(table, state, { withStatistics: true }).files, isChosen)) {
+      const values = JSON.stringify(file.partitionValues);
+      valuesToCount.set(values, (valuesToCount.get(values) ?? 0) + 1);
+    }
+    for (const [key, add] of written) {
+      const count = valuesToCount.get(valuesOf(add)) ?? 0;
+      if (count >= SMALL_FILES_MAX) continue;
+      this.#partitionToCount.set(key, count);
+      valuesToCount.delete(valuesOf(add));
+    }
+    return valuesToCount.size === 0 ? undefined : isChosen;
   }
 }
 
-function smallFilesOf({ files }: TableState): Map<string, string[]> {
-  const partitionToPaths = new Map<string, string[]>();
-  for (const [path, add] of files) {
-    if (!isSmall(add)) continue;
-    const key = partitionKey(add);
-    const paths = partitionToPaths.get(key) ?? [];
-    paths.push(path);
-    partitionToPaths.set(key, paths);
-  }
-  return partitionToPaths;
-}
-
-function isSmall({ size = 0 }: FileAction): boolean {
+function isSmall({ size = 0 }: FileAction | DataFile): boolean {
   return size < SMALL_FILE_BYTES;
 }
 

@@ -4,7 +4,7 @@ import type { DeltaLogOptions, RDD, VolleyContext } from "volley";
 import { type DeltaRead, fileSystem } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
-import type { DataFile, DeletionVector, DeltaSnapshot, TableField } from "../table/table-snapshot.js";
+import { type DataFile, type DeletionVector, type DeltaSnapshot, type PackedFiles, type TableField, unpackFiles } from "../table/table-snapshot.js";
 import { versionAt } from "./commit-times.js";
 import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 import type { FileAction, VectorDescriptor } from "./log-actions.js";
@@ -14,7 +14,7 @@ import { readLatestState, readTableState, type StateDetail, type TableState } fr
 
 /** What a reader needs of a table's log. */
 interface DeltaSnapshotOptions extends DeltaLogOptions {
-  /** Whether to read the statistics of the data files. */
+  /** Whether to read the statistics of the data files, and to leave the files packed for a filter. */
   readonly withStatistics?: boolean | undefined;
 }
 
@@ -47,10 +47,8 @@ export async function readStateAsOf(
   return readTableState(table, listed, detail, wanted ?? 0);
 }
 
-type Contents = Pick<DeltaSnapshot, "files" | "statistics"> & { readonly paths: ReadonlySet<string> };
-
 /** Actions that read the same version share its files, and versions share the files that they have in common. */
-const versionToContents = new WeakMap<TableState["files"], Contents>();
+const addsToFiles = new WeakMap<ReadonlyMap<string, FileAction>, readonly DataFile[]>();
 const columnsToFiles = new WeakMap<readonly TableField[], WeakMap<FileAction, DataFile>>();
 
 export function snapshotOf(
@@ -62,16 +60,15 @@ export function snapshotOf(
   const { version, metadata, columns, partitionColumns } = state;
   const selection = parseSelection("partitions", options.partitions, partitionColumns, "INVALID_ARGUMENT");
   const isSelected = selectsLogged.bind(undefined, path, partitionColumns, selection);
-  const contents = versionToContents.get(state.files) ?? decoding(path, () => contentsOf(path, state));
-  versionToContents.set(state.files, contents);
-  const isWhole = options.partitions === undefined;
-  const files = isWhole ? contents.files : contents.files.filter((file) => isInSelection(isSelected, file));
+  const packed = packedFiles(path, state);
+  const staysPacked = options.withStatistics === true && options.partitions === undefined;
+  const files = staysPacked ? packed : unpackFiles(packed, (file) => isInSelection(isSelected, file));
   const delta: DeltaRead = {
     path,
     tableId: metadata.id,
     version,
     isPinned: (options.version ?? options.timestamp) !== undefined,
-    scanned: isWhole ? contents.paths : new Set(files.map((file) => file.path)),
+    scanned: new Set("blocks" in files ? [] : files.map((file) => file.path)),
     wouldScan: scansAny.bind(undefined, isSelected),
   };
   return {
@@ -82,13 +79,13 @@ export function snapshotOf(
     partitionColumns: partitionColumns.map(({ name }) => name),
     files,
     open: openFiles.bind(undefined, table, version),
-    statistics: contents.statistics,
+    statistics: { get: (file) => state.files.get(file)?.stats },
     listing: { paths: [], subdirectories: "skip", files: [], delta },
     deletedRows,
   };
 }
 
-function contentsOf(table: string, state: Pick<TableState, "files" | "partitionColumns">): Contents {
+function packedFiles(table: string, state: Pick<TableState, "files" | "partitionColumns">): PackedFiles {
   const { partitionColumns } = state;
   const addToFile = columnsToFiles.get(partitionColumns) ?? new WeakMap<FileAction, DataFile>();
   columnsToFiles.set(partitionColumns, addToFile);
@@ -110,15 +107,33 @@ function contentsOf(table: string, state: Pick<TableState, "files" | "partitionC
       },
     };
   };
-  const files: DataFile[] = [];
-  const statistics = new Map<string, string>();
-  for (const [path, add] of state.files) {
+  const describeOnce = ([path, add]: [string, FileAction]) => {
     const file = addToFile.get(add) ?? describe(path, add);
     addToFile.set(add, file);
-    files.push(file);
-    if (add.stats) statistics.set(path, add.stats);
+    return file;
+  };
+  const { blocks, changes } = state.files;
+  let length = blocks.reduce((sum, block) => sum + block.partitionIndexes.length, 0);
+  let bytes = blocks.reduce((sum, block) => sum + block.bytes, 0);
+  for (const { add, remove } of changes) {
+    length += add ? 1 : -1;
+    bytes += (Number(add?.size) || 0) - (Number(remove?.size) || 0);
   }
-  return { files: files.sort((a, b) => (a.path < b.path ? -1 : 1)), statistics, paths: new Set(state.files.keys()) };
+  return {
+    blocks,
+    length,
+    bytes,
+    partitionsOf: ({ partitions }) =>
+      decoding(table, () => partitions.map((partitionValues) => describe("", { path: "", partitionValues }))),
+    unpack(indexesOf) {
+      const adds = state.files.some(indexesOf);
+      const files =
+        addsToFiles.get(adds) ??
+        decoding(table, () => Array.from(adds, describeOnce)).sort((a, b) => (a.path < b.path ? -1 : 1));
+      addsToFiles.set(adds, files);
+      return files;
+    },
+  };
 }
 
 /** Implements `DeltaSnapshot.open`. A file whose size is 0 is looked up in a cloud store too. */
@@ -139,7 +154,7 @@ function isInSelection(isSelected: (strings: (string | null)[]) => boolean, { pa
 }
 
 /** It is not a closure, which would keep the whole log in memory for as long as an RDD of the table. */
-async function scansAny(isSelected: (strings: (string | null)[]) => boolean, files: DeltaSnapshot["files"]) {
+async function scansAny(isSelected: (strings: (string | null)[]) => boolean, files: readonly DataFile[]) {
   return files.some((file) => isInSelection(isSelected, file));
 }
 

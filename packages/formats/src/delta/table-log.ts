@@ -166,13 +166,12 @@ export async function readCommit({ context, path }: TableAccess, version: number
   return decoding(file.path, () => lines.flatMap((line) => (line.trim() === "" ? [] : actionsOfLine(parseJson(line)))));
 }
 
-/** Returns the files that were added and not removed, by absolute path. `before` are those of the preceding version. */
+/** Returns the files that were added and not removed, by absolute path. */
 export function currentFiles(
   table: string,
   actions: Iterable<Action>,
-  before?: ReadonlyMap<string, FileAction>,
 ): Map<string, FileAction> {
-  const files = new Map(before);
+  const files = new Map<string, FileAction>();
   for (const { add, remove } of actions) {
     if (add !== undefined) files.set(resolveUri(table, add.path), add);
     if (remove === undefined) continue;

@@ -5,12 +5,11 @@
 
 import { type VolleyContext, VolleyError } from "volley";
 import { fileSystem, type InputFile } from "volley/extend";
-import { decoding } from "../read/random-access.js";
-import { type Action, type FileAction, type LogDetail, readActions, type Txn } from "./log-actions.js";
+import { FileList, listOfAdds } from "./file-list.js";
+import { type Action, type LogDetail, readActions, type Txn } from "./log-actions.js";
 import { completeCheckpoints, findLogSegment } from "./log-segment.js";
 import { requireReadable } from "./protocol.js";
 import {
-  currentFiles,
   defineTable,
   describeTableFiles,
   LOG_DIRECTORY,
@@ -27,13 +26,15 @@ import {
 const KEPT_STATES_MAX = 16;
 /** After more commits than this, reading a checkpoint is likely to cost less. */
 const APPLIED_COMMITS_MAX = 1000;
+/** A state with more unpacked actions than this starts again from a newer checkpoint, so that it does not grow for ever. */
+const KEPT_CHANGES_MAX = 5000;
 
 export type StateDetail = Exclude<LogDetail, "tombstones">;
 
 export interface TableState extends TableDefinition {
   readonly version: number;
-  /** The `add` actions of the data files, by absolute path. It is empty at the detail "metadata". */
-  readonly files: ReadonlyMap<string, FileAction>;
+  /** It is empty at the detail "metadata". */
+  readonly files: FileList;
   /** The last batch of each streaming query, by its id. */
   readonly txns: ReadonlyMap<string, Txn>;
   /** The file of the log that has this version. While it is unchanged, the table has not been replaced. */
@@ -74,7 +75,8 @@ export async function readLatestState(
   let state: TableState;
   try {
     const kept = states.get(key);
-    const advanced = kept && (await advance(table, kept, names, version, detail));
+    const isUseful = kept && (kept.files.changes.length <= KEPT_CHANGES_MAX || kept.origin.path.endsWith(needed[0]!));
+    const advanced = isUseful ? await advance(table, kept, names, version, detail) : undefined;
     state = advanced ?? (await readTableState(table, names, detail, version));
   } catch (error) {
     if (!VolleyError.is(error) || error.code === "CANCELLED") throw error;
@@ -132,7 +134,12 @@ async function advance(
 function replay({ path }: TableAccess, actions: readonly Action[], before?: TableState) {
   const txns = new Map(before?.txns);
   for (const { txn } of actions) if (txn !== undefined) txns.set(txn.appId, txn);
-  return { txns, files: decoding(path, () => currentFiles(path, actions, before?.files)) };
+  const files = new FileList(path, actions, before?.files);
+  // The partition values of removed files, which the blocks still have, may not fit a later schema.
+  const layouts = [before?.metadata, ...actions.map(({ metaData }) => metaData)].flatMap((metadata) =>
+    metadata ? JSON.stringify([metadata.schemaString, metadata.partitionColumns]) : [],
+  );
+  return { txns, files: new Set(layouts).size > 1 ? listOfAdds(path, files.all().values()) : files };
 }
 
 /** Returns a file of the log as it is now, or undefined if it does not exist. */

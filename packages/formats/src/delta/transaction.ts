@@ -32,6 +32,7 @@ import {
   readsOfTable,
   recordOwnCommit,
 } from "./conflicts.js";
+import { FileList } from "./file-list.js";
 import { indexedFields, statisticsJson } from "./file-statistics.js";
 import type { Action, FileAction } from "./log-actions.js";
 import { createTable, withNewFields, withOtherColumns } from "./new-columns.js";
@@ -172,8 +173,8 @@ export class DeltaTransaction {
   async snapshot(): Promise<DeltaSnapshot> {
     await this.begin();
     this.layoutFor([]);
-    const { version = -1, files = new Map() } = this.#state ?? {};
-    return snapshotOf(this.#table, { ...this.#planned!.definition, version, files });
+    const { version = -1, files = new FileList(this.#table.path) } = this.#state ?? {};
+    return snapshotOf(this.#table, { ...this.#planned!.definition, version, files }, { withStatistics: true });
   }
 
   /** Whether any of these listings is a read of this table. */
@@ -271,7 +272,7 @@ export class DeltaTransaction {
       path,
       partitionColumns: definition.partitionColumns,
       reads: [],
-      removed: new Set(replacesAll ? this.#state?.files.keys() : []),
+      removed: new Set(replacesAll ? this.#state?.files.all().keys() : []),
       replaces: () => replacesAll,
       precedesBlindAppends: false,
     };
@@ -497,7 +498,7 @@ export class DeltaTransaction {
       loggedValues(partitionColumns, add)
         .map((text, index) => `${partitionColumns[index]!.name}=${text}`)
         .join("/");
-    const current = [...(this.#state?.files.values() ?? [])];
+    const current = [...(this.#state?.files.all().values() ?? [])];
     const kept = [...new Set(current.filter((add) => wasRead(add) && !replaces(add)).map(nameOf))].sort();
     if (kept.length === 0 && files.length > 0) return;
     const more = kept.length > NAMED_PARTITIONS_MAX ? ` and ${kept.length - NAMED_PARTITIONS_MAX} more` : "";
@@ -515,8 +516,8 @@ export class DeltaTransaction {
 
   /** Returns the `add` actions of the files to remove, by absolute path. */
   #removedFiles(replaces: Footprint["replaces"]): Map<string, FileAction> {
-    const current = this.#state?.files ?? new Map<string, FileAction>();
-    const removed = new Map(this.#change === "overwrite" ? [...current].filter(([, add]) => replaces(add)) : []);
+    const current = this.#state?.files ?? new FileList(this.#table.path);
+    const removed = new Map(this.#change === "overwrite" ? [...current.all()].filter(([, add]) => replaces(add)) : []);
     for (const file of this.#replaced) {
       const add = current.get(file.path);
       if (add === undefined) throw new VolleyError("FILE_UNSUPPORTED", `cannot find the log's entry of ${file.path}`);

@@ -75,6 +75,47 @@ export interface DataFile extends InputFile {
   readonly rowCount?: number | undefined;
 }
 
+/** A few thousand files of a Delta checkpoint, in a form that is cheap to send and to keep. */
+export interface FileBlock {
+  /** One line of JSON for each file: its `add` action without partition values and statistics. */
+  readonly adds: string;
+  /** One line for each file, which is empty if it has no statistics. */
+  readonly statistics: string;
+  /** The distinct partition values, as the log has them. */
+  readonly partitions: readonly Readonly<Record<string, string | null>>[];
+  /** For each file, an index into `partitions`. */
+  readonly partitionIndexes: readonly number[];
+  /** The total size of the files. */
+  readonly bytes: number;
+}
+
+/** Chooses files of a block. */
+export type IndexesOf = (block: FileBlock) => readonly number[];
+
+/** Data files of which most are in blocks, so that a filter can skip them before they become objects. */
+export interface PackedFiles {
+  /** They may include files that have been removed, but none that has a deletion vector. */
+  readonly blocks: readonly FileBlock[];
+  /** The estimated number of all files. */
+  readonly length: number;
+  /** The estimated size of all files. */
+  readonly bytes: number;
+  /** Returns an empty placeholder file for each of a block's `partitions`. */
+  partitionsOf(block: FileBlock): readonly DataFile[];
+  /** Returns the chosen files that have not been removed, and all files outside the blocks, sorted by path. */
+  unpack(indexesOf: IndexesOf): readonly DataFile[];
+}
+
+/** Returns the files that pass a test, which must also pass the placeholders of their partitions. */
+export function unpackFiles(files: TableSnapshot["files"], isChosen = (_: DataFile) => true): readonly DataFile[] {
+  if (!("blocks" in files)) return files.filter(isChosen);
+  const unpacked = files.unpack((block) => {
+    const passes = files.partitionsOf(block).map(isChosen);
+    return block.partitionIndexes.flatMap((partition, index) => (passes[partition] ? index : []));
+  });
+  return unpacked.filter(isChosen);
+}
+
 /** The schema and the data files of one version of a table. */
 export interface TableSnapshot {
   /** The absolute path or the URL of the table. */
@@ -86,7 +127,7 @@ export interface TableSnapshot {
   /** The names of the columns whose values are in the `partitionValues` of all files. */
   readonly partitionColumns: readonly string[];
   /** The data files, sorted by path. */
-  readonly files: readonly DataFile[];
+  readonly files: readonly DataFile[] | PackedFiles;
   /**
    * If it is defined, `files` are only what the log says. It checks and looks up those that are not skipped, and only its
    * results can be read.
@@ -96,7 +137,7 @@ export interface TableSnapshot {
    * The statistics of the files that have any, by path, as JSON text in the form of Delta's log. It is empty unless they
    * were requested. For a field that is partitioned by its hash, `bucketCount` and `bucket` are nested like `minValues`.
    */
-  readonly statistics: ReadonlyMap<string, string>;
+  readonly statistics: Pick<ReadonlyMap<string, string>, "get">;
   /** Whether the bounds of floats, booleans and long decimals can be trusted, as those in a Delta log cannot. */
   readonly hasExactBounds?: boolean | undefined;
   /** Returns the hash, between 0 and 2^31, whose remainder is the bucket of a value. Returns undefined if it is unknown. */
@@ -116,6 +157,9 @@ export interface DeltaSnapshot extends TableSnapshot {
   /** The number of the last commit, or -1 if the table is being created. */
   readonly version: number;
   readonly open: NonNullable<TableSnapshot["open"]>;
-  /** Says that all of `files` are read. A save to the same table learns from it which version to start from. */
+  /**
+   * A save to the same table learns from it which version to start from. It says that all of `files` are read, unless they
+   * are packed: the scan must then record those that it reads.
+   */
   readonly listing: InputListing;
 }

@@ -5,7 +5,7 @@
 
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
 import type { InputListing } from "volley/extend";
-import type { DataFile, DeltaFileLayout, DeltaSnapshot, DeltaTransaction, TableField } from "volley/formats";
+import { type DataFile, type DeltaFileLayout, type DeltaSnapshot, type DeltaTransaction, type TableField, unpackFiles } from "volley/formats";
 import { withTables } from "../base/sql-text.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { snapshotTable } from "../sources/delta-table.js";
@@ -15,7 +15,7 @@ import { BoundQuery } from "./bound-query.js";
 import { writeFiles } from "./delta-save.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
 
-/** The index of a row's file in the snapshot. */
+/** The index of a row's file in `NumberedFiles.files`. */
 export const FILE = "_volley_file";
 /** Whether a row of an upsert deletes its key, or whether a row of the table is deleted. */
 export const DELETES = "_volley_deletes";
@@ -67,10 +67,11 @@ export async function deleteRows(
   onVarying: () => void,
 ): Promise<DeltaCommit> {
   const { action, transaction, snapshot } = change;
+  const numbered = numberedFiles(change);
   const matching = (select: string, rest = "") =>
-    queryOf(`SELECT ${select} FROM ${ROWS} WHERE ${enclosed(condition)} ${rest}`, ROWS, numberedFiles(change));
+    queryOf(`SELECT ${select} FROM ${ROWS} WHERE ${enclosed(condition)} ${rest}`, ROWS, numbered.node);
   await rejectColumnsExpression(change, condition);
-  const { matches, listings } = await findFiles(change, matching(`${FILE}, count(*)`, "GROUP BY 1"));
+  const { matches, listings } = await findFiles(action, numbered, matching(`${FILE}, count(*)`, "GROUP BY 1"));
   if (matches.size > 0 && (await (await BoundQuery.of(matching(FILE), action)).mayVary())) {
     onVarying();
     return deleteMarkedRows(change, condition, queryOf, { matches, listings });
@@ -103,10 +104,10 @@ async function rejectColumnsExpression({ action }: Change, condition: string): P
  */
 async function deleteMarkedRows(change: Change, condition: string, queryOf: QueryOf, search: FoundFiles) {
   const { action, transaction, snapshot } = change;
-  const mark = async (files: readonly DataFile[]) => {
-    const some = { ...change, snapshot: { ...snapshot, files } };
+  const mark = async (files: DeltaSnapshot["files"]) => {
+    const numbered = numberedFiles({ ...change, snapshot: { ...snapshot, files } });
     const text = `SELECT *, CASE WHEN ${enclosed(condition)} THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS}`;
-    const query = await BoundQuery.of(queryOf(text, ROWS, numberedFiles(some)), action);
+    const query = await BoundQuery.of(queryOf(text, ROWS, numbered.node), action);
     const table = await query.store(query.columns.map((column, index) => ({ ...column, sql: `fragment.c${index}` })));
     const marked = tableNode(action, async () => table);
     const counts = queryNode(
@@ -114,11 +115,11 @@ async function deleteMarkedRows(change: Change, condition: string, queryOf: Quer
       { marked },
       () => `SELECT ${FILE}, count(*) FROM marked WHERE ${DELETES} GROUP BY 1`,
     );
-    return { files, marked, ...(await findFiles(some, counts)) };
+    return { files: numbered.files, marked, ...(await findFiles(action, numbered, counts)) };
   };
   // Most such conditions do not really vary, and then only the files that the search has found need to be stored.
   const first = await mark([...search.matches.keys()]);
-  const isSame = first.files.every((file) => first.matches.get(file) === search.matches.get(file));
+  const isSame = [...search.matches].every(([file, count]) => first.matches.get(file) === count);
   const { files, marked, matches, listings } = isSame
     ? { ...first, listings: search.listings }
     : await mark(snapshot.files);
@@ -135,7 +136,7 @@ async function deleteMarkedRows(change: Change, condition: string, queryOf: Quer
 export async function compactFiles(change: Change, isChosen = (_: DataFile) => true): Promise<DeltaCommit> {
   const { action, transaction, snapshot } = change;
   const partitionToGroups = new Map<string, { files: DataFile[]; bytes: number }[]>();
-  for (const file of snapshot.files.filter(isChosen)) {
+  for (const file of unpackFiles(snapshot.files, isChosen)) {
     if (file.size >= COMPACTED_BYTES && file.deletionVector === undefined) continue;
     const key = JSON.stringify(file.partitionValues);
     const groups = partitionToGroups.get(key) ?? [];
@@ -159,20 +160,31 @@ export async function compactFiles(change: Change, isChosen = (_: DataFile) => t
   return rewrite(change, node, "each task merges one group of files");
 }
 
-/** Returns the table with the further column FILE. */
-export function numberedFiles({ action, snapshot }: Change): QueryNode {
+interface NumberedFiles {
+  /** The table with the further column FILE. */
+  readonly node: QueryNode;
+  /** The files that its scans have not skipped so far. */
+  readonly files: readonly DataFile[];
+}
+
+export function numberedFiles({ action, snapshot }: Change): NumberedFiles {
   const column: TableField = { name: FILE, physicalName: FILE, type: { kind: "primitive", name: "integer" } };
-  const pathToIndex = new Map(snapshot.files.map(({ path }, index) => [path, index]));
-  // Only the files that are not skipped need their numbers.
+  const numbered: DataFile[] = [];
+  const pathToIndex = new Map<string, number>();
+  const numberOf = (file: DataFile) => {
+    if (!pathToIndex.has(file.path)) pathToIndex.set(file.path, numbered.push(file) - 1);
+    return String(pathToIndex.get(file.path));
+  };
   const open: DeltaSnapshot["open"] = async (files) =>
     (await snapshot.open(files)).map((file, at) => ({
       ...file,
-      partitionValues: [...(file.partitionValues ?? []), [FILE, String(pathToIndex.get(files[at]!.path))] as const],
+      partitionValues: [...(file.partitionValues ?? []), [FILE, numberOf(files[at]!)] as const],
     }));
   const columns = [...snapshot.columns, column];
-  return tableNode(action, () =>
+  const node = tableNode(action, () =>
     snapshotTable({ ...snapshot, open, columns, partitionColumns: [...snapshot.partitionColumns, FILE] }, action),
   );
+  return { node, files: numbered };
 }
 
 interface FoundFiles {
@@ -182,10 +194,10 @@ interface FoundFiles {
 }
 
 /** Runs a query for FILE and the number of its matching rows. */
-async function findFiles({ action, snapshot }: Change, search: QueryNode): Promise<FoundFiles> {
+async function findFiles(action: Action, { files }: NumberedFiles, search: QueryNode): Promise<FoundFiles> {
   const { rows, listings } = await collect(action, search);
   const counts = (rows as [number, number][]).sort(([a], [b]) => a - b);
-  return { matches: new Map(counts.map(([index, count]) => [snapshot.files[index]!, count])), listings };
+  return { matches: new Map(counts.map(([index, count]) => [files[index]!, count])), listings };
 }
 
 /** Writes a query that has the table's columns in order, and commits. */

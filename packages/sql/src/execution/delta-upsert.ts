@@ -17,7 +17,7 @@ import { piecesTable } from "../sources/pieces-table.js";
 import type { Action } from "../sources/table.js";
 import type { Piece } from "../task/pieces.js";
 import { deltaFieldsOf, tableSqlType } from "../types/delta-types.js";
-import { scalarType } from "../types/sql-type.js";
+import { isFloat, scalarType } from "../types/sql-type.js";
 import { BoundQuery } from "./bound-query.js";
 import {
   type Change,
@@ -180,14 +180,15 @@ async function mergeSource(change: Change, { node: given, keys, sequence, inRang
   });
   const changes = `${wins} AND (given.${DELETES} OR ${differences.join(" OR ")})`;
 
-  const search = queryNode(action, { existing: numberedFiles(change), given }, (builder) => {
+  const { node: existing, files } = numberedFiles(change);
+  const search = queryNode(action, { existing, given }, (builder) => {
     const candidates = `(SELECT * FROM existing WHERE ${inRange(builder)}) AS existing`;
     return `SELECT ${FILE}, bool_or(${changes}) FROM ${candidates} JOIN given ON ${isMatch} GROUP BY 1`;
   });
   const { rows, listings } = await collect(action, search);
   const found = (rows as [index: number, isChanged: boolean][]).sort(([a], [b]) => a - b);
-  const matchedFiles = found.map(([index]) => snapshot.files[index]!);
-  const changedFiles = found.flatMap(([index, isChanged]) => (isChanged ? snapshot.files[index]! : []));
+  const matchedFiles = found.map(([index]) => files[index]!);
+  const changedFiles = found.flatMap(([index, isChanged]) => (isChanged ? files[index]! : []));
   transaction.replace(changedFiles, listings);
 
   const names = snapshot.columns.map(({ name }) => quoteName(name));
@@ -220,7 +221,7 @@ async function storeSource(
   action: Action,
   query: BoundQuery,
   columns: readonly TableField[],
-  { key, sequenceBy }: Upsert,
+  { key, sequenceBy, fieldsOfBatch }: Upsert,
 ): Promise<Source | undefined> {
   const columnOf = (role: string, name: string) => {
     const column = columns.find((each) => isSameName(each.name, name));
@@ -246,15 +247,20 @@ async function storeSource(
   if (stored.estimatedRows === 0) return undefined;
   const all = tableNode(action, async () => stored);
   const node = sequence === undefined ? all : await latestRows(action, all, keys, sequence);
-  return { node, keys, sequence, inRange: await checkKeys(action, node, keys) };
+  const advice = fieldsOfBatch
+    ? "Call toTable before writeStream, which keeps the last row of each key"
+    : "Keep one row for each key, or name a column that orders them with sequenceBy";
+  return { node, keys, sequence, inRange: await checkKeys(action, node, keys, advice) };
 }
 
 /** Keeps the rows that have the greatest sequence value of their key. A change that was delivered twice counts once. */
 async function latestRows(action: Action, given: QueryNode, keys: readonly TableField[], sequence: TableField) {
   const order = quoteName(sequence.name);
-  const nulls = queryNode(action, { given }, () => `SELECT 1 FROM given WHERE ${order} IS NULL LIMIT 1`);
+  // NaN is greater than every number, so no later change of its key would count.
+  const isNan = isFloat(tableSqlType(sequence.type)) ? `isnan(${order})` : "FALSE";
+  const nulls = queryNode(action, { given }, () => `SELECT 1 FROM given WHERE ${order} IS NULL OR ${isNan} LIMIT 1`);
   if ((await collect(action, nulls)).rows.length > 0)
-    throw new VolleyError("INVALID_DATA", `upsert: a row has no value for "${sequence.name}", which sequenceBy names`);
+    throw new VolleyError("INVALID_DATA", `upsert: a row has no value, or NaN, for "${sequence.name}", which sequenceBy names`);
   const partition = keys.map(({ name }) => quoteName(name)).join(", ");
   const text = `SELECT DISTINCT * FROM given QUALIFY ${order} = max(${order}) OVER (PARTITION BY ${partition})`;
   const query = await BoundQuery.of(
@@ -269,7 +275,7 @@ async function latestRows(action: Action, given: QueryNode, keys: readonly Table
  * Throws INVALID_DATA for a null or repeated key. Returns the function that writes a condition which the matching rows of
  * the table pass, and by which files can be skipped.
  */
-async function checkKeys(action: Action, given: QueryNode, keys: readonly TableField[]) {
+async function checkKeys(action: Action, given: QueryNode, keys: readonly TableField[], advice: string) {
   const names = keys.map(({ name }) => quoteName(name));
   const aliases = names.map((_, index) => `k${index}`);
   const forms = keys.map(({ type }) => boundForm(tableSqlType(type)));
@@ -291,7 +297,7 @@ async function checkKeys(action: Action, given: QueryNode, keys: readonly TableF
   if (repeated !== null)
     throw new VolleyError(
       "INVALID_DATA",
-      `upsert: the key (${key}) is repeated: several rows have (${String(repeated).slice(0, 200)}). Keep one row for each key, or name a column that orders them with sequenceBy`,
+      `upsert: the key (${key}) is repeated: several rows have (${String(repeated).slice(0, 200)}). ${advice}`,
     );
   return (builder: QueryBuilder) => {
     const tests = forms.flatMap((form, index) => {

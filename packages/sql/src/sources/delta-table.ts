@@ -2,7 +2,7 @@
 
 import type { DeltaLogOptions } from "volley";
 import type { DeltaRead } from "volley/extend";
-import { type DataFile, type DeltaSnapshot, readDeltaSnapshot, type TableType } from "volley/formats";
+import { type DataFile, type DeltaSnapshot, readDeltaSnapshot, type TableType, unpackFiles } from "volley/formats";
 import { Analyzer } from "../analysis/analyzer.js";
 import { filesFor, type Listing } from "./file-table.js";
 import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
@@ -29,7 +29,7 @@ export async function snapshotTable(
   const hasBinary = snapshot.columns.some(
     ({ name, type }) => isBinary(type) && snapshot.partitionColumns.includes(name),
   );
-  const files = hasBinary ? snapshot.files.map((file) => withSqlPartitionValues(file, snapshot)) : snapshot.files;
+  const files = hasBinary ? unpackFiles(snapshot.files).map((file) => withSqlPartitionValues(file, snapshot)) : snapshot.files;
   const { table, listing, requests, scanned } = await scanSnapshot({ ...snapshot, files }, action, groups);
   const read = snapshot.listing.delta!;
   // A cached DataFrame can be saved after its action has ended, so this has its own analyzer.

@@ -21,12 +21,14 @@ const FIXED_VALUE_BYTES = 8;
 /** A footer does not tell the size of the values that a dictionary encodes. */
 const MIN_VARIABLE_VALUE_BYTES = 16;
 
-const WHOLE_TABLE: ScanRequest = { bindings: [], conditions: [], fields: new Map(), rowLimit: undefined };
+export const WHOLE_TABLE: ScanRequest = { bindings: [], conditions: [], fields: new Map(), rowLimit: undefined };
 
 /** The information about one listing of the files. It is kept until a file changes. */
 export interface Listing {
   readonly fingerprint: string;
   readonly files: readonly InputFile[];
+  /** The number of the table's files, if some have been skipped already. */
+  readonly totalCount?: number;
   readonly description: FileDescription;
   readonly columns: readonly TableColumn[];
   readonly partitionColumns: readonly TableColumn[];
@@ -143,7 +145,7 @@ export class FileSource {
   }
 
   #tableScan(
-    { columns, description, files: listed }: Listing,
+    { columns, description, files: listed, totalCount = 0 }: Listing,
     files: readonly InputFile[],
     splits: readonly Split[],
     spec: Pick<FileScanSpec, "selected"> & Partial<FileScanSpec>,
@@ -153,7 +155,7 @@ export class FileSource {
     const source = scanSource({
       format: this.#format,
       paths: this.#paths,
-      listed,
+      listed: { length: Math.max(totalCount, listed.length) },
       files,
       columns,
       selected,
@@ -256,7 +258,7 @@ export function splitBytes(files: readonly InputFile[], { context, settings }: A
 interface FileScan {
   readonly format: FileFormat;
   readonly paths: readonly (string | URL)[];
-  readonly listed: readonly InputFile[];
+  readonly listed: { readonly length: number };
   /** The listed files that are read. */
   readonly files: readonly InputFile[];
   readonly columns: readonly TableColumn[];

@@ -1,7 +1,7 @@
 /** Skips the files of a Delta or Iceberg table by their statistics. See "Per-file Statistics" in Delta's PROTOCOL.md. */
 
 import { fieldOf, type InputFile, isRecord, isUnicode } from "volley/extend";
-import type { TableField, TableSnapshot, TableType } from "volley/formats";
+import type { FileBlock, TableField, TableSnapshot, TableType } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import type { FieldReference, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
@@ -15,6 +15,7 @@ import type { Action } from "./table.js";
 const FILES_PER_QUERY = 20_000;
 /** Some writers pass decimals through a double, which keeps this many digits. */
 const EXACT_DIGITS_MAX = 15;
+const LONG_NUMBER = /[\d.]{16}/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /**
@@ -37,18 +38,35 @@ const BOUND_FORMS: Readonly<Record<string, RegExp>> = {
 /** Returns the text of a value in the statistics of a file, or undefined if it is unknown. */
 type Statistic = (statistics: unknown) => string | undefined;
 
-/** The statistics that the last filter has used of each file, as a JSON array. Parsing them is most of a filter's cost. */
-const fileToUsed = new WeakMap<InputFile, { readonly fields: string; readonly json: string }>();
+/** Given a VARCHAR expression for a statistic of each file, returns an aggregate that holds for all of them. */
+type Summary = (value: string) => string;
+
+/** The statistics that a filter uses, as JSON arrays with commas between them. */
+interface UsedStatistics {
+  readonly fields: string;
+  readonly json: string;
+  /** For a block, one such array with the bounds of all its files. */
+  summary?: string;
+}
+
+/** What the last filter has used of each file or block. Parsing the statistics is most of a filter's cost. */
+const ownerToUsed = new WeakMap<InputFile | FileBlock, UsedStatistics>();
 
 /** Returns the files that may have rows which pass the conditions of the scan. */
 export async function skipByStatistics(
   snapshot: TableSnapshot,
   files: readonly InputFile[],
-  { bindings, conditions }: ScanRequest,
-  { analyzer }: Action,
+  request: ScanRequest,
+  action: Action,
 ): Promise<readonly InputFile[]> {
+  if (files.length === 0) return files;
+  return (await statisticsTest(snapshot, request, action))?.passingFiles(files) ?? files;
+}
+
+/** Returns the functions that find what may pass the conditions of the scan, or undefined if statistics cannot tell. */
+export async function statisticsTest(snapshot: TableSnapshot, { bindings, conditions }: ScanRequest, { analyzer }: Action) {
   const test = allOf(conditions.map(({ range, volatile }) => (volatile ? undefined : range)));
-  if (test === undefined || files.length === 0) return files;
+  if (test === undefined) return undefined;
   const columnsOf = (sql: string) =>
     analyzer.withConnection(async (connection) => {
       const result = await connection.run(`FROM (${sql}) LIMIT 0`);
@@ -57,6 +75,7 @@ export async function skipByStatistics(
   const hashOf = await constantHashes(snapshot, test, analyzer);
   const fieldToBounds = new Map<string, Bounds | undefined>();
   const used: Statistic[] = [];
+  const summaries: string[] = [];
   const usedFields: unknown[] = [];
   const findBounds = ({ column: alias, path }: FieldReference) => {
     // A filter can also test a computed column.
@@ -67,7 +86,11 @@ export async function skipByStatistics(
       column,
       path,
       { hashOf, isExact: snapshot.hasExactBounds === true },
-      (statistic) => `statistics[${used.push(statistic)}]`,
+      (statistic, summary) => {
+const value = `statistics[${used.push(statistic)}]`;
+summaries.push(summary?.(value) ?? "NULL");
+return value;
+},
     );
   };
   const condition = (await statisticsFilter(test, { columnsOf }))((field) => {
@@ -75,30 +98,59 @@ export async function skipByStatistics(
     if (!fieldToBounds.has(key)) fieldToBounds.set(key, findBounds(field));
     return fieldToBounds.get(key);
   });
-  if (used.length === 0) return files;
+  if (used.length === 0) return undefined;
 
   // Whether a field's bucket is used depends on the constants, and only Iceberg has buckets.
   const fields = JSON.stringify([usedFields, used.length, snapshot.bucketHash && condition]);
-  const jsonOf = (file: InputFile) => {
-    const last = fileToUsed.get(file);
-    if (last?.fields === fields) return last.json;
-    const statistics = parseStatistics(snapshot.statistics.get(file.path));
-    const json = JSON.stringify(used.map((statistic) => statistic(statistics)));
-    fileToUsed.set(file, { fields, json });
-    return json;
+  const usedOf = (owner: InputFile | FileBlock): UsedStatistics => {
+    const last = ownerToUsed.get(owner);
+    if (last?.fields === fields) return last;
+    const lines = "path" in owner ? [snapshot.statistics.get(owner.path)] : owner.statistics.split("\n");
+    const rows = lines.map((line) => {
+      const statistics = parseStatistics(line || "null");
+      return used.map((statistic) => statistic(statistics));
+    });
+    const found = { fields, json: JSON.stringify(rows).slice(1, -1) };
+    ownerToUsed.set(owner, found);
+    return found;
   };
-  const kept: InputFile[] = [];
-  for (let start = 0; start < files.length; start += FILES_PER_QUERY) {
-    const rows = files.slice(start, start + FILES_PER_QUERY).map(jsonOf);
-    // DuckDB parses one string many times faster than a list of values.
-    const passing = await analyzer.query(
-      `SELECT ${start} + position - 1
-       FROM unnest(from_json(${quoteString(`[${rows.join()}]`)}, '[["VARCHAR"]]')) WITH ORDINALITY AS files(statistics, position)
-       WHERE ${condition} ORDER BY position`,
-    );
-    for (const [position] of passing) kept.push(files[Number(position)]!);
-  }
-  return kept;
+  return filtersOf(analyzer, condition, summaries, usedOf);
+}
+
+function filtersOf(
+  analyzer: Action["analyzer"],
+  condition: string,
+  summaries: readonly string[],
+  usedOf: (owner: InputFile | FileBlock) => UsedStatistics,
+) {
+  // DuckDB parses one string many times faster than a list of values.
+  const from = (json: string) =>
+    `FROM unnest(from_json(${quoteString(`[${json}]`)}, '[["VARCHAR"]]')) WITH ORDINALITY AS files(statistics, position)`;
+  const passing = async (json: string) => {
+    const rows = await analyzer.query(`SELECT position - 1 ${from(json)} WHERE ${condition} ORDER BY position`);
+    return rows.map(([index]) => Number(index));
+  };
+  return {
+    async passingFiles(files: readonly InputFile[]): Promise<InputFile[]> {
+      const kept: InputFile[] = [];
+      for (let start = 0; start < files.length; start += FILES_PER_QUERY) {
+        const rows = files.slice(start, start + FILES_PER_QUERY).map((file) => usedOf(file).json);
+        for (const index of await passing(rows.join())) kept.push(files[start + index]!);
+      }
+      return kept;
+    },
+    async passingBlocks(blocks: readonly FileBlock[]): Promise<readonly FileBlock[]> {
+      if (blocks.length <= 1) return blocks;
+      const rows: string[] = [];
+      for (const block of blocks) {
+        const used = usedOf(block);
+        used.summary ??= JSON.stringify((await analyzer.query(`SELECT ${summaries.join()} ${from(used.json)}`))[0]);
+        rows.push(used.summary);
+      }
+      return (await passing(rows.join())).map((index) => blocks[index]!);
+    },
+    passingIndexes: (block: FileBlock) => passing(usedOf(block).json),
+  };
 }
 
 type HashOf = (type: TableType, constant: string) => number | undefined;
@@ -128,7 +180,7 @@ function boundsOf(
   column: TableField,
   path: readonly string[],
   { hashOf, isExact }: { readonly hashOf: HashOf; readonly isExact: boolean },
-  select: (statistic: Statistic) => string,
+  select: (statistic: Statistic, summary?: Summary) => string,
 ): Bounds | undefined {
   const names = [column.physicalName];
   let { type } = column;
@@ -141,12 +193,17 @@ function boundsOf(
   const sqlType = tableSqlType(type);
   if (sqlType.children.length > 0 || sqlType.id === "VARIANT") return undefined;
   const form = boundForm(type, isExact);
-  const bound = (kind: string, adjust = (text: string) => text) => {
-    const name = select((statistics) => {
-      const text = textAt(statistics, [kind, ...names]);
+  const typed = (value: string) => `TRY_CAST(${value} AS ${sqlType.sql})`;
+  const bound = (kind: "min" | "max", adjust = (text: string) => text) => {
+    const at = [`${kind}Values`, ...names];
+    const statistic: Statistic = (statistics) => {
+      const text = textAt(statistics, at);
       return text !== undefined && form?.test(text) === true ? adjust(text) : undefined;
-    });
-    return `TRY_CAST(${name} AS ${sqlType.sql})`;
+    };
+    // One file without a bound leaves its block without one.
+    const summary: Summary = (value) =>
+      `CASE WHEN count(${typed(value)}) = count(*) THEN arg_${kind}(${value}, ${typed(value)}) END`;
+    return typed(select(statistic, summary));
   };
   const count = (...at: string[]) => `TRY_CAST(${select((statistics) => textAt(statistics, at))} AS BIGINT)`;
   const nulls = count("nullCount", ...names);
@@ -162,8 +219,8 @@ function boundsOf(
       return `${hash} % ${bucket.count} = ${bucket.index}`;
     },
     type: sqlType,
-    min: `(${bound("minValues")}${margin("-")})`,
-    max: `(${bound("maxValues", sqlType.id === "VARCHAR" ? afterPrefix : undefined)}${margin("+")})`,
+    min: `(${bound("min")}${margin("-")})`,
+    max: `(${bound("max", sqlType.id === "VARCHAR" ? afterPrefix : undefined)}${margin("+")})`,
     // Writers disagree on whether a null struct counts as a null field.
     hasNulls: path.length > 0 ? "TRUE" : `${nulls} <> 0`,
     hasValues: `${nulls} <> ${count("numRecords")}`,
@@ -177,9 +234,10 @@ function boundForm(type: TableType, isExact: boolean): RegExp | undefined {
   return type.kind === "primitive" ? BOUND_FORMS[type.name] : undefined;
 }
 
-/** Numbers become their text, which has all digits. */
-function parseStatistics(text = "null"): unknown {
+/** If a number may have more digits than a double, the numbers become their text. */
+function parseStatistics(text: string): unknown {
   try {
+    if (!LONG_NUMBER.test(text)) return JSON.parse(text);
     return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`)));
   } catch {
     // Statistics are optional, so a file whose statistics are not JSON is simply read.
@@ -189,5 +247,6 @@ function parseStatistics(text = "null"): unknown {
 
 function textAt(statistics: unknown, path: readonly string[]): string | undefined {
   const value = path.reduce((parent, name) => (isRecord(parent) ? fieldOf(parent, name) : undefined), statistics);
+  if (typeof value === "number") return String(value);
   return isUnicode(value) ? value : undefined;
 }

@@ -56,14 +56,18 @@ export function azureClient(settings: () => Promise<AzureSettings>): CloudClient
         onStatus: { 404: undefined },
       }),
 
-    listPage: (path, { isDeep = false, limit }, continuationToken) =>
+    listPage: (path, { isDeep = false, limit, after }, continuationToken) =>
       connection.request({
         path,
         async send(azure, { bucket, key }, abortSignal) {
           const prefix = keyPrefix(key);
           const container = azure.getContainerClient(bucket);
           const options = { prefix, includeMetadata: true, abortSignal };
-          const listing = isDeep ? container.listBlobsFlat(options) : container.listBlobsByHierarchy("/", options);
+          // Only a flat listing can start from a nested name. Older clients and Azurite ignore the option.
+          const isFlat = isDeep || after !== undefined;
+          const listing = isFlat
+            ? container.listBlobsFlat({ ...options, ...(after !== undefined && { startFrom: prefix + after }) })
+            : container.listBlobsByHierarchy("/", options);
           const paging = {
             ...(limit !== undefined && { maxPageSize: limit }),
             ...(continuationToken && { continuationToken }),
@@ -198,6 +202,7 @@ function connect({ endpoint, sasToken, accessToken, expiresAt }: AzureSettings) 
 
 function entryOf({ name, properties, metadata }: BlobItem, prefix: string, isDeep: boolean): CloudEntry {
   const relative = name.slice(prefix.length);
+  if (!isDeep && relative.includes("/")) return { name: relative.slice(0, relative.indexOf("/")) };
   if (isDirectory(metadata)) return isDeep ? { name: `${relative}/`, size: 0 } : { name: relative };
   const { contentLength = 0, etag, lastModified } = properties;
   return { name: relative, size: contentLength, version: quoted(etag), modifiedMs: lastModified.getTime() };
