@@ -1,6 +1,6 @@
 /** Each check that protects a table has a test that fails without it. The other writer's commit is placed, and not raced for. */
 
-import { appendFileSync, cpSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import type { SaveDeltaOptions } from "volley";
@@ -8,7 +8,7 @@ import { fileSystem } from "volley/extend";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySource, readStream } from "volley/streaming";
 import { failureOf, startFixture } from "../formats/kit.ts";
-import { actionsOf, writeCommit } from "./kit.ts";
+import { actionsOf, commitPath, writeCommit } from "./kit.ts";
 
 const { vc, newPath } = await startFixture();
 const session = await SqlSession.create(vc);
@@ -180,4 +180,85 @@ it("a restore follows no change of rows, and setProperties no change of the meta
   beforeNextCommit(() => tableAt(path).setProperties({ a: "1" }));
   await expectConflict(tableAt(path).setProperties({ b: "2" }), "properties");
   expect(actionsOf(path, 4).at(-1)!.metaData!.configuration).toEqual({ a: "1" });
+});
+
+it("a save that must create its table does not append to one that has appeared", async () => {
+  const path = newPath();
+  beforeNextCommit(() => append(path, 1));
+  expect((await failureOf(rowsOf(2).saveAsDeltaTable(path))).code).toBe("OUTPUT_EXISTS");
+  expect(await idsIn(path)).toEqual([1]);
+});
+
+it("a first save does not follow a first commit that it cannot read", async () => {
+  const model = newPath();
+  await append(model, 1);
+  const metadata = actionsOf(model, 0).filter(({ metaData }) => metaData);
+  const protocol = { minReaderVersion: 99, minWriterVersion: 2 };
+  for (const [actions, code] of [[metadata, "TABLE_CONFLICT"], [[{ protocol }, ...metadata], "FILE_UNSUPPORTED"]] as const) {
+    const path = newPath();
+    beforeNextCommit(() => {
+      mkdirSync(join(path, "_delta_log"), { recursive: true });
+      writeCommit(path, 0, actions);
+    });
+    expect((await failureOf(append(path, 2))).code).toBe(code);
+  }
+});
+
+it("an overwrite does not follow a commit that makes the table append-only", async () => {
+  const path = await newTable();
+  beforeNextCommit(() => tableAt(path).setProperties({ "delta.appendOnly": "true" }));
+  await expect(rowsOf(4).saveAsDeltaTable(path, { mode: "overwrite" })).rejects.toThrow("appendOnly");
+});
+
+it("an overwrite does not undo commits that came after its read and have expired", async () => {
+  const path = await newTable();
+  await tableAt(path).setProperties({ "delta.checkpointInterval": "3" });
+  const read = vc.deltaTable(path);
+  await read.cache().count();
+  await append(path, 4);
+  rmSync(commitPath(path, 3));
+  await expectConflict(read.saveAsDeltaTable(path, { mode: "overwrite" }), "no longer in the log");
+});
+
+it("a compaction does not commit another number of rows than the log has", async () => {
+  const path = await newTable();
+  writeCommit(path, 2, [{ add: { ...actionsOf(path, 1).at(-1)!.add, stats: '{"numRecords":5}' } }]);
+  await expect(tableAt(path).optimize()).rejects.toThrow("have 3 rows");
+});
+
+it("a writer does not report a conflict if its attempt may have been committed and has expired", async () => {
+  const path = await newTable();
+  onNextCommit(async () => {
+    rmSync(commitPath(path, 1));
+    return false;
+  });
+  await expect(append(path, 4)).rejects.toThrow("may or may not have been committed");
+});
+
+it("a writer that is cancelled after losing a version does not take the next one", async () => {
+  const path = await newTable();
+  const controller = new AbortController();
+  beforeNextCommit(() => append(path, 4).then(() => controller.abort()));
+  const saving = rowsOf(5).saveAsDeltaTable(path, { mode: "append", signal: controller.signal });
+  expect((await failureOf(saving)).code).toBe("CANCELLED");
+  expect(await idsIn(path)).toEqual([1, 2, 3, 4]);
+});
+
+it("a restore does not bring back an invariant, or another column mapping", async () => {
+  const path = await newTable();
+  const { metaData } = actionsOf(path, 0).find((action) => action.metaData)!;
+  const withMetadata = (of: (name: string, index: number) => object, configuration = {}) => {
+    const schema: { fields: { name: string }[] } = JSON.parse(String(metaData!.schemaString));
+    const fields = schema.fields.map((field, index) => ({ ...field, metadata: of(field.name, index) }));
+    return { metaData: { ...metaData, configuration, schemaString: JSON.stringify({ ...schema, fields }) } };
+  };
+  writeCommit(path, 2, [withMetadata(() => ({ "delta.invariants": '{"expression":{"expression":"id > 0"}}' }))]);
+  writeCommit(path, 3, [{ metaData }]);
+  await expect(tableAt(path).restore({ version: 2 })).rejects.toThrow("invariant");
+  const mapped = withMetadata(
+    (name, index) => ({ "delta.columnMapping.id": index + 1, "delta.columnMapping.physicalName": name }),
+    { "delta.columnMapping.mode": "name" },
+  );
+  writeCommit(path, 4, [{ protocol: { minReaderVersion: 2, minWriterVersion: 5 } }, mapped]);
+  await expect(tableAt(path).restore({ version: 0 })).rejects.toThrow("column mapping has changed");
 });

@@ -46,7 +46,7 @@ function plainValue(_: string, value: unknown): unknown {
   return value instanceof Map ? [...value] : value;
 }
 
-function commitPath(table: string, version: number): string {
+export function commitPath(table: string, version: number): string {
   return join(table, "_delta_log", `${String(version).padStart(20, "0")}.json`);
 }
 

@@ -139,3 +139,47 @@ it("a save to a table keeps its files if the log may have its commit", async () 
   await output.abort();
   expect(readdirSync(table)).toContain(files[0]!.name);
 });
+
+function place(path: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, "other");
+}
+
+const FIRST_COMMIT = `_delta_log/${"0".repeat(20)}.json`;
+
+it.each([
+  ["append", "", FIRST_COMMIT, false],
+  ["errorIfExists", "day=1", FIRST_COMMIT, false],
+  ["overwrite", "", `inner/${FIRST_COMMIT}`, false],
+  ["append", "file", "file", false],
+  ["errorIfExists", "file", "file", true],
+] as const)("%s to table/%s is refused before its tasks run, because of %s", async (mode, name, existing, singleFile) => {
+  const table = newTarget();
+  place(join(table, existing));
+  const output = openOutput(join(table, name), mode, { ...tools, singleFile });
+  await expect(output.begin()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+});
+
+it.each([false, true])("an overwrite checks its files and its target again when it commits (one file: %s)", async (singleFile) => {
+  const expectRefused = async (message: RegExp, commit: (output: Output, files: PartFile[], target: string) => Promise<unknown>) => {
+    const target = newTarget();
+    const output = openOutput(target, "overwrite", { ...tools, singleFile });
+    await expect(commit(output, await begin(output), target)).rejects.toThrow(message);
+    await output.abort();
+  };
+  await expectRefused(/bytes/, (output, [file]) => output.commit([{ ...file!, bytes: 4 }]));
+  await expectRefused(/input changed/, (output, files) => output.commit(files, () => Promise.reject(new Error("input changed"))));
+  await expectRefused(/Delta|is not a file/, (output, files, target) => {
+    place(join(target, "inner", FIRST_COMMIT));
+    return output.commit(files);
+  });
+  if (singleFile) await expectRefused(/2 files/, (output, files) => output.commit([...files, ...files]));
+});
+
+it("a save to a table refuses a truncated file, and a target in a log", async () => {
+  const open = (table: string) => new TableFilesJob(table, { async begin() {}, async commit() {} }, stores);
+  const output = open(newTarget());
+  const [file] = await begin(output, "part-00000.parquet");
+  await expect(output.commit([{ ...file!, bytes: 4 }])).rejects.toThrow("bytes");
+  await expect(open(join(newTarget(), "_delta_log")).begin()).rejects.toThrow("_delta_log");
+});

@@ -5,7 +5,7 @@ import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { describe, expect, it } from "vitest";
 import type { CloudClient } from "../cloud/cloud-client.js";
 import { CloudStore } from "../cloud/cloud-store.js";
-import { recordUpload, startUpload } from "../cloud/uploads.js";
+import { JOB_OPEN, recordUpload, SAVE_STATE, startUpload } from "../cloud/uploads.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { findFiles } from "../listing/list-files.js";
 import { claimPath } from "./cloud-claim.js";
@@ -41,7 +41,8 @@ function storeOf(objects: Objects, before: (request: string) => Promise<void> = 
       return { entries: Array.from(shown, (name) => ({ name, ...head(`${directory}/${name}`) })) };
     },
     startUpload: () => crypto.randomUUID(),
-    completeUpload({ path, uploadId }: { path: string; uploadId: string }, directory: string) {
+    completeUpload({ path, uploadId }: { path: string; uploadId: string }, directory: string, condition?: { version: string | undefined }) {
+      if (condition !== undefined && condition.version !== head(path)?.version) return false;
       const part = objects.get(`${directory}/${uploadId}`);
       return part !== undefined && Boolean(objects.set(path, part));
     },
@@ -161,4 +162,75 @@ it("a save that has lost its claim does not fence the save that holds it", async
     await a.resume();
     await expect(b.commit([])).resolves.toEqual({ leftover: undefined });
   }
+});
+
+const FIRST_COMMIT = `_delta_log/${"0".repeat(20)}.json`;
+const open = (cloud: CloudStore, mode: SaveMode, singleFile = false) =>
+  openOutput(TARGET, mode, { cloud, checkCancelled() {}, lockTimeoutMs: 0, singleFile });
+
+it.each([
+  ["append", "", false],
+  ["append", `/${FIRST_COMMIT}`, false],
+  ["overwrite", `/inner/${FIRST_COMMIT}`, false],
+  ["errorIfExists", "/other", false],
+  ["errorIfExists", "", true],
+] as const)("%s is refused because of the object table%s", async (mode, name, singleFile) => {
+  const store = storeOf(new Map([[TARGET + name, Buffer.from("other")]]));
+  await expect(open(store, mode, singleFile).begin()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+});
+
+it("a save that finds its target complete changes nothing", async () => {
+  const requests: string[] = [];
+  const store = storeOf(await oldTable(), async (request) => void requests.push(request));
+  await expect(open(store, "ignore").begin()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  expect(requests.join()).not.toMatch(CHANGES);
+});
+
+it("a running save keeps a new one out, and learns when it has been fenced", async () => {
+  const objects: Objects = new Map();
+  const running = open(storeOf(objects), "append");
+  await running.begin();
+  await expect(open(storeOf(objects), "errorIfExists").begin()).rejects.toThrow("another job is writing it");
+  objects.delete(claimPath(TARGET));
+  await save(storeOf(objects), "append", "b");
+  await expect(running.confirmLease?.()).rejects.toThrow("lost its lease");
+  await running.abort();
+});
+
+it("a planted journal removes nothing outside its target", async () => {
+  const journal = { state: "committed", uploads: [], removed: ["s3://bucket/other"], manifest: "" };
+  const objects: Objects = new Map([
+    ["s3://bucket/other", Buffer.from("other")],
+    [`${TARGET}/${SAVE_STATE}/planted/${JOB_OPEN}`, Buffer.from(JSON.stringify(journal))],
+  ]);
+  await expect(open(storeOf(objects), "append").begin()).rejects.toMatchObject({ code: "PATH_NOT_ALLOWED" });
+  expect(objects.has("s3://bucket/other")).toBe(true);
+});
+
+it("a save that fails after its commit says so, and is finished later", async () => {
+  const objects = await oldTable();
+  let failures = 1;
+  const store = storeOf(objects, async (request) => {
+    if (request === "remove" && failures-- > 0) throw new Error("unavailable");
+  });
+  const output = open(store, "overwrite");
+  await output.begin();
+  await expect(output.commit([])).rejects.toThrow("do not repeat it");
+  await output.abort();
+  expect([...objects.keys()]).toEqual([`${TARGET}/_SUCCESS`]);
+});
+
+it("a save of one file checks its input and its target again when it commits", async () => {
+  const objects: Objects = new Map();
+  const store = storeOf(objects);
+  const output = open(store, "errorIfExists", true);
+  await output.begin();
+  const upload = { ...(await startUpload(store, output.directory, "part-00000")), parts: [], bytes: 1 };
+  await store.write(`${output.directory}/${upload.uploadId}`, Buffer.from("a"));
+  await recordUpload(store, output.directory, "attempt", upload);
+  const files = [{ file: "attempt", name: "part-00000", bytes: 1, crc32: 0, rows: 1 }];
+  await expect(output.commit(files, () => Promise.reject(new Error("input changed")))).rejects.toThrow("input changed");
+  await expect(output.commit(files, async () => void objects.set(TARGET, Buffer.from("b")))).rejects.toThrow();
+  await expect(output.commit(files)).rejects.toThrow("already exists");
+  expect(String(objects.get(TARGET))).toBe("b");
 });
