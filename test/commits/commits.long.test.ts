@@ -5,6 +5,7 @@ import { OPERATIONS, type Operation } from "./operations.ts";
 import { inCloud, onDisk } from "./places.ts";
 
 const ALL = Object.keys(OPERATIONS) as OperationName[];
+const WORST = ["errorIfExists", "overwrite", "overwrite, then append"] as const;
 const runsOnDisk = (name: OperationName) => (OPERATIONS[name] as Operation).isCloudOnly !== true;
 
 describe("memory", () => testCommits(async (gate) => inCloud(await CLOUD_SERVERS.memory(), gate), ALL));
@@ -16,7 +17,7 @@ describe.each(["s3", "gcs", "azure"] as const)("%s", (name) =>
   testCommits(
     async (gate) => inCloud(await CLOUD_SERVERS[name](), gate),
     // fake-gcs-server ignores the precondition of a compose request, on which the save of one file relies.
-    name === "gcs" ? ["errorIfExists", "overwrite"] : ["errorIfExists", "overwrite", "errorIfExists of one file"],
+    name === "gcs" ? WORST : [...WORST, "errorIfExists of one file"],
     /^(PUT|POST|DELETE)/,
   ),
 );

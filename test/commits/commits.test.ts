@@ -1,9 +1,8 @@
-import { JOB_OPEN } from "@volley/storage/cloud/uploads.js";
 import { startMemoryS3 } from "../kit/memory-s3.ts";
 import { testCommits } from "./interrupt.ts";
 import { inCloud } from "./places.ts";
 
 // These requests prepare, make and publish the commit. commits.long.test.ts has every point of every operation.
-const POINTS = new RegExp(`^PUT .*/(${JOB_OPEN}|_SUCCESS)\\b`);
+const POINTS = /^PUT .*\/(journal|_SUCCESS)\b/;
 
 testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite"], POINTS);

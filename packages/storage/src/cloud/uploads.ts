@@ -10,7 +10,7 @@ import type { CloudStore } from "./cloud-store.js";
 
 /** The directory in a target that holds the state of saves. Each job has a directory in it. */
 export const SAVE_STATE = "_temporary/volley";
-/** The object in a job's directory that exists for as long as the job accepts files. It holds the job's journal. */
+/** The object in a job's directory that exists for as long as the job accepts files. */
 export const JOB_OPEN = "open";
 
 const SINGLE_FILE_ROOT = /\/\.([^/]+)\.volley-file-[a-z0-9]+$/;

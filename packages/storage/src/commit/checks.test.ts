@@ -19,6 +19,7 @@ import type { FileStore } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
 import { Stores } from "../stores.js";
 import { withSharedLocks } from "./commit-lock.js";
+import { decodeManifest } from "./manifest.js";
 import { openOutput } from "./open-output.js";
 import type { Output, PartFile } from "./output.js";
 import { OutputJob } from "./output-job.js";
@@ -182,4 +183,13 @@ it("a save to a table refuses a truncated file, and a target in a log", async ()
   const [file] = await begin(output, "part-00000.parquet");
   await expect(output.commit([{ ...file!, bytes: 4 }])).rejects.toThrow("bytes");
   await expect(open(join(newTarget(), "_delta_log")).begin()).rejects.toThrow("_delta_log");
+});
+
+it.each([
+  ['{"format": "volley-output/1", "rows', "is damaged"],
+  ['{"format": "volley-output/1", "rows": 1, "bytes": 1, "files": [{}]}', "is damaged"],
+  ['{"format": "volley-output/1", "rows": -1, "bytes": 1, "files": []}', "is damaged"],
+  ['{"format": "volley-output/2", "rows": 1, "bytes": 1, "files": []}', "does not support"],
+])("the manifest %s is refused", (text, message) => {
+  expect(() => decodeManifest(Buffer.from(text), "_SUCCESS")).toThrow(message);
 });

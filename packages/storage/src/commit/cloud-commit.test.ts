@@ -2,13 +2,14 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { CloudClient } from "../cloud/cloud-client.js";
 import { CloudStore } from "../cloud/cloud-store.js";
 import { JOB_OPEN, recordUpload, SAVE_STATE, startUpload } from "../cloud/uploads.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { findFiles } from "../listing/list-files.js";
 import { claimPath } from "./cloud-claim.js";
+import { CloudCommit } from "./cloud-commit.js";
 import { openOutput } from "./open-output.js";
 import { recoverInput } from "./recover-input.js";
 
@@ -29,7 +30,8 @@ function storeOf(objects: Objects, before: (request: string) => Promise<void> = 
     read: head,
     remove: (path: string) => void objects.delete(path),
     write(path: string, bytes: Uint8Array, condition?: { version: string | undefined }) {
-      if (condition !== undefined && condition.version !== head(path)?.version) return undefined;
+      // As in MinIO, every condition holds for a missing object.
+      if (condition !== undefined && objects.has(path) && condition.version !== head(path)?.version) return undefined;
       objects.set(path, bytes);
       return head(path)!.version;
     },
@@ -201,7 +203,8 @@ it("a planted journal removes nothing outside its target", async () => {
   const journal = { state: "committed", uploads: [], removed: ["s3://bucket/other"], manifest: "" };
   const objects: Objects = new Map([
     ["s3://bucket/other", Buffer.from("other")],
-    [`${TARGET}/${SAVE_STATE}/planted/${JOB_OPEN}`, Buffer.from(JSON.stringify(journal))],
+    [`${TARGET}/${SAVE_STATE}/planted/${JOB_OPEN}`, Buffer.from("")],
+[`${TARGET}/${SAVE_STATE}/planted/journal`, Buffer.from(JSON.stringify(journal))],
   ]);
   await expect(open(storeOf(objects), "append").begin()).rejects.toMatchObject({ code: "PATH_NOT_ALLOWED" });
   expect(objects.has("s3://bucket/other")).toBe(true);
@@ -233,4 +236,30 @@ it("a save of one file checks its input and its target again when it commits", a
   await expect(output.commit(files, async () => void objects.set(TARGET, Buffer.from("b")))).rejects.toThrow();
   await expect(output.commit(files)).rejects.toThrow("already exists");
   expect(String(objects.get(TARGET))).toBe("b");
+});
+
+it("a job that commits just before another aborts it is finished, and not undone", async () => {
+  const directory = `${TARGET}/${SAVE_STATE}/job`;
+  const plan = { uploads: [{ path: `${TARGET}/new` }], removed: [`${TARGET}/old`], manifest: "" };
+  const paths = [`${TARGET}/old`, `${TARGET}/new`, `${directory}/${JOB_OPEN}`];
+  const objects: Objects = new Map(paths.map((path) => [path, Buffer.from("")]));
+  const record = (state: string) => objects.set(`${directory}/journal`, Buffer.from(JSON.stringify({ ...plan, state })));
+  record("prepared");
+  let requests = 0;
+  const store = storeOf(objects, async () => void (++requests === 2 && record("committed")));
+  await new CloudCommit(store, TARGET, directory).settle();
+  expect([...objects.keys()]).toEqual([`${TARGET}/new`, `${TARGET}/_SUCCESS`]);
+});
+
+it.each([TARGET, `${TARGET}/day=1`])("a save does not abort the upload of a save that now owns %s", async (owned) => {
+  const objects: Objects = new Map();
+  const store = storeOf(objects);
+  const abortUpload = vi.fn();
+  const listOpenUploads = async () => [{ path: `${owned}/part-00000`, uploadId: "1" }];
+  Object.assign(store.clientOf(TARGET), { abortUpload, listOpenUploads });
+  const output = open(store, "append");
+  await output.begin();
+  objects.set(claimPath(owned), Buffer.from("other"));
+  await output.abort();
+  expect(abortUpload).not.toHaveBeenCalled();
 });

@@ -1,9 +1,12 @@
 /**
  * Publishes a save in a cloud store, which cannot change several objects at once.
  *
- * Each job has a journal, which starts empty and changes only by conditional writes. The job records its plan as
+ * Each job has a journal, which changes only by conditional writes. The job records its plan as
  * "prepared", completes its uploads, and changes the state to "committed". That one write is the commit. A later job
- * first changes an uncommitted journal to "aborted", so the two cannot both succeed.
+ * first changes a missing or uncommitted journal to "aborted", so the two cannot both succeed.
+ *
+ * A late write can bring a removed journal back, because some versions of MinIO ignore If-Match for a missing object. A
+ * journal therefore counts only if the job's marker, which is removed before it, is found after it was read or written.
  *
  * When changing this, assume that any request arrives after other saves have finished. A late deletion is harmless only
  * because no two saves use the same name, and `_SUCCESS` is never deleted because they all use that one.
@@ -34,6 +37,7 @@ interface Journal extends CommitPlan {
   readonly successVersion?: string | undefined;
 }
 
+const JOURNAL = "journal";
 const NO_PLAN: Journal = { state: "prepared", uploads: [], removed: [], manifest: "" };
 
 /** The commit of the job that writes to `directory`, which may be that of another process. */
@@ -42,6 +46,7 @@ export class CloudCommit {
   readonly #target: string;
   readonly #directory: string;
   readonly #path: string;
+  readonly #marker: string;
   /** The version of the journal that this process has last written. */
   #version: string | undefined;
   #progress: "open" | "committed" | "finished" = "open";
@@ -50,29 +55,32 @@ export class CloudCommit {
     this.#store = store;
     this.#target = target;
     this.#directory = directory;
-    this.#path = `${directory}/${JOB_OPEN}`;
+    this.#path = `${directory}/${JOURNAL}`;
+    this.#marker = `${directory}/${JOB_OPEN}`;
   }
 
   async open(): Promise<void> {
-    await this.#write(new Uint8Array(0));
+    await this.#store.write(this.#marker, new Uint8Array(0));
   }
 
   /** Whether another save has aborted this job. */
   async isFenced(): Promise<boolean> {
-    return this.#progress === "open" && (await this.#store.head(this.#path))?.version !== this.#version;
+    if (this.#progress !== "open") return false;
+    return (await this.#store.head(this.#path))?.version !== this.#version || (await this.#isSettled());
   }
 
   /** Rejects with OUTPUT_FAILED if the job has been fenced. The caller must call `settle` afterwards, in any case. */
   async commit(plan: CommitPlan): Promise<void> {
     const prepared: Journal = { ...plan, state: "prepared", successVersion: await this.#pinSuccess(plan.manifest) };
     await this.#write(encode(prepared));
+    if (await this.#isSettled()) throw leaseLost(this.#target);
     await mapBounded(plan.uploads, CLOUD_REQUESTS_MAX, (upload) =>
       completeUpload(this.#store, this.#directory, upload),
     );
     const committed: Journal = { ...prepared, state: "committed" };
     await this.#write(encode(committed));
     this.#progress = "committed";
-    await this.#finish(committed).catch((cause: Error) => {
+    const isConfirmed = await this.#confirm(committed).catch((cause: Error) => {
       throw new VolleyError(
         "OUTPUT_FAILED",
         `${cause.message}. The save to ${this.#target} is committed, so do not repeat it: the next save or read finishes it`,
@@ -80,6 +88,27 @@ export class CloudCommit {
       );
     });
     this.#progress = "finished";
+    if (isConfirmed) return;
+    throw new VolleyError(
+      "OUTPUT_FAILED",
+      `another save took over ${this.#target} while this one was committing, and has either undone it or replaced its ` +
+        "files. Check the directory's rows before you repeat this save",
+      { details: { path: this.#target } },
+    );
+  }
+
+  /** Finishes the commit. If another process has settled the job, only its files show that it was not undone. */
+  async #confirm(journal: Journal): Promise<boolean> {
+    if (!(await this.#isSettled())) {
+      await this.#finish(journal);
+      return true;
+    }
+    for (const { path } of journal.uploads) if ((await this.#store.head(path)) !== undefined) return true;
+    return false;
+  }
+
+  async #isSettled(): Promise<boolean> {
+    return (await this.#store.head(this.#marker)) === undefined;
   }
 
   /** Finishes the job if it has committed, and otherwise fences and undoes it. Then removes its directory. */
@@ -87,8 +116,8 @@ export class CloudCommit {
     const journal = this.#progress === "finished" ? undefined : await this.#decide();
     if (journal?.state === "committed") await this.#finish(journal);
     if (journal?.state === "aborted" && journal.uploads.length > 0) await this.#undo(journal);
-    // Without the journal, tasks that are still running record no further uploads.
-    await this.#store.removeObjects([this.#path]);
+    // Without the marker, tasks that are still running record no further uploads.
+    await this.#store.removeObjects([this.#marker]);
     await this.#store.remove(this.#directory);
   }
 
@@ -115,13 +144,12 @@ export class CloudCommit {
   async #decide(): Promise<Journal | undefined> {
     for (;;) {
       const stored = await this.#store.readWithVersion(this.#path);
-      if (stored === undefined) return undefined;
-      const journal = decode(stored.bytes);
+      if (await this.#isSettled()) return undefined;
+      const journal = stored === undefined ? NO_PLAN : decode(stored.bytes);
       // Anyone who can write to the target can plant a journal, and even a reader of the target settles it.
       await requireUnderRoots([...journal.removed, ...journal.uploads.map(({ path }) => path)], [this.#target]);
       if (journal.state !== "prepared") return journal;
-      const aborted: Journal = { ...journal, state: "aborted" };
-      if ((await this.#store.replace(this.#path, stored.version, encode(aborted))) !== undefined) return aborted;
+      await this.#store.replace(this.#path, stored?.version, encode({ ...journal, state: "aborted" }));
     }
   }
 
@@ -134,7 +162,7 @@ export class CloudCommit {
   async #undo({ uploads }: Journal): Promise<void> {
     // The parts go first, because a request that completes an upload may still be on its way.
     await mapBounded(uploads, CLOUD_REQUESTS_MAX, (upload) => abortUpload(this.#store, upload));
-    const parts = (await this.#store.list(this.#directory)).filter((name) => name !== JOB_OPEN);
+    const parts = (await this.#store.list(this.#directory)).filter((name) => name !== JOB_OPEN && name !== JOURNAL);
     await this.#store.removeObjects(parts.map((name) => `${this.#directory}/${name}`));
     await this.#store.removeObjects(uploads.map(({ path }) => path));
   }
@@ -144,7 +172,7 @@ export class CloudCommit {
 export async function readJournals(target: string, store: ListingStore): Promise<Journal[]> {
   const journals: Journal[] = [];
   for (const name of await store.list(`${target}/${SAVE_STATE}`)) {
-    const path = `${target}/${SAVE_STATE}/${name}/${JOB_OPEN}`;
+    const path = `${target}/${SAVE_STATE}/${name}/${JOURNAL}`;
     if (((await store.stat(path))?.size ?? 0) > 0) journals.push(decode(await store.read(path, MANIFEST_BYTES_MAX)));
   }
   return journals;
