@@ -6,7 +6,7 @@
 
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
@@ -27,6 +27,7 @@ const { values } = parseArgs({
     measure: { type: "string" },
   },
 });
+const EMPTY_COMMIT = Buffer.from('{"commitInfo":{}}\n');
 const REPEATS = 5;
 const FILES_PER_DAY = 500;
 const DELTALAKE = `import os, sys, time
@@ -47,7 +48,7 @@ async function cpuSeconds(action: () => Promise<unknown>, count = 1): Promise<nu
   return rounded((usageOfTree(process.pid).cpuSeconds - before) / count);
 }
 
-/** `commits` is a multiple of ten, so that the last commit gets a checkpoint. */
+/** Replaying so many commits would take a minute, so the checkpoint is made from ten commits with the same files. */
 async function generate(vc: VolleyContext, table: string, commits: number): Promise<void> {
   const rows = vc.parallelize([{ id: 0n, day: "0", name: "first" }], 1);
   const append = () => rows.saveAsDeltaTable(table, { mode: "append", partitionBy: "day" });
@@ -60,9 +61,15 @@ async function generate(vc: VolleyContext, table: string, commits: number): Prom
     const path = `day=${day}/part-${randomUUID()}.parquet`;
     return `${JSON.stringify({ add: { ...add, path, partitionValues: { day }, stats } })}\n`;
   };
-  for (let version = 1; version < commits; version++)
-    writeFileSync(join(table, commitName(version)), line(2 * version) + line(2 * version + 1));
+  const pathOf = (version: number, ending = "json") => join(table, commitName(version).replace(/json$/, ending));
+  const contents = Array.from({ length: commits - 1 }, (_, index) => line(2 * index + 1) + line(2 * index + 2));
+  writeFileSync(pathOf(1), contents.join(""));
+  for (let version = 2; version < 10; version++) writeFileSync(pathOf(version), EMPTY_COMMIT);
   await append();
+  for (const ending of ["json", "checkpoint.parquet"]) renameSync(pathOf(10, ending), pathOf(commits, ending));
+  for (const [index, text] of contents.entries()) writeFileSync(pathOf(index + 1), text);
+  const last = join(table, "_delta_log/_last_checkpoint");
+  writeFileSync(last, JSON.stringify({ ...JSON.parse(readFileSync(last, "utf8")), version: commits }));
 }
 
 async function measure(table: string) {
@@ -86,8 +93,7 @@ async function measureStream(vc: VolleyContext, table: string) {
   const batches = Number(values.batches);
   const files = fileSystem(vc);
   const log = files.directory(`${table}/_delta_log`);
-  const logBytes = async () =>
-    (await files.listTableFiles(log)).reduce((sum, { size }) => sum + size, 0);
+  const logBytes = async () => (await files.listTableFiles(log)).reduce((sum, { size }) => sum + size, 0);
   const lastCheckpoint = async (): Promise<{ version: number; sizeInBytes: number }> =>
     JSON.parse(new TextDecoder().decode(await log.read("_last_checkpoint")));
   const source = memorySource<object>();
@@ -105,7 +111,7 @@ async function measureStream(vc: VolleyContext, table: string) {
     const recent = await files.listAfter(log, String(before.version).padStart(20, "0"));
     const latest = Math.max(...recent.map((name) => Number.parseInt(name, 10) || 0));
     for (let version = latest + 1; version % 10 !== 0; version++)
-      await files.directory(table).create(commitName(version), Buffer.from('{"commitInfo":{}}\n'));
+      await files.directory(table).create(commitName(version), EMPTY_COMMIT);
     const seconds = await cpuSeconds(runBatch);
     after = await lastCheckpoint();
     if (after.version === before.version) continue;

@@ -194,7 +194,10 @@ it("a first save does not follow a first commit that it cannot read", async () =
   await append(model, 1);
   const metadata = actionsOf(model, 0).filter(({ metaData }) => metaData);
   const protocol = { minReaderVersion: 99, minWriterVersion: 2 };
-  for (const [actions, code] of [[metadata, "TABLE_CONFLICT"], [[{ protocol }, ...metadata], "FILE_UNSUPPORTED"]] as const) {
+  for (const [actions, code] of [
+    [metadata, "TABLE_CONFLICT"],
+    [[{ protocol }, ...metadata], "FILE_UNSUPPORTED"],
+  ] as const) {
     const path = newPath();
     beforeNextCommit(() => {
       mkdirSync(join(path, "_delta_log"), { recursive: true });

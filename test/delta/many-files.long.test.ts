@@ -11,7 +11,11 @@ const session = await SqlSession.create(vc);
 it("finds, changes and removes the files of a large checkpoint", async () => {
   const path = newPath();
   const table = DeltaTable.forPath(session, path);
-  const rowsOf = (day: string, ...ids: bigint[]) => vc.parallelize(ids.map((id) => ({ id, day })), 1);
+  const rowsOf = (day: string, ...ids: bigint[]) =>
+    vc.parallelize(
+      ids.map((id) => ({ id, day })),
+      1,
+    );
   const append = (day: string, ...ids: bigint[]) =>
     rowsOf(day, ...ids).saveAsDeltaTable(path, { mode: "append", partitionBy: "day" });
   const addOf = (version: number) => actionsOf(path, version).at(-1)!.add;

@@ -28,7 +28,16 @@ beforeAll(async () => {
     expected.push(plainRows(rows));
   };
   await table.upsert(vc.parallelize([{ id: 1n }, { id: 2n }], 1), { key: "id" });
-  await table.upsert(vc.parallelize([{ id: 2n, name: "b" }, { id: 2n, name: "a" }], 1), { key: "id", mergeSchema: true, sequenceBy: "name" });
+  await table.upsert(
+    vc.parallelize(
+      [
+        { id: 2n, name: "b" },
+        { id: 2n, name: "a" },
+      ],
+      1,
+    ),
+    { key: "id", mergeSchema: true, sequenceBy: "name" },
+  );
   expectNow({ id: 1, name: null }, { id: 2, name: "b" });
   const replacing = { mode: "overwrite", overwriteSchema: true, partitionBy: "day" } as const;
   await vc.parallelize([{ id: "x", day: "a" }], 1).saveAsDeltaTable(path, replacing);
@@ -93,7 +102,10 @@ beforeAll(async () => {
 beforeAll(async () => {
   const path = newPath();
   const table = DeltaTable.forPath(session, path);
-  await vc.range(0, 100, 1, 100).map((id) => ({ id })).saveAsDeltaTable(path);
+  await vc
+    .range(0, 100, 1, 100)
+    .map((id) => ({ id }))
+    .saveAsDeltaTable(path);
   const source = memorySource<object>();
   await using query = await readStream(vc, source).writeStream({ sink: deltaSink(path) });
   const stream = async (...values: number[]) => {

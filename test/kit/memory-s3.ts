@@ -106,7 +106,8 @@ function contentsOf({ bytes, etag, modified, metadata }: Stored, range: string |
   const [first = 0, last = bytes.length] = range?.match(/\d+/g)?.map(Number) ?? [];
   const part = bytes.subarray(first, last + 1);
   const headers = { ...metadata, etag, "last-modified": modified.toUTCString(), "content-length": part.length };
-  return [range === undefined ? 200 : 206, part, headers];
+  if (range === undefined) return [200, part, headers];
+  return [206, part, { ...headers, "content-range": `bytes ${first}-${first + part.length - 1}/${bytes.length}` }];
 }
 
 export async function startMemoryS3(): Promise<CloudServer> {

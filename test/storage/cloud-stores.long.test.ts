@@ -75,6 +75,7 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
       await server.put(`${keyOf(base)}-sibling`, "kept");
 
       expect(await store.list(base)).toEqual([names[0], "empty", "sub"]);
+      expect(await store.list(base, "b")).toEqual(["empty", "sub"]);
       const deep = await store.entries(base, { isDeep: true });
       expect(deep.map(({ name }) => name).sort()).toEqual(names);
       for (const { name, size, version, modifiedMs } of deep) {

@@ -36,8 +36,12 @@ it("deletes nothing outside a directory because a journal in that directory says
   const journal = { state: "committed", uploads: [], removed: ["s3://test/precious"], manifest: "" };
   await client.putObject({ Bucket: "test", Key: "precious", Body: "kept" });
   await client.putObject({ Bucket: "test", Key: "planted/part-00000", Body: "a\n" });
-  await client.putObject({ Bucket: "test", Key: "planted/_temporary/volley/job/open", Body: "" });
-  await client.putObject({ Bucket: "test", Key: "planted/_temporary/volley/job/journal", Body: JSON.stringify(journal) });
+  await client.putObject({ Bucket: "test", Key: "planted/_temporary/volley/job/open", Body: "open" });
+  await client.putObject({
+    Bucket: "test",
+    Key: "planted/_temporary/volley/job/journal",
+    Body: JSON.stringify(journal),
+  });
 
   const saving = vc.range(0, 1).saveAsTextFile("s3://test/planted", { mode: "overwrite" });
   await expect(saving).rejects.toThrow("s3://test/precious is outside s3://test/planted");

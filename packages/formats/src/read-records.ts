@@ -179,7 +179,7 @@ function readTable(
   let type: ValueType;
   const plan = async (planner: Planner) => {
     const { files: packed, open, columns, listing } = await readSnapshot(planner);
-const logged = unpackFiles(packed);
+    const logged = unpackFiles(packed);
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));

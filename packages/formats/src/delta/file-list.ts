@@ -51,7 +51,10 @@ export class FileList {
 }
 
 export function listOfAdds(table: string, adds: Iterable<FileAction>): FileList {
-  return new FileList(table, Array.from(adds, (add) => ({ add })));
+  return new FileList(
+    table,
+    Array.from(adds, (add) => ({ add })),
+  );
 }
 
 function unpack(block: FileBlock, indexes: readonly number[]): Action[] {

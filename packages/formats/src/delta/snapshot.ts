@@ -4,7 +4,14 @@ import type { DeltaLogOptions, RDD, VolleyContext } from "volley";
 import { type DeltaRead, fileSystem } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
-import { type DataFile, type DeletionVector, type DeltaSnapshot, type PackedFiles, type TableField, unpackFiles } from "../table/table-snapshot.js";
+import {
+  type DataFile,
+  type DeletionVector,
+  type DeltaSnapshot,
+  type PackedFiles,
+  type TableField,
+  unpackFiles,
+} from "../table/table-snapshot.js";
 import { versionAt } from "./commit-times.js";
 import { decodeZ85, relativeVectorPath } from "./deletion-vectors.js";
 import type { FileAction, VectorDescriptor } from "./log-actions.js";

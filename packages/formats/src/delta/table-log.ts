@@ -167,10 +167,7 @@ export async function readCommit({ context, path }: TableAccess, version: number
 }
 
 /** Returns the files that were added and not removed, by absolute path. */
-export function currentFiles(
-  table: string,
-  actions: Iterable<Action>,
-): Map<string, FileAction> {
+export function currentFiles(table: string, actions: Iterable<Action>): Map<string, FileAction> {
   const files = new Map<string, FileAction>();
   for (const { add, remove } of actions) {
     if (add !== undefined) files.set(resolveUri(table, add.path), add);

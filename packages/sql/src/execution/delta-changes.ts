@@ -5,7 +5,14 @@
 
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
 import type { InputListing } from "volley/extend";
-import { type DataFile, type DeltaFileLayout, type DeltaSnapshot, type DeltaTransaction, type TableField, unpackFiles } from "volley/formats";
+import {
+  type DataFile,
+  type DeltaFileLayout,
+  type DeltaSnapshot,
+  type DeltaTransaction,
+  type TableField,
+  unpackFiles,
+} from "volley/formats";
 import { withTables } from "../base/sql-text.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { snapshotTable } from "../sources/delta-table.js";

@@ -260,7 +260,10 @@ async function latestRows(action: Action, given: QueryNode, keys: readonly Table
   const isNan = isFloat(tableSqlType(sequence.type)) ? `isnan(${order})` : "FALSE";
   const nulls = queryNode(action, { given }, () => `SELECT 1 FROM given WHERE ${order} IS NULL OR ${isNan} LIMIT 1`);
   if ((await collect(action, nulls)).rows.length > 0)
-    throw new VolleyError("INVALID_DATA", `upsert: a row has no value, or NaN, for "${sequence.name}", which sequenceBy names`);
+    throw new VolleyError(
+      "INVALID_DATA",
+      `upsert: a row has no value, or NaN, for "${sequence.name}", which sequenceBy names`,
+    );
   const partition = keys.map(({ name }) => quoteName(name)).join(", ");
   const text = `SELECT DISTINCT * FROM given QUALIFY ${order} = max(${order}) OVER (PARTITION BY ${partition})`;
   const query = await BoundQuery.of(

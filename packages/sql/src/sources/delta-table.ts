@@ -29,7 +29,9 @@ export async function snapshotTable(
   const hasBinary = snapshot.columns.some(
     ({ name, type }) => isBinary(type) && snapshot.partitionColumns.includes(name),
   );
-  const files = hasBinary ? unpackFiles(snapshot.files).map((file) => withSqlPartitionValues(file, snapshot)) : snapshot.files;
+  const files = hasBinary
+    ? unpackFiles(snapshot.files).map((file) => withSqlPartitionValues(file, snapshot))
+    : snapshot.files;
   const { table, listing, requests, scanned } = await scanSnapshot({ ...snapshot, files }, action, groups);
   const read = snapshot.listing.delta!;
   // A cached DataFrame can be saved after its action has ended, so this has its own analyzer.

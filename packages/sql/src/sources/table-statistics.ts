@@ -64,7 +64,11 @@ export async function skipByStatistics(
 }
 
 /** Returns the functions that find what may pass the conditions of the scan, or undefined if statistics cannot tell. */
-export async function statisticsTest(snapshot: TableSnapshot, { bindings, conditions }: ScanRequest, { analyzer }: Action) {
+export async function statisticsTest(
+  snapshot: TableSnapshot,
+  { bindings, conditions }: ScanRequest,
+  { analyzer }: Action,
+) {
   const test = allOf(conditions.map(({ range, volatile }) => (volatile ? undefined : range)));
   if (test === undefined) return undefined;
   const columnsOf = (sql: string) =>
@@ -82,16 +86,11 @@ export async function statisticsTest(snapshot: TableSnapshot, { bindings, condit
     const column = snapshot.columns[bindings.find(({ name }) => name === alias)?.index ?? -1];
     if (column === undefined || snapshot.partitionColumns.includes(column.name)) return undefined;
     usedFields.push([column, path]);
-    return boundsOf(
-      column,
-      path,
-      { hashOf, isExact: snapshot.hasExactBounds === true },
-      (statistic, summary) => {
-const value = `statistics[${used.push(statistic)}]`;
-summaries.push(summary?.(value) ?? "NULL");
-return value;
-},
-    );
+    return boundsOf(column, path, { hashOf, isExact: snapshot.hasExactBounds === true }, (statistic, summary) => {
+      const value = `statistics[${used.push(statistic)}]`;
+      summaries.push(summary?.(value) ?? "NULL");
+      return value;
+    });
   };
   const condition = (await statisticsFilter(test, { columnsOf }))((field) => {
     const key = JSON.stringify([field.column, field.path]);

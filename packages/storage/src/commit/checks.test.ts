@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import { committedName } from "@volley/engine/runtime/output-name.js";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import type { FileStore } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";
 import { Stores } from "../stores.js";
@@ -154,28 +154,39 @@ it.each([
   ["overwrite", "", `inner/${FIRST_COMMIT}`, false],
   ["append", "file", "file", false],
   ["errorIfExists", "file", "file", true],
-] as const)("%s to table/%s is refused before its tasks run, because of %s", async (mode, name, existing, singleFile) => {
-  const table = newTarget();
-  place(join(table, existing));
-  const output = openOutput(join(table, name), mode, { ...tools, singleFile });
-  await expect(output.begin()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
-});
+] as const)(
+  "%s to table/%s is refused before its tasks run, because of %s",
+  async (mode, name, existing, singleFile) => {
+    const table = newTarget();
+    place(join(table, existing));
+    const output = openOutput(join(table, name), mode, { ...tools, singleFile });
+    await expect(output.begin()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  },
+);
 
-it.each([false, true])("an overwrite checks its files and its target again when it commits (one file: %s)", async (singleFile) => {
-  const expectRefused = async (message: RegExp, commit: (output: Output, files: PartFile[], target: string) => Promise<unknown>) => {
-    const target = newTarget();
-    const output = openOutput(target, "overwrite", { ...tools, singleFile });
-    await expect(commit(output, await begin(output), target)).rejects.toThrow(message);
-    await output.abort();
-  };
-  await expectRefused(/bytes/, (output, [file]) => output.commit([{ ...file!, bytes: 4 }]));
-  await expectRefused(/input changed/, (output, files) => output.commit(files, () => Promise.reject(new Error("input changed"))));
-  await expectRefused(/Delta|is not a file/, (output, files, target) => {
-    place(join(target, "inner", FIRST_COMMIT));
-    return output.commit(files);
-  });
-  if (singleFile) await expectRefused(/2 files/, (output, files) => output.commit([...files, ...files]));
-});
+it.each([false, true])(
+  "an overwrite checks its files and its target again when it commits (one file: %s)",
+  async (singleFile) => {
+    const expectRefused = async (
+      message: RegExp,
+      commit: (output: Output, files: PartFile[], target: string) => Promise<unknown>,
+    ) => {
+      const target = newTarget();
+      const output = openOutput(target, "overwrite", { ...tools, singleFile });
+      await expect(commit(output, await begin(output), target)).rejects.toThrow(message);
+      await output.abort();
+    };
+    await expectRefused(/bytes/, (output, [file]) => output.commit([{ ...file!, bytes: 4 }]));
+    await expectRefused(/input changed/, (output, files) =>
+      output.commit(files, () => Promise.reject(new Error("input changed"))),
+    );
+    await expectRefused(/Delta|is not a file/, (output, files, target) => {
+      place(join(target, "inner", FIRST_COMMIT));
+      return output.commit(files);
+    });
+    if (singleFile) await expectRefused(/2 files/, (output, files) => output.commit([...files, ...files]));
+  },
+);
 
 it("a save to a table refuses a truncated file, and a target in a log", async () => {
   const open = (table: string) => new TableFilesJob(table, { async begin() {}, async commit() {} }, stores);
@@ -192,4 +203,14 @@ it.each([
   ['{"format": "volley-output/2", "rows": 1, "bytes": 1, "files": []}', "does not support"],
 ])("the manifest %s is refused", (text, message) => {
   expect(() => decodeManifest(Buffer.from(text), "_SUCCESS")).toThrow(message);
+});
+
+it("no save commits to a partition that the file system stores under another name", async () => {
+  const { list } = localFileStore;
+  const spy = vi.spyOn(localFileStore, "list");
+  spy.mockImplementation(async (path) => (await list(path)).map((name) => name.replace("c=us", "c=US")));
+  onTestFinished(() => spy.mockRestore());
+  const ofTable = new TableFilesJob(newTarget(), { async begin() {}, async commit() {} }, stores);
+  for (const output of [new OutputJob(optionsOf(newTarget())), ofTable])
+    await expect(output.commit(await begin(output, "c=us/part-00000.parquet"))).rejects.toThrow("c=US and c=us");
 });

@@ -43,7 +43,11 @@ function storeOf(objects: Objects, before: (request: string) => Promise<void> = 
       return { entries: Array.from(shown, (name) => ({ name, ...head(`${directory}/${name}`) })) };
     },
     startUpload: () => crypto.randomUUID(),
-    completeUpload({ path, uploadId }: { path: string; uploadId: string }, directory: string, condition?: { version: string | undefined }) {
+    completeUpload(
+      { path, uploadId }: { path: string; uploadId: string },
+      directory: string,
+      condition?: { version: string | undefined },
+    ) {
       if (condition !== undefined && condition.version !== head(path)?.version) return false;
       const part = objects.get(`${directory}/${uploadId}`);
       return part !== undefined && Boolean(objects.set(path, part));
@@ -204,7 +208,7 @@ it("a planted journal removes nothing outside its target", async () => {
   const objects: Objects = new Map([
     ["s3://bucket/other", Buffer.from("other")],
     [`${TARGET}/${SAVE_STATE}/planted/${JOB_OPEN}`, Buffer.from("")],
-[`${TARGET}/${SAVE_STATE}/planted/journal`, Buffer.from(JSON.stringify(journal))],
+    [`${TARGET}/${SAVE_STATE}/planted/journal`, Buffer.from(JSON.stringify(journal))],
   ]);
   await expect(open(storeOf(objects), "append").begin()).rejects.toMatchObject({ code: "PATH_NOT_ALLOWED" });
   expect(objects.has("s3://bucket/other")).toBe(true);
@@ -243,7 +247,8 @@ it("a job that commits just before another aborts it is finished, and not undone
   const plan = { uploads: [{ path: `${TARGET}/new` }], removed: [`${TARGET}/old`], manifest: "" };
   const paths = [`${TARGET}/old`, `${TARGET}/new`, `${directory}/${JOB_OPEN}`];
   const objects: Objects = new Map(paths.map((path) => [path, Buffer.from("")]));
-  const record = (state: string) => objects.set(`${directory}/journal`, Buffer.from(JSON.stringify({ ...plan, state })));
+  const record = (state: string) =>
+    objects.set(`${directory}/journal`, Buffer.from(JSON.stringify({ ...plan, state })));
   record("prepared");
   let requests = 0;
   const store = storeOf(objects, async () => void (++requests === 2 && record("committed")));
