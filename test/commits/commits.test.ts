@@ -5,4 +5,4 @@ import { inCloud } from "./places.ts";
 // These requests prepare, make and publish the commit. commits.long.test.ts has every point of every operation.
 const POINTS = /^PUT .*\/(journal|_SUCCESS)\b/;
 
-testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite"], POINTS);
+testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite, then append"], POINTS);

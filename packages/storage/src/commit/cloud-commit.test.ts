@@ -268,3 +268,15 @@ it.each([TARGET, `${TARGET}/day=1`])("a save does not abort the upload of a save
   await output.abort();
   expect(abortUpload).not.toHaveBeenCalled();
 });
+
+it("a job that has been settled completes no upload", async () => {
+  const requests: string[] = [];
+  const store = storeOf(new Map(), async (request) => void requests.push(request));
+  const commitOf = () => new CloudCommit(store, TARGET, `${TARGET}/${SAVE_STATE}/job`);
+  const job = commitOf();
+  await job.open();
+  await commitOf().settle();
+  const uploads = [{ path: `${TARGET}/new`, uploadId: "1", parts: [], bytes: 1 }];
+  await expect(job.commit({ uploads, removed: [], manifest: "" })).rejects.toThrow("lost its lease");
+  expect(requests).not.toContain("completeUpload");
+});
