@@ -126,10 +126,7 @@ function packageManagerOf(project: string, { packageManager, devEngines }: Manif
 function installTypes(manager: PackageManager, cwd: string): void {
   const types = `@types/node@${Number.parseInt(process.versions.node, 10)}`;
   const verb = manager === "npm" ? "install" : "add";
-  if (
-    !existsSync(join(cwd, "node_modules/@types/node")) &&
-    !install(manager, cwd, [verb, "-D", "--silent", types])
-  )
+  if (!existsSync(join(cwd, "node_modules/@types/node")) && !install(manager, cwd, [verb, "-D", "--silent", types]))
     console.error(`volley: warn: could not install Node's types. Run: ${manager} ${verb} -D ${types}`);
 }
 
