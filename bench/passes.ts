@@ -8,7 +8,7 @@ import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { dataPath, generateData } from "./kit/data-set.ts";
 import { median } from "./kit/median.ts";
-import { EVENT, enrichedEvents } from "./workloads/everyday.ts";
+import { EVENT } from "./workloads/everyday.ts";
 
 type Name = Exclude<VolleyOptions["optimize"], boolean | undefined>["disable"][number];
 type Job = (vc: VolleyContext) => Promise<() => Promise<unknown>>;
@@ -107,11 +107,6 @@ const JOBS: Record<Name, Job> = {
         .reduceByKey((a, b) => a + b)
         .map(([key, total]) => ({ key, total }));
     return () => totals().saveAsParquetFile(join(OUTPUT, "totals"), { mode: "overwrite" });
-  },
-  broadcastSmallSide: async (vc) => {
-    for (const file of ["events.json", "users.json"] as const) await generateData(file, 1);
-    const enriched = () => enrichedEvents(vc, dataPath("events.json", 1), dataPath("users.json", 1));
-    return () => enriched().saveAsParquetFile(join(OUTPUT, "enriched"), { mode: "overwrite" });
   },
   zodCompiler: async (vc) => {
     await generateData("events.json", 1);

@@ -49,6 +49,20 @@ describe("with enough memory", () => {
     expect(advice).toEqual([]);
   });
 
+  it("names broadcastJoin for a small side that the join does not preserve", async () => {
+    const [large, small] = [pairs(100_000, String), pairs(100, String)];
+    const advice = await adviceOf(shared.vc, async () => {
+      await small.join(large).count();
+      await large.leftOuterJoin(small).count();
+      await small.leftOuterJoin(large).count();
+      await large.join(large).count();
+    });
+    expect(advice).toMatchObject([
+      { rule: "small-join-side", site: site("join"), message: containing(/100,000 rows.*left side.*broadcastJoin/) },
+      { site: site("leftOuterJoin"), message: containing(/right side.*broadcastLeftOuterJoin/) },
+    ]);
+  });
+
   it("reports groupByKey followed by a reduction, but not by other uses of the groups", async () => {
     const small = pairs(10, (n) => String(n % 2));
     const advice = await adviceOf(shared.vc, async () => {

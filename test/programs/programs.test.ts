@@ -17,7 +17,7 @@ it.each([1, 101, 201, 301])("100 random programs from seed %i agree with plain a
 it("the fixed seeds exercise every compiler pass", async () => {
   const missing = new Set<string>(OPTIMIZATION_NAMES);
   // These are choices of the block writer, the file readers and writers, and `volley/sql`, so no plan of an RDD reports them.
-  const ofFiles = ["inlineDecoding", "mergeSmallPartitions", "broadcastSmallSide", "zodCompiler"];
+  const ofFiles = ["inlineDecoding", "mergeSmallPartitions", "zodCompiler"];
   for (const name of ["stringDictionaries", "sharedSortKeys", ...ofFiles, "sqlChecks", "skewJoin"])
     missing.delete(name);
   for (let seed = 1; seed <= 400 && missing.size > 0; seed++)

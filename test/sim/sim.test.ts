@@ -27,19 +27,6 @@ it("a larger cluster", { timeout: 120_000 }, () => {
   expect(failed).toEqual([]);
 });
 
-it("a save finishes when an executor dies after the small side of its join was measured", () => {
-  const others = Object.keys(drawOptions(0, SMALL).rates).filter((kind) => kind !== "crash") as FaultKind[];
-  const saves: (string | undefined)[] = [];
-  for (let seed = 0; seed < 150; seed++) {
-    const log: string[] = [];
-    const { error, outcomes } = runSeed(drawOptions(seed, SMALL, new Set(others)), undefined, log);
-    expect(error).toBeUndefined();
-    const jobId = /dies with the small side of job (\d+)/.exec(log.join("\n"))?.[1];
-    if (jobId !== undefined) saves.push(outcomes.get(Number(jobId)));
-  }
-  expect(new Set(saves)).toEqual(new Set(["finished"]));
-});
-
 it("the same seed reproduces the same run", () => {
   const logs = [0, 1].map(() => {
     const log: string[] = [];

@@ -30,8 +30,7 @@ export interface StageWork {
 
 export interface JobWork {
   readonly jobId: number;
-  /** A job is submitted at a tick, or after the job that measures its input has ended. */
-  readonly start: { readonly tick: number } | { readonly afterJobId: number };
+  readonly submitTick: number;
   readonly stages: readonly StageWork[];
   readonly shape: JobShape;
 }
@@ -84,20 +83,7 @@ class WorkloadGenerator {
   make(): JobWork[] {
     const jobs: JobWork[] = [];
     while (this.#taskCount < this.#options.tasks) jobs.push(this.#job(jobs.length));
-    if (this.#random.nextDouble() < 0.3) jobs.push(...this.#measuredJoin(jobs.length));
     return jobs;
-  }
-
-  /**
-   * The two jobs of a save that may broadcast a side of a join. The first writes the small side's shuffle. In the second,
-   * every task reads all of that shuffle, and the large side is shuffled too only if the small side measured too large.
-   */
-  #measuredJoin(jobId: number): JobWork[] {
-    const small = this.#shuffle([]);
-    const inputs = this.#random.nextDouble() < 0.75 ? [small] : [small, this.#shuffle([])];
-    const measure = [this.#mapStage(jobId, small), { ...this.#resultStage(jobId, [small]), partitions: [0] }];
-    const save = [...inputs.map((input) => this.#mapStage(jobId + 1, input)), this.#resultStage(jobId + 1, inputs)];
-    return [this.#jobOf(jobId, measure), { ...this.#jobOf(jobId + 1, save), start: { afterJobId: jobId } }];
   }
 
   #job(jobId: number): JobWork {
@@ -112,11 +98,6 @@ class WorkloadGenerator {
     const stages = written.map((shuffle) => this.#mapStage(jobId, shuffle));
     const endsInMapStage = written.length > 0 && random.nextDouble() < 0.1;
     if (!endsInMapStage) stages.push(this.#resultStage(jobId, this.#pick(written)));
-    return this.#jobOf(jobId, stages);
-  }
-
-  #jobOf(jobId: number, stages: readonly StageWork[]): JobWork {
-    const random = this.#random;
     this.#taskCount += Math.max(
       1,
       stages.reduce((sum, stage) => sum + stage.partitions.length, 0),
@@ -131,7 +112,7 @@ class WorkloadGenerator {
       isFinal: mixSeed(this.#options.seed, jobId) % 3 === 0,
       stages: stages.map((stage) => shapeOf(stage, barriers.get(stage.stageId) === true, this.#options)),
     };
-    return { jobId, start: { tick: 1 + random.nextInt(Math.max(1, this.#options.chaosTicks - 50)) }, stages, shape };
+    return { jobId, submitTick: 1 + random.nextInt(Math.max(1, this.#options.chaosTicks - 50)), stages, shape };
   }
 
   #shuffle(earlier: readonly ShuffleWork[]): ShuffleWork {

@@ -77,7 +77,7 @@ export class World implements ProcessWorld {
       probe,
     );
     for (let index = 0; index < options.executors; index++) this.#startProcess(`e${index}`);
-    for (const job of this.#jobs) if ("tick" in job.start) this.clock.after(job.start.tick, () => this.#submit(job));
+    for (const job of this.#jobs) this.clock.after(job.submitTick, () => this.#submit(job));
   }
 
   get isDone(): boolean {
@@ -141,10 +141,8 @@ export class World implements ProcessWorld {
       case "invalidateResults":
         return this.oracle.resultsRetracted(instruction.jobId);
       case "jobFinished":
-        this.#continueAfter(instruction.jobId);
         return this.oracle.finished(instruction.jobId);
       case "jobFailed":
-        this.#continueAfter(instruction.jobId);
         return this.oracle.failed(instruction.jobId, instruction.failure, this.core.executors().length);
       case "fence":
         return this.#fence(instruction.incarnation);
@@ -345,22 +343,6 @@ export class World implements ProcessWorld {
   }
 
   // --- jobs ----------------------------------------------------------------------------------------------------------------------
-
-  /** Submits the save whose join this job has measured. An executor that has a part of the small side may die first. */
-  #continueAfter(jobId: number): void {
-    const save = this.#jobs.find(({ start }) => "afterJobId" in start && start.afterJobId === jobId);
-    if (save === undefined) return;
-    this.clock.after(1, () => {
-      const small = save.stages[0]?.shuffle;
-      assert(small !== undefined, "the first stage of a save writes the small side");
-      const holder = [...this.#processes.values()].find(({ outputs }) => outputs.has(outputKey(small.shuffleId, 0, 0)));
-      if (holder !== undefined && this.faults.occurs("crash", 1)) {
-        this.log?.push(`${this.clock.tick} ! ${holder.executorId} dies with the small side of job ${save.jobId}`);
-        this.#crash(holder, this.faults.draw("crash", 0, 1) === 0);
-      }
-      this.#submit(save);
-    });
-  }
 
   #submit(job: JobWork): void {
     for (const { shuffle } of job.stages) if (shuffle !== undefined) this.#releasable.set(shuffle.shuffleId, shuffle);

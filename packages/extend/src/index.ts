@@ -89,8 +89,6 @@ export { outsideClient } from "@volley/storage/outside-client.js";
 /** @internal */
 export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
-export { adaptToSizes } from "./adapt-to-sizes.js";
-/** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { keepableRows } from "./keepable-rows.js";
@@ -100,6 +98,8 @@ export { withLinePositions } from "./line-positions.js";
 export { loadScope } from "./load-scope.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
+/** @internal */
+export { mergeSmallPartitions } from "./merge-small-partitions.js";
 /** @internal */
 export { isOptimized } from "./optimizations.js";
 /** @internal */

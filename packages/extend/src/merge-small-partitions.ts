@@ -1,6 +1,6 @@
 /**
- * Lets one task read several adjacent partitions of a small shuffle, so that a save writes few files. See "Small results and
- * small joins" in docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
+ * Lets one task read several adjacent partitions of a small shuffle, so that a save writes few files. See "Small results"
+ * in docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
  */
 
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
@@ -37,7 +37,6 @@ interface Params {
 const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.mergeSmallPartitions",
   label: "CoalescedRDD",
-  decision: "adjacent partitions are merged if they are small",
   shape: "partition",
   countsAtRunTime: true,
   codeParams: () => undefined,
@@ -84,7 +83,7 @@ export function isStored(services: RddServices, node: RddNode): boolean {
  * Runs the map stages that `reader` needs, and returns the bytes that `exchanges` have in each partition. Returns undefined if
  * an executor has just been lost.
  */
-export async function measureShuffle(
+async function measureShuffle(
   services: RddServices,
   reader: RddNode,
   exchanges: readonly RddNode[],

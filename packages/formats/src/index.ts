@@ -4,8 +4,6 @@
  */
 
 /** @internal */
-export { adaptToSizes } from "volley/extend";
-/** @internal */
 export { tableBuilder } from "./arrow/from-rows.js";
 /** @internal */
 export { tableRows } from "./arrow/to-rows.js";

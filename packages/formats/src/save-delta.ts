@@ -2,7 +2,6 @@
 
 import type { DeltaCommit, RDD, SaveDeltaOptions } from "volley";
 import {
-  adaptToSizes,
   type Batch,
   CallSite,
   completeType,
@@ -11,6 +10,7 @@ import {
   isRecord,
   keepableRows,
   mapBatchesAsync,
+  mergeSmallPartitions,
   type Planner,
   requireStorable,
   rowTypeOf,
@@ -75,7 +75,7 @@ export async function saveDelta(
   if (batch === undefined) checkDeltaSave(method, options);
   const schema = options.schema as ZodSchema | undefined;
   const transaction = new DeltaTransaction(call, { name: "WRITE", options, batch });
-  const { rdd: rows, keep, release } = site.attribute(() => keepableRows(adaptToSizes(rdd, method), method));
+  const { rdd: rows, keep, release } = site.attribute(() => keepableRows(mergeSmallPartitions(rdd, method), method));
   const findRowType = rowTypeFinder(rows, { format: "parquet", schema }, method, keep);
   // A batch is cached, so all of its rows can be examined. A field that the first ones lack would stop the query for good.
   const allTypes = batch && !schema && mapBatchesAsync(rdd, inferFields.bind(undefined, undefined), { name: method });

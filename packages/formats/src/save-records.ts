@@ -2,7 +2,6 @@
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
 import {
-  adaptToSizes,
   completeType,
   containsKind,
   createSource,
@@ -10,6 +9,7 @@ import {
   type Field,
   keepableRows,
   mapBatchesAsync,
+  mergeSmallPartitions,
   type Planner,
   requireStorable,
   rowTypeOf,
@@ -66,7 +66,10 @@ export async function saveRecords(
   const { singleFile = false } = options;
   const settings = saveSettings(format, method, options, path);
   // Without the shuffle, the whole last stage would run in one task.
-  const { rdd, keep, release } = keepableRows(singleFile ? rows.coalesce(1, true) : adaptToSizes(rows, method), method);
+  const { rdd, keep, release } = keepableRows(
+    singleFile ? rows.coalesce(1, true) : mergeSmallPartitions(rows, method),
+    method,
+  );
   await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
     name: method,
     mode: options.mode,

@@ -20,6 +20,7 @@ import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.j
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import { cancelledError } from "../errors/job-errors.js";
 import { groupThenReduceAdvice } from "../observe/advice/code-advice.js";
+import { smallJoinSideAdvice } from "../observe/advice/join-advice.js";
 import type { Driver } from "../runtime/driver.js";
 import { CallTally } from "../runtime/services/call-tally.js";
 import type { ClassTable } from "./class-table.js";
@@ -315,7 +316,6 @@ export class JobRunner {
         });
         return ran.map((partition) => results.get(partition) ?? []);
       },
-      describe: (node, index) => capture.describe(node, index),
       putSource: (node, slices) => this.#putSource(node, sliceReader(slices), slices.length),
     };
     return tools;
@@ -389,9 +389,9 @@ export class JobRunner {
     const isPersisted = (node: RddNode) => metadata.storageLevel(node).useMemory || metadata.storageLevel(node).useDisk;
     const parentsOf = (node: RddNode) => (isExchange(node) && driver.isShuffleComplete(node.id) ? [] : node.inputs);
     for (const node of parentsFirst([root], parentsOf)) {
-      const advice = groupThenReduceAdvice(node, isPersisted);
-      if (advice !== undefined && !driver.isShuffleComplete(advice.shuffleId))
-        driver.observers.stageAdvisor.adviseAfterShuffle(advice);
+      for (const advice of [groupThenReduceAdvice(node, isPersisted), ...smallJoinSideAdvice(node)])
+        if (advice !== undefined && !driver.isShuffleComplete(advice.shuffleId))
+          driver.observers.stageAdvisor.adviseAfterShuffle(advice);
       if (node.kind !== "parallelize" || this.#sources.has(node)) continue;
       const { snapshot: fix, slice, numSlices } = node.params as ParallelizeParams;
       fix();

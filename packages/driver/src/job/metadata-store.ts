@@ -24,7 +24,6 @@ export class MetadataStore implements PlanMetadata {
   readonly #cached = new WeakMap<RddNode, NodeMetadata>();
   /** Stored separately from the counts, because `partitions` reads the prepared value to compute a count. */
   readonly #prepared = new WeakMap<RddNode, unknown>();
-  readonly #choices = new WeakMap<RddNode, RddNode>();
   readonly #inProgress = new WeakMap<RddNode, Promise<unknown>>();
   readonly #settingsOf: (node: RddNode) => RddSettings;
 
@@ -48,7 +47,7 @@ export class MetadataStore implements PlanMetadata {
   }
 
   checkpoint(node: RddNode): RddNode | undefined {
-    return this.#settingsOf(node).checkpointed?.node ?? this.#choices.get(node);
+    return this.#settingsOf(node).checkpointed?.node;
   }
 
   /** Returns the functions that recover the RDDs which `root` is computed from. */
@@ -87,7 +86,6 @@ export class MetadataStore implements PlanMetadata {
   async #prepareNode(node: RddNode, tools: PrepareTools): Promise<void> {
     const operator = operatorOf(node);
     if (operator.prepare !== undefined) this.#prepared.set(node, await this.#prepareOnce(node, tools));
-    if (operator.isChoice === true) this.#choices.set(node, this.prepared(node));
     const replacement = this.checkpoint(node);
     const numPartitions =
       replacement !== undefined

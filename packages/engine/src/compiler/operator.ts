@@ -31,10 +31,6 @@ interface OperatorBase<P> {
   lateBindings?(node: RddNode<P>, metadata: PlanMetadata): readonly unknown[];
   /** Computes the information needed to plan stages, such as file splits or range bounds. Runs once per node. */
   prepare?(node: RddNode<P>, tools: PrepareTools): Promise<unknown>;
-  /** @internal True if `prepare` resolves with a prepared node, which is then computed in place of this one. */
-  readonly isChoice?: boolean;
-  /** @internal Describes a decision of the planner that this operator stands for. `explain` shows it. */
-  readonly decision?: string;
   /** True if `partitions` depends on the result of `prepare`. */
   readonly countsAtRunTime?: boolean;
   /**

@@ -9,6 +9,6 @@ export interface PlanMetadata {
   prepared<T>(node: RddNode): T;
   /** StorageLevel.NONE when the RDD is not persisted. */
   storageLevel(node: RddNode): StorageLevel;
-  /** Returns the node that replaces a checkpointed node and reads its checkpoint files, or that a choice has selected. */
+  /** Returns the node that replaces a checkpointed node and reads its checkpoint files. */
   checkpoint(node: RddNode): RddNode | undefined;
 }

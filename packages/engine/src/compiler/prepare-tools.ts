@@ -1,6 +1,5 @@
 /** The services available to an operator's `prepare`: listing files on the driver and running jobs on its parents. */
 
-import type { ValueInfo } from "../analysis/function-info.js";
 import type { RddNode } from "../lineage/node.js";
 import type { FileSplit } from "../runtime/task-io.js";
 import type { Sink } from "./operator.js";
@@ -46,8 +45,6 @@ export interface PrepareTools {
     partitions?: readonly number[],
     purpose?: string,
   ): Promise<readonly (readonly unknown[])[]>;
-  /** Describes a binding of a node, as the action has captured it. */
-  describe(node: RddNode, index: number): ValueInfo;
   /** Registers rows held by the driver as the node's source blocks, one block per partition. */
   putSource(node: RddNode, slices: readonly (readonly unknown[])[]): void;
 }

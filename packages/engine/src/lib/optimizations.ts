@@ -13,7 +13,6 @@ export const OPTIMIZATION_NAMES = [
   "sqlChecks",
   "skewJoin",
   "mergeSmallPartitions",
-  "broadcastSmallSide",
   "zodCompiler",
 ] as const;
 

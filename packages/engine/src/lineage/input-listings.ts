@@ -25,14 +25,6 @@ export interface DeltaRead {
   wouldScan(files: readonly AddedFile[], statistics: ReadonlyMap<string, string>): Promise<boolean>;
 }
 
-interface ListedFile {
-  readonly path: string;
-  readonly version?: string | undefined;
-  /** The bytes of the whole file, or of the part of it that this entry stands for. */
-  readonly size?: number | undefined;
-  readonly length?: number | undefined;
-}
-
 /** The result of listing the input of one source. */
 export interface InputListing {
   /** As the user wrote them. */
@@ -40,7 +32,7 @@ export interface InputListing {
   /** How the subdirectories were treated, as in `ListFilesOptions`. "reject" is the rule of `textFile`. */
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   /** A file may occur more than once. */
-  readonly files: readonly ListedFile[];
+  readonly files: readonly { readonly path: string; readonly version?: string | undefined }[];
   /** The paths of the files that are read, if the source may skip some. */
   readonly scanned?: Set<string> | undefined;
   /** Set, instead of `paths` and `files`, if the log of a Delta table has named the files. */

@@ -26,5 +26,5 @@ function explainStage(stage: PlannedStage): string {
     const passes = [...new Set(users.flatMap((user) => stage.passes?.[user] ?? []))].join(", ") || "none";
     return `${users.length === 1 ? "pipeline" : "pipelines"} ${shown} (passes: ${passes}):\n${source}`;
   });
-  return [head, ...(stage.decisions ?? []), ...pipelines].join("\n");
+  return [head, ...pipelines].join("\n");
 }

@@ -107,7 +107,6 @@ function planStage(
       .map((node) => node.id),
     partitions,
     passes,
-    decisions: nodes.flatMap((node) => operatorOf(node).decision ?? []),
     allocatingSite,
     barrier: barriers.length > 0,
     task: (partition: number) => planner.task(partition),

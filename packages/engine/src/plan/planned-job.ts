@@ -31,8 +31,6 @@ export interface PlannedStage {
   readonly operators?: readonly string[] | undefined;
   /** The optimizations that changed each pipeline of `spec`, for `explain`. */
   readonly passes?: readonly (readonly string[])[] | undefined;
-  /** What the planner has chosen for this stage from measured sizes, for `explain`. */
-  readonly decisions?: readonly string[] | undefined;
   /** The call whose function constructs a typed array for each row, or an empty string for the stage's action. */
   readonly allocatingSite?: string | undefined;
   /** Maps a failed task's `details.site` to the operator and source location of the user function. */

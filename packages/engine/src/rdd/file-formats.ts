@@ -192,7 +192,6 @@ export interface Formats {
     minPartitionsFor: (totalBytes: number) => number,
     options: object,
   ): unknown;
-  adaptToSizes<R extends object>(rdd: R, method: string): R;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
   saveAsDeltaTable(rdd: object, path: string, options: SaveDeltaOptions): Promise<DeltaCommit>;
   tableBuilder(

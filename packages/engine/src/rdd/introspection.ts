@@ -3,17 +3,14 @@
 import { labelOf } from "../compiler/operator-registry.js";
 import { CallSite } from "../lib/call-site.js";
 import { checkedAt } from "../lib/call-site-errors.js";
-import { checkOptions, type OptionRule } from "../lib/check-options.js";
 import { INSPECT } from "../lib/inspect-symbol.js";
 import type { Partitioner } from "../lineage/partitioner.js";
 import { StorageLevel } from "../lineage/storage-level.js";
 import { requireActionOptions, requireInteger, throwInvalid } from "./arguments.js";
 import { type Dependency, dependenciesOf } from "./dependency.js";
 import type { RDD } from "./rdd.js";
-import { baseOf, RddBase } from "./rdd-base.js";
+import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
-
-const EXPLAINED_ACTION: OptionRule = [(value) => value === "collect" || value === "save", '"collect" or "save"'];
 
 /** A partition of an RDD. */
 export interface Partition {
@@ -121,17 +118,12 @@ export abstract class Introspection<T> extends RddBase {
   }
 
   /**
-   * Describes the stages that an action would run, with the source code of their fused functions. Not in Spark.
-   *
-   * The action is `collect` by default. A `"save"` of records adapts to the size of its shuffles, so explaining it runs the
-   * map stages that it would measure. The save then reuses their output.
+   * Describes the stages that `collect` would run, with the source code of their fused functions. Not in Spark.
    *
    * @example console.log(await counts.explain())
    */
-  async explain(options: { readonly action?: "collect" | "save" } = {}): Promise<string> {
-    checkedAt(new CallSite("explain"), () => checkOptions(options, "explain", { action: EXPLAINED_ACTION }));
-    const { node } = options.action === "save" ? baseOf(this.services.formats().adaptToSizes(this, "save")) : this;
-    return this.services.explain(node);
+  async explain(): Promise<string> {
+    return this.services.explain(this.node);
   }
 
   /**

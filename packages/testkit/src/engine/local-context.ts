@@ -307,7 +307,6 @@ export class LocalContext implements RddServices {
 
   async #prepare(root: RddNode): Promise<void> {
     const tools: PrepareTools = {
-      describe: () => ({ kind: "unknown" }),
       metadata: this.#metadata,
       prepared: (node) => this.numPartitions(node),
       listFiles: async (paths, options) => this.store.list(paths, options),

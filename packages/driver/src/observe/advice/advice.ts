@@ -13,7 +13,7 @@ export interface Advice {
 /** Advice that follows from the user's code, but needs the measured size of a shuffle. */
 export interface ShuffleAdvice {
   readonly shuffleId: number;
-  describe(rows: number, bytes: number): Advice;
+  describe(rows: number, bytes: number): Advice | undefined;
 }
 
 export type Advise = (advice: Advice) => void;

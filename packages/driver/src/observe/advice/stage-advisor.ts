@@ -130,7 +130,8 @@ export class StageAdvisor {
     const pending = stage.shuffleId === undefined ? undefined : this.#adviceByShuffle.get(stage.shuffleId);
     if (pending !== undefined) {
       this.#adviceByShuffle.delete(pending.shuffleId);
-      this.#advise({ ...pending.describe(stage.rowsWritten, stage.bytesWritten), stageId });
+      const advice = pending.describe(stage.rowsWritten, stage.bytesWritten);
+      if (advice !== undefined) this.#advise({ ...advice, stageId });
     }
     const site = this.#stageIdToAllocatingSite.get(stageId);
     this.#stageIdToAllocatingSite.delete(stageId);

@@ -56,11 +56,9 @@ interface JoinSides {
   /** Whether to keep keys that have no match on the other side. */
   readonly keepLeft: boolean;
   readonly keepRight: boolean;
-  /** Whether an inner join builds its table from the left side. */
-  readonly buildsLeft?: boolean;
 }
 
-export type JoinParams = CogroupParams & JoinSides;
+type JoinParams = CogroupParams & JoinSides;
 
 const joinOperator = defineOperator<JoinParams>({
   kind: "join",
@@ -71,17 +69,12 @@ const joinOperator = defineOperator<JoinParams>({
   emit: emitHashJoin,
 });
 
-/** Every task reads all partitions of the small side, and probes them with one partition of the other. */
+/** Every task reads the whole right side, which has one partition, and probes it with one partition of the left. */
 const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
   shape: "partition",
-  partitions: ({ inputs, params }, metadata) => metadata.numPartitions(inputs[params.buildsLeft === true ? 1 : 0]!),
-  inputs: ({ inputs, params }, partition, metadata) =>
-    inputs.map((parent, input) => {
-      if (input !== (params.buildsLeft === true ? 0 : 1)) return [{ input, partition }];
-      return Array.from({ length: metadata.numPartitions(parent) }, (_, each) => ({ input, partition: each }));
-    }),
+  inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
   emit: emitHashJoin,
 });
 
@@ -113,7 +106,7 @@ function emitProbe<P>(
  */
 function emitHashJoin<P extends JoinSides>(e: OperatorEmitter<P>, next: EmitNext): void {
   const { keepLeft, keepRight } = e.params;
-  const buildsLeft = e.params.buildsLeft === true || (keepRight && !keepLeft);
+  const buildsLeft = keepRight && !keepLeft;
   emitProbe(
     e,
     { buildInput: buildsLeft ? 0 : 1, hasValues: true, isOuter: keepLeft && keepRight },
@@ -195,14 +188,6 @@ export function broadcastJoin(make: NodeFactory, left: RddNode, small: RddNode, 
   const gathered = partitionBy(make, small, new HashPartitioner(1), { separateKeys: true });
   const params: JoinSides = { keepLeft, keepRight: false };
   return make(broadcastJoinOperator.kind, [left, gathered], params, { partitioner: left.partitioner });
-}
-
-/** Computes the rows of a `join` node from the shuffle of only one side, which must not be a side that it preserves. */
-export function broadcastShuffledSide(make: NodeFactory, join: RddNode, small: 0 | 1): RddNode {
-  const { keepLeft, keepRight } = join.params as JoinParams;
-  const sides = join.inputs.map((exchange, side) => (side === small ? exchange : exchange.inputs[0]!));
-  const params: JoinSides = { keepLeft, keepRight, buildsLeft: small === 0 };
-  return make(broadcastJoinOperator.kind, sides, params);
 }
 
 /** Keeps the left rows whose key does not appear on the right. */
