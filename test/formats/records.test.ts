@@ -168,6 +168,9 @@ describe("a JSON column of Parquet", () => {
     await query(`copy (select '[0.12345678901234567891]'::json as v) to '${path}'`);
     await vc.parquetFile(path).collect();
     await expect.poll(() => warnings.join()).toContain("more digits than a double holds");
+    await query(`copy (select '[1e400]'::json as v) to '${path}'`);
+    await vc.parquetFile(path).collect();
+    await expect.poll(() => warnings.join()).toContain("too large for a double");
   });
 
   it("stores a field that is {} in the first rows, and rejects a value that JSON would change", async () => {

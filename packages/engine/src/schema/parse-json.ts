@@ -1,3 +1,4 @@
+import { warnOnce } from "../lib/task-warnings.js";
 import { isRecord } from "./values.js";
 
 /** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */
@@ -17,11 +18,13 @@ export function parseJson(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
   if (!mayBeRounded(rounded, 0)) return rounded;
   // A reviver cannot see the digits of a number before Node 21.
-  const marked = text.replace(STRING_OR_NUMBER, (token) =>
-    LONG_INTEGER.test(token) && !Number.isSafeInteger(Number(token))
-      ? JSON.stringify({ [BIGINT_MARKER]: token })
-      : token,
-  );
+  const marked = text.replace(STRING_OR_NUMBER, (token) => {
+    const number = Number(token);
+    if (LONG_INTEGER.test(token) && !Number.isSafeInteger(number)) return JSON.stringify({ [BIGINT_MARKER]: token });
+    if (Math.abs(number) === Number.POSITIVE_INFINITY)
+      warnOnce("JSON input has a number that is too large for a double, so it was read as Infinity");
+    return token;
+  });
   if (marked === text) return rounded;
   return JSON.parse(marked, (_, value: unknown) =>
     isRecord(value) && BIGINT_MARKER in value ? BigInt(value[BIGINT_MARKER] as string) : value,

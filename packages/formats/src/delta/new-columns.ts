@@ -105,8 +105,9 @@ export function createTable(
   partitionBy: readonly string[],
 ): TableDefinition {
   const invalid = (problem: string) => new VolleyError("INVALID_ARGUMENT", `${method}: ${problem}`);
+  const advice = method === "upsert" ? "Create it with a save that has a schema" : "Pass a schema";
   if (fields.length === 0)
-    throw new VolleyError("INVALID_DATA", `${method}: no row has fields from which to create ${path}. Pass a schema`);
+    throw new VolleyError("INVALID_DATA", `${method}: no row has fields from which to create ${path}. ${advice}`);
   const schema: StructJson = { type: "struct", fields: fieldsJson(method, fields) };
   const partitionColumns = partitionBy.map((name) => {
     const field = fields.find((each) => isSameName(each.name, name));
