@@ -103,6 +103,16 @@ function deltaRestore(): Operation {
   return { ...operation, prepare, retry: operation.next! };
 }
 
+/** An earlier overwrite has left files to delete. */
+function deltaVacuum(): Operation {
+  const vacuum = delta((writer, target) => tableOf(writer, target).vacuum({ retainHours: 0, force: true }), unchanged);
+  async function prepare(writer: Writer, target: string) {
+    for (const mode of ["append", "overwrite"] as const) await saveDelta(mode)(writer, target);
+    return writer.rows;
+  }
+  return { ...vacuum, prepare, retry: deltaOverwrite };
+}
+
 /** Every commit writes a checkpoint and removes the log. */
 function deltaLogCleanup(): Operation {
   const append = delta(saveDelta("append"), MODELS.append);
@@ -173,5 +183,5 @@ export const OPERATIONS = {
     (before, { rows }) => before.filter(({ day }) => day !== rows.at(-1)!.day),
   ),
   "Delta optimize": delta((writer, target) => tableOf(writer, target).optimize(), unchanged),
-  "Delta vacuum": { ...delta((writer, target) => tableOf(writer, target).vacuum(), unchanged), retry: deltaOverwrite },
+  "Delta vacuum": deltaVacuum(),
 } satisfies Record<string, Operation>;
