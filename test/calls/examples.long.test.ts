@@ -6,6 +6,16 @@ import { VolleyContext } from "volley";
 import { INSTALL_TIMEOUT_MS, installOnce } from "../kit/install.ts";
 import { temporaryDirectory } from "./counting-server.ts";
 
+/**
+ * Installs the library with the model in its cache, so that the example needs no network. The install script of
+ * onnxruntime-node would download libraries for GPUs.
+ */
+const INSTALL_MODEL = `mkdir "$DIR"; cd "$DIR"; echo "{}" > package.json
+  npm install --silent --ignore-scripts @huggingface/transformers@3
+  for file in config.json tokenizer.json tokenizer_config.json onnx/model_quantized.onnx; do
+    curl -fsSL --create-dirs -o "node_modules/@huggingface/transformers/.cache/$1/$file" "https://huggingface.co/$1/resolve/main/$file"
+  done`;
+
 async function run(name: string, args: string[] = [], env = {}): Promise<string> {
   const script = resolve(import.meta.dirname, `../../examples/${name}.ts`);
   const options = { env: { ...process.env, ...env } };
@@ -19,9 +29,7 @@ it("the second run of the HTTP example has the same result and makes no call", {
 });
 
 it("the embeddings example saves unit vectors that reflect meaning", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-  // The install script of onnxruntime-node would download libraries for GPUs.
-  const script = 'mkdir "$DIR"; cd "$DIR"; echo "{}" > package.json; npm install --silent --ignore-scripts "$@"';
-  const tools = installOnce("transformers-3", script, "@huggingface/transformers@3");
+  const tools = installOnce("transformers-3-minilm", INSTALL_MODEL, "Xenova/all-MiniLM-L6-v2");
   const TRANSFORMERS_MODULE = join(tools, "node_modules/@huggingface/transformers/dist/transformers.node.mjs");
   const directory = temporaryDirectory();
   const output = await run("embeddings", [directory, "40"], { TRANSFORMERS_MODULE });
