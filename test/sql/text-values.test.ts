@@ -194,6 +194,11 @@ it("reads the elements of a JSON array that is longer than the sample and than a
     session.read.json(path, { schema: { id: "int" } }),
   ])
     expect((await errorOf(without.count())).message).toContain("multiLine: true");
+  // Any task may be the first to fail.
+  const split = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 1 << 20 });
+  const parts = [vc.jsonFile(path, { minPartitions: 4 }), await split.read.json(path, { schema: { id: "int" } }).rdd()];
+  for (const rdd of parts)
+    expect((await errorOf(vc.runJob(rdd, (part) => [...part].length, [1]))).message).toContain("multiLine: true");
   const cut = fileWith("cut.json", '[{"id":1},{"id":2}');
   for (const incomplete of [vc.jsonFile(cut, { ...options, badRecords: "skip" }), session.read.json(cut, options)])
     expect((await errorOf(incomplete.count())).message).toContain("ends inside a JSON value");

@@ -33,7 +33,7 @@ const checked = new Set<string>();
  */
 export function checkPeerVersion(name: string, feature: string, from: string): void {
   const [oldest, newestMajor] = SUPPORTED[name] ?? [];
-  if (oldest === undefined || newestMajor === undefined || checked.has(name)) return;
+  if (oldest === undefined || newestMajor === undefined || checked.has(`${name} ${from}`)) return;
   // Many packages do not export their manifest.
   const manifest = (createRequire(from).resolve.paths(name) ?? [])
     .map((directory) => `${directory}/${name}/package.json`)
@@ -47,7 +47,7 @@ export function checkPeerVersion(name: string, feature: string, from: string): v
       "PACKAGE_UNAVAILABLE",
       `${feature} needs ${name} ${oldest} or later, but version ${version} is installed. Update it with: ${install(Number.parseInt(oldest, 10))}`,
     );
-  checked.add(name);
+  checked.add(`${name} ${from}`);
   if (Number.parseInt(version, 10) <= newestMajor) return;
   const warning = `${feature} has not been tested with ${name} ${version}. If it fails, run: ${install(newestMajor)}`;
   if (isMainThread) process.emitWarning(warning, "VolleyWarning");

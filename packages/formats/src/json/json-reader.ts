@@ -79,7 +79,13 @@ export const jsonReader: FormatReader<JsonSettings> = {
           context.badRecords.report(position, row, () => line);
           continue;
         }
-        if (row instanceof Rejection) context.badRecords.report(window.positionOf(start), row, () => line);
+        if (row instanceof Rejection)
+          context.badRecords.report(
+            window.positionOf(start),
+            row,
+            () => line,
+            () => fragmentHint(line),
+          );
         else yield row;
       }
     } finally {
@@ -155,6 +161,11 @@ function lineParser({ usedFields, type, schema }: ReadContext): (line: string) =
   if (usedFields === undefined || schema !== undefined) return parseJson;
   const parser = new PrunedLineParser(type?.kind === "struct" ? type.fields.map(({ name }) => name) : usedFields);
   return (line) => parser.parse(line);
+}
+
+/** The task of a later part of a file may fail first, and it has not seen that the file begins with an array. */
+function fragmentHint(line: string): string {
+  return /^[\s\]}]|[,[{]$/.test(line) ? `. ${MULTI_LINE_ADVICE}.` : "";
 }
 
 function parseLine(line: string, parse: (line: string) => unknown): unknown {

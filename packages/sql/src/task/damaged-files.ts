@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { nullValueHint, separatorHint } from "volley/extend";
+import { MULTI_LINE_ADVICE } from "volley/formats";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
@@ -60,6 +61,8 @@ export function damagedFileError(error: unknown, { part }: StagedFile, staged: r
   const [, line = ""] = /Original Line: (.*)/.exec(parseError(error).text) ?? [];
   const [, sep = ","] = /delimiter = (.+?) \(Set By User/.exec(parseError(error).text) ?? [];
   const origin = part.start > 0 && /\bline\b/i.test(detail) ? ` (lines are counted from byte ${part.start})` : "";
+  // The task of a later part may fail first, and it has not seen that the file begins with an array.
+  if (part.start > 0 && /Malformed JSON|Expected OBJECT/.test(detail)) detail += ` ${MULTI_LINE_ADVICE}`;
   return new VolleyError(
     "FILE_DAMAGED",
     `cannot read ${part.file.path}${origin}: ${detail}${nullValueHint(detail)}${separatorHint(line, sep)}`,
