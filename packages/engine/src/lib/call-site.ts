@@ -99,6 +99,7 @@ export const optionsToCallSite = new WeakMap<object, CallSite>();
 /** The locations of the calls that have used `checkOwnKeyTypes`. */
 export const placesThatCheckKeyTypes = new WeakSet<SourceLocation>();
 
+/** The name of a method and the place in the user's code that called it, which errors and plans show. */
 export class CallSite {
   /** The call site whose `attribute` method is running. */
   static #enclosing: CallSite | undefined;

@@ -30,11 +30,11 @@ export interface AcceptorState<Value> {
  * The acceptor of single-decree Paxos (Lamport, "Paxos Made Simple", section 2.2). The caller must persist `state`
  * before it sends a reply, and pass it to the constructor after a restart.
  *
+ * @experimental
  * @example
  * const acceptor = new Acceptor<string>("a");
  * acceptor.prepare({ round: 2, proposerId: "p" }); // a promise
  * acceptor.accept({ id: { round: 1, proposerId: "q" }, value: "late" }); // undefined
- * @experimental
  */
 export class Acceptor<Value> {
   readonly #id: string;

@@ -6,13 +6,13 @@ import type { Proposal } from "./proposal.js";
  * The learner of single-decree Paxos (Lamport, "Paxos Made Simple", section 2.3). A value is chosen when a majority has
  * accepted one and the same proposal. A majority for the same value under different ids is not enough.
  *
+ * @experimental
  * @example
  * const learner = new Learner<string>(3);
  * const proposal = { id: { round: 1, proposerId: "p" }, value: "blue" };
  * learner.receive({ acceptorId: "a", proposal });
  * learner.receive({ acceptorId: "b", proposal });
  * learner.chosen?.value; // "blue"
- * @experimental
  */
 export class Learner<Value> {
   readonly #majority: number;

@@ -42,6 +42,7 @@ type State =
  * acceptor, which follows the rules of `Acceptor` with one promise for all slots; `PaxosLeader` drives phase 2.
  * Membership is fixed. Most programs should use `startReplica`, which adds storage and networking.
  *
+ * @experimental
  * @example
  * const node = new MultiPaxosNode({ id: "a", membership: membershipOf(["a"]), random: Math.random });
  * for (let ready = node.ready(); ready !== undefined; ready = node.ready()) {
@@ -49,7 +50,6 @@ type State =
  *   node.advance();
  * }
  * node.status.role; // "leader"
- * @experimental
  */
 export class MultiPaxosNode implements ConsensusNode<PaxosMessage, PaxosRecord, Snapshot> {
   readonly #id: NodeId;

@@ -6,13 +6,13 @@ import { compareIds, type Proposal, type ProposalId } from "./proposal.js";
 /**
  * The proposer of single-decree Paxos (Lamport, "Paxos Made Simple", section 2.2).
  *
+ * @experimental
  * @example
  * const acceptors = ["a", "b", "c"].map((id) => new Acceptor<string>(id));
  * const proposer = new Proposer("p", acceptors.length, "blue");
  * const id = proposer.prepare(1);
  * proposer.receive(acceptors[0]!.prepare(id)!); // undefined
  * proposer.receive(acceptors[1]!.prepare(id)!); // { id: { round: 1, proposerId: "p" }, value: "blue" }
- * @experimental
  */
 export class Proposer<Value> {
   readonly #proposerId: string;

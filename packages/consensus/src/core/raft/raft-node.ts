@@ -36,6 +36,7 @@ type State =
  * `RaftLeader` implements the leader's side. Section numbers refer to Diego Ongaro's dissertation, "Consensus:
  * Bridging Theory and Practice" (2014). Most programs should use `startReplica`, which adds storage and networking.
  *
+ * @experimental
  * @example
  * const node = new RaftNode({ id: "a", membership: membershipOf(["a"]), random: Math.random });
  * for (let ready = node.ready(); ready !== undefined; ready = node.ready()) {
@@ -43,7 +44,6 @@ type State =
  *   node.advance();
  * }
  * node.status.role; // "leader"
- * @experimental
  */
 export class RaftNode implements ConsensusNode<RaftMessage, RaftRecord, RaftSnapshot> {
   readonly #id: NodeId;
