@@ -31,5 +31,10 @@ export async function startApiServer() {
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { url, requests, stop: () => server.close().closeAllConnections() };
+  return {
+    url,
+    requests,
+    closeIdle: () => server.closeIdleConnections(),
+    stop: () => server.close().closeAllConnections(),
+  };
 }

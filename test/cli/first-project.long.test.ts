@@ -74,6 +74,35 @@ it("labels a CSV file with openai under tsx, and pays once although a debugger h
   expect(requests).toHaveLength(2);
 });
 
+it.each([
+  ["fetch", "(await fetch(url)).text()"],
+  ["node:http", "text((await once(http.get(url), 'response'))[0])"],
+])("a call with %s succeeds although the server closes idle connections during a pause", async (_, call) => {
+  const { url, closeIdle, stop } = await startApiServer();
+  onTestFinished(stop);
+  const cwd = project({
+    "main.mjs": `import { once } from "node:events";
+      import http from "node:http";
+      import { text } from "node:stream/consumers";
+      import { VolleyContext } from "volley";
+      const vc = await VolleyContext.create({ master: "local[1]" });
+      const urls = vc.parallelize([..."abcd"].map((letter) => "${url}/echo/" + letter), 1);
+      const texts = await urls.mapAsync(async (url) => {
+        // The previous call's connection becomes idle in the next turn of the event loop.
+        await new Promise(setImmediate);
+        debugger;
+        return ${call};
+      }, { concurrency: 1, maxCalls: 4 }).collect();
+      console.log(texts.join(""));
+      await vc.stop();`,
+  });
+  const run = startVolley(["run", "--inspect-brk", "--inspect-port", "0", "main.mjs"], { cwd });
+  onTestFinished(() => void run.child.kill());
+  await debug(run, undefined, async () => closeIdle());
+  const { stdout, stderr } = await run.ended;
+  expect(stdout, stderr).toBe("abcd\n");
+});
+
 it("volley run --watch runs the script again when a module changes", async () => {
   const cwd = project({
     "word.ts": 'export const word: string = "first";',

@@ -36,3 +36,17 @@ export function afterRunningFor(milliseconds: number, expire: () => void): () =>
   }, TICK_MS);
   return () => clearInterval(timer);
 }
+
+/**
+ * Gives each request of `fetch`, undici and Node's default agents its own connection. A paused thread does not notice
+ * that a server has closed an idle connection, so the first call after a breakpoint would fail.
+ */
+export function disableKeepAlive(): void {
+  // An import would also load these modules when nothing is debugged.
+  process.getBuiltinModule("node:http").globalAgent.maxFreeSockets = 0;
+  process.getBuiltinModule("node:https").globalAgent.maxFreeSockets = 0;
+  process.getBuiltinModule("node:diagnostics_channel").subscribe("undici:request:create", (message) => {
+    const { request } = message as { request: { upgrade: unknown; addHeader(name: string, value: string): void } };
+    if (!request.upgrade) request.addHeader("connection", "close");
+  });
+}

@@ -2,8 +2,10 @@
 
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
 import { enableLibraries } from "@volley/extend/task/load-library.js";
+import { disableKeepAlive, isDebugged } from "../shared/debugging.js";
 import { startSlot } from "./slot.js";
 
+if (isDebugged()) disableKeepAlive();
 enableLibraries();
 const programs = new ProgramCache();
 startSlot((spec, envelope, host) => createStageRunner(spec, envelope, host, programs));
