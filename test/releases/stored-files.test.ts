@@ -12,6 +12,7 @@ import { VERSION } from "../../scripts/workspace.mjs";
 import { signIn, startHistory } from "../kit/history-server.ts";
 import { temporaryDirectory } from "../kit/marker-files.ts";
 import { restoreFiles } from "../kit/recorded-files.ts";
+import { runVolley } from "../kit/volley-command.ts";
 import { APP_NAME, countRows, KEYS, labelKeys, openMaster, SECRET } from "./programs.ts";
 
 const RECORDINGS = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".json.gz"));
@@ -90,7 +91,12 @@ describe("a newer format is named in the error", () => {
   });
 
   it("of an event log", async () => {
-    expect((await reportOf(changed("logs/*", raiseVersion))).includes("Open it with the newer release")).toBe(true);
+    const cwd = changed("logs/*", raiseVersion);
+    expect(await runVolley(["report", "logs"], { cwd })).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("newer"),
+    });
+    expect((await reportOf(cwd)).includes("Open it with the newer release")).toBe(true);
   });
 
   it("of a master's directory", async () => {

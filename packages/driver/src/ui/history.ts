@@ -6,6 +6,7 @@
 import { statSync } from "node:fs";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { EVENT_LOG_VERSION } from "../observe/event-log-version.js";
 import type { HistoryOptions, UiServer } from "./server.js";
 
 /**
@@ -28,7 +29,8 @@ export async function serveHistory(directory: string, options: HistoryOptions): 
 
 /**
  * Writes the report of an event log, or of the newest log if `source` is a directory. Returns the notices about the log.
- * Rejects with INVALID_ARGUMENT if there is no log or the report cannot be written.
+ * Rejects with INVALID_ARGUMENT if there is no log or the report cannot be written, and with FILE_UNSUPPORTED after
+ * writing it if the log has a newer format.
  */
 export async function reportOfLog(source: string, output: string): Promise<readonly string[]> {
   const [{ LogDirectory, readApplication }, { writeReport }, { partsOfLog }] = await Promise.all([
@@ -42,7 +44,13 @@ export async function reportOfLog(source: string, output: string): Promise<reado
     const view = await (isDirectory ? readNewest() : readApplication(await partsOfLog(source)));
     if (view === undefined) throw new VolleyError("INVALID_ARGUMENT", `${source} contains no event log (*.jsonl)`);
     await writeReport(view, output);
-    return view.overview().notices;
+    const { application, notices } = view.overview();
+    if (application !== undefined && application.version > EVENT_LOG_VERSION) {
+      const problem = `the event log has format version ${application.version}, but this release of Volley reads version ${EVENT_LOG_VERSION}`;
+      const advice = `${output} may be incomplete or wrong. Use the newer release that wrote the log`;
+      throw new VolleyError("FILE_UNSUPPORTED", `${problem}, so ${advice}`);
+    }
+    return notices;
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).syscall === undefined) throw cause;
     throw new VolleyError("INVALID_ARGUMENT", `cannot create the report: ${(cause as Error).message}`, { cause });
