@@ -25,7 +25,7 @@ async function measureVolley(path: string): Promise<Record<string, number>> {
   const vc = await VolleyContext.create({ master: "local[2]", progress: false });
   const graph = Graph.edgeListFile(vc, path, { numPartitions: 4 }).cache();
   await graph.numVertices();
-  const pageRank = await warmCpuSeconds(async () => (await graph.staticPageRank(10)).vertices.count(), 1);
+  const pageRank = await warmCpuSeconds(async () => (await graph.staticPageRank(10)).vertices.count());
   const components = await warmCpuSeconds(async () => {
     const labels = await graph
       .mapVertices((id) => id)
@@ -39,7 +39,7 @@ async function measureVolley(path: string): Promise<Record<string, number>> {
         mergeMsg: (a, b) => Math.min(a, b),
       });
     return labels.vertices.count();
-  }, 1);
+  });
   await vc.stop();
   return { pageRank, components };
 }

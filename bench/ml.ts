@@ -2,7 +2,7 @@
  * npm run bench ml -- [--rows=500000] [--only=logisticRegression,kMeans]
  *
  * Measures the CPU time of a whole `fit` in all processes, next to Spark on the same cached rows of 20 features. Both
- * engines have two slots, and each fit is measured after a first one that warms the engine up. Needs Python and Java 17.
+ * engines have two slots, and each figure is the median of three fits after a warm-up. Needs Python and Java 17.
  */
 
 import { spawn } from "node:child_process";
@@ -14,7 +14,7 @@ import { parseArgs } from "node:util";
 import { type RDD, VolleyContext } from "volley";
 import * as ml from "volley/ml";
 import { installPython } from "../test/kit/install.ts";
-import { usageOfTree } from "./kit/process-tree.ts";
+import { warmCpuSeconds } from "./kit/cpu-seconds.ts";
 
 const { values } = parseArgs({ options: { rows: { type: "string", default: "500000" }, only: { type: "string" } } });
 const ROWS = Number(values.rows);
@@ -45,14 +45,6 @@ function rating(row: number): object {
   return { user, item, rating: ((user % 5) * (item % 3)) / 2 + uniform(row, 2) };
 }
 
-/** Returns the CPU seconds that a process and its descendants use in the second call of `train`. */
-async function warmSeconds(pid: number, train: () => Promise<unknown>): Promise<number> {
-  await train();
-  const before = usageOfTree(pid).cpuSeconds;
-  await train();
-  return usageOfTree(pid).cpuSeconds - before;
-}
-
 async function measureVolley(): Promise<number[]> {
   const vc = await VolleyContext.create({ master: "local[2]", progress: false });
   const indices = vc.range(0, ROWS, 1, PARTITIONS);
@@ -60,7 +52,7 @@ async function measureVolley(): Promise<number[]> {
   const stages = ml as unknown as Record<string, (params: object) => { fit(rows: RDD<object>): Promise<unknown> }>;
   const seconds: number[] = [];
   for (const [name, params] of STAGES)
-    seconds.push(await warmSeconds(process.pid, () => stages[name]!(params).fit(name === "als" ? ratings : points)));
+    seconds.push(await warmCpuSeconds(() => stages[name]!(params).fit(name === "als" ? ratings : points)));
   await vc.stop();
   return seconds;
 }
@@ -78,7 +70,7 @@ async function measureSpark(): Promise<number[]> {
       spark.stdin.write(`${JSON.stringify(stage)}\n`);
       if ((await replies.next()).value !== "fitted") throw new Error(`Spark failed to fit ${stage[0]}`);
     };
-    seconds.push(await warmSeconds(spark.pid!, train));
+    seconds.push(await warmCpuSeconds(train, 3, spark.pid));
   }
   spark.stdin.end();
   await once(spark, "exit");

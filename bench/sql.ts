@@ -1,8 +1,9 @@
 /**
- * npm run bench sql -- [--scale=1] [--spark] [--shuffle]
+ * npm run bench sql -- [--scale=1] [--spark] [--shuffle] [--runs=3]
  *
  * Measures the CPU time, in all processes, of the 22 TPC-H queries over Parquet files: as one DuckDB query on
- * `local[2]`, distributed on `local-cluster[2,1,2048]`, in DuckDB alone with two threads, and with `--spark` in the second pass of Spark's `local[2]`. `--shuffle` turns broadcast
+ * `local[2]`, distributed on `local-cluster[2,1,2048]`, in DuckDB alone with two threads, and with `--spark` in Spark's
+ * `local[2]`, after a pass that warms it up. Each figure is the median of `--runs` passes. `--shuffle` turns broadcast
  * joins off. Needs Python, and Java 17 for Spark.
  */
 
@@ -19,16 +20,22 @@ import { SqlSession } from "volley/sql";
 import { installPython } from "../test/kit/install.ts";
 import { openDuckDb } from "../test/sql/oracle.ts";
 import { generateTpch, TPCH_QUERIES, TPCH_TABLES } from "../test/sql/tpch.ts";
+import { median } from "./kit/median.ts";
 import { usageOfTree } from "./kit/process-tree.ts";
 
 const { values } = parseArgs({
-  options: { scale: { type: "string", default: "1" }, spark: { type: "boolean" }, shuffle: { type: "boolean" } },
+  options: {
+    scale: { type: "string", default: "1" },
+    runs: { type: "string", default: "3" },
+    spark: { type: "boolean" },
+    shuffle: { type: "boolean" },
+  },
 });
 const directory = mkdtempSync(join(tmpdir(), "volley-tpch-"));
 const pathOf = (table: string) => join(directory, `${table}.parquet`);
 
 /** Returns the CPU seconds that a process and its descendants use for each query. */
-async function measure(pid: number, run: (sql: string) => Promise<unknown>): Promise<number[]> {
+async function measurePass(pid: number, run: (sql: string) => Promise<unknown>): Promise<number[]> {
   const seconds: number[] = [];
   for (const sql of TPCH_QUERIES) {
     const before = usageOfTree(pid).cpuSeconds;
@@ -36,6 +43,12 @@ async function measure(pid: number, run: (sql: string) => Promise<unknown>): Pro
     seconds.push(usageOfTree(pid).cpuSeconds - before);
   }
   return seconds;
+}
+
+async function measure(pid: number, run: (sql: string) => Promise<unknown>): Promise<number[]> {
+  const passes: number[][] = [];
+  while (passes.length < Number(values.runs)) passes.push(await measurePass(pid, run));
+  return TPCH_QUERIES.map((_, index) => median(passes.map((seconds) => seconds[index]!)));
 }
 
 async function measureDuckDb(): Promise<number[]> {
@@ -62,7 +75,7 @@ async function measureSpark(): Promise<number[]> {
     spark.stdin.write(`${JSON.stringify(sql)}\n`);
     if ((await replies.next()).value !== "done") throw new Error(`Spark failed to run ${sql}`);
   };
-  await measure(spark.pid as number, run);
+  await measurePass(spark.pid as number, run);
   const seconds = await measure(spark.pid as number, run);
   spark.stdin.end();
   await once(spark, "exit");

@@ -39,8 +39,6 @@ export interface Workload {
   readonly dataSets?: readonly DataSet[];
   /** The memory limit for Volley's executors and Spark's heap, in MiB. It does not apply to Node's heap. */
   readonly memoryMiB?: number;
-  /** Limits `--repeat` for a workload that runs long enough to be warm in its second run. */
-  readonly repeatMax?: number;
   /** Plain JavaScript scripts. If set, the whole process is timed from start to exit, and no parts are timed. */
   readonly process?: { readonly volley: string; readonly node: string };
   volley(bench: VolleyBench): Promise<Answer>;

@@ -11,14 +11,15 @@ import scala.reflect.ClassTag;
 public class GraphXBench {
   static void measure(String name, Runnable job) {
     var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-    double[] seconds = new double[2];
+    double[] seconds = new double[4];
     for (int run = 0; run < seconds.length; run++) {
       long before = system.getProcessCpuTime();
       job.run();
       seconds[run] = (system.getProcessCpuTime() - before) / 1e9;
     }
-    // The first run warms up.
-    System.out.println(name + " " + seconds[1]);
+    // The first run warms up, and the median of the others counts.
+    java.util.Arrays.sort(seconds, 1, seconds.length);
+    System.out.println(name + " " + seconds[2]);
   }
 
   public static void main(String[] args) {

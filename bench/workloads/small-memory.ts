@@ -8,7 +8,6 @@ export const smallMemory: Workload = {
   title: "W14 groupByKey then sortBy of 7 M rows under 512 MiB",
   goal: 0.7,
   memoryMiB: 512,
-  repeatMax: 2,
   async volley({ vc, scale }) {
     const [rows, keyCount] = [sized(7_000_000, scale), sized(700_000, scale)];
     const ends = await vc
