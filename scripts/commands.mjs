@@ -75,6 +75,9 @@ export const COMMANDS = {
     routes: command("typed rows through RDDs, DataFrames and streams", "vitest run test/schema/routes", {
       ROUTES_SEEDS: "1-500",
     }),
+    commits: command("writers that are paused or killed before each request", "vitest run test/commits/commits.long", {
+      COMMITS: "all",
+    }),
     tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),
     "streaming-model": command("random streaming programs compared with arrays", "vitest run test/streaming/model", {
       STREAMING_SEEDS: "1-2000",

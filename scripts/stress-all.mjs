@@ -24,6 +24,7 @@ const QUICK = {
   "consensus-histories": "--runs=1 --seconds=5",
   coverage: "--source=packages/mapreduce/src test/mapreduce/jobs",
   sql: "SQL_SEEDS=1-40",
+  commits: "--testNamePattern=s3.overwrite:",
   routes: "ROUTES_SEEDS=1-40",
   "streaming-model": "STREAMING_SEEDS=1-40",
   "streaming-kills": "STREAMING_KILLS=6",

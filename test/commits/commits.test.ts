@@ -2,7 +2,7 @@ import { startMemoryS3 } from "../kit/memory-s3.ts";
 import { testCommits } from "./interrupt.ts";
 import { inCloud } from "./places.ts";
 
-// These requests prepare, make and publish the commit. commits.long.test.ts has every point of every operation.
+// These requests prepare, make and publish the commit. `npm run stress commits` has every point of every operation.
 const POINTS = /^PUT .*\/(journal|_SUCCESS)\b/;
 
 testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite, then append"], POINTS);
