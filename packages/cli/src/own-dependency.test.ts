@@ -24,3 +24,15 @@ it.each([
   if (manifest !== undefined) writeFileSync(join(root, "cache/npx/package.json"), JSON.stringify(manifest));
   expect(ownDependency(ownPackage, join(root, "app"))).toBe(expected);
 });
+
+it.each([
+  ["volley", { volley: "npm:@a/b@^1.0.0" }, "npm:@a/b@^1.0.0"],
+  [".pnpm/@a+b@1.0.0/node_modules/@a/b", { volley: "npm:@a/b@^1.0.0" }, "npm:@a/b@^1.0.0"],
+  ["@a/b", { "@a/b": "^1.0.0" }, "npm:@a/b@^1.0.0"],
+  ["b", { b: "^1.0.0" }, "npm:b@^1.0.0"],
+])("a package of another name in node_modules/%s gets the alias volley", (path, dependencies, expected) => {
+  const root = mkdtempSync(join(tmpdir(), "volley-init-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  writeFileSync(join(root, "package.json"), JSON.stringify({ dependencies }));
+  expect(ownDependency(join(root, "node_modules", path), join(root, "app"))).toBe(expected);
+});

@@ -1,7 +1,7 @@
 /** Finds the dependency specifier with which a new project installs the same Volley as the running command. */
 
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 
 /**
  * Returns the tarball, version range or URL that `ownPackage` was installed from. If that is unknown, as in a clone or
@@ -10,19 +10,23 @@ import { basename, dirname, join, relative, resolve } from "node:path";
  */
 export function ownDependency(ownPackage: string, project: string): string {
   const fileSpecifier = (path: string) => `file:${relative(project, path).replaceAll("\\", "/")}`;
+  const [, parent, name] = /^(.*\/)node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(ownPackage.replaceAll("\\", "/")) ?? [];
+  if (parent === undefined || name === undefined) return fileSpecifier(ownPackage);
   // pnpm keeps each package in a directory of its own under node_modules/.pnpm.
-  const installer = dirname(dirname(ownPackage)).replace(/[\\/]node_modules[\\/]\.pnpm[\\/].*/, "");
+  const installer = parent.replace(/\/node_modules\/\.pnpm\/.*/, "/");
   const manifestPath = join(installer, "package.json");
-  if (basename(dirname(ownPackage)) !== "node_modules" || !existsSync(manifestPath)) return fileSpecifier(ownPackage);
+  if (!existsSync(manifestPath)) return fileSpecifier(ownPackage);
 
   const { dependencies, devDependencies } = JSON.parse(readFileSync(manifestPath, "utf8"));
-  const specifier: string | undefined = dependencies?.volley ?? devDependencies?.volley;
+  const declared = { ...devDependencies, ...dependencies };
+  const specifier: string | undefined = declared[name] ?? declared.volley;
   if (specifier?.startsWith("file:")) {
     const tarball = resolve(installer, specifier.slice("file:".length));
     if (statSync(tarball, { throwIfNoEntry: false })?.isFile()) return fileSpecifier(tarball);
   } else if (specifier !== undefined && /^(https?:|git|npm:|[^:]+$)/.test(specifier)) {
     // Other protocols, such as `catalog:`, have a meaning only in the installing project.
-    return specifier;
+    const needsAlias = name !== "volley" && !/[:/]/.test(specifier);
+    return needsAlias ? `npm:${name}@${specifier}` : specifier;
   }
   return fileSpecifier(ownPackage);
 }

@@ -13,6 +13,7 @@ const NOT_PACKED = /^\.code-cache$|\.[cm]?js\.map$/;
 
 interface Manifest {
   readonly name?: string;
+  readonly bin?: { readonly volley?: string };
   readonly [field: string]: unknown;
 }
 
@@ -45,8 +46,8 @@ export function packageContents(directory: string): PackageContents {
     if (name === "node_modules") return parent === directory || (isLinked && isProject(parent));
     return NOT_PACKED.test(name) || (isLinked && name.startsWith("."));
   });
-  // Volley's own peers are large, and are sent only when a task loads them.
-  if (manifest.name === "volley") return { files, dependencies: declared("dependencies"), outsidePaths: [] };
+  // Volley's own peers are large, and are sent only when a task loads them. It may be published under any name.
+  if (manifest.bin?.volley !== undefined) return { files, dependencies: declared("dependencies"), outsidePaths: [] };
   const dependencies = new Set(declared("dependencies", "optionalDependencies", "peerDependencies"));
   const forDevelopment = new Set(declared("devDependencies"));
   const outsidePaths = new Set<string>();
