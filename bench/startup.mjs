@@ -3,12 +3,15 @@
  * installed (many files) and bundled (one file), importing Volley, and running whole scripts from start to exit. Runs
  * are interleaved so that machine load affects all of them equally. Prints the minimum and the median.
  *
- * Use `npm run bench startup -- --runs 21` to reduce noise.
+ * Use `npm run bench startup -- --runs 21` to reduce noise. `--baseline <directory>` names a checkout of another version,
+ * after `npm run setup`, and compares the scripts with it instead of measuring the dependencies.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
 import { ensureReady } from "../scripts/setup.mjs";
 import { DIST, ROOT } from "../scripts/workspace.mjs";
 
@@ -16,7 +19,8 @@ await ensureReady();
 const { build } = await import("esbuild");
 const { bundleOptions } = await import("../scripts/bundle.mjs");
 
-const RUNS = Number(process.argv[process.argv.indexOf("--runs") + 1]) || 9;
+const { values } = parseArgs({ options: { runs: { type: "string", default: "9" }, baseline: { type: "string" } } });
+const RUNS = Number(values.runs);
 const MODULES = ["acorn", "zod", "undici", "fastify", "apache-arrow"];
 /** CommonJS packages in an ES module need a `require`. */
 const REQUIRE = `import { createRequire } from "node:module"; const require = createRequire(import.meta.url);`;
@@ -28,6 +32,8 @@ const SCRIPTS = {
   "create, stop": `import { VolleyContext } from "volley"; const vc = await VolleyContext.create(); await vc.stop();`,
   "create, map, collect, stop": `import { VolleyContext } from "volley"; const vc = await VolleyContext.create();
 const rows = await vc.parallelize([1, 2, 3, 4], 4).map((x) => x + 1).collect(); if (rows.join() !== "2,3,4,5") throw new Error(rows.join()); await vc.stop();`,
+  "1,000 empty tasks": `import { VolleyContext } from "volley"; const vc = await VolleyContext.create();
+await vc.range(0, 1000, 1, 1000).count(); await vc.stop();`,
   "word count": `import { VolleyContext } from "volley"; const vc = await VolleyContext.create();
 await vc.parallelize(["a b", "b c"]).flatMap((l) => l.split(" ")).map((w) => [w, 1]).reduceByKey((a, b) => a + b).collect(); await vc.stop();`,
 };
@@ -36,7 +42,7 @@ await vc.parallelize(["a b", "b c"]).flatMap((l) => l.split(" ")).map((w) => [w,
 mkdirSync(join(ROOT, "node_modules/.cache"), { recursive: true });
 const scratch = mkdtempSync(join(ROOT, "node_modules/.cache/startup-"));
 try {
-  const programs = await writePrograms();
+  const programs = values.baseline === undefined ? await writePrograms() : pairedPrograms(values.baseline);
   print(measure(programs));
 } finally {
   rmSync(scratch, { recursive: true, force: true });
@@ -51,6 +57,15 @@ async function writePrograms() {
   if (existsSync(ENTRY_POINT)) for (const [name, text] of Object.entries(SCRIPTS)) programs.push(program(name, text));
   else console.error("startup: the entry point has not been built; measuring dependencies only");
   return programs;
+}
+
+function pairedPrograms(checkout) {
+  const entry = JSON.stringify(pathToFileURL(join(checkout, "packages/volley/dist/index.js")));
+  const pairs = Object.entries(SCRIPTS).flatMap(([name, text]) => [
+    program(name, text),
+    program(`${name}, old`, text.replace('"volley"', entry)),
+  ]);
+  return [program("nothing", ""), ...pairs];
 }
 
 function program(name, text) {
