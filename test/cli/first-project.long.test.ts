@@ -87,13 +87,13 @@ it.each([
       import { VolleyContext } from "volley";
       const vc = await VolleyContext.create({ master: "local[1]" });
       const urls = vc.parallelize([..."abcd"].map((letter) => "${url}/echo/" + letter), 1);
-      const texts = await urls.mapAsync(async (url) => {
+      const letters = await urls.mapAsync(async (url) => {
         // The previous call's connection becomes idle in the next turn of the event loop.
         await new Promise(setImmediate);
         debugger;
         return ${call};
       }, { concurrency: 1, maxCalls: 4 }).collect();
-      console.log(texts.join(""));
+      console.log(letters.join(""));
       await vc.stop();`,
   });
   const run = startVolley(["run", "--inspect-brk", "--inspect-port", "0", "main.mjs"], { cwd });

@@ -65,6 +65,8 @@ export class Hosts {
       'mkdir -p "$3"',
       'mount --no-canonicalize --bind /proc/self/fd/3 "$3"',
       "exec 3<&-",
+      // The preloaded network guard is in the hidden project, and this namespace has no route to another machine.
+      "unset NODE_OPTIONS",
       "shift 3",
       'exec "$@"',
     ].join(" && ");

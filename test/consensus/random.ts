@@ -1,4 +1,4 @@
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "../../packages/engine/src/lib/prng.ts";
 
 /** Seeded random choices. */
 export class Random {

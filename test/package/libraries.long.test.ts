@@ -1,6 +1,6 @@
 /** Builds the package with two sample libraries, and checks how their bundles relate to the main one. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -15,7 +15,11 @@ beforeAll(async () => {
   project = mkdtempSync(join(tmpdir(), "volley-libraries-"));
   dist = join(project, "node_modules/volley/dist");
   await bundle({ dist, libraries });
-  copyFileSync(join(ROOT, "packages/volley/package.json"), join(dist, "../package.json"));
+  const manifest = JSON.parse(readFileSync(join(ROOT, "packages/volley/package.json"), "utf8"));
+  // Each sample is exported in the same way as a real library.
+  for (const name of Object.keys(libraries))
+    manifest.exports[`./${name}`] = JSON.parse(JSON.stringify(manifest.exports["./graph"]).replaceAll("graph", name));
+  writeFileSync(join(dist, "../package.json"), JSON.stringify(manifest));
   // Provides the dependencies that are not bundled.
   symlinkSync(join(ROOT, "node_modules"), join(dist, "node_modules"));
 });

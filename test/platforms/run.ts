@@ -75,7 +75,7 @@ function install(): void {
     ),
   };
   fs.writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module", dependencies }));
-  npm(["install", "--no-audit", "--no-fund", "--prefer-offline"], project);
+  npm(["install", "--no-audit", "--no-fund"], project);
 }
 
 /** Creates the working directory and the temporary directory of one run. */

@@ -32,8 +32,8 @@ const put = (rdd: string, partition: string, mib: number, level = "MEMORY_ONLY")
 const get = (rdd: number, partition: number) =>
   `(io.readCached({ kind: 'rdd', rddId: ${rdd}, partition: ${partition} }) ?? [])[5]`;
 
-/** With a budget this small, only a third is tracked memory: a little over 4 MiB. */
-const ROOM_FOR_FOUR = 12 << 20;
+/** With a budget this small, only a quarter is tracked memory: a little over 4 MiB. */
+const ROOM_FOR_FOUR = 17 << 20;
 
 describe("cached partitions", () => {
   test("are readable by every slot and reported to the driver", async () => {
