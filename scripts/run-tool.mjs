@@ -37,6 +37,9 @@ const TOOLS = {
   },
 };
 
+/** The tests and benchmarks start Spark, which would otherwise listen on an address that other machines can reach. */
+const DEFAULT_VARIABLES = { SPARK_LOCAL_IP: "127.0.0.1" };
+
 const [first, ...rest] = process.argv.slice(2);
 process.exitCode = Object.hasOwn(COMMANDS, first) ? await runCommands(first, rest) : await runTool([first, ...rest]);
 
@@ -72,7 +75,8 @@ function commandOf(owner, command) {
 
 /** Resolves with the exit status. Ctrl-C reaches the whole process group, so this process just waits for the tool. */
 async function run(argv, env) {
-  const child = spawn(process.execPath, argv, { stdio: "inherit", cwd: ROOT, env: { ...env, ...process.env } });
+  const variables = { ...DEFAULT_VARIABLES, ...env, ...process.env };
+  const child = spawn(process.execPath, argv, { stdio: "inherit", cwd: ROOT, env: variables });
   process.on("SIGINT", () => {});
   process.on("SIGTERM", () => child.kill("SIGTERM"));
   return new Promise((done, fail) => {

@@ -17,6 +17,8 @@ export function hideCloudCredentials() {
     AWS_EC2_METADATA_DISABLED: "true",
     METADATA_SERVER_DETECTION: "none",
     CLOUDSDK_CONFIG: missing,
+    // Without a project, Google's SDK runs `gcloud`, which is no Node process and so could look for the metadata server.
+    GOOGLE_CLOUD_PROJECT: "volley-tests",
     // This excludes the managed identity and the accounts of Azure's command-line tools.
     AZURE_TOKEN_CREDENTIALS: "EnvironmentCredential",
     KUBECONFIG: missing,
