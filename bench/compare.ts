@@ -172,6 +172,13 @@ function cell(value: number | undefined, digits = 0): string {
   return value === undefined ? "" : value.toFixed(digits);
 }
 
+/** Shows the fastest and the slowest run, so that a reader can tell a difference from noise. */
+function rangeCell(timings: readonly Timing[] | undefined): string {
+  if (timings === undefined) return "";
+  const walls = timings.map(({ wall }) => wall);
+  return `${cell(Math.min(...walls))} to ${cell(Math.max(...walls))}`;
+}
+
 /** Returns one table row for each part of a workload. */
 function rows({ title, goal }: Workload, results: ReadonlyMap<string, Measured>): string[] {
   const parts = [...(results.values().next().value?.timingsByPart.keys() ?? [])];
@@ -188,8 +195,9 @@ function rows({ title, goal }: Workload, results: ReadonlyMap<string, Measured>)
     const most = typeof goal === "number" ? goal : goal[part];
     const ms = engines.map((engine) => cell(of(engine), (of(engine) ?? 10) < 10 ? 1 : 0)).join(" | ");
     const cpu = engines.map((engine) => cell(of(engine, "cpu"))).join(" / ");
+    const ranges = engines.map((engine) => rangeCell(results.get(engine)?.timingsByPart.get(part))).join(" / ");
     const name = part === "" ? title : `${title}: ${part}`;
-    return `| ${name} | ${ms} | ${ratio("spark")} | ${most ?? ""} | ${ratio("node")} | ${cpu} | ${ratio("spark", "cpu")} | ${index === 0 ? memory : ""} |`;
+    return `| ${name} | ${ms} | ${ratio("spark")} | ${most ?? ""} | ${ratio("node")} | ${ranges} | ${cpu} | ${ratio("spark", "cpu")} | ${index === 0 ? memory : ""} |`;
   });
 }
 
@@ -205,8 +213,8 @@ async function main(): Promise<void> {
   const heads = engines.map((engine) => `${engine} ms`).join(" | ");
   const all = engines.join(" / ");
   const lines = [
-    `| workload | ${heads} | Volley / Spark | goal | Volley / Node | CPU ms, ${all} | CPU, Volley / Spark | peak MiB of the tree, ${all} |`,
-    `|---|${"---|".repeat(engines.length)}---|---|---|---|---|---|`,
+    `| workload | ${heads} | Volley / Spark | goal | Volley / Node | range of the runs in ms, ${all} | CPU ms, ${all} | CPU, Volley / Spark | peak MiB of the tree, ${all} |`,
+    `|---|${"---|".repeat(engines.length)}---|---|---|---|---|---|---|`,
   ];
   for (const line of lines) console.log(line);
   const loadBefore = loadavg()[0]!;

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { VolleyContext } from "volley";
+import { type RDD, VolleyContext } from "volley";
 import { Flight, writeFlights } from "../test/formats/flights.ts";
 import { takePeakMiB } from "../test/kit/peak-memory.ts";
 import { sparkClassPath } from "../test/kit/spark-jars.ts";
@@ -50,12 +50,17 @@ function report(name: string, seconds: number, other: string, otherSeconds: numb
   console.log(`${name}: ${seconds.toFixed(2)} CPU seconds, ${other} ${otherSeconds.toFixed(2)}, ${ratio}`);
 }
 
+/** Creates every row with all of its fields, as Spark's side does. A plain `count()` would decode no column. */
+function readAll(rdd: RDD<object>): Promise<number> {
+  return rdd.map((row) => Object.values(row).length).sum();
+}
+
 async function measureReads(csv: string, parquet: string): Promise<void> {
   const vc = await VolleyContext.create({ master: "local[2]", progress: false });
-  const csvSeconds = await warmCpuSeconds(() => vc.csvFile(csv, READ_OPTIONS).count());
+  const csvSeconds = await warmCpuSeconds(() => readAll(vc.csvFile(csv, READ_OPTIONS)));
   await vc.csvFile(csv, READ_OPTIONS).saveAsParquetFile(parquet);
-  const all = await warmCpuSeconds(() => vc.parquetFile(parquet).count());
-  const two = await warmCpuSeconds(() => vc.parquetFile(parquet, { columns: ["carrier", "dep_delay"] }).count());
+  const all = await warmCpuSeconds(() => readAll(vc.parquetFile(parquet)));
+  const two = await warmCpuSeconds(() => readAll(vc.parquetFile(parquet, { columns: ["carrier", "dep_delay"] })));
   await vc.stop();
   report("2 of 19 Parquet columns", two, "all columns", all, 0.25);
   report("CSV to typed rows", csvSeconds, "DuckDB", await duckdbSeconds(csv));

@@ -1,6 +1,7 @@
-/** Returns the median. For an even number of values, returns the upper of the two middle values. */
+/** Returns the median. For an even number of values, returns the mean of the two middle values. */
 export function median(values: readonly number[]): number {
-  const middle = values.toSorted((a, b) => a - b)[values.length >> 1];
-  if (middle === undefined) throw new RangeError("cannot take the median of an empty array");
-  return middle;
+  const sorted = values.toSorted((a, b) => a - b);
+  const [lower, upper] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  if (lower === undefined || upper === undefined) throw new RangeError("cannot take the median of an empty array");
+  return (lower + upper) / 2;
 }
