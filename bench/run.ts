@@ -1,11 +1,10 @@
 /**
  * `npm run bench core` measures the engine against its performance goals, running each script in `bench/figures/` in a new
- * process. Arguments select scripts by name: `npm run bench core -- first-answer empty-jobs`. Prints a table, and `--write`
- * also saves it to `bench/results/figures.md`. With `--workloads`, it compares engines instead; see compare.ts.
+ * process. Arguments select scripts by name: `npm run bench core -- first-answer empty-jobs`. Prints a table. With
+ * `--workloads`, it compares engines instead; see compare.ts.
  */
 import { execFile } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { cpus, totalmem } from "node:os";
+import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -27,25 +26,13 @@ async function measure(script: string): Promise<Figure[]> {
 }
 
 async function main(): Promise<void> {
-  const words = process.argv.slice(2);
-  const chosen = words.filter((word) => !word.startsWith("--"));
+  const chosen = process.argv.slice(2);
   const all = readdirSync(join(HERE, "figures"))
     .filter((name) => name.endsWith(".ts"))
     .map((name) => name.slice(0, -".ts".length));
-  const lines = [...FIGURE_HEADINGS];
-  for (const line of lines) console.log(line);
-  for (const script of all.filter((name) => chosen.length === 0 || chosen.includes(name))) {
-    for (const figure of await measure(script)) {
-      const line = figureRow(figure);
-      console.log(line);
-      lines.push(line);
-    }
-  }
-  if (!words.includes("--write")) return;
-  mkdirSync(join(HERE, "results"), { recursive: true });
-  const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "unknown"}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}`;
-  const head = `# Figures\n\n<!-- Written by \`npm run bench core -- --write\`. -->\n\n${machine}\n\n`;
-  writeFileSync(join(HERE, "results/figures.md"), `${head}${lines.join("\n")}\n`);
+  console.log(FIGURE_HEADINGS.join("\n"));
+  for (const script of all.filter((name) => chosen.length === 0 || chosen.includes(name)))
+    console.log((await measure(script)).map(figureRow).join("\n"));
 }
 
 if (process.argv.some((word) => word.startsWith("--workloads"))) await import("./compare.ts");

@@ -7,10 +7,10 @@
  * - `skew`: the largest task of a SQL join with a frequent or a null key, relative to the mean
  * - `sort`, `etl`: a sort and W17 on `--gigabytes` (4) of input, with two executors of 512 MiB and default options
  *
- * `--scale 0.1` shrinks the first three. `--write` saves the table as `bench/results/scale.md`.
+ * `--scale 0.1` shrinks the first three.
  */
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { VolleyContext } from "volley";
@@ -33,7 +33,6 @@ const { values: options, positionals } = parseArgs({
   options: {
     scale: { type: "string", default: "1" },
     gigabytes: { type: "string", default: "4" },
-    write: { type: "boolean", default: false },
   },
 });
 const scale = Number(options.scale);
@@ -163,16 +162,11 @@ async function etl(): Promise<Figure[]> {
 const PARTS = new Map(Object.entries({ reducers, checks, skew, sort, etl }));
 
 try {
-  const lines = [...FIGURE_HEADINGS];
-  console.log(lines.join("\n"));
+  console.log(FIGURE_HEADINGS.join("\n"));
   for (const name of positionals.length > 0 ? positionals : ["reducers", "checks", "skew"]) {
     const measure = PARTS.get(name);
     if (measure === undefined) throw new Error(`unknown part ${name}; the parts are ${[...PARTS.keys()].join(", ")}`);
-    const rows = (await measure()).map(figureRow);
-    console.log(rows.join("\n"));
-    lines.push(...rows);
-    const head = `# Scale and skew\n\n<!-- Written by \`npm run bench scale -- --write\`. -->\n\n${cpus().length} cores, Node ${process.version}, scale ${scale}.`;
-    if (options.write) writeFileSync(new URL("results/scale.md", import.meta.url), `${head}\n\n${lines.join("\n")}\n`);
+    console.log((await measure()).map(figureRow).join("\n"));
   }
 } finally {
   rmSync(directory, { recursive: true, force: true });
