@@ -129,7 +129,7 @@ export const logisticRegressionTyped: Workload = {
   node: trainInNode,
 };
 
-/** The same on blocks of vectors. Spark runs its version with `map` and `reduce`. */
+/** The same on blocks of vectors. Spark runs its version that aggregates in place, which also allocates nothing per row. */
 export const logisticRegressionOnBlocks: Workload = {
   id: "w8d",
   name: "logistic-regression-blocks",

@@ -5,7 +5,12 @@ const PAGES = 50_000;
 const EDGES = 300_000;
 const ITERATIONS = 10;
 
-/** W9: PageRank over a random graph, ten rounds, links cached. */
+/** Sources repeat after `pages` edges. The prime keeps targets from repeating with them. */
+function targetOf(edge: number, pages: number): number {
+  return ((edge * 104729) % 1000003) % pages;
+}
+
+/** W9: PageRank over a generated graph with six links from each page, ten rounds, links cached. */
 export const pageRank: Workload = {
   id: "w9",
   name: "page-rank",
@@ -15,7 +20,7 @@ export const pageRank: Workload = {
     const [pages, edges] = [sized(PAGES, scale), sized(EDGES, scale)];
     const links = vc
       .range(0, edges, 1, 2)
-      .map((i): [number, number] => [(i * 7919) % pages, (i * 104729 + 13) % pages])
+      .map((i): [number, number] => [(i * 7919) % pages, targetOf(i, pages)])
       .groupByKey()
       .cache();
     let ranks = links.mapValues(() => 1);
@@ -36,8 +41,8 @@ export const pageRank: Workload = {
     for (let i = 0; i < edges; i++) {
       const page = (i * 7919) % pages;
       const targets = links.get(page);
-      if (targets === undefined) links.set(page, [(i * 104729 + 13) % pages]);
-      else targets.push((i * 104729 + 13) % pages);
+      if (targets === undefined) links.set(page, [targetOf(i, pages)]);
+      else targets.push(targetOf(i, pages));
     }
     let ranks = new Map([...links.keys()].map((page) => [page, 1]));
     for (let i = 0; i < ITERATIONS; i++) {
