@@ -40,4 +40,6 @@ it("allows loopback, by address and by name", async () => {
 it("guards the process of the tests, and switches off the lookups of the cloud SDKs", async () => {
   expect(Symbol.for("volley.tests.networkGuard") in (await import("node:net")).default).toBe(true);
   expect(process.env).toMatchObject({ AWS_EC2_METADATA_DISABLED: "true", METADATA_SERVER_DETECTION: "none" });
+  // A known project keeps Google's SDK from running `gcloud`, which the guard cannot see.
+  expect(process.env).toHaveProperty("GOOGLE_CLOUD_PROJECT");
 });
