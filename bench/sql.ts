@@ -52,7 +52,7 @@ async function measure(pid: number, run: (sql: string) => Promise<unknown>): Pro
 }
 
 async function measureDuckDb(): Promise<number[]> {
-  const duckDb = await openDuckDb(2);
+  const duckDb = await openDuckDb({ threads: 2, optimize: true });
   for (const table of TPCH_TABLES) await duckDb.run(`CREATE VIEW ${table} AS FROM '${pathOf(table)}'`);
   return measure(process.pid, async (sql) => (await duckDb.runAndReadAll(sql)).getRowObjectsJS());
 }

@@ -5,9 +5,14 @@ import type { SqlSession } from "volley/sql";
 
 export type Rows = (string | null)[][];
 
-export async function openDuckDb(threads = 1): Promise<DuckDBConnection> {
+/**
+ * By default the optimizer is off, because an oracle that shares it with `volley/sql` would share its wrong answers.
+ * Benchmarks and queries with many joins need it.
+ */
+export async function openDuckDb({ threads = 1, optimize = false } = {}): Promise<DuckDBConnection> {
   const connection = await (await DuckDBInstance.create(":memory:", { threads: String(threads) })).connect();
   await connection.run("SET TimeZone = 'UTC'");
+  if (!optimize) await connection.run("PRAGMA disable_optimizer");
   return connection;
 }
 

@@ -28,6 +28,21 @@ const TABLES = {
   e: { files: 2, rows: 0, columns: "i::INTEGER AS id, i::INTEGER AS k, i::DOUBLE AS v, i::VARCHAR AS s" },
 };
 
+/**
+ * Two files of several row groups, so that DuckDB's threads share them. Each customer has one order with a date and
+ * one without. It is too large for the random queries.
+ */
+export async function createLargeOrders(directory: string, duckDb: DuckDBConnection): Promise<string> {
+  const path = join(directory, "orders");
+  mkdirSync(path);
+  for (const [file, placed] of ["TIMESTAMP '2024-01-01' + to_seconds(i % 1000)", "NULL::TIMESTAMP"].entries()) {
+    const rows = `SELECT i AS customer, ${placed} AS placed, ${file} AS file FROM range(200000) t(i)`;
+    await duckDb.run(`COPY (${rows}) TO '${path}/${file}.parquet' (ROW_GROUP_SIZE 50000)`);
+  }
+  await duckDb.run(`CREATE VIEW orders AS FROM '${path}/*.parquet'`);
+  return path;
+}
+
 /** With these options, every file is a split of its own. */
 export const SMALL_SPLITS = { distribute: "always", maxPartitionBytes: 1, shufflePartitions: 3 } as const;
 

@@ -34,7 +34,7 @@ try {
     execFileSync(python, ["-c", GENERATE, directory, values.scale], { encoding: "utf8" }),
   );
   await using vc = await VolleyContext.create({ master: "local[2]", progress: false });
-  const duckDb = await openDuckDb();
+  const duckDb = await openDuckDb({ optimize: true });
   // The fact tables have several splits at any scale.
   const maxPartitionBytes = Math.ceil(Number(values.scale) * 50e6);
   const sessions = {

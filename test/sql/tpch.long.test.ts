@@ -6,6 +6,8 @@ import { actualRows, comparable, expectedRows } from "./oracle.ts";
 import { generateTpch, TPCH_QUERIES, TPCH_TABLES } from "./tpch.ts";
 
 const { vc, duckDb, directory } = await startFixture({ master: "local-cluster[2,1,1024]" });
+// Without the optimizer, the joins of these queries are cross products.
+await duckDb.run("PRAGMA enable_optimizer");
 const options = { maxPartitionBytes: 600_000 };
 const sessions = [
   await SqlSession.create(vc, options),

@@ -5,7 +5,7 @@
 
 import type { DuckDBConnection, DuckDBInstance, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, planningError } from "../base/duckdb.js";
+import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, planningError } from "../base/duckdb.js";
 import { quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
@@ -15,6 +15,7 @@ import { describeType, type Field } from "../types/sql-type.js";
 
 /** These optimizers would build statistics of one moment, or intermediate states of their own, into the plan. */
 const DISABLED_OPTIMIZERS = [
+  FAULTY_OPTIMIZERS,
   "statistics_propagation",
   "compressed_materialization",
   "late_materialization",

@@ -17,6 +17,12 @@ export const BASE_SETTINGS = {
   enable_external_file_cache: "false",
 } as const;
 
+/**
+ * The optimizers that give wrong answers, which no connection may use. With two threads, this one keeps the wrong row for
+ * `row_number() OVER (...) = 1` if the sort key has nulls.
+ */
+export const FAULTY_OPTIMIZERS = "top_n_window_elimination";
+
 const TRUNCATED = "system.main.date_trunc(part, value)";
 const IS_BELOW_A_DAY = "system.main.date_trunc(part, TIMESTAMP '2000-01-01 23:59:59') > TIMESTAMP '2000-01-01'";
 

@@ -6,7 +6,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import type { DuckDBConnection, DuckDBInstance, DuckDBPreparedStatement, DuckDBResult } from "@duckdb/node-api";
 import { TaskContext, VolleyError } from "volley";
 import { deferTermination } from "volley/extend";
-import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, parseError } from "../base/duckdb.js";
+import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, parseError } from "../base/duckdb.js";
 import { FALSE_PARAMETER, quoteString } from "../base/sql-text.js";
 import type { Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
@@ -120,8 +120,8 @@ export class KernelConnection {
     }
     await connection.configure({
       TimeZone: timeZone,
-      // It fails with an internal error on a limit over a filter on `file_row_number` or `file_index`.
-      disabled_optimizers: "late_materialization",
+      // Late materialization fails with an internal error on a limit over a filter on `file_row_number` or `file_index`.
+      disabled_optimizers: `${FAULTY_OPTIMIZERS},late_materialization`,
       // For a file with structs, it reads several times the bytes that a selective query needs.
       disable_parquet_prefetching: "true",
       parquet_metadata_cache: "false",

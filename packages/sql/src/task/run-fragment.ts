@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { type CollectionAccumulator, VolleyError } from "volley";
 import { addTaskMetrics, type Batch, type QueryOperator } from "volley/extend";
-import { executionError } from "../base/duckdb.js";
+import { executionError, FAULTY_OPTIMIZERS } from "../base/duckdb.js";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
 import type { RangeTest } from "../logical/nodes.js";
@@ -215,7 +215,7 @@ async function run(
     ({ reader }) => reader.kind === "files" && reader.selected.some(({ column }) => column.type.children.length > 0),
   );
   if (spec.whole !== undefined && !hasNested && !/file_row_number|file_index/.test(sql))
-    await connection.configure({ disabled_optimizers: "" });
+    await connection.configure({ disabled_optimizers: FAULTY_OPTIMIZERS });
   const finishProfile = await startProfile(connection, scans);
   return runQuery(connection, sql, spec.output, partition, async (rows, shuffled) => {
     const { rowsScanned, bytesRead, spilledBytes, operators } = await finishProfile();

@@ -1,0 +1,27 @@
+/** Queries that DuckDB runs on several threads, over sort keys with nulls, against DuckDB without its optimizer. */
+
+import { expect, it } from "vitest";
+import { SqlSession } from "volley/sql";
+import { startFixture } from "./fixture.ts";
+import { actualRows, expectedRows } from "./oracle.ts";
+import { createLargeOrders } from "./tables.ts";
+
+const { vc, duckDb, directory } = await startFixture();
+const path = await createLargeOrders(directory, duckDb);
+const sessions = [await SqlSession.create(vc), await SqlSession.create(vc, { distribute: "always" })];
+for (const session of sessions) session.read.parquet(path).createOrReplaceTempView("orders");
+
+it.each([
+  "FROM orders QUALIFY row_number() OVER (PARTITION BY customer ORDER BY placed NULLS LAST) = 1",
+  "FROM orders QUALIFY row_number() OVER (PARTITION BY customer ORDER BY placed DESC) <= 1",
+  "FROM orders QUALIFY rank() OVER (PARTITION BY customer ORDER BY placed NULLS FIRST) = 1",
+  "SELECT DISTINCT ON (customer) * FROM orders ORDER BY customer, placed NULLS LAST",
+  "FROM orders ORDER BY placed DESC NULLS LAST, customer LIMIT 500",
+  // An upsert with `sequenceBy` finds the latest row of a key in this way.
+  "FROM orders QUALIFY placed = max(placed) OVER (PARTITION BY customer)",
+])("%s", async (rows) => {
+  const sql = `SELECT file, count(*), sum(customer) FROM (${rows}) GROUP BY file ORDER BY file`;
+  const expected = await expectedRows(duckDb, sql);
+  // A wrong answer depends on how the threads meet.
+  for (const session of [...sessions, ...sessions]) expect(await actualRows(session, sql)).toEqual(expected);
+});
