@@ -125,13 +125,14 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
       const completed = await connection.request({
         path,
         isWrite: true,
-        send: (s3, url) =>
-          s3.completeMultipartUpload({
-            ...objectOf(url),
-            UploadId: uploadId,
-            MultipartUpload,
-            ...(condition && matching(condition)),
-          }),
+        async send(s3, url) {
+          const upload = { ...objectOf(url), UploadId: uploadId, MultipartUpload };
+          const reply = await s3.completeMultipartUpload({ ...upload, ...(condition && matching(condition)) });
+          // S3 sends the status before it knows the outcome, and the SDK does not recognize every error that follows.
+          if (!reply.ETag)
+            throw Object.assign(new Error("the upload was not completed"), { $metadata: reply.$metadata });
+          return reply.ETag;
+        },
         onStatus: { 404: undefined, 409: undefined, 412: undefined },
       });
       return completed !== undefined || (await client.head(path))?.tag === jobName(directory);
@@ -198,7 +199,7 @@ function connect({ endpoint, region, forcePathStyle }: S3Settings, settings: () 
 function describe({ name, $metadata }: Error & { $metadata?: { httpStatusCode?: number } }): Failure {
   return {
     status: $metadata?.httpStatusCode ?? 0,
-    code: /^Unknown|^\d+$/.test(name) ? undefined : name,
+    code: /^Unknown|^Error$|^\d+$/.test(name) ? undefined : name,
     isMissingBucket: name === "NoSuchBucket",
     isDenied: /^(Expired|Invalid)Token/.test(name),
     // S3 reports an upload that stalled with status 400.
