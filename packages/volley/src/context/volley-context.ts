@@ -463,15 +463,25 @@ export class VolleyContext {
       typeof source === "object" && source !== null && (Symbol.asyncIterator in source || Symbol.iterator in source);
     if (!isIterable)
       throwInvalid("fromAsyncIterable takes an async iterable, such as a stream or an async generator's result");
+    // `readline` drops the lines that arrive before its iterator exists.
+    const iterator = Symbol.asyncIterator in source ? source[Symbol.asyncIterator]() : source[Symbol.iterator]();
+    const rest =
+      Symbol.asyncIterator in source
+        ? { [Symbol.asyncIterator]: () => iterator }
+        : { [Symbol.iterator]: () => iterator };
+    let failure: VolleyError | undefined;
     const gather = async () => {
+      // An iterator that has thrown has ended, and would now look empty.
+      if (failure !== undefined) throw failure;
       const rows: T[] = [];
       try {
-        for await (const row of source) rows.push(row);
+        for await (const row of rest as typeof source) rows.push(row);
       } catch (cause) {
         const thrown = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
-        throw new VolleyError("USER_FUNCTION_FAILED", `the source given to fromAsyncIterable failed: ${thrown}`, {
+        failure = new VolleyError("USER_FUNCTION_FAILED", `the source given to fromAsyncIterable failed: ${thrown}`, {
           cause,
         });
+        throw failure;
       }
       return rows;
     };
