@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { DuckDBConnection } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
-import { VolleyContext } from "volley";
+import { TaskContext, VolleyContext } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
@@ -196,13 +196,25 @@ describe("a small result of a shuffle", () => {
   const pairs = () => vc.range(0, 2000, 1, 40).map((n): [number, number] => [n % 20, 1]);
   const add = (a: number, b: number) => a + b;
 
-  it("becomes one file per slot, in order, and partition functions still see each partition", async () => {
+  it("becomes one file per slot, in order, and each partition keeps its id and its variables", async () => {
+    const path = newPath();
+    let count = 0;
+    const rows = pairs()
+      .reduceByKey(add)
+      .map(([key, sum]) => ({ id: `${TaskContext.get()?.partitionId}-${count++}`, key, sum }));
+    await rows.saveAsParquetFile(path);
+    expect(partsOf(path)).toHaveLength(2);
+    expect(await query(`from '${path}/*.parquet'`)).toEqual(await rows.collect());
+  });
+
+  it("gives a partition function the id of its partition", async () => {
     const path = newPath();
     const rows = pairs()
       .reduceByKey(add)
-      .mapPartitionsWithIndex((partition, totals) => Array.from(totals, ([key, sum]) => ({ partition, key, sum })));
+      .mapPartitionsAsync(async function* (totals, { partitionId }) {
+        for await (const [key] of totals) yield { partitionId, key };
+      });
     await rows.saveAsParquetFile(path);
-    expect(partsOf(path)).toHaveLength(2);
     expect(await query(`from '${path}/*.parquet'`)).toEqual(await rows.collect());
   });
 

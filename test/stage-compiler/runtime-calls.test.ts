@@ -8,10 +8,14 @@ import { expect, it } from "vitest";
 const ENGINE = fileURLToPath(new URL("../../packages/engine/src/", import.meta.url));
 
 it("every member of the task runtime that an operator or the compiler emits exists", () => {
-  const runtime = new TaskRuntime({} as never, {} as never, [], () => [], {} as never) as unknown as Record<
-    string,
-    object
-  >;
+  const runtime = new TaskRuntime(
+    {} as never,
+    {} as never,
+    [],
+    () => [],
+    {} as never,
+    () => {},
+  ) as unknown as Record<string, object>;
   const uses = readdirSync(ENGINE, { recursive: true, encoding: "utf8" })
     .filter((file) => /^(operators|compiler)\b.*(?<!\.test)\.ts$/.test(file))
     .flatMap((file) => [...readFileSync(ENGINE + file, "utf8").matchAll(/(?<![\w.$])t\.(?!io\b)(\w+)(?:\.(\w+))?/g)]);

@@ -22,10 +22,12 @@ import { awaitMapStage } from "./shuffle-blocks.js";
 
 /** A task reads about this many shuffled bytes at most, unless one partition has more. */
 const TASK_BYTES_MAX = 16 << 20;
-/** Besides those that process single rows, these operators compute a partition from the same partition of each parent. */
+/**
+ * Besides those that process single rows, these operators compute a partition from the same partition of each parent.
+ * `mapPartitions` and its variants are left out, because their functions often hold a resource until the task ends.
+ */
 const KEEPS_PARTITIONS = new Set(
-  `mapPartitions mapPartitionsWithIndex mapPartitionsAsync mapAsync join cogroup subtractByKey commonKeys combineLocally
-  groupLocally distinctLocally`.split(/\s+/),
+  "mapAsync join cogroup subtractByKey commonKeys combineLocally groupLocally distinctLocally".split(" "),
 );
 
 interface Params {
@@ -46,7 +48,7 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
     const [from = 0, until = 0] = metadata.prepared<number[]>(node).slice(task, task + 2);
     return [Array.from({ length: until - from }, (_, at) => ({ input: 0, partition: from + at }))];
   },
-  emit: (e, next) => e.scanInput(0, next),
+  emit: (e, next) => e.scanInputAsTasks(0, next),
 });
 
 /**

@@ -75,7 +75,10 @@ export function createStageRunner(
   };
   const numberGathers = programs.numberGathers(spec.sources);
   return {
-    run: (task, io) => runAttempt(io, () => prepareTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers)),
+    run: (task, io) =>
+      runAttempt(io, (setPartitionId) =>
+        prepareTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers, setPartitionId),
+      ),
   };
 }
 
@@ -87,6 +90,7 @@ function prepareTask(
   compiledOf: (pipeline: PipelineSpec) => Compiled,
   envelopeOf: (id: number) => Envelope,
   numberGathers: NumberGathers,
+  setPartitionId: (partition: number) => void,
 ): PreparedTask {
   const handles = new TaskHandles(io);
   const deserializeHost: DeserializeHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
@@ -94,7 +98,7 @@ function prepareTask(
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
   }, numberGathers);
   const used = pipelinesOf(task);
-  const bindings = deserializeBindings(spec, used, envelopeOf, deserializeHost);
+  let bindings = deserializeBindings(spec, used, envelopeOf, deserializeHost);
   const start = (pipeline: number, inputs: readonly TaskInput[]): unknown => {
     const program = spec.pipelines[pipeline];
     assert(program !== undefined, `pipeline ${pipeline} is in the stage`);
@@ -112,6 +116,10 @@ function prepareTask(
       (input) => start(input.pipeline, input.inputs.map(entry)) as ReturnType<OpenPipeline>,
     ),
     deserializeHost,
+    (partition) => {
+      setPartitionId(partition);
+      bindings = deserializeBindings(spec, used, envelopeOf, deserializeHost);
+    },
   );
   return {
     run: () => {

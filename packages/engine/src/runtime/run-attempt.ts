@@ -17,7 +17,10 @@ export interface PreparedTask {
 }
 
 /** Stays synchronous unless the stage program or a completion listener returns a promise. */
-export function runAttempt(io: TaskIo, prepare: () => PreparedTask): TaskOutcome | Promise<TaskOutcome> {
+export function runAttempt(
+  io: TaskIo,
+  prepare: (setPartitionId: (partition: number) => void) => PreparedTask,
+): TaskOutcome | Promise<TaskOutcome> {
   const completion = new TaskCompletion(io);
   if (io.cancellation !== undefined) io.cancellation.onAbandoned = () => void completion.runListeners();
   const restoreRandom = replaceMathRandom();
@@ -44,7 +47,7 @@ export function runAttempt(io: TaskIo, prepare: () => PreparedTask): TaskOutcome
   };
 
   try {
-    task = prepare();
+    task = prepare((partition) => setRunningTask(completion.contextOf(partition), io));
     result = task.run();
   } catch (error) {
     errors.push(error);

@@ -13,24 +13,32 @@ type Listener = (context: TaskContext) => unknown;
 export class TaskCompletion {
   readonly context: TaskContext;
   readonly #io: TaskIo;
-  readonly #listeners: Listener[] = [];
+  readonly #listeners: (() => unknown)[] = [];
+  readonly #memory: TaskContext["memory"];
   #running: Promise<void> | undefined;
   #isComplete = false;
   #failure: VolleyError | undefined;
 
   constructor(io: TaskIo) {
     this.#io = io;
+    this.#memory = taskReservation(io.memory, () => this.#isComplete);
+    this.context = this.contextOf(io.partition);
+  }
+
+  /** A task that computes several partitions gives each a context of its own. */
+  contextOf(partitionId: number): TaskContext {
+    const io = this.#io;
     let signal: AbortSignal | undefined;
-    this.context = Object.freeze({
+    const context: TaskContext = Object.freeze({
       stageId: io.stageId,
-      partitionId: io.partition,
+      partitionId,
       attemptNumber: io.attempt,
       get signal() {
         signal ??= io.cancellation?.signal ?? new AbortController().signal;
         return signal;
       },
-      addTaskCompletionListener: (listener: Listener) => this.#add(listener),
-      memory: taskReservation(io.memory, () => this.#isComplete),
+      addTaskCompletionListener: (listener: Listener) => this.#add(listener, context),
+      memory: this.#memory,
       resource: slotResource,
       releaseResource: releaseSlotResource,
       scratchDirectory(scope: "task" | "slot" = "task") {
@@ -38,6 +46,7 @@ export class TaskCompletion {
         return io.scratchDirectory(scope);
       },
     });
+    return context;
   }
 
   /** The error of the first listener that failed. */
@@ -52,19 +61,19 @@ export class TaskCompletion {
     return this.#running;
   }
 
-  #add(listener: Listener): TaskContext {
+  #add(listener: Listener, context: TaskContext): TaskContext {
     if (typeof listener !== "function")
       throw new VolleyError("INVALID_ARGUMENT", `addTaskCompletionListener takes a function, not ${typeof listener}`);
     // As in Spark, a listener that is added after the end of the task runs immediately.
-    if (this.#isComplete) listener(this.context);
-    else this.#listeners.push(listener);
-    return this.context;
+    if (this.#isComplete) listener(context);
+    else this.#listeners.push(() => listener(context));
+    return context;
   }
 
   #runRemaining(): Promise<void> | undefined {
     for (let listener = this.#listeners.pop(); listener !== undefined; listener = this.#listeners.pop()) {
       try {
-        const result = listener(this.context);
+        const result = listener();
         if (typeof (result as PromiseLike<unknown> | undefined)?.then !== "function") continue;
         return Promise.resolve(result)
           .catch((error: unknown) => this.#fail(error))

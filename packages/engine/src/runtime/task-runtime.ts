@@ -15,7 +15,7 @@ import { TaskBatches } from "./modules/batches.js";
 import { TaskBlocks } from "./modules/blocks.js";
 import { RowChecks } from "./modules/checks.js";
 import { TaskFiles } from "./modules/files.js";
-import { type OpenPipeline, TaskInputs } from "./modules/inputs.js";
+import { type EnterPartition, type OpenPipeline, TaskInputs } from "./modules/inputs.js";
 import { TaskOrder } from "./modules/order.js";
 import { TaskRows } from "./modules/rows.js";
 import { TaskSampling } from "./modules/sampling.js";
@@ -55,11 +55,12 @@ export class TaskRuntime {
     table: readonly TaskInput[],
     openPipeline: OpenPipeline,
     host: DeserializeHost,
+    enterPartition: EnterPartition,
   ) {
     this.#host = host;
     this.io = io;
     this.classes = classes;
-    this.inputs = new TaskInputs(table, openPipeline);
+    this.inputs = new TaskInputs(table, openPipeline, enterPartition);
     this.blocks = new TaskBlocks(io, classes, this.inputs, openPipeline);
     this.shuffle = new TaskShuffle(io, classes);
     this.tables = new TaskTables(io, classes);

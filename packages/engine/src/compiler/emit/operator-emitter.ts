@@ -210,6 +210,17 @@ export class OperatorEmitter<P> {
     );
   }
 
+  /**
+   * @internal Scans the partitions of an input. The user's functions see each as a task of its own, with its `partitionId`
+   * and a new copy of their variables.
+   */
+  scanInputAsTasks(input: number, next: EmitNext): void {
+    const part = this.fresh("part");
+    this.w.block(`for (const ${part} of t.inputs.asTasks(${this.#input({ kind: "input", input })}))`, () =>
+      this.iterate(`t.inputs.open(${part})`, next),
+    );
+  }
+
   #scan(): Scanner {
     assert(this.#scanner !== undefined, "only the first operator of a pipeline can scan");
     return this.#scanner;

@@ -8,11 +8,16 @@ export type OpenPipeline = (
   input: TaskInput & { kind: "pipeline" },
 ) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
 
+/** Makes the pipelines that start next run as if in a task for the given partition. */
+export type EnterPartition = (partition: number) => void;
+
 export class TaskInputs {
   readonly #table: readonly TaskInput[];
   readonly #openPipeline: OpenPipeline;
+  readonly #enterPartition: EnterPartition;
 
-  constructor(table: readonly TaskInput[], openPipeline: OpenPipeline) {
+  constructor(table: readonly TaskInput[], openPipeline: OpenPipeline, enterPartition: EnterPartition) {
+    this.#enterPartition = enterPartition;
     this.#table = table;
     this.#openPipeline = openPipeline;
   }
@@ -34,6 +39,15 @@ export class TaskInputs {
   /** Returns the components of an input: pipelines, and cached partitions if the operator requested blocks. */
   parts(input: TaskInput): readonly TaskInput[] {
     return input.kind === "list" ? input.items.map((item) => this.entry(item)) : [input];
+  }
+
+  /** Yields the pipelines of an input. Each must be read to its end before the next is requested. */
+  *asTasks(input: TaskInput): Iterable<TaskInput> {
+    for (const part of this.parts(input)) {
+      assert(part.kind === "pipeline", "each partition has a pipeline");
+      this.#enterPartition(part.partition);
+      yield part;
+    }
   }
 
   #concat(parts: readonly TaskInput[]): Iterable<unknown> | AsyncIterable<unknown> {
