@@ -20,19 +20,19 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 24
           cache: npm
       - uses: mamba-org/setup-micromamba@v2
       # The slow tests install PostgreSQL from a Debian package, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
 
-  newer-node:
+  older-node:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
-        node: [22, 24]
+        node: [20, 22]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -33,3 +33,14 @@ jobs:
       - run: npm start
       - run: npm test -- packages/storage/src/paths packages/engine/src/lib/call-site
       - run: npm run stress platforms -- native
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm test

@@ -32,7 +32,9 @@ it("allows loopback, by address and by name", async () => {
   const server = createServer((socket) => socket.end()).listen(0);
   await once(server, "listening");
   const { port } = server.address() as { port: number };
-  for (const host of ["127.0.0.2", "localhost"]) await once(connect(port, host).resume(), "end");
+  // macOS has only one loopback address.
+  const address = process.platform === "darwin" ? "127.0.0.1" : "127.0.0.2";
+  for (const host of [address, "localhost"]) await once(connect(port, host).resume(), "end");
   server.close();
   expect(requireNoRefusals).not.toThrow();
 });

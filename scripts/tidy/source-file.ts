@@ -1,6 +1,6 @@
-import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { globSync } from "tinyglobby";
 import { parseSync } from "vite";
 
 /** A syntax tree node, with only the fields that the rules use. */
@@ -28,14 +28,15 @@ export interface SourceFile {
   lineOf(offset: number): number;
 }
 
-/** Lists the existing files that are tracked by Git, or untracked and not ignored. */
+/** Lists the files that `.gitignore` does not exclude. It does not ask Git, because a downloaded archive has no `.git`. */
 export function listRepositoryFiles(root: string): string[] {
-  const listed = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
-    cwd: root,
-    encoding: "utf8",
-    maxBuffer: 64 * 1024 * 1024,
+  const rules = readFileSync(join(root, ".gitignore"), "utf8").match(/^[^#\s].*\S/gm) ?? [];
+  const ignore = [".git", ...rules].map((rule) => {
+    const pattern = rule.replace(/\/$/, "");
+    // As in Git, a rule without a slash applies in every directory.
+    return pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`;
   });
-  return listed.split("\0").filter((path) => path !== "" && existsSync(join(root, path)));
+  return globSync("**", { cwd: root, ignore, dot: true, followSymbolicLinks: false }).sort();
 }
 
 /** Whether the file is a fixture, which uses unusual syntax or style on purpose. */

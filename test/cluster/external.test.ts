@@ -152,8 +152,9 @@ describe("an executor", () => {
       .map((text) => [text, process.pid] as const)
       .cache();
     const [[text, pid]] = (await rows.collect()) as [[string, number]];
+    const processFiles = process.platform === "linux" ? ["cmdline", "environ"] : [];
     const visible = [pid, child.pid].flatMap((each) =>
-      ["cmdline", "environ"].map((file) => readFileSync(`/proc/${each}/${file}`)),
+      processFiles.map((file) => readFileSync(`/proc/${each}/${file}`)),
     );
     const exposed = Buffer.concat([...traffic, ...visible]);
     expect(traffic.length).toBeGreaterThan(0);

@@ -119,6 +119,8 @@ export async function lingering(pids: Iterable<number>): Promise<readonly number
 /** Whether the process exists and is not a zombie. */
 export function isRunning(pid: number): boolean {
   try {
+    process.kill(pid, 0);
+    if (process.platform !== "linux") return true;
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
     const state = stat.slice(stat.lastIndexOf(")") + 2)[0];
     return state !== "Z" && state !== "X";

@@ -44,7 +44,8 @@ function watched(): { watch: ProcessListener; exited: Promise<string>; failures:
 /** Whether the process is dead, or a zombie that its parent has not reaped yet. */
 function isGone(pid: number): boolean {
   try {
-    return /^\d+ \(.*\) Z/.test(readFileSync(`/proc/${pid}/stat`, "latin1"));
+    process.kill(pid, 0);
+    return process.platform === "linux" && /^\d+ \(.*\) Z/.test(readFileSync(`/proc/${pid}/stat`, "latin1"));
   } catch {
     return true;
   }
