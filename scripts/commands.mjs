@@ -103,6 +103,7 @@ export const COMMANDS = {
     release: command("the files of this version that later ones must read", "run test/releases/record.ts"),
     spark: command("Spark's answers for RDD programs", "run-source test/spark/ask-spark.ts"),
     delta: command("Delta tables that Spark writes", "run-source test/delta/record.ts"),
+    dataframes: command("Spark's answers to DataFrame functions", "run-source test/sql/spark/record.ts"),
     hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
     ml: command("the answers of spark.ml and scikit-learn", "run-source test/ml/oracle/record.ts"),
     boosting: command("the answers of scikit-learn and LightGBM", "run test/ml/oracle/record-boosting.ts"),

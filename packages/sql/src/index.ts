@@ -9,7 +9,10 @@ export {
   Column,
   type Comparable,
   type Condition,
+  type ItemOf,
+  type KeyOf,
   type Missing,
+  type Textual,
   type NullIn,
   type Numeric,
   type Operand,
@@ -30,6 +33,8 @@ export {
   type SameColumns,
   type Selected,
   type Selection,
+  type UnitedByName,
+  type Unnested,
   type Widened,
 } from "./api/data-frame.js";
 export {
@@ -39,40 +44,10 @@ export {
   type UpsertOptions,
   type VacuumOptions,
 } from "./api/delta-table.js";
-export {
-  abs,
-  avg,
-  type CaseValue,
-  CaseWhen,
-  coalesce,
-  collectList,
-  concat,
-  count,
-  countDistinct,
-  denseRank,
-  explode,
-  expr,
-  lag,
-  lead,
-  length,
-  lit,
-  lower,
-  max,
-  median,
-  min,
-  month,
-  type NullInAll,
-  rank,
-  round,
-  rowNumber,
-  stddev,
-  substring,
-  sum,
-  upper,
-  Window,
-  when,
-  year,
-} from "./api/functions.js";
+export { CaseWhen, Window, abs, avg, ceil, coalesce, collectList, collectSet, count, countDistinct, denseRank, expr, first, floor, greatest, lag, lead, least, lit, log, log10, max, median, min, monotonicallyIncreasingId, pow, rank, round, rowNumber, sparkExpr, stddev, sum, tryDivide, when, type NullInAll, type OneOf, type CaseValue } from "./api/functions.js";
+export { concat, concatWs, length, lower, lpad, regexpExtract, regexpReplace, split, substring, translate, trim, upper, type Scalar } from "./api/string-functions.js";
+export { addMonths, currentDate, currentTimestamp, dateAdd, dateDiff, dateFormat, dateSub, dateTrunc, dayOfMonth, dayOfWeek, fromUnixtime, hour, minute, month, quarter, toDate, toTimestamp, tryToDate, tryToTimestamp, unixTimestamp, weekOfYear, year, type DateUnit } from "./api/date-functions.js";
+export { array, arrayContains, arrayDistinct, elementAt, explode, explodeOuter, size, sortArray, struct } from "./api/nested-functions.js";
 export { Identifier, identifier } from "./api/identifier.js";
 export type { DropnaOptions, FillValue } from "./api/missing-values.js";
 export {

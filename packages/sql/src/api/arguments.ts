@@ -42,6 +42,12 @@ export function namesInSchema(schema: GivenSchema | undefined): string[] | undef
   return schema && (schema.kind === "zod" ? schema.columns.map(({ name }) => name) : Object.keys(schema.types));
 }
 
+/** Returns the text of a tagged template as it is written. A backslash escapes only a backtick and `${`. */
+export function templateParts(strings: TemplateStringsArray, method: string, expected: string): string[] {
+  if (!Array.isArray(strings) || !("raw" in strings)) throw invalidArgument(method, expected, strings);
+  return strings.raw.map((part) => part.replace(/\\(`|\$\{)|\\\\/g, (all, escaped?: string) => escaped ?? all));
+}
+
 const OUTSIDE_QUOTES = "Move it out of the quotes, and join strings with ||";
 
 /** Rejects a template value inside quotes, where SQL would read its placeholder as text. */

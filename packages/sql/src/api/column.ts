@@ -2,10 +2,12 @@
 
 import { VolleyError } from "volley";
 import type { ValueType } from "volley/extend";
-import { castTo } from "../analysis/schema.js";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
-import { declaredField } from "../types/zod-columns.js";
+import { sparkCast, TRY_CAST } from "../spark/casts.js";
+import { itemAt, SPARK_FUNCTIONS, type SparkFunction, type SparkFunctionName } from "../spark/function-table.js";
+import { regexText } from "../spark/regex.js";
+import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
 import type { ValueOf } from "./row-types.js";
@@ -53,26 +55,49 @@ export type Comparable<T> = unknown extends T
 /** A numeric operand. */
 export type Numeric = Column<number | bigint | Missing> | number | bigint | null;
 
+/** A text operand. */
+export type Textual = Column<string | Missing> | string | null;
+
+/** The keys of a map, the fields of a struct, or the indexes of a list. */
+export type KeyOf<T> = unknown extends T
+  ? string | number
+  : T extends readonly unknown[] | ReadonlySet<unknown>
+    ? number
+    : T extends ReadonlyMap<infer K, unknown>
+      ? K
+      : T extends Date | Uint8Array | string | number | bigint | boolean
+        ? never
+        : keyof T & string;
+
+/** The type of the elements of a list, of the values of a map, or of the field `K` of a struct. */
+export type ItemOf<T, K = never> = unknown extends T
+  ? T
+  : T extends ReadonlyMap<unknown, infer Value>
+    ? Value
+    : T extends Iterable<infer Element>
+      ? Element
+      : T[K & keyof T];
+
 /** A column that can be used as a condition. */
 export type Condition = Column<boolean | Missing>;
 
 /** The result of an operator that returns NULL if an operand is NULL. */
 export type Result<R, A, O = never> = Column<R | NullIn<A> | NullIn<TypeOf<O>>>;
 
-/** A sort key with a direction, as returned by `asc`, `desc` and `nullsFirst`. */
+/** A sort key with a direction, as returned by `asc`, `desc`, `nullsFirst` and `nullsLast`. */
 export class SortOrder {
   /** @internal */
   readonly render: Render;
   readonly #key: Render;
   readonly #direction: "ASC" | "DESC";
-  readonly #nulls: "FIRST" | "LAST";
+  readonly #nulls: "FIRST" | "LAST" | undefined;
 
   /** @internal */
-  constructor(key: Render, direction: "ASC" | "DESC", nulls: "FIRST" | "LAST") {
+  constructor(key: Render, direction: "ASC" | "DESC", nulls?: "FIRST" | "LAST") {
     this.#key = key;
     this.#direction = direction;
     this.#nulls = nulls;
-    this.render = (builder) => `${key(builder)} ${direction} NULLS ${nulls}`;
+    this.render = (builder) => `${key(builder)} ${direction} NULLS ${nulls ?? (direction === "ASC" ? "FIRST" : "LAST")}`;
   }
 
   /** Sorts in ascending order. */
@@ -85,13 +110,18 @@ export class SortOrder {
     return new SortOrder(this.#key, "DESC", this.#nulls);
   }
 
-  /** Puts nulls before all other values. By default they come last, in both directions. */
+  /** Puts nulls before all other values. That is the default in ascending order. */
   nullsFirst(): SortOrder {
     return new SortOrder(this.#key, this.#direction, "FIRST");
   }
+
+  /** Puts nulls after all other values. That is the default in descending order. */
+  nullsLast(): SortOrder {
+    return new SortOrder(this.#key, this.#direction, "LAST");
+  }
 }
 
-/** A column, sorted in ascending order with nulls last, or a `SortOrder`. */
+/** A column, sorted in ascending order with nulls first, or a `SortOrder`. */
 export type SortKey = Column<unknown> | SortOrder;
 
 /** The partitioning, order and frame of a window function. Start with `Window.partitionBy` or `Window.orderBy`. */
@@ -148,7 +178,7 @@ function frameBound(offset: number): string {
 }
 
 /**
- * An expression whose values have the JavaScript type `T`. Operators follow DuckDB: nearly all of them return NULL if an
+ * An expression whose values have the JavaScript type `T`. Operators follow Spark: nearly all of them return NULL if an
  * operand is NULL, and a filter drops the rows for which its condition is NULL.
  *
  * @example orders.where((c) => c.total.gt(10).and(c.country.isin("FR", "DE")))
@@ -262,7 +292,7 @@ export class Column<out T = unknown> {
 
   /** `/`, which is floating-point division even for integers. */
   div<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
-    return infix(this, "/", other);
+    return compose([this, other], (dividend, divisor) => `(CAST(${dividend} AS DOUBLE) / ${divisor})`);
   }
 
   /** `%`. The result has the sign of this column. */
@@ -295,22 +325,69 @@ export class Column<out T = unknown> {
     return compose([this, low, high], (value, from, to) => `(${value} BETWEEN ${from} AND ${to})`, CONDITION);
   }
 
-  /** `LIKE`. In the pattern, `%` matches any text and `_` matches one character. */
-  like<A extends string | Missing, O extends Column<string | Missing> | string | null>(
-    this: Column<A>,
-    pattern: O,
-  ): Result<boolean, A, O> {
-    return infix(this, "LIKE", pattern);
+  /** `LIKE`. In the pattern, `%` matches any text, `_` matches one character, and a backslash escapes the next one. */
+  like<A extends string | Missing, O extends Textual>(this: Column<A>, pattern: O): Result<boolean, A, O> {
+    // Only without an escape can DuckDB turn a pattern into a range or a search for a substring.
+    const clause = typeof pattern === "string" && !pattern.includes("\\") ? "" : " ESCAPE '\\'";
+    return compose([this, pattern], (text, like) => `(${text} LIKE ${like}${clause})`, CONDITION);
   }
 
   /**
-   * Converts to a DuckDB type. A value that cannot be converted is `SQL_EXECUTION`.
+   * Whether a part of the text matches a regular expression. See `split` for the syntax.
+   *
+   * @example c.zip.rlike(/^\d{5}$/)
+   */
+  rlike<A extends string | Missing>(this: Column<A>, regex: string | RegExp): Result<boolean, A> {
+    return sparkFunction("rlike", [this, regexText(regex)], CONDITION);
+  }
+
+  /**
+   * Whether the text begins with another text.
+   *
+   * @example c.path.startsWith("/api/")
+   */
+  startsWith<A extends string | Missing, O extends Textual>(this: Column<A>, text: O): Result<boolean, A, O> {
+    return sparkFunction("startswith", [this, text], CONDITION);
+  }
+
+  /**
+   * Whether the text ends with another text.
+   *
+   * @example c.email.endsWith(".org")
+   */
+  endsWith<A extends string | Missing, O extends Textual>(this: Column<A>, text: O): Result<boolean, A, O> {
+    return sparkFunction("endswith", [this, text], CONDITION);
+  }
+
+  /**
+   * Whether the text contains another text.
+   *
+   * @example c.message.contains("timeout")
+   */
+  contains<A extends string | Missing, O extends Textual>(this: Column<A>, text: O): Result<boolean, A, O> {
+    return sparkFunction("contains", [this, text], CONDITION);
+  }
+
+  /**
+   * Converts to a type, which has Spark's or DuckDB's name. As in Spark, a cast to an integer truncates, and gives the Unix
+   * seconds of a timestamp. `timestamp` is an instant, `timestamp_ntz` has no zone, and `decimal` is `decimal(10, 0)`. A
+   * value that cannot be converted, such as the text "1.5" to an integer, is `SQL_EXECUTION`.
    *
    * @example c.price.cast("decimal(10, 2)")
    */
   cast<A, Type extends string>(this: Column<A>, type: Type): Result<ValueOf<Type>, A> {
     requireNames([type], "cast");
-    return compose([this], (value) => castTo(value, type));
+    return compose([this], (value) => sparkCast(value, type, TRY_CAST));
+  }
+
+  /**
+   * Like `cast`, but a value that cannot be converted becomes null.
+   *
+   * @example c.age.tryCast("int")
+   */
+  tryCast<Type extends string>(type: Type): Column<ValueOf<Type> | null> {
+    requireNames([type], "tryCast");
+    return compose([this], (value) => sparkCast(value, type, "null"));
   }
 
   /** Returns a field of a struct. */
@@ -321,9 +398,24 @@ export class Column<out T = unknown> {
     });
   }
 
-  /** Sorts in ascending order, with nulls last. */
+  /**
+   * Returns the element of a list at an index from 0, the value of a key in a map, or a field of a struct. It is null if
+   * the list or the map has none.
+   *
+   * @example split(c.name, " ").getItem(0)
+   */
+  getItem<A, K extends KeyOf<NonNullable<A>>>(this: Column<A>, key: K): Column<ItemOf<NonNullable<A>, K> | null> {
+    const declared: Declared = (input) =>
+      declaredItem(this.declared(input)) ?? declaredField(this.declared(input), String(key));
+    if (typeof key === "string") return compose([this, key], SPARK_FUNCTIONS.element_at.sql, { declared });
+    if (!Number.isSafeInteger(key) && typeof key !== "bigint")
+      throw invalidArgument("getItem", "an integer or a string (elementAt also takes a column)", key);
+    return compose([this, key], itemAt, { declared });
+  }
+
+  /** Sorts in ascending order, with nulls first. */
   asc(): SortOrder {
-    return new SortOrder(renderOperand(this), "ASC", "LAST");
+    return new SortOrder(renderOperand(this), "ASC");
   }
 
   /** Sorts in descending order, with nulls last. */
@@ -334,6 +426,11 @@ export class Column<out T = unknown> {
   /** Sorts in ascending order, with nulls first. */
   nullsFirst(): SortOrder {
     return this.asc().nullsFirst();
+  }
+
+  /** Sorts in ascending order, with nulls last. */
+  nullsLast(): SortOrder {
+    return this.asc().nullsLast();
   }
 
   /**
@@ -373,6 +470,30 @@ export function compose<T>(
 ): Column<T> {
   const renders = operands.map(renderOperand);
   return new Column((builder) => write(...renders.map((render) => render(builder))), parts);
+}
+
+/**
+ * Returns a call of one of Spark's functions. Optional operands at the end may be undefined.
+ *
+ * @throws INVALID_ARGUMENT if no operand is a column: a string would be a constant, whereas users of Spark mean a name
+ */
+export function sparkFunction<T>(name: SparkFunctionName, given: readonly unknown[], parts: ColumnParts = {}): Column<T> {
+  const { operands: range, sql, constant, finish, kind }: SparkFunction = SPARK_FUNCTIONS[name];
+  const method = name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  const operands = [...given];
+  const isOptional = () => operands.length > range[0] && Number.isFinite(range[1]);
+  while (isOptional() && operands.at(-1) === undefined) operands.pop();
+  if (operands.length < range[0]) throw invalidArgument(method, `at least ${range[0]} operands`, operands.length);
+  if (operands.length > 0 && !operands.some((operand) => operand instanceof Column))
+    throw invalidArgument(method, "a column, such as c.name or lit(1)", operands[0]);
+  if (constant !== undefined && constant.index < operands.length) {
+    const text = operands[constant.index];
+    if (typeof text !== "string") throw invalidArgument(method, "a constant pattern or unit", text);
+    operands.splice(constant.index, 1, ...constant.convert(text));
+  }
+  if (finish === undefined) return compose(operands, sql, kind === "generator" ? { ...parts, kind } : parts);
+  const call = renderOperand(compose(operands, sql));
+  return new Column((builder) => finish(call(builder)), { ...parts, call, finish });
 }
 
 /** For an expression that returns one of its operands. */

@@ -15,12 +15,14 @@ import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
 import { declaredIn, type QueryBuilder, type QueryNode, type Resolved } from "../execution/query-builder.js";
 import { arrowSchema } from "../types/arrow-schema.js";
+import { schemaTree } from "../types/schema-tree.js";
 import { structType } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import {
   Column,
   type Condition,
+  type NullIn,
   type Render,
   renderSortKey,
   requireColumn,
@@ -35,7 +37,7 @@ import { randomRows, rowsWithDraw } from "./sampling.js";
 import type { SessionState } from "./session-state.js";
 import { describeColumns, findPivot, type PivotValue, pivot } from "./summaries.js";
 import * as sql from "./transformations.js";
-import { trackColumns, type UnusedCheck } from "./unused-columns.js";
+import { trackColumns } from "./unused-columns.js";
 import { DataFrameWriter } from "./writer.js";
 
 /** The argument of a callback: the columns of a DataFrame, by name. */
@@ -56,11 +58,12 @@ export interface RowOptions extends ActionOptions {
 /** The type of the rows that an action returns with the options `O`. */
 export type RowWith<T, O> = O extends { readonly bigints: true } ? WithBigints<T> : T;
 
+type Check = (input: Resolved, builder: QueryBuilder) => Promise<void>;
 type Build = (input: Resolved, builder: QueryBuilder) => Resolved | Promise<Resolved>;
 
 /**
  * An immutable, lazy table with rows of type `T`. Transformations return a new DataFrame. Only actions read files and
- * report errors of SQL. Results are those that one DuckDB would return; see docs/libraries/sql.md.
+ * report errors of SQL. See docs/libraries/sql.md.
  *
  * @example await orders.where((c) => c.total.gt(10)).groupBy("country").agg((c) => ({ revenue: sum(c.total) })).show()
  * @see Spark's Dataset
@@ -82,7 +85,10 @@ export class DataFrame<T = Row> {
 
   /** Keeps the named columns, in the given order. */
   select<K extends ColumnName<T>>(...names: K[]): DataFrame<Simplify<Pick<T, K>>>;
-  /** Computes new columns. */
+  /**
+   * Computes new columns. `{ ...c, x }` keeps the others if their names are known without reading anything. Otherwise it
+   * throws `INVALID_ARGUMENT`; `withColumns` always works.
+   */
   select<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Selected<S>>;
   // Overloads are implemented with `unknown`. Comparing two DataFrame types member by member takes the compiler 25 s.
   select(...args: unknown[]): unknown {
@@ -90,11 +96,11 @@ export class DataFrame<T = Row> {
       requireNames(args, "select", 1);
       return this.#derive("select", (input) => project(input, sql.itemsOf(input, args)), args);
     }
-    const [columns, checkUnused] = trackColumns("select", "columns", () => selectionOf(args[0], "select"));
+    const [columns, check] = this.#selection("select", args[0]);
     return this.#derive(
       "select",
       async (input, builder) => {
-        await checkUnused(`(${input.sql})`, builder);
+        await check(input, builder);
         return sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`);
       },
       columns.map(([name]) => name),
@@ -110,7 +116,7 @@ export class DataFrame<T = Row> {
     const [value, checkUnused] = trackColumns("withColumn", "columns", () =>
       requireColumn(evaluate(column, "withColumn"), "withColumn"),
     );
-    return this.#withColumns("withColumn", [[name, value]], checkUnused);
+    return this.#withColumns("withColumn", [[name, value]], (input, builder) => checkUnused(`(${input.sql})`, builder));
   }
 
   /**
@@ -122,7 +128,7 @@ export class DataFrame<T = Row> {
   withColumns<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Simplify<Omit<T, keyof S> & Selected<S>>> {
     return this.#withColumns(
       "withColumns",
-      ...trackColumns("withColumns", "columns", () => selectionOf(columns, "withColumns")),
+      ...this.#selection("withColumns", columns),
     );
   }
 
@@ -157,6 +163,17 @@ export class DataFrame<T = Row> {
       );
     };
     return this.#derive("drop", build, sql.withoutNames(this.node.names, names) ?? null);
+  }
+
+  /**
+   * Replaces a struct column in place by its fields, like Spark's `select("name.*")`. An action fails with `SQL_ANALYSIS`
+   * if the column is not a struct, or if a field has the name of another column.
+   *
+   * @example people.unnest("address").select("name", "city")
+   */
+  unnest<K extends ColumnName<T>>(name: K): DataFrame<Unnested<T, K>> {
+    requireNames([name], "unnest");
+    return this.#derive("unnest", (input, builder) => sql.unnest(input, name, builder), null);
   }
 
   /** Replaces null and NaN in all columns that can hold `value` exactly, and leaves the others as they are. */
@@ -374,11 +391,11 @@ export class DataFrame<T = Row> {
   }
 
   /**
-   * Sorts in ascending order by the named columns, with nulls last. The order lasts through projections, filters, `limit`,
+   * Sorts in ascending order by the named columns, with nulls first. The order lasts through projections, filters, `limit`,
    * `offset`, `rdd` and `write`.
    */
   orderBy(...names: ColumnName<T>[]): DataFrame<T>;
-  /** Sorts by expressions. Nulls come last in both directions, unless a key says `nullsFirst()`. */
+  /** Sorts by expressions. Nulls come first when ascending and last when descending, unless a key says otherwise. */
   orderBy(keys: (c: Columns<T>) => SortKey | readonly SortKey[]): DataFrame<T>;
   orderBy(...args: unknown[]): DataFrame<T> {
     let keys: SortKey[];
@@ -413,6 +430,27 @@ export class DataFrame<T = Row> {
     let united = this.#setOperation<{ [K in keyof T]: T[K] | R[K & keyof R] }, R>("union", "UNION ALL", other);
     for (const next of more) united = united.#setOperation("union", "UNION ALL", next);
     return united;
+  }
+
+  /**
+   * The same as `union`. With `allowMissingColumns`, a column that only one side has is null in the rows of the other.
+   *
+   * @example january.unionByName(february, { allowMissingColumns: true })
+   * @see Spark's `Dataset.unionByName`
+   */
+  unionByName<R>(other: DataFrame<R>, options: { readonly allowMissingColumns: true }): DataFrame<UnitedByName<T, R>>;
+  /** The same as `union`: both sides must have the same columns. */
+  unionByName<R extends SameColumns<T, R>>(
+    other: DataFrame<R>,
+    options?: { readonly allowMissingColumns?: boolean | undefined },
+  ): DataFrame<{ [K in keyof T]: T[K] | R[K & keyof R] }>;
+  unionByName<R>(other: DataFrame<R>, options: { readonly allowMissingColumns?: boolean | undefined } = {}): unknown {
+    checkOptions(options, "unionByName", ["allowMissingColumns"]);
+    const { allowMissingColumns = false } = options;
+    if (typeof allowMissingColumns !== "boolean")
+      throw invalidArgument("unionByName", "true or false as allowMissingColumns", allowMissingColumns);
+    if (!allowMissingColumns) return this.#setOperation("unionByName", "UNION ALL", other);
+    return this.#combine("unionByName", other, sql.unionWithMissing, sql.unitedNames);
   }
 
   /** Returns the distinct rows that both DataFrames have. Columns are matched by name, and null equals null. */
@@ -540,7 +578,7 @@ export class DataFrame<T = Row> {
     return this.#run("rdd", { signal }, (query) =>
       query.rows(
         bigints,
-        (rdd: RDD<RowWith<T, O>>) => declareRowType(rdd, () => valueTypeOf(structType(query.columns))),
+        (rdd: RDD<RowWith<T, O>>) => declareRowType(rdd, () => valueTypeOf(structType(query.withBigintSums().columns))),
         { keepsRdd: true },
       ),
     );
@@ -551,6 +589,18 @@ export class DataFrame<T = Row> {
     checkOptions(options, "count", ["signal"]);
     const [row] = await this.agg(() => ({ count: count() })).#collect<{ count: number }>("count", options);
     return (row as { count: number }).count;
+  }
+
+  /**
+   * Returns whether there are no rows. It stops reading at the first one.
+   *
+   * @example if (await rejected.isEmpty()) console.log("all rows are valid")
+   */
+  async isEmpty(options: ActionOptions = {}): Promise<boolean> {
+    checkOptions(options, "isEmpty", ["signal"]);
+    const counted = this.limit(1).agg(() => ({ count: count() }));
+    const [row] = await counted.#collect<{ count: number }>("isEmpty", options);
+    return row?.count === 0;
   }
 
   /**
@@ -589,6 +639,24 @@ export class DataFrame<T = Row> {
   /** Returns the names of the columns, and their types as DuckDB's `DESCRIBE` writes them. */
   async schema(options: ActionOptions = {}): Promise<{ name: string; type: string }[]> {
     return this.#run("schema", options, (query) => query.schema(), true);
+  }
+
+  /**
+   * Returns the names of the columns.
+   *
+   * @example for (const name of await orders.columns()) console.log(name)
+   */
+  async columns<U>(this: DataFrame<U>, options: ActionOptions = {}): Promise<ColumnName<U>[]> {
+    return this.#run("columns", options, async (query) => query.columns.map(({ name }) => name as ColumnName<U>), true);
+  }
+
+  /**
+   * Prints the columns and their nested fields as a tree, with DuckDB's names of the types.
+   *
+   * @example await orders.printSchema()
+   */
+  async printSchema(options: ActionOptions = {}): Promise<void> {
+    console.log(await this.#run("printSchema", options, async (query) => schemaTree(query.columns), true));
   }
 
   /**
@@ -644,13 +712,28 @@ export class DataFrame<T = Row> {
     });
   }
 
+  /** Runs a callback that may enumerate the columns. The check fails if it has seen other names than an action finds. */
+  #selection(method: string, callback: unknown): [[string, Column][], Check] {
+    let listed: sql.Names;
+    const list = () => {
+      listed = this.node.names;
+      return listed;
+    };
+    const [columns, checkUnused] = trackColumns(method, "columns", () => selectionOf(callback, method, list));
+    const check: Check = async (input, builder) => {
+      if (listed !== undefined && listed.join("\0") !== input.names.join("\0")) throw unknownColumns();
+      await checkUnused(`(${input.sql})`, builder);
+    };
+    return [columns, check];
+  }
+
   #withColumns<U>(
     method: string,
     columns: readonly (readonly [string, Column])[],
-    checkUnused: UnusedCheck,
+    check: Check,
   ): DataFrame<U> {
     const build: Build = async (input, builder) => {
-      await checkUnused(`(${input.sql})`, builder);
+      await check(input, builder);
       const items = new Map(
         [...sql.itemsOf(input), ...sql.renderItems(columns, input, builder)].map((item) => [item[0], item]),
       );
@@ -722,6 +805,16 @@ export class DataFrame<T = Row> {
 export type SameColumns<T, R> = string extends keyof T | keyof R
   ? unknown
   : { [K in keyof T]: Widened<T[K]> } & { [K in Exclude<keyof R, keyof T>]: never };
+
+/** The row type after `unnest`. The fields of a struct that may be null may be null too. */
+export type Unnested<T, K extends keyof T> = string extends keyof T
+  ? T
+  : Simplify<Omit<T, K> & { [F in keyof NonNullable<T[K]>]: NonNullable<T[K]>[F] | NullIn<T[K]> }>;
+
+/** The row type of a union in which each side may lack columns of the other. */
+export type UnitedByName<L, R> = {
+  [K in keyof L | keyof R]: (K extends keyof L ? L[K] : null) | (K extends keyof R ? R[K] : null);
+};
 
 /** A column type that also allows null and other literals. */
 export type Widened<V> = [V] extends [null] ? unknown : Widen<V> | (V extends bigint ? bigint : never) | null;
@@ -800,8 +893,16 @@ export function nodeOf(frame: unknown, session: SessionState, method: string): Q
   throw new VolleyError("INVALID_ARGUMENT", `${method}: the DataFrames belong to different contexts`);
 }
 
-/** Any name is a column, because the names are not known until an action runs. */
-function columnsOf(table = ""): object {
+function unknownColumns(): VolleyError {
+  return new VolleyError(
+    "INVALID_ARGUMENT",
+    "the columns cannot be listed or spread here, because only an action finds their names. Use withColumns to keep " +
+      "all columns, drop to remove some, or await columns() for the names",
+  );
+}
+
+/** Any name is a column, because the names may not be known until an action runs. `list` returns them if they are. */
+function columnsOf(table = "", list = (): sql.Names => undefined): object {
   const get = (_: object, name: string | symbol) =>
     typeof name === "string"
       ? new Column(() => `${table}${quoteName(name)}`, {
@@ -809,17 +910,22 @@ function columnsOf(table = ""): object {
           declared: (input) => declaredIn(input, name),
         })
       : undefined;
-  return new Proxy({}, { get });
+  const ownKeys = () => {
+    const names = list();
+    if (names === undefined) throw unknownColumns();
+    return [...new Set(names)];
+  };
+  return new Proxy({}, { get, ownKeys, getOwnPropertyDescriptor: () => ({ enumerable: true, configurable: true }) });
 }
 
-function evaluate(callback: unknown, method: string): unknown {
+function evaluate(callback: unknown, method: string, list?: () => sql.Names): unknown {
   if (typeof callback !== "function")
     throw invalidArgument(method, "a function of the columns, such as (c) => c.total", callback);
-  return callback(columnsOf());
+  return callback(columnsOf("", list));
 }
 
-function selectionOf(callback: unknown, method: string): [string, Column][] {
-  const selection = evaluate(callback, method);
+function selectionOf(callback: unknown, method: string, list?: () => sql.Names): [string, Column][] {
+  const selection = evaluate(callback, method, list);
   if (!isRecord(selection) || selection instanceof Column) {
     throw invalidArgument(
       method,

@@ -1,8 +1,9 @@
-/** Functions of columns. Each is the DuckDB function of the same name, unless its comment names another. */
+/** Functions of columns. Each returns what Spark's function of the same name returns, or fails. */
 
-import type { ValueType } from "volley/extend";
-import { declaredItem } from "../types/zod-columns.js";
-import { invalidArgument, requireUnquotedValues } from "./arguments.js";
+import { checkOptions, type ValueType } from "volley/extend";
+import type { SparkFunctionName } from "../spark/function-table.js";
+import { translate } from "../spark/translate.js";
+import { invalidArgument, requireUnquotedValues, templateParts } from "./arguments.js";
 import {
   Column,
   type Comparable,
@@ -14,30 +15,22 @@ import {
   type NullIn,
   type Numeric,
   nullLiterals,
-  type Operand,
   type Result,
   renderOperand,
   requireColumn,
   type SortKey,
+  sparkFunction,
   type TypeOf,
   type Widen,
   WindowSpec,
 } from "./column.js";
 import { Identifier, requireInertNames } from "./identifier.js";
-import { markUsed } from "./unused-columns.js";
-
-function call<T>(name: string, ...operands: unknown[]): Column<T> {
-  return compose(operands, (...sql) => `${name}(${sql.join(", ")})`);
-}
-
-/** A string would be a constant here, whereas users of Spark mean the name of a column. */
-function ofColumn<T>(name: string, column: unknown, ...optional: unknown[]): Column<T> {
-  return call(name, requireColumn(column, name), ...optional.filter((operand) => operand !== undefined));
-}
+import type { Row } from "./row-types.js";
+import { type ColumnKind, markUsed } from "./unused-columns.js";
 
 /** Calls a function that returns values of its operands. `adapt` derives the declared type of the result from theirs. */
-function ofValues<T>(
-  name: string,
+export function ofValues<T>(
+  name: SparkFunctionName,
   operands: readonly unknown[],
   adapt = (type: ValueType): ValueType | undefined => type,
 ): Column<T> {
@@ -45,7 +38,21 @@ function ofValues<T>(
     const type = declaredByAny(operands)(input);
     return type && adapt(type);
   };
-  return compose(operands, (...sql) => `${name}(${sql.join(", ")})`, { declared });
+  return sparkFunction(name, operands, { declared });
+}
+
+export function listOf(item: ValueType): ValueType {
+  return { kind: "list", item };
+}
+
+function required(type: ValueType): ValueType {
+  return { ...type, isOptional: false };
+}
+
+/** Returns an option as the keyword that the table of functions expects. */
+export function flag(value: unknown, method: string, option: string): Column {
+  if (typeof value !== "boolean") throw invalidArgument(method, `true or false as ${option}`, value);
+  return new Column(() => String(value));
 }
 
 /** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date a TIMESTAMP. */
@@ -58,13 +65,29 @@ export function lit<T>(value: T): Column<Widen<T>> {
 /**
  * Returns any expression of DuckDB's SQL. Interpolated columns and identifiers are inserted, and other values
  * become parameters. As in `session.sql`, an array in `IN (...)` is a list, and a comparison with null is an error. The
- * type argument is not checked.
+ * text is read as it is written, with its backslashes. The type argument is not checked.
  *
  * @example expr<string>`strftime(${c.day}, ${"%Y-%m"})`
  */
 export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
-  if (!Array.isArray(strings)) throw invalidArgument("expr", "a template literal, as in expr`a + 1`", strings);
-  const parts = strings.map((part, index) => part ?? strings.raw[index]);
+  return fromTemplate(templateParts(strings, "expr", "a template literal, as in expr`a + 1`"), operands);
+}
+
+/**
+ * Returns an expression in the subset of Spark's SQL that `session.sparkSql` accepts, with Spark's meaning. Values are
+ * interpolated as in `expr`. The type argument is not checked.
+ *
+ * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset
+ * @example orders.where((c) => sparkExpr`country = "FR" and cast(${c.total} as int) > ${least}`)
+ * @experimental
+ */
+export function sparkExpr<T = Row[string]>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
+  const parts = templateParts(strings, "sparkExpr", "a template literal, as in sparkExpr`a + 1`");
+  const text = translate({ parts, values: operands, isExpression: (value) => value instanceof Column });
+  return fromTemplate(text.parts, text.values, text.generators > 0 ? "generator" : "expression");
+}
+
+function fromTemplate<T>(parts: readonly string[], operands: readonly unknown[], kind: ColumnKind = "expression"): Column<T> {
   requireUnquotedValues(parts, "expr");
   requireInertNames(parts, operands, "expr");
   const checked = (value: string | null) => new Column((builder) => builder.checkedParameter(value));
@@ -79,27 +102,31 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
   // The line break ends a trailing comment.
   const inner = compose(columns, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
   const render = renderOperand(inner);
-  return new Column((builder) => `(${render(builder)})`, { call: render });
+  return new Column((builder) => `(${render(builder)})`, { call: render, kind });
 }
 
 /** Counts the rows, or the values of a column that are not null. */
 export function count(column?: Column<unknown>): Column<number> {
-  return column === undefined ? call("count") : ofColumn("count", column);
+  return sparkFunction("count", [column]);
 }
 
-/** Counts the different values that are not null: `count(DISTINCT column)`. */
-export function countDistinct(column: Column<unknown>): Column<number> {
-  return compose([requireColumn(column, "countDistinct")], (value) => `count(DISTINCT ${value})`);
+/**
+ * Counts the different combinations of values, and leaves out the rows that have a null in any of the columns.
+ *
+ * @example countDistinct(c.country, c.city)
+ */
+export function countDistinct(...columns: [Column<unknown>, ...Column<unknown>[]]): Column<number> {
+  return sparkFunction("count_distinct", columns.map((column) => requireColumn(column, "countDistinct")));
 }
 
-/** Returns the sum, or null if there are no values. A sum of integers is a 128-bit integer. */
+/** Returns the sum, or null if there are no values. A sum of integers has 128 bits, and is saved as a BIGINT. */
 export function sum(column: Column<number | bigint | Missing>): Column<number | null> {
-  return ofColumn("sum", column);
+  return sparkFunction("sum", [column]);
 }
 
 /** Returns the arithmetic mean, or null if there are no values. */
 export function avg(column: Column<number | bigint | Missing>): Column<number | null> {
-  return ofColumn("avg", column);
+  return sparkFunction("avg", [column]);
 }
 
 /** Returns the smallest value, or null if there are none. */
@@ -113,23 +140,41 @@ export function max<T>(column: Column<T>): Column<T | null> {
 }
 
 /** Returns the exact median. For an even number of numbers, it is the mean of the middle two. */
-export function median<T>(column: Column<T>): Column<(T extends bigint ? number : T) | null> {
-  return ofValues("median", [requireColumn(column, "median")]);
+export function median(column: Column<number | bigint | Missing>): Column<number | null> {
+  return sparkFunction("median", [column]);
 }
 
 /** Returns the sample standard deviation, or null for fewer than two values. */
 export function stddev(column: Column<number | bigint | Missing>): Column<number | null> {
-  return ofColumn("stddev", column);
+  return sparkFunction("stddev", [column]);
 }
 
-/** Returns the values of a group, including nulls, in no particular order. Unlike DuckDB's `list`, it is never null. */
-export function collectList<T>(column: Column<T>): Column<T[]> {
-  const list = requireColumn(
-    ofValues("list", [requireColumn(column, "collectList")], (item) => ({ kind: "list", item })),
-    "collectList",
-  );
-  const finish = (sql: string) => `coalesce(${sql}, [])`;
-  return new Column((builder) => finish(list.render(builder)), { call: list.render, finish, declared: list.declared });
+/**
+ * Returns the values of a group that are not null, in no particular order. Without values, the list is empty.
+ *
+ * @example collectList(c.product)
+ */
+export function collectList<T>(column: Column<T>): Column<NonNullable<T>[]> {
+  return ofValues("collect_list", [column], (type) => listOf(required(type)));
+}
+
+/**
+ * Like `collectList`, but returns each value once.
+ *
+ * @example sortArray(collectSet(c.product))
+ */
+export function collectSet<T>(column: Column<T>): Column<NonNullable<T>[]> {
+  return ofValues("collect_set", [column], (type) => listOf(required(type)));
+}
+
+/**
+ * Returns the first value of a window, or any value of a group. With `ignoreNulls`, it is null only if all values are.
+ *
+ * @example first(c.price, { ignoreNulls: true }).over(Window.partitionBy(c.product).orderBy(c.day))
+ */
+export function first<T>(column: Column<T>, options: { readonly ignoreNulls?: boolean | undefined } = {}): Column<T | null> {
+  checkOptions(options, "first", ["ignoreNulls"]);
+  return ofValues("first", [requireColumn(column, "first"), flag(options.ignoreNulls ?? false, "first", "ignoreNulls")]);
 }
 
 /** `null` if all operands can be null. */
@@ -137,51 +182,33 @@ export type NullInAll<Operands> = Operands extends readonly [infer First, ...inf
   ? NullIn<TypeOf<First>> & NullInAll<Rest>
   : null;
 
+/** The type of a function that returns one of its operands, and null only if all of them are null. */
+export type OneOf<T, Rest> = (NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>) | (NullIn<T> & NullInAll<Rest>);
+
 /** Returns the first operand that is not null. */
 export function coalesce<T, Rest extends Comparable<T>[]>(
   first: Column<T>,
   ...rest: Rest
-): Column<(NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>) | (NullIn<T> & NullInAll<Rest>)> {
-  return ofValues("coalesce", [first, ...rest], (type) => ({ ...type, isOptional: false }));
+): Column<OneOf<T, Rest>> {
+  return ofValues("coalesce", [first, ...rest], required);
 }
 
-/** Converts to lower case. */
-export function lower<T extends string | Missing>(column: Column<T>): Result<string, T> {
-  return ofColumn("lower", column);
+/**
+ * Returns the largest of two or more operands, and skips nulls.
+ *
+ * @example greatest(c.price, c.cost, 0)
+ */
+export function greatest<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
+  return ofValues("greatest", [first, ...rest], required);
 }
 
-/** Converts to upper case. */
-export function upper<T extends string | Missing>(column: Column<T>): Result<string, T> {
-  return ofColumn("upper", column);
-}
-
-/** Returns the number of code points of a string, or the number of elements of a list. */
-export function length<T extends string | readonly unknown[] | Missing>(column: Column<T>): Result<number, T> {
-  return ofColumn("length", column);
-}
-
-/** Returns `size` characters, or all of them, from the position `start`. The first character has position 1. */
-export function substring<T extends string | Missing>(
-  column: Column<T>,
-  start: Operand<number>,
-  size?: Operand<number>,
-): Result<string, T> {
-  return ofColumn("substring", column, start, size);
-}
-
-/** Joins the operands as text, and skips nulls. */
-export function concat(
-  ...operands: (
-    | Column<string | number | bigint | boolean | Date | Missing>
-    | string
-    | number
-    | bigint
-    | boolean
-    | Date
-    | null
-  )[]
-): Column<string> {
-  return call("concat", ...operands);
+/**
+ * Returns the smallest of two or more operands, and skips nulls.
+ *
+ * @example least(c.price, c.cost, 0)
+ */
+export function least<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
+  return ofValues("least", [first, ...rest], required);
 }
 
 /** Rounds half away from zero, to `digits` decimal places (0 by default). */
@@ -189,52 +216,108 @@ export function round<T extends number | bigint | Missing>(
   column: Column<T>,
   digits?: Exclude<Numeric, null>,
 ): Result<number, T> {
-  return ofColumn("round", column, digits);
+  return sparkFunction("round", [column, digits]);
 }
 
 /** Returns the absolute value. */
 export function abs<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
-  return ofColumn("abs", column);
+  return sparkFunction("abs", [column]);
 }
 
-/** Returns the year. A TIMESTAMPTZ is read in the session's time zone. */
-export function year<T extends Date | Missing>(column: Column<T>): Result<number, T> {
-  return ofColumn("year", column);
+/**
+ * Rounds down to a BIGINT.
+ *
+ * @example floor(c.age.div(10))
+ */
+export function floor<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("floor", [column]);
 }
 
-/** Returns the month, from 1 to 12. A TIMESTAMPTZ is read in the session's time zone. */
-export function month<T extends Date | Missing>(column: Column<T>): Result<number, T> {
-  return ofColumn("month", column);
+/**
+ * Rounds up to a BIGINT.
+ *
+ * @example ceil(c.age.div(10))
+ */
+export function ceil<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("ceil", [column]);
 }
 
-/** Returns one row per element of a list, and none for an empty or null list: DuckDB's `unnest`. */
-export function explode<T>(column: Column<readonly T[] | Missing>): Column<T> {
-  return ofValues("unnest", [requireColumn(column, "explode")], declaredItem);
+/**
+ * Returns `base` to the power of `exponent`, as a DOUBLE.
+ *
+ * @example pow(c.radius, 2)
+ */
+export function pow<A extends Numeric, B extends Numeric>(base: A, exponent: B): Result<number, TypeOf<A>, B> {
+  return sparkFunction("pow", [base, exponent]);
+}
+
+/**
+ * Returns the natural logarithm, or null for a value that is not positive.
+ *
+ * @example log(c.income)
+ */
+export function log(column: Column<number | bigint | Missing>): Column<number | null>;
+/**
+ * Returns the logarithm to a base, or null for a value that is not positive.
+ *
+ * @example log(2, c.size)
+ */
+export function log(base: Numeric, column: Column<number | bigint | Missing>): Column<number | null>;
+export function log(first: Numeric, second?: Numeric): Column<number | null> {
+  return sparkFunction("log", [first, second]);
+}
+
+/**
+ * Returns the logarithm to the base 10, or null for a value that is not positive.
+ *
+ * @example log10(c.population)
+ */
+export function log10(column: Column<number | bigint | Missing>): Column<number | null> {
+  return sparkFunction("log10", [column]);
+}
+
+/**
+ * Divides like `div`, but returns null if the divisor is 0.
+ *
+ * @example tryDivide(c.clicks, c.views)
+ */
+export function tryDivide(dividend: Numeric, divisor: Numeric): Column<number | null> {
+  return sparkFunction("try_divide", [dividend, divisor]);
+}
+
+/**
+ * Gives each row another BIGINT, from 0 and increasing with the order of the rows. All rows pass through one task. Unless
+ * the rows are sorted or cached, another action may number them differently.
+ *
+ * @example orders.withColumn("key", () => monotonicallyIncreasingId())
+ */
+export function monotonicallyIncreasingId(): Column<number> {
+  return sparkFunction("monotonically_increasing_id", []);
 }
 
 /** Numbers the rows of a window partition from 1. Call `over` on the result. */
 export function rowNumber(): Column<number> {
-  return call("row_number");
+  return sparkFunction("row_number", []);
 }
 
 /** Ranks the rows of a window partition from 1, with gaps after ties. Call `over` on the result. */
 export function rank(): Column<number> {
-  return call("rank");
+  return sparkFunction("rank", []);
 }
 
 /** Ranks the rows of a window partition from 1, without gaps. Call `over` on the result. */
 export function denseRank(): Column<number> {
-  return call("dense_rank");
+  return sparkFunction("dense_rank", []);
 }
 
 /** Returns the value `offset` rows earlier in the window partition, or else `fallback`. Call `over` on the result. */
 export function lag<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofValues("lag", [requireColumn(column, "lag"), offset, ...(fallback === undefined ? [] : [fallback])]);
+  return ofValues("lag", [requireColumn(column, "lag"), offset, fallback]);
 }
 
 /** Returns the value `offset` rows later in the window partition, or else `fallback`. Call `over` on the result. */
 export function lead<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofValues("lead", [requireColumn(column, "lead"), offset, ...(fallback === undefined ? [] : [fallback])]);
+  return ofValues("lead", [requireColumn(column, "lead"), offset, fallback]);
 }
 
 /** A `CASE` expression. Until `otherwise` is called, it is null for the rows that pass no test. */

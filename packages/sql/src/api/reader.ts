@@ -16,7 +16,8 @@ import { icebergTable } from "../sources/iceberg-table.js";
 import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
-import type { Action, Table } from "../sources/table.js";
+import { lineToRow } from "../task/text-file.js";
+import type { Action, GivenSchema, Table } from "../sources/table.js";
 import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
@@ -30,6 +31,7 @@ const WITHOUT = ["columns", "minPartitions"];
 /** `givenSchema` checks the schema of text files, which may also have type names. */
 const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
 
+const BOOLEAN: OptionRule = [(value) => typeof value === "boolean", "true or false"];
 const STRPTIME: OptionRule = [
   (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
   'a strptime format such as "%m/%d/%Y"',
@@ -56,8 +58,11 @@ export interface JsonOptions extends TextOptions {
 
 /** The dialect of CSV files. */
 export interface CsvOptions extends TextOptions {
-  /** Whether each file starts with the names of the columns. The default is true. */
+  /** Whether each file starts with the names of the columns. The default is true. If that is not stated and a schema is, a
+   * first line that looks like a row is `INVALID_DATA`. */
   readonly header?: boolean | undefined;
+  /** With false, every column of the files is text. The default is true, unless there is a schema. */
+  readonly inferSchema?: boolean | undefined;
   /** The field separator. The default is a comma, or a tab if the files end in `.tsv`. */
   readonly sep?: string | undefined;
   /** The quote character, or "" for none. The default is `"`. */
@@ -132,7 +137,7 @@ export class DataFrameReader {
     if (options === undefined) return this.#read(PARQUET, paths, {});
     checkFormatOptions("read", "parquet", options, "read.parquet", {
       without: WITHOUT,
-      own: { mergeSchema: [(value) => typeof value === "boolean", "true or false"] },
+      own: { mergeSchema: BOOLEAN },
     });
     const { mergeSchema = false, ...others } = options;
     if (mergeSchema && options.schema !== undefined) {
@@ -178,7 +183,7 @@ export class DataFrameReader {
       ...TEXT_ROUTE.own,
       dateFormat: STRPTIME,
       timestampFormat: STRPTIME,
-      ...(!isZod && { sep: DUCKDB_SEP }),
+      ...(!isZod && { sep: DUCKDB_SEP, inferSchema: BOOLEAN }),
     };
     checkFormatOptions("read", "csv", options, method, { without: WITHOUT, own });
     const { header = true } = options;
@@ -194,8 +199,22 @@ export class DataFrameReader {
           `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
         );
     }
-    const dialect = { ...characters, header, dateFormat, timestampFormat };
+    const { inferSchema } = options;
+    const isHeaderAssumed = options.header === undefined;
+    const dialect = { ...characters, header, isHeaderAssumed, inferSchema, dateFormat, timestampFormat };
     return this.#read(options.sep === undefined ? csvOrTsvFormat(dialect) : csvFormat(dialect), paths, options);
+  }
+
+  /**
+   * Reads the lines of text files, as `vc.textFile` does, into the column `value`.
+   *
+   * @example session.read.text("logs/").where((c) => c.value.contains("ERROR"))
+   */
+  text(paths: Paths): DataFrame<{ value: string }> {
+    const method = "read.text";
+    const list = pathList(paths, method);
+    const schema = givenSchema({ value: "varchar not null" }, method);
+    return this.#fromRdd(method, list, schema, () => this.#session.context.textFile(list).map(lineToRow));
   }
 
   /** Reads the columns of a Delta Lake table that a zod schema names. Only the option `partitions` skips files. */
@@ -250,30 +269,35 @@ export class DataFrameReader {
     { inSql, asRdd }: { inSql(action: Action): Promise<Table>; asRdd(): RDD<unknown> },
   ): DataFrame<unknown> {
     const schema = givenSchema(options.schema, method);
-    if (schema === undefined) rejectBadRecords(options, method);
+    if (schema !== undefined) return this.#fromRdd(method, [location], schema, asRdd);
+    rejectBadRecords(options, method);
+    return this.#frame(method, [location], schema, inSql);
+  }
+
+  #fromRdd<T>(method: string, paths: readonly (string | URL)[], schema: GivenSchema | undefined, create: () => RDD<unknown>): DataFrame<T> {
     const site = new CallSite(method);
     // An RDD keeps its snapshot. Each action needs a new one, which both sides of a self-join share.
     const actionToRows = new WeakMap<Action, RDD<object>>();
-    const withSchema = (action: Action) => {
-      const rows = actionToRows.get(action) ?? (site.attribute(asRdd) as RDD<object>);
+    return this.#frame(method, paths, schema, (action) => {
+      const rows = actionToRows.get(action) ?? (site.attribute(create) as RDD<object>);
       actionToRows.set(action, rows);
       return rowsTable(rows, schema, site, action, { isValidated: true });
-    };
+    });
+  }
+
+  #frame<T>(method: string, paths: readonly (string | URL)[], schema: GivenSchema | undefined, table: (action: Action) => Promise<Table>): DataFrame<T> {
     return new DataFrame(this.#session, {
-      site,
+      site: new CallSite(method),
       names: namesInSchema(schema),
-      origin: describeRead(method, [location]),
+      origin: describeRead(method, paths),
       readsStorage: true,
-      build: async (builder) => builder.table(await (schema === undefined ? inSql : withSchema)(builder.action)),
+      build: async (builder) => builder.table(await table(builder.action)),
     });
   }
 
   #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions): DataFrame<T> {
     const method = `read.${format.name}`;
-    const list = [paths].flat();
-    if (list.length === 0 || !list.every((path) => path instanceof URL || (typeof path === "string" && path !== ""))) {
-      throw invalidArgument(method, "a path or an array of paths", paths);
-    }
+    const list = pathList(paths, method);
     const schema = givenSchema(options.schema, method);
     let table: (action: Action) => Promise<Table>;
     if (schema?.kind === "zod") {
@@ -287,14 +311,14 @@ export class DataFrameReader {
       const source = new FileSource(encoding === "utf-8" ? format : { ...format, encoding }, list, schema?.types);
       table = (action) => source.table(action);
     }
-    return new DataFrame(this.#session, {
-      site: new CallSite(method),
-      names: namesInSchema(schema),
-      origin: describeRead(method, list),
-      readsStorage: true,
-      build: async (builder) => builder.table(await table(builder.action)),
-    });
+    return this.#frame(method, list, schema, table);
   }
+}
+
+function pathList(paths: Paths, method: string): (string | URL)[] {
+  const list = [paths].flat();
+  if (list.length > 0 && list.every((path) => path instanceof URL || (typeof path === "string" && path !== ""))) return list;
+  throw invalidArgument(method, "a path or an array of paths", paths);
 }
 
 function rejectBadRecords({ badRecords }: SchemaOptions, method: string): void {

@@ -5,6 +5,7 @@ import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
+import { translate } from "../spark/translate.js";
 import {
   givenSchema,
   invalidArgument,
@@ -12,6 +13,7 @@ import {
   requireNames,
   requireUnquotedParameters,
   requireUnquotedValues,
+  templateParts,
 } from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
@@ -126,8 +128,37 @@ export class SqlSession {
   sql(source: string | TemplateStringsArray, ...values: unknown[]): DataFrame<unknown> {
     if (typeof source === "string" && values.slice(1).some((value) => value !== undefined))
       throw invalidArgument("sql", "the text and one object of named parameters", values);
-    const query = typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(source, values);
+    const query = typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(templateParts(source, "sql", "a string or a template literal"), values);
     return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
+  }
+
+  /**
+   * Like `sql`, for a query in a subset of Spark's SQL, with Spark's meaning. docs/libraries/spark-functions.md lists
+   * the subset. Register user-defined functions first.
+   *
+   * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset
+   * @example session.sparkSql`select id, tag from ${orders} lateral view explode(tags) t as tag where total > ${least}`
+   * @experimental
+   */
+  sparkSql<T = Row>(strings: TemplateStringsArray, ...values: unknown[]): DataFrame<T>;
+  /**
+   * Returns the result of a query in a subset of Spark's SQL, with the values of its `:name` parameters.
+   *
+   * @example session.sparkSql("select country from orders where total > :least", { least: 10 })
+   * @experimental
+   */
+  sparkSql<T = Row>(text: string, parameters?: Readonly<Record<string, unknown>>): DataFrame<T>;
+  sparkSql(source: string | TemplateStringsArray, ...given: unknown[]): DataFrame<unknown> {
+    const isText = typeof source === "string";
+    const [parameters = {}, ...others] = isText ? given : [];
+    if (!isRecord(parameters) || others.some((value) => value !== undefined))
+      throw invalidArgument("sparkSql", "the text and one object of named parameters", given);
+    const written = isText ? [source] : templateParts(source, "sparkSql", "a string or a template literal");
+    const isRegistered = (name: string) => this.#state.functions.has(name);
+    const { parts, values, names } = translate({ parts: written, values: given, parameters, isRegistered });
+    const query = this.#fromTemplate(parts, values, names);
+    const origin = describeText(written.join("?"), query.subqueries);
+    return new DataFrame(this.#state, { ...textNode(this.#state, query, new CallSite("sparkSql")), origin });
   }
 
   /** Returns a view. An action fails with `SQL_ANALYSIS` if there is none of that name. */
@@ -205,9 +236,8 @@ export class SqlSession {
     });
   }
 
-  #fromTemplate(strings: TemplateStringsArray, values: readonly unknown[]): QueryText {
-    if (!Array.isArray(strings) || !("raw" in strings))
-      throw invalidArgument("sql", "a string or a template literal", strings);
+  /** `parts` is the text around the values, and `names` are those of their parameters. */
+  #fromTemplate(parts: readonly string[], values: readonly unknown[], names: readonly string[] = []): QueryText {
     const parameters: Record<string, unknown> = {};
     const subqueries = new Map<string, QueryNode>();
     const placeholders = values.map((value, index) => {
@@ -216,10 +246,10 @@ export class SqlSession {
         subqueries.set(`subquery${index + 1}`, nodeOf(value, this.#state, "sql"));
         return `(FROM subquery${index + 1})`;
       }
-      parameters[`value${index + 1}`] = requireParameter(value);
-      return `$value${index + 1} `;
+      const name = names[index] ?? `value${index + 1}`;
+      parameters[name] = requireParameter(value);
+      return `$${name} `;
     });
-    const parts = strings.map((part, index) => part ?? strings.raw[index]);
     requireUnquotedValues(parts, "sql");
     requireInertNames(parts, values, "sql");
     const text = parts.map((part, index) => part + (placeholders[index] ?? "")).join("");

@@ -3,7 +3,7 @@
 import { VolleyError } from "volley";
 import type { ValueType } from "volley/extend";
 import { requireDistinct } from "../analysis/schema.js";
-import { quoteName } from "../base/sql-text.js";
+import { quoteName, quoteString } from "../base/sql-text.js";
 import {
   declaredIn,
   declaredTypes,
@@ -12,6 +12,8 @@ import {
   wrongSeparatorHint,
 } from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
+import type { Field } from "../types/sql-type.js";
+import { declaredField } from "../types/zod-columns.js";
 import type { Column } from "./column.js";
 import type { JoinType } from "./row-types.js";
 
@@ -109,6 +111,32 @@ export function setOperation(left: Resolved, operator: string, right: Resolved):
   const others = operator === "UNION ALL" ? (right.declared ?? []) : [];
   const declared = new Map([...others, ...(left.declared ?? [])]);
   return { sql: `(${left.sql}) ${operator} (${reordered.sql})`, names: left.names, declared };
+}
+
+/** Appends the rows of the right side. A column that a side lacks is null there. */
+export function unionWithMissing(left: Resolved, right: Resolved): Resolved {
+  const declared = new Map([...(right.declared ?? []), ...(left.declared ?? [])]);
+  const names = unitedNames(left.names, right.names) as string[];
+  return { sql: `(${left.sql}) UNION ALL BY NAME (${right.sql})`, names, declared };
+}
+
+export function unitedNames(left: Names, right: Names): Names {
+  const added = left && withoutNames(right, left);
+  return added && [...(left ?? []), ...added];
+}
+
+/** Replaces a struct by its fields. */
+export async function unnest(input: Resolved, name: string, builder: QueryBuilder): Promise<Resolved> {
+  const position = positionOf(name, input);
+  const { type } = (await builder.describe(input.sql))[position] as Field;
+  if (type.id !== "STRUCT")
+    throw new VolleyError("SQL_ANALYSIS", `unnest takes a struct, but "${name}" is a ${type.sql}. For a list, use explode`);
+  const items = itemsOf(input).flatMap((item, index): Item[] => {
+    if (index !== position) return [item];
+    const [, struct, declared] = item;
+    return type.children.map((field) => [field.name, `struct_extract(${struct}, ${quoteString(field.name)})`, declaredField(declared, field.name)]);
+  });
+  return selectFrom(items, `(${input.sql})`, "Rename or drop the other column first");
 }
 
 export type Grouping = "" | "ROLLUP" | "CUBE";

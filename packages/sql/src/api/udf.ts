@@ -24,7 +24,8 @@ const definitions = new WeakMap<object, FunctionDefinition>();
 
 /**
  * Turns a synchronous closure into a function of columns. The closure is captured when an action runs, like the function
- * of an RDD. Arguments are cast to the types in `args`. If one is null, the result is null and `f` is not called.
+ * of an RDD. Arguments are cast to the types in `args`. If one is null, the result is null and `f` is not called,
+ * unless `passNulls` is true.
  *
  * An action fails with `USER_FUNCTION_FAILED` if `f` throws, and with `INVALID_DATA` if its result is not of the type
  * `returns`.
@@ -33,16 +34,17 @@ const definitions = new WeakMap<object, FunctionDefinition>();
  * const withTax = udf((total) => total * (1 + rate), { args: ["double"], returns: "double" });
  * orders.withColumn("gross", (c) => withTax(c.total));
  */
-export function udf<const Args extends readonly string[], Returns extends string>(
-  f: (...values: NoInfer<{ -readonly [K in keyof Args]: ValueOf<Args[K]> }>) => NoInfer<UdfResult<Returns>>,
-  types: { readonly args: Args; readonly returns: Returns },
+export function udf<const Args extends readonly string[], Returns extends string, PassNulls extends boolean = false>(
+  f: (...values: NoInfer<{ -readonly [K in keyof Args]: ValueOf<Args[K]> | (true extends PassNulls ? null : never) }>) => NoInfer<UdfResult<Returns>>,
+  types: { readonly args: Args; readonly returns: Returns; readonly passNulls?: PassNulls | undefined },
 ): Udf<Args, Returns> {
   if (typeof f !== "function") throw invalidArgument("udf", "a function", f);
-  checkOptions(types, "udf", ["args", "returns"]);
-  const { args, returns } = types;
+  checkOptions(types, "udf", ["args", "returns", "passNulls"]);
+  const { args, returns, passNulls = false } = types;
+  if (typeof passNulls !== "boolean") throw invalidArgument("udf", "true or false as passNulls", passNulls);
   if (!Array.isArray(args)) throw invalidArgument("udf", "an array of type names as args", args);
   requireNames([...args, returns], "udf");
-  const definition = new FunctionDefinition(f as (...values: unknown[]) => unknown, args, returns);
+  const definition = new FunctionDefinition(f as (...values: unknown[]) => unknown, args, returns, passNulls);
   const apply = (...operands: unknown[]) => {
     const renders = operands.map(renderOperand);
     return new Column(

@@ -7,7 +7,7 @@ import { VolleyError } from "volley";
 import type { QueryBuilder } from "../execution/query-builder.js";
 
 /** "condition" is the result of a boolean operator. Whether the others are boolean is known only once the query binds. */
-export type ColumnKind = "condition" | "reference" | "expression";
+export type ColumnKind = "condition" | "reference" | "expression" | "generator";
 
 interface Renderable {
   readonly render: (builder: QueryBuilder) => string;
@@ -19,7 +19,11 @@ export type UnusedCheck = (from: string, builder: QueryBuilder) => Promise<void>
 /** The columns of the running callback that are not yet part of another column or of its result. */
 let unused: Map<Renderable, ColumnKind> | undefined;
 
+/** The number of generators, such as `explode`, that the running callback has built. */
+let generators = 0;
+
 export function markBuilt(column: Renderable, kind: ColumnKind): void {
+  if (kind === "generator") generators++;
   unused?.set(column, kind);
 }
 
@@ -31,17 +35,22 @@ export function markUsed(column: Renderable): void {
  * Calls `evaluate`, which runs a callback and marks the columns of its result as used. A callback that is not a
  * condition may ignore the columns that it has only named.
  *
- * @throws INVALID_ARGUMENT if the result of a boolean operator is unused
+ * @throws INVALID_ARGUMENT if the result of a boolean operator is unused, or if there are two generators
  */
 export function trackColumns<T>(method: string, result: "condition" | "columns", evaluate: () => T): [T, UnusedCheck] {
-  const outer = unused;
+  const [outer, outerGenerators] = [unused, generators];
   const own = new Map<Renderable, ColumnKind>();
   unused = own;
   let value: T;
   try {
     value = evaluate();
+    if (generators > outerGenerators + 1)
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        `the function given to ${method} calls explode twice. For all combinations of the elements, use one withColumn for each list`,
+      );
   } finally {
-    unused = outer;
+    [unused, generators] = [outer, outerGenerators];
   }
   if ([...own.values()].includes("condition")) throw unusedCondition(method);
   const suspects = [...own].filter(([, kind]) => kind === "expression" || result === "condition");

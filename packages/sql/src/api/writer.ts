@@ -46,7 +46,7 @@ export class DataFrameWriter<T> {
     this.#node = node;
   }
 
-  /** Writes Parquet, by default with Snappy. A 128-bit integer, such as a sum, is stored as `DECIMAL(38, 0)`. */
+  /** Writes Parquet, by default with Snappy. A sum of integers is stored as BIGINT, and any other HUGEINT as `DECIMAL(38, 0)`. */
   async parquet(directory: string | URL, options: WriteParquetOptions<T> = {}): Promise<void> {
     return this.#write("parquet", directory, options);
   }
@@ -79,7 +79,7 @@ export class DataFrameWriter<T> {
       name: "WRITE",
       options: { ...options, partitionBy },
     });
-    return this.#session.run(this.#node, call, (query) => saveToDelta(query, transaction));
+    return this.#session.run(this.#node, call, (query) => saveToDelta(query.withBigintSums(), transaction));
   }
 
   async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<void> {
@@ -94,7 +94,7 @@ export class DataFrameWriter<T> {
       throw invalidArgument(name, "options without the character NUL", { sep, nullValue });
     const action = { site: new CallSite(name), signal };
     await this.#session.run(this.#node, action, (query) =>
-      query.save({ ...settings, format }, directory, mode, singleFile),
+      (format === "parquet" ? query.withBigintSums() : query).save({ ...settings, format }, directory, mode, singleFile),
     );
   }
 }

@@ -41,6 +41,9 @@ export const CORRECTED_FUNCTIONS = ["date_trunc", "datetrunc"]
 /** Begins the text of a call of `error()` by which a generated query rejects a row with INVALID_DATA. */
 export const INVALID_DATA_MARK = "[INVALID_DATA] ";
 
+/** Begins the text whose cast to BOOLEAN is how a generated expression fails. The rest of that text is the message. */
+export const FAILURE_MARK = "[SQL_EXECUTION] ";
+
 let loaded: typeof DuckDB | undefined;
 
 /** @throws PACKAGE_UNAVAILABLE */
@@ -73,7 +76,8 @@ function load(): typeof DuckDB {
 export function parseError(error: unknown): { kind: string; text: string } {
   const message = error instanceof Error ? error.message : String(error);
   const [, kind = "", text = message] = /^(?:Fail[^:]*: )?([\w ]+?) Error: (.*)$/s.exec(message) ?? [];
-  return { kind, text: text.replace(/\s*\nLINE \d+:.*$/s, "").trim() };
+  const [, marked] = /^Could not convert string '\[SQL_EXECUTION\] (.*?)' to BOOL/s.exec(text) ?? [];
+  return { kind, text: marked ?? text.replace(/\s*\nLINE \d+:.*$/s, "").trim() };
 }
 
 const PLANNING_CODES: Readonly<Record<string, ErrorCode>> = {

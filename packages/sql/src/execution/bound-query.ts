@@ -11,6 +11,7 @@ import {
 } from "volley/extend";
 import { findExistingTable } from "volley/formats";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
+import { quoteName } from "../base/sql-text.js";
 import { namesOf } from "../logical/nodes.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
@@ -19,13 +20,14 @@ import type { Action, Table } from "../sources/table.js";
 import { type FileSettings, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
 import { keepInPartition, type Piece } from "../task/pieces.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
+import { withScalars } from "../types/changed-values.js";
 import { encode } from "../types/exchange-encoding.js";
-import { type Field, type TableColumn, transferType } from "../types/sql-type.js";
+import { type Field, type SqlType, scalarType, type TableColumn, transferType } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
 import { columnLabeler } from "./column-labels.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
-import { describeStored, savedColumns, savedKeys } from "./saved-columns.js";
+import { describeStored, exactCast, savedColumns, savedKeys } from "./saved-columns.js";
 import { StageRunner } from "./stage-runner.js";
 
 const NEEDS_PARTITIONS = "its result is read partition by partition";
@@ -74,6 +76,21 @@ export class BoundQuery {
       this.#sql,
       this.columns.map(({ name, type }) => ({ name, type, declared: valueTypeOf(type) })),
     );
+  }
+
+  /** Returns the query to save. As in Spark, a sum of integers is a BIGINT there, and not DuckDB's 128-bit integer. */
+  withBigintSums(): BoundQuery {
+    const narrow = (type: SqlType) => (type.id === "HUGEINT" ? scalarType("BIGINT") : type);
+    const columns = this.columns.map((column) => ({ ...column, type: withScalars(column.type, narrow) }));
+    const isSame = columns.every(({ type }, index) => type.sql === this.columns[index]?.type.sql);
+    if (isSame || !this.#builder.hasOnlySums(this.#sql)) return this;
+    const problem = 'a sum of integers is saved as BIGINT, unless you cast it to "decimal(38, 0)"';
+    const items = this.columns.map((column, index) => {
+      const [name, saved] = [`c${index}`, columns[index] as Field];
+      return `${saved.type.sql === column.type.sql ? name : exactCast(name, column, saved, problem)} AS ${quoteName(column.name)}`;
+    });
+    const names = columns.map((_, index) => `c${index}`);
+    return new BoundQuery(this.#builder, `SELECT ${items.join(", ")} FROM (${this.#sql}) AS sums(${names.join(", ")})`, columns);
   }
 
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */

@@ -108,7 +108,7 @@ async function upsertQuery(
   const query = await BoundQuery.of(queryOf(`SELECT *, ${deletes} AS ${DELETES} FROM ${ROWS}`, ROWS, rows), action);
   const isColumn = ({ name }: { name: string }) => ![DELETES, GIVEN, ...otherNames].includes(name.toLowerCase());
   // This adds or rejects the fields that have no column.
-  first.layoutFor(deltaFieldsOf(query.columns.filter(isColumn)));
+  first.layoutFor(deltaFieldsOf(query.withBigintSums().columns.filter(isColumn)));
   if (!first.exists && upsert.fieldsOfBatch === undefined && otherNames.length > 0) {
     const message = `upsert creates ${upsert.call.path} without a column for ${otherNames.join(", ")}, which deleteWhere uses. To store such a field, create the table with a save`;
     postEvent(action.context, { kind: "log", level: "warn", message });

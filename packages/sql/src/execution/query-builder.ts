@@ -197,9 +197,20 @@ export class QueryBuilder {
   }
 
   /** Returns the columns of a table that stores the result of a query. `columns` is the result of `describe`. */
-  tableColumns(query: string, columns: readonly Field[]): Promise<readonly TableColumn[]> {
+  tableColumns(query: string, fields: readonly Field[]): Promise<readonly TableColumn[]> {
     const sql = this.withShared(query);
+    const hasOnlySums = this.hasOnlySums(query);
+    const columns = fields.map((field) => ({ ...field, hasOnlySums }));
     return withCollations(this.action.analyzer, { sql, parameters: this.#parametersOf(sql), columns });
+  }
+
+  /** Whether a query neither reads nor names a 128-bit integer, so that it has one only as a sum of smaller integers. */
+  hasOnlySums(query: string): boolean {
+    const columns = [...this.#tables.values()].flatMap((table) => table.columns.filter((column) => !column.hasOnlySums));
+    const types = [...columns, ...this.#parameters.values()].map(({ type }) => type.sql);
+    const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
+    // DuckDB prints the name of a type in quotes.
+    return ![this.withShared(query), ...types, ...named].some((text) => /\bu?(hugeint|int128)\b/i.test(text));
   }
 
   /** Returns the listings of the files that the tables read. */

@@ -9,7 +9,7 @@ import type { Action } from "../sources/table.js";
 import { csvFormat } from "../sources/text-formats.js";
 import type { FileSettings, SavedKey } from "../task/outputs.js";
 import { declaredText } from "../types/declared-text.js";
-import { type Field, scalarType } from "../types/sql-type.js";
+import { type Field, isFloat, scalarType } from "../types/sql-type.js";
 
 /** The type of each kind of partition key, and the types that are converted to it. */
 const KEY_TYPES = {
@@ -63,7 +63,8 @@ export function savedColumns(
   const unchanged = (index: number) => {
     const { name, type } = columns[index]!;
     const key = file === undefined ? undefined : keys.find((each) => isSameName(each.name, name));
-    const saved = format === "parquet" ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})` : asText(index);
+    const isFloatKey = isFloat(type) && partitionBy.some((each) => isSameName(each, name));
+    const saved = format === "parquet" && !isFloatKey ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})` : asText(index);
     // Another type of the same family would give the same value a second directory.
     const keyType = key?.type && KEY_TYPES[key.type];
     const value = keyType?.respelled.test(type.id)
@@ -123,7 +124,7 @@ export function isSameName(a: string, b: string): boolean {
   return a.toLowerCase() === b.toLowerCase();
 }
 
-/** Parquet has no 128-bit integer, and DuckDB would round such a column, which every sum of integers is, to DOUBLE. */
+/** Parquet has no 128-bit integer, and DuckDB would round such a column to DOUBLE. */
 function withoutHugeIntegers(type: string): string {
   return type.replace(/('[^']*'|"[^"]*")|U?HUGEINT/g, (_, quoted: string | undefined) => quoted ?? "DECIMAL(38, 0)");
 }

@@ -13,12 +13,14 @@ export class FunctionDefinition {
   /** The macro that queries call. It casts the arguments and the result of the function that tasks register. */
   readonly macro = `${GENERATED_PREFIX}udf_${++lastId}_`;
   readonly #f: UserFunction["f"];
-  readonly #typeNames: readonly string[];
+  readonly typeNames: readonly string[];
+  readonly #passNulls: boolean;
   #declared: Promise<UserFunction> | undefined;
 
-  constructor(f: UserFunction["f"], args: readonly string[], returns: string) {
+  constructor(f: UserFunction["f"], args: readonly string[], returns: string, passNulls: boolean) {
+    this.#passNulls = passNulls;
     this.#f = f;
-    this.#typeNames = [returns, ...args];
+    this.typeNames = [returns, ...args];
   }
 
   /** Makes the function known to the analyzer, once per process. */
@@ -28,7 +30,7 @@ export class FunctionDefinition {
   }
 
   async #declare(analyzer: Analyzer): Promise<UserFunction> {
-    const [returns, ...args] = (await resolveTypes(analyzer, this.#typeNames)) as [SqlType, ...SqlType[]];
+    const [returns, ...args] = (await resolveTypes(analyzer, this.typeNames)) as [SqlType, ...SqlType[]];
     const signature = { name: `${this.macro}call`, args, returns };
     const standIn = scalarFunction(signature, () => {
       throw new Error("a user-defined function runs only on executors");
@@ -45,6 +47,6 @@ export class FunctionDefinition {
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
     const definition = `CREATE MACRO IF NOT EXISTS ${this.macro}(${parameters.join(", ")}) AS ${body}`;
     await analyzer.query(definition);
-    return { ...signature, f: this.#f, macro: { name: this.macro, definition } };
+    return { ...signature, f: this.#f, passNulls: this.#passNulls, macro: { name: this.macro, definition } };
   }
 }

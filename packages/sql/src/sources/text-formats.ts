@@ -19,15 +19,17 @@ import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
 import { requireJsonLines } from "../task/stage-json.js";
 import { firstLine, readHead } from "../task/text-file.js";
 import { withText } from "../types/changed-values.js";
-import { structType } from "../types/sql-type.js";
+import { type Field, structType } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
 import { requireRegularRecords } from "./irregular-csv.js";
 import type { Action } from "./table.js";
-import { typesThatHold } from "./types-that-hold.js";
+import { typesThatHold, withMixedScalarsAsText } from "./types-that-hold.js";
 
 export interface CsvDialect extends Quoting {
   readonly header: boolean;
+  readonly isHeaderAssumed?: boolean;
+  readonly inferSchema?: boolean | undefined;
   readonly nullValue: string;
   readonly dateFormat?: string | undefined;
   readonly timestampFormat?: string | undefined;
@@ -50,13 +52,17 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
     if (!isMultiLine) for (const { bytes, file } of samples) requireJsonLines(bytes, file);
     const paths = fileList(samples.map(({ path }) => path));
     const table = (extra = "") => `read_json(${paths}, ${options}, hive_partitioning = false${extra})`;
-    const sniffed = await inspector.columnsOf(table());
+    // DuckDB takes an object with over 200 fields of one type for a map, which a record cannot be.
+    const guessed = await inspector.columnsOf(table()).catch(() => inspector.columnsOf(table(", map_inference_threshold = -1")));
+    const sampleOf = (columns: readonly Field[]) => {
+      const types = columns.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
+      return firstRows(table(`, columns = {${types.join(", ")}}, ignore_errors = true`));
+    };
+    const sniffed = await withMixedScalarsAsText(guessed, sampleOf(guessed), inspector);
     for (const { bytes, path } of samples)
       if (mayHaveLongNumber(bytes)) writeFileSync(path, quoteLongNumbers(bytes.toString("latin1")), "latin1");
     const asText = withText(structType(sniffed), () => true).children;
-    const types = asText.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
-    const sample = firstRows(table(`, columns = {${types.join(", ")}}, ignore_errors = true`));
-    return typesThatHold(sniffed, {}, sample, inspector);
+    return typesThatHold(sniffed, {}, sampleOf(asText), inspector);
   }
 
   return {
@@ -146,8 +152,9 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
     const readOptions = `${options.join(", ")}, header = ${header}`;
     const paths = fileList(samples.map(({ path }) => path));
     const table = (extra: string) => `read_csv(${paths}, ${readOptions}, hive_partitioning = false${extra})`;
+    const dates = dateFormat === undefined ? ", dateformat = '%Y-%m-%d'" : "";
     const sniffed = await inspector
-      .columnsOf(table(dateFormat === undefined ? ", dateformat = '%Y-%m-%d'" : ""))
+      .columnsOf(table(dialect.inferSchema === false ? ", all_varchar = true" : dates))
       .catch((error: unknown) => {
         for (const { bytes, file } of samples) requireRegularRecords(bytes, file, dialect);
         throw error;
@@ -179,6 +186,7 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
           isInferred: declared === undefined,
           quoting: dialect,
           header,
+          isHeaderAssumed: dialect.isHeaderAssumed,
           nullValue,
           formats,
           ...layout,

@@ -45,6 +45,31 @@ export async function typesThatHold(
   }
 }
 
+/** DuckDB gives a field of strings and numbers the type JSON, in which the strings keep their quotes. `sample` has those types. */
+export async function withMixedScalarsAsText(
+  columns: readonly Field[],
+  sample: string,
+  inspector: Inspector,
+): Promise<readonly Field[]> {
+  const row = structType(columns);
+  const paths: string[] = [];
+  withScalars(row, (type, path) => {
+    if (type.sql === "JSON") paths.push(path);
+    return type;
+  });
+  if (paths.length === 0) return columns;
+  const tests = paths.map((wanted) => {
+    const index = Number(wanted.split("/")[1]);
+    const { name, type } = columns[index] as Field;
+    const asText = withText(type, (_, path) => path === wanted, `/${index}`);
+    const has = (kinds: string) =>
+      `(bool_or(${anyScalar(quoteName(name), type, asText, (value) => `json_type(${value}) IN (${kinds})`)}) IS TRUE)`;
+    return `${has("'VARCHAR'")} AND NOT ${has("'OBJECT', 'ARRAY'")}`;
+  });
+  const [isText = []] = await inspector.query(`SELECT ${tests.join(", ")} FROM ${sample}`);
+  return withText(row, (_, path) => isText[paths.indexOf(path)] === true).children;
+}
+
 function doesNotFit(text: string, _: SqlType, type: SqlType): string {
   const misread = isMisread(text, type, true);
   return isDateOrTimestamp(type) ? `NOT regexp_matches(${text}, ${quoteString(ISO_DATE)}) OR ${misread}` : misread;

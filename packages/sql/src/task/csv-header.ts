@@ -1,7 +1,43 @@
 import { VolleyError } from "volley";
 import { reorderedKeys } from "volley/extend";
+import { quoteString } from "../base/sql-text.js";
+import type { Field } from "../types/sql-type.js";
+import type { KernelConnection } from "./kernel.js";
 
 const BY_NAME = "To match columns by name, pass a zod schema";
+
+const normalize = (name: string) => name.trim().toLowerCase();
+
+/**
+ * Rejects a first line that has none of the schema's names and fits its types. Spark writes no header by default, and the
+ * first row of each such file would be lost. If all columns are text, a row cannot be told from a header.
+ *
+ * @throws INVALID_DATA
+ */
+export async function requireHeader(
+  fields: readonly string[],
+  columns: readonly Field[],
+  { formats, nullValue }: { formats: Readonly<Record<string, string | undefined>>; nullValue: string },
+  path: string,
+  connection: KernelConnection,
+): Promise<void> {
+  const names = columns.map(({ name }) => normalize(name));
+  if (fields.some((field) => names.includes(normalize(field))) || columns.every(({ type }) => type.id === "VARCHAR")) return;
+  const tests = columns.map(({ type }, index) => {
+    const [field = "", format] = [fields[index], formats[type.id]];
+    if (field === "" || field === nullValue) return "TRUE";
+    const text = quoteString(field.replaceAll("\0", " "));
+    return `${format === undefined ? `TRY_CAST(${text} AS ${type.sql})` : `try_strptime(${text}, ${quoteString(format)})`} IS NOT NULL`;
+  });
+  const [row] = await (await connection.run(`SELECT ${tests.join(" AND ")}`)).getRows();
+  if (row?.[0] !== true) return;
+  throw new VolleyError(
+    "INVALID_DATA",
+    `${path} seems to have no header: its first line has none of the schema's names, and fits its types. ` +
+      "Pass header: false to read that line as a row, or header: true to skip it",
+    { details: { path } },
+  );
+}
 
 /**
  * Checks the names of a schema that goes by position. They may differ from those of the header, which renames the
@@ -14,7 +50,6 @@ export function requireSchemaOrder(
   header: readonly string[] | undefined,
   path: string,
 ): void {
-  const normalize = (name: string) => name.trim().toLowerCase();
   const inFile = (header ?? []).map(normalize);
   const renamed = names.filter((name, index) => normalize(name) !== inFile[index]);
   const moved = renamed.filter((name) => inFile.includes(normalize(name)));

@@ -39,6 +39,8 @@ export type FileLayout =
       /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
       readonly formats: Readonly<Record<string, string | undefined>>;
       readonly header: boolean;
+      /** Whether `header` is only the default, so that a first line which looks like a row is an error. */
+      readonly isHeaderAssumed?: boolean | undefined;
       /** The header from which the columns were inferred. A file with another header is read by name. */
       readonly headerLine?: string;
     };

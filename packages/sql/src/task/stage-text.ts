@@ -7,7 +7,7 @@ import { arrayLines } from "volley/formats";
 import { parseError } from "../base/duckdb.js";
 import { fileList, quoteString } from "../base/sql-text.js";
 import { scalarType, structType, type TableColumn } from "../types/sql-type.js";
-import { requireSchemaOrder } from "./csv-header.js";
+import { requireHeader, requireSchemaOrder } from "./csv-header.js";
 import { CsvScanner, headerRecord, NO_QUOTING, type Quoting } from "./csv-scanner.js";
 import type { FileLayout, FileScanSpec, Reader, SplitPart, Staging } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
@@ -157,12 +157,10 @@ async function checkHeader(
   const lenient = "header = false, hive_partitioning = false, strict_mode = false, ignore_errors = true";
   const result = await connection.run(`FROM read_csv(${fileList([path])}, ${options}, ${lenient}, ${asText}) LIMIT 1`);
   const [header] = await result.getRows();
-  if (header !== undefined)
-    requireSchemaOrder(
-      names,
-      header.map((name) => String(name ?? "")),
-      file.path,
-    );
+  if (header === undefined) return;
+  const fields = header.map((name) => String(name ?? ""));
+  requireSchemaOrder(names, fields, file.path);
+  if (layout.isHeaderAssumed) await requireHeader(fields, stored, layout, file.path, connection);
 }
 
 /** Returns the columns of a CSV file in the order of its header. */

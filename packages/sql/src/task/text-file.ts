@@ -77,3 +77,8 @@ export function placeOf({ file, start }: FileRange, line: number, layout: FileLa
   const unit = layout.format === "json" && layout.isMultiLine ? "value" : "line";
   return `${file.path}, ${unit} ${line}${start > 0 ? ` (lines are counted from byte ${start})` : ""}`;
 }
+
+/** Returns the row of `read.text`. */
+export function lineToRow(value: string): { value: string } {
+  return { value };
+}

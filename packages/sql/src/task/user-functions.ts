@@ -18,6 +18,8 @@ export interface FunctionSignature {
 
 export interface UserFunction extends FunctionSignature {
   readonly f: (...args: unknown[]) => unknown;
+  /** Whether `f` is also called if an argument is null. */
+  readonly passNulls: boolean;
   /** The macro around the function. A query still calls it if DuckDB could not export its plan. */
   readonly macro: { readonly name: string; readonly definition: string };
 }
@@ -72,7 +74,7 @@ function dispatcher(
   return scalarFunction(signature, (input, output) => byName.get(signature.name)?.(input, output));
 }
 
-function chunkFunction({ args, returns, f }: UserFunction): ChunkFunction {
+function chunkFunction({ args, returns, f, passNulls }: UserFunction): ChunkFunction {
   const { signal } = runningTask();
   const readers = args.map((type, index) => toJs(type, { bigints: false, label: `argument ${index + 1} of a udf` }));
   const toResult = fromJs(returns, "the result of a udf");
@@ -83,7 +85,7 @@ function chunkFunction({ args, returns, f }: UserFunction): ChunkFunction {
       // The timer that interrupts the query cannot fire while a slow function works through a chunk.
       signal.throwIfAborted();
       const values = columns.map((column) => column[row]);
-      vector.setItem(row, values.includes(null) ? null : toResult(call(f, values)));
+      vector.setItem(row, !passNulls && values.includes(null) ? null : toResult(call(f, values)));
     }
     output.flush();
   };

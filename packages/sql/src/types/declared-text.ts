@@ -15,10 +15,12 @@ export function declaredText(sql: string, { name, type, declared }: Field, isJso
   return mapScalars(sql, type, declared, (value, scalar, kind) => {
     if (kind?.kind === "decimal" && scalar.id === "DECIMAL") return `CAST(${value} AS VARCHAR)`;
     if (scalar.id === "BLOB") return `to_base64(${value})`;
-    if (!isJson) return value;
+    // JavaScript's numbers are DOUBLEs, so an id of 7 would otherwise be written as 7.0.
+    const number = `regexp_replace(CAST(${value} AS VARCHAR), '[.]0$', '')`;
+    if (!isJson) return isFloat(scalar) ? number : value;
     if (isFloat(scalar)) {
       const word = `CASE WHEN isnan(${value}) THEN '"NaN"' WHEN ${value} > 0 THEN '"Infinity"' ELSE '"-Infinity"' END`;
-      return `CASE WHEN NOT isfinite(${value}) THEN CAST(${word} AS JSON) ELSE to_json(${value}) END`;
+      return `CASE WHEN NOT isfinite(${value}) THEN CAST(${word} AS JSON) WHEN ${value} = trunc(${value}) THEN CAST(${number} AS JSON) ELSE to_json(${value}) END`;
     }
     if (scalar.sql !== "JSON" && !["VARIANT", "UNION", "TUPLE"].includes(scalar.id)) return value;
     const hasWord = String.raw`regexp_matches(CAST(to_json(${value}) AS VARCHAR), '(?i)^("([^"\\]|\\.)*"|[^"])*(nan|inf)')`;

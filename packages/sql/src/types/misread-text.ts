@@ -55,7 +55,7 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   }
   if (type.id === "DECIMAL") return `${isCode} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
   if (type.id === "DOUBLE") return `${isCode} OR ${isRoundedDouble(text, value)}`;
-  if (type.id === "BOOLEAN") return isInferred ? `${text} IN ('0', '1')` : "FALSE";
+  if (type.id === "BOOLEAN") return isInferred ? `lower(${text}) NOT IN ('true', 'false')` : "FALSE";
   if (type.id === "UUID") return `CAST(${value} AS VARCHAR) <> ${text}`;
 
   const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;

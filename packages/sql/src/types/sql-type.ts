@@ -24,6 +24,8 @@ export interface Field {
 /** A column of a table. */
 export interface TableColumn extends Field {
   readonly notNull?: boolean;
+  /** Set if the column is the result of a query whose 128-bit integers are only sums of smaller ones. */
+  readonly hasOnlySums?: boolean;
   /** Set if the column has a collation: a query without rows whose only column has the collated type. */
   readonly collatedType?: string;
 }

@@ -59,8 +59,9 @@ function requireFixedType(type: ValueType, path: string, method: string): void {
   }
 }
 
-/** Returns the declared type of a list's elements. */
+/** Returns the declared type of a list's elements, or of a map's values. */
 export function declaredItem(list: ValueType | undefined): ValueType | undefined {
+  if (list?.kind === "map") return list.value;
   return list?.kind === "list" ? list.item : undefined;
 }
 

@@ -1,0 +1,212 @@
+/** Spark's functions of dates and times. They read an instant, which is a TIMESTAMPTZ, in the session's time zone. */
+
+import { type Column, type Missing, type Numeric, type Result, sparkFunction, type TypeOf } from "./column.js";
+
+/** The units of `dateTrunc`. A week begins on Monday. */
+export type DateUnit = "year" | "yyyy" | "yy" | "quarter" | "month" | "mon" | "mm" | "week" | "day" | "dd" | "hour" | "minute" | "second" | "millisecond" | "microsecond";
+
+/**
+ * Converts to a DATE. Without a pattern, text is in ISO 8601. Text that does not parse is `SQL_EXECUTION`; see `tryToDate`.
+ * 
+ * A pattern has the fields `yyyy yy MMMM MMM MM M dd d HH H hh h mm ss a E EEE EEEE`, runs of `S`, `Z` and `X`, and text in
+ * single quotes. Any other letter throws `INVALID_ARGUMENT`. `yy` is 2000 to 2099, and a missing year is 1970.
+ *
+ * @example toDate(c.day, "dd/MM/yyyy")
+ */
+export function toDate<T extends string | Date | Missing>(column: Column<T>, pattern?: string): Result<Date, T> {
+  return sparkFunction("to_date", [column, pattern]);
+}
+
+/**
+ * Like `toDate`, but text that does not parse becomes null.
+ *
+ * @example tryToDate(c.day, "dd/MM/yyyy")
+ */
+export function tryToDate(column: Column<string | Date | Missing>, pattern?: string): Column<Date | null> {
+  return sparkFunction("try_to_date", [column, pattern]);
+}
+
+/**
+ * Converts to an instant, with a pattern as in `toDate`. A time without an offset is in the session's time zone, and a number
+ * without a pattern is Unix seconds. Text that does not parse is `SQL_EXECUTION`; see `tryToTimestamp`.
+ *
+ * @example toTimestamp(c.time, "dd/MMM/yyyy:HH:mm:ss Z")
+ */
+export function toTimestamp<T extends string | number | bigint | Date | Missing>(column: Column<T>, pattern?: string): Result<Date, T> {
+  return sparkFunction("to_timestamp", [column, pattern]);
+}
+
+/**
+ * Like `toTimestamp`, but text that does not parse becomes null.
+ *
+ * @example tryToTimestamp(c.time, "M/d/yyyy h:mm a")
+ */
+export function tryToTimestamp(column: Column<string | number | bigint | Date | Missing>, pattern?: string): Column<Date | null> {
+  return sparkFunction("try_to_timestamp", [column, pattern]);
+}
+
+/**
+ * Returns the whole seconds since 1970, or those of the current time without a column. Text is parsed as in `toTimestamp`,
+ * by default with the pattern `yyyy-MM-dd HH:mm:ss`.
+ *
+ * @example unixTimestamp(c.end).minus(unixTimestamp(c.start))
+ */
+export function unixTimestamp<T extends string | Date | Missing = Date>(column?: Column<T>, pattern?: string): Result<number, T> {
+  return sparkFunction("unix_timestamp", [column, pattern]);
+}
+
+/**
+ * Formats seconds since 1970 as `dateFormat` does, by default with the pattern `yyyy-MM-dd HH:mm:ss`.
+ *
+ * @example fromUnixtime(c.millis.div(1000), "yyyy-MM-dd")
+ */
+export function fromUnixtime<T extends number | bigint | Missing>(column: Column<T>, pattern?: string): Result<string, T> {
+  return sparkFunction("from_unixtime", [column, pattern]);
+}
+
+/**
+ * Formats a date or a time in English. The pattern has the fields
+ * `yyyy yy MMMM MMM MM M dd d HH H hh h mm ss SSS SSSSSS a E EEE EEEE`, and text in single quotes. Any other letter throws
+ * `INVALID_ARGUMENT`.
+ *
+ * @example dateFormat(c.day, "yyyy-MM")
+ */
+export function dateFormat<T extends Date | Missing>(column: Column<T>, pattern: string): Result<string, T> {
+  return sparkFunction("date_format", [column, pattern]);
+}
+
+/**
+ * Returns the date in the session's time zone. It is the same for all rows of a query.
+ *
+ * @example dateDiff(currentDate(), c.day)
+ */
+export function currentDate(): Column<Date> {
+  return sparkFunction("current_date", []);
+}
+
+/**
+ * Returns the current instant. It is the same for all rows of a query.
+ *
+ * @example orders.withColumn("loaded", () => currentTimestamp())
+ */
+export function currentTimestamp(): Column<Date> {
+  return sparkFunction("current_timestamp", []);
+}
+
+/**
+ * Returns the year. An instant is read in the session's time zone.
+ *
+ * @example year(c.time)
+ */
+export function year<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("year", [column]);
+}
+
+/**
+ * Returns the quarter, from 1 to 4. An instant is read in the session's time zone.
+ *
+ * @example quarter(c.time)
+ */
+export function quarter<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("quarter", [column]);
+}
+
+/**
+ * Returns the month, from 1 to 12. An instant is read in the session's time zone.
+ *
+ * @example month(c.time)
+ */
+export function month<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("month", [column]);
+}
+
+/**
+ * Returns the ISO 8601 week, from 1 to 53. An instant is read in the session's time zone.
+ *
+ * @example weekOfYear(c.time)
+ */
+export function weekOfYear<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("weekofyear", [column]);
+}
+
+/**
+ * Returns the day of the month, from 1 to 31. An instant is read in the session's time zone.
+ *
+ * @example dayOfMonth(c.time)
+ */
+export function dayOfMonth<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("dayofmonth", [column]);
+}
+
+/**
+ * Returns the day of the week, from 1 for Sunday to 7 for Saturday. An instant is read in the session's time zone.
+ *
+ * @example dayOfWeek(c.time)
+ */
+export function dayOfWeek<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("dayofweek", [column]);
+}
+
+/**
+ * Returns the hour, from 0 to 23. An instant is read in the session's time zone.
+ *
+ * @example hour(c.time)
+ */
+export function hour<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("hour", [column]);
+}
+
+/**
+ * Returns the minute, from 0 to 59. An instant is read in the session's time zone.
+ *
+ * @example minute(c.time)
+ */
+export function minute<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("minute", [column]);
+}
+
+/**
+ * Returns the DATE a number of days later. A time of day is dropped.
+ *
+ * @example dateAdd(c.day, 30)
+ */
+export function dateAdd<T extends Date | Missing, O extends Numeric>(column: Column<T>, days: O): Result<Date, T, O> {
+  return sparkFunction("date_add", [column, days]);
+}
+
+/**
+ * Returns the DATE a number of days earlier. A time of day is dropped.
+ *
+ * @example dateSub(c.day, 7)
+ */
+export function dateSub<T extends Date | Missing, O extends Numeric>(column: Column<T>, days: O): Result<Date, T, O> {
+  return sparkFunction("date_sub", [column, days]);
+}
+
+/**
+ * Returns the DATE a number of months later, or the last day of that month if it is shorter.
+ *
+ * @example addMonths(c.day, -1)
+ */
+export function addMonths<T extends Date | Missing, O extends Numeric>(column: Column<T>, months: O): Result<Date, T, O> {
+  return sparkFunction("add_months", [column, months]);
+}
+
+/**
+ * Returns the number of days from `start` to `end`. Times of day are ignored.
+ *
+ * @example dateDiff(c.shipped, c.ordered)
+ */
+export function dateDiff<A extends Column<Date | Missing> | Date, B extends Column<Date | Missing> | Date>(end: A, start: B): Result<number, TypeOf<A>, B> {
+  return sparkFunction("datediff", [end, start]);
+}
+
+/**
+ * Returns the instant at which the unit begins, in the session's time zone.
+ *
+ * @example dateTrunc("month", c.time)
+ */
+export function dateTrunc<T extends Date | Missing>(unit: DateUnit | Uppercase<DateUnit>, column: Column<T>): Result<Date, T> {
+  return sparkFunction("date_trunc", [unit, column]);
+}
+

@@ -1,0 +1,415 @@
+/**
+ * Translates a closed subset of Spark's SQL to DuckDB's. It works on tokens and brackets, without a grammar: it rewrites
+ * what differs, refuses every function and operator that it does not know, and leaves the syntax to DuckDB's parser.
+ */
+
+import { VolleyError } from "volley";
+import { quoteName, quoteString } from "../base/sql-text.js";
+import { isInstant, sparkCast } from "./casts.js";
+import { itemAt, SPARK_FUNCTIONS, type SparkFunction, structOf } from "./function-table.js";
+import { toRe2 } from "./regex.js";
+import { choose, failure, VALUE_MARK } from "./templates.js";
+import { is, splitAtCommas, type Token, tokenize } from "./tokens.js";
+
+export interface SparkText {
+  /** The text around the interpolated `values`. */
+  readonly parts: readonly string[];
+  readonly values: readonly unknown[];
+  /** The values of `:name`. */
+  readonly parameters?: Readonly<Record<string, unknown>>;
+  /** Whether a function is registered, by its name in lower case. */
+  readonly isRegistered?: (name: string) => boolean;
+  /** Whether a value stands for an expression, which must not be evaluated twice. */
+  readonly isExpression?: (value: unknown) => boolean;
+}
+
+/** DuckDB's SQL, as a template. Uses of the same value have the same name. */
+export interface Translation {
+  readonly parts: string[];
+  readonly values: unknown[];
+  readonly names: string[];
+  readonly generators: number;
+}
+
+/** A keyword, a symbol, or an operand with everything that binds more tightly than an operator. */
+interface Term {
+  sql: string;
+  /** In lower case. It is undefined for an operand. */
+  readonly keyword?: string;
+  /** The name to give the column, if the term is a whole item of a select list. */
+  readonly columnName?: string | undefined;
+}
+
+const words = (text: string) => new Set(text.split(/\s+/));
+
+/** The keywords that a bracket may follow. Any other word before a bracket is a function. */
+const KEYWORDS = words(`select from where and or not in on using as by having when then else case exists over join union
+  all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
+const SYMBOLS = words(", . ; + - * / % = == <> != < <= > >= ||");
+const REPLACED_SYMBOLS: Readonly<Record<string, string>> = { "<=>": "IS NOT DISTINCT FROM", "!": "NOT" };
+const ENDS_ORDER = words("limit offset rows range union intersect except window ;");
+const NUMBER_SUFFIXES: Readonly<Record<string, string>> = { y: "TINYINT", s: "SMALLINT", l: "BIGINT", f: "FLOAT", d: "DOUBLE" };
+const CAST_TYPE =
+  /^(boolean|byte|tinyint|short|smallint|int|integer|long|bigint|float|real|double|string|binary|date|timestamp(_[ln]tz)?|(dec|decimal|numeric)(\(\d+(,\d+)?\))?|varchar\(\d+\))$/;
+
+/** @throws SQL_UNSUPPORTED outside the subset, SQL_PARSE, SQL_ANALYSIS for a missing parameter, or INVALID_ARGUMENT */
+export function translate(text: SparkText): Translation {
+  return new Translator(text).run();
+}
+
+function unsupported(construct: string): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    `${construct} is not in the supported subset of Spark's SQL. Write it in DuckDB's SQL, with session.sql or expr`,
+  );
+}
+
+class Translator {
+  readonly #text: SparkText;
+  readonly #bound: { name: string; value: unknown }[] = [];
+  /** The number of generators in the current SELECT. */
+  #generators = 0;
+  /** Whether the text has VALUES without names for its columns, and whether it uses Spark's default names. */
+  readonly #seen = new Set<"values" | "column list" | "default name">();
+
+  constructor(text: SparkText) {
+    this.#text = text;
+  }
+
+  run(): Translation {
+    const pieces = this.#sequence(tokenize(this.#text.parts)).split(VALUE_MARK);
+    // Spark counts these columns from 1, and DuckDB from 0.
+    if (this.#seen.has("values") && this.#seen.has("default name") && !this.#seen.has("column list"))
+      throw unsupported("a column of VALUES by its default name, such as col1,");
+    const used = pieces.flatMap((piece, index) => (index % 2 === 1 ? (this.#bound[Number(piece)] ?? []) : []));
+    return {
+      parts: pieces.filter((_, index) => index % 2 === 0),
+      values: used.map(({ value }) => value),
+      names: used.map(({ name }) => name),
+      generators: this.#generators,
+    };
+  }
+
+  #sequence(tokens: readonly Token[]): string {
+    return joinTerms(this.#terms(tokens));
+  }
+
+  #terms(tokens: readonly Token[]): Term[] {
+    const [rest, terms, outer] = [[...tokens], [] as Term[], this.#generators];
+    while (rest.length > 0) terms.push(this.#term(rest, terms.at(-1)));
+    if (terms.some(({ keyword }) => keyword === "select")) this.#generators = outer;
+    guardConcatenation(terms);
+    escapeLikePatterns(terms);
+    orderNulls(terms);
+    nameColumns(terms);
+    return terms;
+  }
+
+  /** Removes the tokens of one term from the start of `rest`. */
+  #term(rest: Token[], previous: Term | undefined): Term {
+    const [token, next] = rest as [Token, Token | undefined];
+    const word = token.text.toLowerCase();
+    if (token.kind === "symbol") {
+      rest.shift();
+      const sql = SYMBOLS.has(word) ? word : REPLACED_SYMBOLS[word];
+      if (sql === undefined) throw unsupported(word === "->" ? "a lambda" : `the operator ${word}`);
+      return { sql, keyword: sql.toLowerCase() };
+    }
+    if (token.kind !== "word" || previous?.keyword === ".") return this.#operand(rest, previous);
+    if (is(next, "by") && !is(token, "group", "order", "partition")) throw unsupported(`${word.toUpperCase()} BY`);
+    if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
+    if (word === "lateral" && is(next, "view")) return this.#lateralView(rest);
+    if (word === "left" && is(next, "semi", "anti")) return { sql: rest.splice(0, 2)[1]?.text ?? "", keyword: word };
+    if (is(token, "rlike", "regexp") && previous !== undefined && /^(not)?$/.test(previous.keyword ?? "") && next?.kind !== "(")
+      return this.#regexMatch(rest, previous);
+    if (!KEYWORDS.has(word) || (word === "rlike" && next?.kind === "(")) return this.#operand(rest, previous);
+    if (word === "regexp") throw unsupported("the function regexp");
+    if (word === "select") this.#generators = 0;
+    if (word === "values") this.#seen.add("values");
+    rest.shift();
+    return { sql: token.text, keyword: word };
+  }
+
+  #operand(rest: Token[], previous: Term | undefined): Term {
+    let term = this.#primary(rest, previous);
+    for (;;) {
+      const [next, field] = rest;
+      if (next?.kind === "[") {
+        rest.shift();
+        term = { sql: this.#index(term.sql, next.children) };
+      } else if (is(next, ".") && (field?.kind === "word" || field?.kind === "name")) {
+        rest.splice(0, 2);
+        if (rest[0]?.kind === "(") throw unsupported(`the qualified function ${field.text}`);
+        term = { sql: `${term.sql}.${this.#name(field, true)}` };
+      } else return term;
+    }
+  }
+
+  #primary(rest: Token[], previous: Term | undefined): Term {
+    const token = rest.shift() as Token;
+    const [next, second, third] = rest;
+    if (token.kind === "(") return { sql: `(${this.#sequence(token.children)})` };
+    if (token.kind === "[") throw unsupported("a list in square brackets");
+    if (token.kind === "string") return { sql: stringLiteral(token.text) };
+    if (token.kind === "number") return { sql: numberLiteral(token.text) };
+    if (next?.kind === "(") {
+      const isNames = next.children.every((child) => child.kind === "word" || child.kind === "name" || is(child, ","));
+      const followsTable = previous?.keyword === "as" || (previous?.keyword === undefined && previous?.sql.endsWith(")"));
+      const startsCommonTable = is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with");
+      if (!isNames || !(followsTable || startsCommonTable)) return this.#call(token, rest);
+      rest.shift();
+      this.#seen.add("column list");
+      return { sql: `${this.#name(token, true)}(${this.#sequence(next.children)})` };
+    }
+    if (token.kind === "value" || token.kind === "parameter") return { sql: this.#value(token) };
+    if (next?.kind === "string" && token.kind === "word") {
+      if (is(token, "x", "e")) throw unsupported(`a string with the prefix ${token.text}`);
+      if (/^(date|timestamp(_[ln]tz)?)$/i.test(token.text))
+        return { sql: this.#cast(this.#sequence(rest.splice(0, 1)), token.text, false) };
+    }
+    return { sql: this.#name(token, false) };
+  }
+
+  #name({ kind, text }: Token, isQuoted: boolean): string {
+    if (kind !== "word" && kind !== "name") throw unsupported("a value in place of a name");
+    if (/^col\d+$/i.test(text)) this.#seen.add("default name");
+    return kind === "name" || isQuoted ? quoteName(text) : text;
+  }
+
+  #valueOf({ kind, text }: Token): { name: string; value: unknown } {
+    if (kind === "value") return { name: `value${Number(text) + 1}`, value: this.#text.values[Number(text)] };
+    const { parameters = {} } = this.#text;
+    if (Object.hasOwn(parameters, text)) return { name: text, value: parameters[text] };
+    throw new VolleyError("SQL_ANALYSIS", `the parameter :${text} has no value`);
+  }
+
+  #value(token: Token): string {
+    const { name, value } = this.#valueOf(token);
+    const mark = this.#bind(name, value);
+    return this.#text.isExpression?.(value) === true ? `(${mark})` : mark;
+  }
+
+  #bind(name: string, value: unknown): string {
+    const known = this.#bound.find((other) => other.name.toLowerCase() === name.toLowerCase());
+    // DuckDB's names of parameters are not case-sensitive, and one value may be converted in several ways.
+    if (known !== undefined && !Object.is(known.value, value)) return this.#bind(`${name}_`, value);
+    if (known === undefined) this.#bound.push({ name, value });
+    return `${VALUE_MARK}${known === undefined ? this.#bound.length - 1 : this.#bound.indexOf(known)}${VALUE_MARK}`;
+  }
+
+  /** Converts constant text, such as a pattern. What is derived from a parameter is a parameter too. */
+  #constant([token, extra]: readonly Token[], convert: (text: string) => string[], owner: string): string[] {
+    if (token?.kind === "string" && extra === undefined) return convert(token.text).map(stringLiteral);
+    if ((token?.kind === "value" || token?.kind === "parameter") && extra === undefined) {
+      const { name, value } = this.#valueOf(token);
+      if (typeof value === "string") return convert(value).map((derived) => this.#bind(name, derived));
+    }
+    throw unsupported(`${owner} with a pattern or a unit that is not a constant string`);
+  }
+
+  #index(sql: string, [key, extra]: readonly Token[]): string {
+    if (key?.kind === "string" && extra === undefined) return `(${sql})[${stringLiteral(key.text)}]`;
+    if (key?.kind === "number" && extra === undefined && /^\d+$/.test(key.text)) return itemAt(sql, key.text);
+    throw unsupported("a computed index");
+  }
+
+  #cast(sql: string, type: string, isTry: boolean): string {
+    if (!CAST_TYPE.test(type.toLowerCase())) throw unsupported(`a cast to ${type}`);
+    return sparkCast(sql, type, isTry ? "null" : { instead: "try_cast" });
+  }
+
+  /** Returns an operand of a call, in brackets if it has operators. */
+  #argument(tokens: readonly Token[]): string {
+    if (tokens.some((token, index) => is(token, "from", "select") && !is(tokens[index - 1], "distinct")))
+      throw unsupported("FROM or SELECT among the operands of a function");
+    const terms = this.#terms(tokens);
+    return terms.length === 1 ? joinTerms(terms) : `(${joinTerms(terms)})`;
+  }
+
+  #call(token: Token, rest: Token[]): Term {
+    const { children } = rest.shift() as Token;
+    if (token.kind !== "word" && token.kind !== "name") throw unsupported("a value as the name of a function");
+    const name = token.text.toLowerCase();
+    const items = splitAtCommas(children);
+    const all = () => items.map((item) => this.#argument(item)).join(", ");
+    if (this.#text.isRegistered?.(name) === true) return { sql: `${quoteName(name)}(${all()})` };
+    if (name === "range") return { sql: `(SELECT id FROM range(${all()}) AS numbers(id))` };
+    const columnName = `${name}(${sourceOf(children)})`;
+    if (name === "struct" || name === "named_struct") return { sql: this.#struct(name, items), columnName };
+    if (name === "cast" || name === "try_cast") {
+      const as = children.map((child) => is(child, "as")).lastIndexOf(true);
+      if (as < 1) throw new VolleyError("SQL_PARSE", `${name} needs a value, AS and a type`);
+      const [value, type] = [children.slice(0, as), sourceOf(children.slice(as + 1)).replaceAll(" ", "")];
+      const sql = this.#cast(this.#argument(value), type, name === "try_cast");
+      return { sql, columnName: columnIn(value) ?? columnName };
+    }
+
+    const isDistinct = is(items[0]?.[0], "distinct");
+    if (isDistinct) items[0]?.shift();
+    const { call, entry } = this.#function(isDistinct && name === "count" ? "count_distinct" : name, items);
+    if (isDistinct && name !== "count" && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
+    if (entry.kind === "generator" && ++this.#generators > 1) throw unsupported("a second generator in one SELECT");
+    const clauses = [isDistinct && name !== "count" ? call.replace("(", "(DISTINCT ") : call];
+    if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls")) throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
+    if (is(rest[0], "filter") && rest[1]?.kind === "(") clauses.push("FILTER", this.#sequence(rest.splice(0, 2).slice(1)));
+    if (is(rest[0], "over")) clauses.push("OVER", this.#sequence(rest.splice(0, 2).slice(1)));
+    const sql = entry.finish?.(clauses.join(" ")) ?? clauses.join(" ");
+    if (entry.kind === "generator") return { sql, columnName: "col" };
+    // DuckDB names a column after its SQL, which is of no use if that is generated.
+    return { sql, columnName: /\b(CASE|lambda)\b/.test(sql) ? columnName : undefined };
+  }
+
+  #function(name: string, items: readonly Token[][]): { call: string; entry: SparkFunction } {
+    if (!Object.hasOwn(SPARK_FUNCTIONS, name)) throw unsupported(`the function ${name}`);
+    const entry: SparkFunction = SPARK_FUNCTIONS[name as keyof typeof SPARK_FUNCTIONS];
+    const [least, most] = entry.operands;
+    if (items.length < least || items.length > most) throw unsupported(`${name} with ${items.length} operands`);
+    if (items.some((item) => is(item.at(-1), "*")) && (name !== "count" || items[0]?.length !== 1))
+      throw unsupported(`* in ${name}`);
+    const operands = items.flatMap((item, index) =>
+      index === entry.constant?.index ? this.#constant(item, entry.constant.convert, name) : [this.#argument(item)],
+    );
+    return { call: entry.sql(...operands), entry };
+  }
+
+  #struct(name: string, items: readonly Token[][]): string {
+    const fields = items.flatMap((item, index): [string, string][] => {
+      const [key, last] = [items[index - 1], item.at(-1)];
+      if (is(last, "*")) throw unsupported(`* in ${name}`);
+      if (name === "struct" && last !== undefined && is(item.at(-2), "as"))
+        return [[this.#name(last, true), this.#argument(item.slice(0, -2))]];
+      if (name === "struct") return [[quoteName(columnIn(item) ?? `col${index + 1}`), this.#argument(item)]];
+      if (index % 2 === 0 && index < items.length - 1) return [];
+      if (index % 2 === 0 || key?.length !== 1 || key[0]?.kind !== "string")
+        throw unsupported("named_struct without a constant name before each value");
+      return [[quoteName(withoutNul(key[0].text)), this.#argument(item)]];
+    });
+    return structOf(fields);
+  }
+
+  /** `LATERAL VIEW [OUTER] explode(list) [table] [AS] [column]` */
+  #lateralView(rest: Token[]): Term {
+    const isOuter = is(rest[2], "outer");
+    const [generator, list] = rest.splice(0, isOuter ? 5 : 4).slice(-2);
+    if (!is(generator, "explode", "explode_outer") || list?.kind !== "(") throw unsupported(`LATERAL VIEW ${generator?.text}`);
+    const name = isOuter || is(generator, "explode_outer") ? "explode_outer" : "explode";
+    const { call } = this.#function(name, splitAtCommas(list.children));
+    const takeName = () => {
+      const [next] = rest;
+      const isName = next?.kind === "name" || (next?.kind === "word" && !KEYWORDS.has(next.text.toLowerCase()));
+      return isName && !is(rest[1], "by") ? this.#name(rest.shift() as Token, true) : undefined;
+    };
+    const table = takeName();
+    if (is(rest[0], "as")) rest.shift();
+    const column = takeName() ?? "col";
+    if (is(rest[0], ",")) throw unsupported("LATERAL VIEW with several columns");
+    return { sql: `CROSS JOIN ${call} AS ${table ?? column}(${column})`, keyword: "join" };
+  }
+
+  #regexMatch(rest: Token[], previous: Term): Term {
+    const pattern = rest.splice(0, is(rest[2], "||") ? 3 : 2).slice(1);
+    const [regex] = this.#constant(pattern, (text) => [toRe2(text)], "RLIKE");
+    if (previous.keyword === undefined) return { sql: `~ ${regex}` };
+    previous.sql = "";
+    return { sql: `!~ ${regex}` };
+  }
+}
+
+function joinTerms(terms: readonly Term[]): string {
+  return terms.map(({ sql }) => sql).join(" ");
+}
+
+/** In Spark, a backslash escapes the next character of a pattern. DuckDB has no escape unless the query names one. */
+function escapeLikePatterns(terms: readonly Term[]): void {
+  for (const [index, { keyword }] of terms.entries()) {
+    if (keyword !== "like" && keyword !== "ilike") continue;
+    let end = index + 1;
+    while (terms[end + 1]?.keyword === "||") end += 2;
+    const pattern = terms.slice(index + 1, end + 1);
+    const last = terms[end];
+    if (last === undefined || pattern.some((term) => term.keyword !== undefined && term.keyword !== "||"))
+      throw unsupported(`LIKE ${terms[index + 1]?.sql.toUpperCase()}`);
+    const isPlain = pattern.length === 1 && /^'[^\\]*'$/.test(last.sql);
+    const next = terms[end + 1];
+    if (isPlain || next?.sql.toLowerCase() === "escape") continue;
+    last.sql += String.raw` ESCAPE '\'`;
+  }
+}
+
+/** Sorts nulls first in ascending order. In descending order, both engines sort them last. */
+function orderNulls(terms: readonly Term[]): void {
+  let key: Term[] | undefined;
+  const finish = () => {
+    const last = key?.at(-1);
+    const isStated = /^desc$/i.test(last?.sql ?? "") || /^nulls$/i.test(key?.at(-2)?.sql ?? "");
+    if (last !== undefined && !isStated) last.sql += " NULLS FIRST";
+  };
+  for (const [index, term] of terms.entries()) {
+    const last = key?.at(-1);
+    // A column may be named `rows` or `range`.
+    const isComplete = last !== undefined && (last.keyword === undefined || last.keyword === "all");
+    if (term.keyword === "by" && /^order$/i.test(terms[index - 1]?.sql ?? "")) key = [];
+    else if (isComplete && (term.keyword === "," || ENDS_ORDER.has(term.sql.toLowerCase()))) {
+      finish();
+      key = term.keyword === "," ? [] : undefined;
+    } else key?.push(term);
+  }
+  finish();
+}
+
+/** `||` also joins lists, so its operands cannot be cast to text, and DuckDB would write an instant with its offset. */
+function guardConcatenation(terms: readonly Term[]): void {
+  const problem = "is an instant, which || cannot join. Cast it to a string, or use concat";
+  for (const [index, term] of terms.entries()) {
+    const isOperand = terms[index - 1]?.keyword === "||" || terms[index + 1]?.keyword === "||";
+    if (!isOperand || term.keyword !== undefined || /^('|end$)/i.test(term.sql)) continue;
+    term.sql = choose(term.sql, (x) => {
+      const fails = failure(`CAST(${x} AS VARCHAR)`, problem, "BOOLEAN");
+      return `CASE WHEN NOT ${isInstant(x)} THEN ${x} WHEN ${fails} THEN ${x} END`;
+    });
+  }
+}
+
+function nameColumns(terms: readonly Term[]): void {
+  let isInList = false;
+  for (const [index, term] of terms.entries()) {
+    const [before, after] = [terms[index - 1], terms[index + 1]];
+    if (term.keyword === "select") isInList = true;
+    else if (/^(from|where|by|union|intersect|except)$/.test(term.keyword ?? "")) isInList = false;
+    const startsItem = /^(select|distinct|,)$/.test(before?.keyword ?? "");
+    const endsItem = after === undefined || /^(from|,|;)$/.test(after.keyword ?? "");
+    if (isInList && startsItem && endsItem && term.columnName !== undefined)
+      term.sql += ` AS ${quoteName(withoutNul(term.columnName))}`;
+  }
+}
+
+/** Returns the name of the column or field, if that is all that the tokens are. */
+function columnIn(tokens: readonly Token[]): string | undefined {
+  const isPath = tokens.every((token, index) => (index % 2 === 1 ? is(token, ".") : /^(word|name)$/.test(token.kind)));
+  return isPath ? tokens.at(-1)?.text : undefined;
+}
+
+/** Returns tokens as people read them, for names and errors. */
+function sourceOf(tokens: readonly Token[]): string {
+  const texts = tokens.map(({ kind, text, children }) => {
+    if (kind === "(" || kind === "[") return `${kind}${sourceOf(children)}${kind === "(" ? ")" : "]"}`;
+    return kind === "value" ? "?" : text;
+  });
+  return texts.join(" ").replace(/ (?=[,.([])|(?<=\.) /g, "");
+}
+
+function withoutNul(name: string): string {
+  return name.replaceAll("\0", "");
+}
+
+function stringLiteral(text: string): string {
+  return text.includes("\0") ? `(${text.split("\0").map(quoteString).join(" || chr(0) || ")})` : quoteString(text);
+}
+
+/** DuckDB would take the suffix of `10L` for an alias. */
+function numberLiteral(text: string): string {
+  const [, digits = "", suffix = ""] = /^([\d.]+(?:e[+-]?\d+)?)(.*)$/.exec(text.toLowerCase()) ?? [];
+  if (suffix === "") return digits;
+  if (!Object.hasOwn(NUMBER_SUFFIXES, suffix)) throw unsupported(`the literal ${text}`);
+  return `CAST(${digits} AS ${NUMBER_SUFFIXES[suffix]})`;
+}
