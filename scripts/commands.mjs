@@ -22,6 +22,7 @@ export const COMMANDS = {
     core: command("the RDD workloads", "run bench/run.ts"),
     compare: command("all RDD workloads next to the other engines", "run bench/compare.ts"),
     wide: command("many short programs next to plain loops", "run bench/wide.ts"),
+    "spark-functions": command("typed SQL functions against DuckDB's", "run bench/spark-functions.ts"),
     "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     passes: command("the gain of each optimization", "run bench/passes.ts"),

@@ -8,7 +8,9 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { OPTIONS } from "@volley/driver/config/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/lib/errors.js";
+import * as sql from "volley/sql";
 import { z } from "zod";
+import { SPARK_FUNCTIONS } from "../packages/sql/src/spark/function-table.ts";
 import { OPTION_EXCEPTIONS } from "../test/schema/option-exceptions.ts";
 import { DIFFERENCES } from "../test/schema/route-columns.ts";
 import { benchmarkChart, withSpeedFigures } from "./benchmark-chart.ts";
@@ -19,6 +21,8 @@ import { LIBRARIES, ROOT } from "./workspace.mjs";
 const ALL_ERRORS: Record<string, ErrorRow> = { ...ERRORS };
 for (const path of LIBRARIES.map((name) => join(ROOT, `packages/${name}/src/error-codes.ts`)).filter(existsSync))
   Object.assign(ALL_ERRORS, (await import(pathToFileURL(path).href)).ERROR_CODES);
+
+const FUNCTIONS_PAGE = "docs/libraries/spark-functions.md";
 
 /** Returns the content of each generated file by its path. */
 export function generatedDocs(): ReadonlyMap<string, string> {
@@ -31,6 +35,7 @@ export function generatedDocs(): ReadonlyMap<string, string> {
     ["docs/guide/CONFIG.md", configPage(OPTIONS)],
     ["docs/guide/ERRORS.md", errorsPage(ALL_ERRORS)],
     ["docs/guide/schemas.md", withRouteTables(readFileSync(join(ROOT, "docs/guide/schemas.md"), "utf8"))],
+    [FUNCTIONS_PAGE, withSparkFunctions(readFileSync(join(ROOT, FUNCTIONS_PAGE), "utf8"))],
     ["docs/images/benchmarks.svg", benchmarkChart(results)],
     ["packages/driver/src/config/volley-options.ts", optionsType(OPTIONS)],
   ]);
@@ -46,6 +51,17 @@ function withRouteTables(page: string): string {
   return page
     .replace(/(^\| Where \| Difference \|\n.*\n)(\|.*\n)*/m, (_, head) => head + differences.join(""))
     .replace(/(^\| Option \| Not in \| Why \|\n.*\n)(\|.*\n)*/m, (_, head) => head + exceptions.join(""));
+}
+
+/** Replaces the rows of the guide's list of Spark's functions. */
+function withSparkFunctions(page: string): string {
+  const methods = Object.getOwnPropertyNames(sql.Column.prototype).map((name) => `column.${name}`);
+  const rows = Object.entries(SPARK_FUNCTIONS).map(([name, { operands }]) => {
+    const typed = [...Object.keys(sql), ...methods].find((each) => each.replace("column.", "").toLowerCase() === name.replaceAll("_", ""));
+    const count = [...new Set(operands)].join(" to ").replace("to Infinity", "or more");
+    return `| \`${name}\` | ${count} | ${typed === undefined ? "" : `\`${typed}\``} |\n`;
+  });
+  return page.replace(/(^\| In Spark's SQL \|.*\n.*\n)(\|.*\n)*/m, (_, head) => head + rows.join(""));
 }
 
 const BLAME: Readonly<Record<ErrorRow["blame"], string>> = {

@@ -25,6 +25,7 @@ const SECTIONS = {
     "log-analysis",
     "calling-an-api",
     "near-duplicates",
+    "port-a-pyspark-job",
     "kafka-to-postgres",
     "debezium-to-postgres",
   ].map((name) => `recipes/${name}`),
@@ -37,6 +38,7 @@ const SECTIONS = {
   ],
   Libraries: [
     "sql",
+    "spark-functions",
     "streaming",
     "streaming-kafka",
     "streaming-operations",

@@ -91,13 +91,14 @@ export function asText(value: string): string {
 function scalarText(x: string): string {
   const problem = "is a nested value, whose text would not be Spark's. For DuckDB's text, cast it in expr";
   return `CASE WHEN ${isInstant(x)} THEN CAST(CAST(${x} AS TIMESTAMP) AS VARCHAR)
+    WHEN typeof(${x}) LIKE 'DECIMAL%' THEN regexp_replace(CAST(${x} AS VARCHAR), '^(-?)[.]', '\\10.')
     WHEN typeof(${x}) = 'BLOB' THEN decode(CAST(${x} AS BLOB))
     WHEN typeof(${x}) SIMILAR TO '(STRUCT|MAP).*|.*\\]' THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "VARCHAR")}
     ELSE CAST(${x} AS VARCHAR) END`;
 }
 
 function asTextOrList(value: string): string {
-  const items = (x: string) => `list_transform(CAST(${x} AS VARCHAR[]), lambda item: coalesce(item, 'null'))`;
+  const items = (x: string) => `list_transform(TRY_CAST(${x} AS VARCHAR[]), lambda item: coalesce(item, 'null'))`;
   return choose(
     value,
     (x) => String.raw`CASE WHEN typeof(${x}) SIMILAR TO '([A-Z]+|DECIMAL[(\d,)]+)\[\]'

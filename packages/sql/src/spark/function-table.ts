@@ -109,7 +109,7 @@ function unixTimestamp(value = "current_timestamp", ...given: string[]): string 
   const instant = (x: string) => parsed("TIMESTAMPTZ", { instead: "tryToTimestamp" }, x, steps);
   const seconds = (x: string) =>
     `CASE WHEN typeof(${x}) LIKE 'TIMESTAMP%' THEN ${unixSeconds(x)} ELSE epoch_us(${instant(x)}) / 1000000 END`;
-  return `CAST(floor(${choose(value, seconds)}) AS BIGINT)`;
+  return `CAST(trunc(${choose(value, seconds)}) AS BIGINT)`;
 }
 
 function truncationUnit(written: string): string[] {
@@ -119,11 +119,14 @@ function truncationUnit(written: string): string[] {
 }
 
 function dateTrunc(unit: string, value: string): string {
-  const truncate = (time: string) => `system.main.date_trunc(${unit}, ${time})`;
-  return choose(
-    value,
-    (x) => `CASE WHEN ${IS_UTC} THEN make_timestamptz(epoch_us(${truncate(asLocalTime(x))})) ELSE ${truncate(asInstant(x))} END`,
-  );
+  return once([asInstant(value)], (instant) => {
+    const local = `CAST(${instant} AS TIMESTAMP)`;
+    const truncated = (time: string) => `system.main.date_trunc(${unit}, ${time})`;
+    // Within the hour that the clock shows twice, the result keeps the offset of the value.
+    return `CASE WHEN ${IS_UTC} THEN make_timestamptz(epoch_us(${truncated(`make_timestamp(epoch_us(${instant}))`)}))
+      WHEN ${unit} IN ('year', 'quarter', 'month', 'week', 'day') THEN ${instantAt(truncated(local))}
+      ELSE make_timestamptz(epoch_us(${instant}) - epoch_us(${local}) + epoch_us(${truncated(local)})) END`;
+  });
 }
 
 function substring(text: string, start: string, ...size: string[]): string {
@@ -133,7 +136,7 @@ function substring(text: string, start: string, ...size: string[]): string {
 }
 
 function concatWs(separator: string, ...values: string[]): string {
-  const items = (x: string) => `CASE WHEN ${isList(x)} THEN CAST(${x} AS VARCHAR[]) ELSE [${asText(x)}] END`;
+  const items = (x: string) => `CASE WHEN ${isList(x)} THEN TRY_CAST(${x} AS VARCHAR[]) ELSE [${asText(x)}] END`;
   return `concat_ws(${separator}, ${values.map((value) => choose(value, items)).join(", ")})`;
 }
 

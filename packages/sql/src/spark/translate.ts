@@ -45,8 +45,9 @@ const words = (text: string) => new Set(text.split(/\s+/));
 /** The keywords that a bracket may follow. Any other word before a bracket is a function. */
 const KEYWORDS = words(`select from where and or not in on using as by having when then else case exists over join union
   all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
-const SYMBOLS = words(", . ; + - * / % = == <> != < <= > >= ||");
-const REPLACED_SYMBOLS: Readonly<Record<string, string>> = { "<=>": "IS NOT DISTINCT FROM", "!": "NOT" };
+const SYMBOLS = words(", . ; + - * % = == <> != < <= > >= ||");
+/** DuckDB would divide a FLOAT in single precision. */
+const REPLACED_SYMBOLS: Readonly<Record<string, string>> = { "/": "* 1e0 /", "<=>": "IS NOT DISTINCT FROM", "!": "NOT" };
 const ENDS_ORDER = words("limit offset rows range union intersect except window ;");
 const NUMBER_SUFFIXES: Readonly<Record<string, string>> = { y: "TINYINT", s: "SMALLINT", l: "BIGINT", f: "FLOAT", d: "DOUBLE" };
 const CAST_TYPE =
@@ -118,6 +119,7 @@ class Translator {
     if (token.kind !== "word" || previous?.keyword === ".") return this.#operand(rest, previous);
     if (is(next, "by") && !is(token, "group", "order", "partition")) throw unsupported(`${word.toUpperCase()} BY`);
     if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
+    if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to"))) throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
     if (word === "lateral" && is(next, "view")) return this.#lateralView(rest);
     if (word === "left" && is(next, "semi", "anti")) return { sql: rest.splice(0, 2)[1]?.text ?? "", keyword: word };
     if (is(token, "rlike", "regexp") && previous !== undefined && /^(not)?$/.test(previous.keyword ?? "") && next?.kind !== "(")
@@ -349,7 +351,7 @@ function orderNulls(terms: readonly Term[]): void {
     // A column may be named `rows` or `range`.
     const isComplete = last !== undefined && (last.keyword === undefined || last.keyword === "all");
     if (term.keyword === "by" && /^order$/i.test(terms[index - 1]?.sql ?? "")) key = [];
-    else if (isComplete && (term.keyword === "," || ENDS_ORDER.has(term.sql.toLowerCase()))) {
+    else if ((last !== undefined && term.keyword === ",") || (isComplete && ENDS_ORDER.has(term.sql.toLowerCase()))) {
       finish();
       key = term.keyword === "," ? [] : undefined;
     } else key?.push(term);

@@ -1,0 +1,126 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { VolleyError } from "volley";
+import { identifier, SqlSession, sparkExpr, udf } from "volley/sql";
+import { quotedParts } from "../../../packages/sql/src/base/sql-text.ts";
+import { translate } from "../../../packages/sql/src/spark/translate.ts";
+import { errorOf, startFixture } from "../fixture.ts";
+
+const { vc } = await startFixture();
+const session = await SqlSession.create(vc);
+const orders = session.createDataFrame([
+  { id: 1, country: "FR", total: 12.9, tags: ["a", "b"] },
+  { id: 2, country: "DE", total: 40.5, tags: [] },
+]);
+orders.createOrReplaceTempView("orders");
+
+describe("values", () => {
+  it("are parameters, subqueries, names and lists", async () => {
+    const tagged = session.sparkSql`select ${identifier("id")}, tag from ${orders} lateral view explode(tags) t as tag
+      where id in (${[1, 3]}) and tag rlike ${"^b"} and '\\' = "\\"`;
+    expect(await tagged.collect()).toEqual([{ id: 1, tag: "b" }]);
+    const named = "select cast(total / :n as int) a, date_format(:day, :pattern) b, :N c from orders group by cast(total / :n as int) order by a";
+    expect(await session.sparkSql(named, { n: 10, N: "other", day: new Date(0), pattern: "yyyy" }).collect()).toEqual([
+      { a: 1, b: "1970", c: "other" },
+      { a: 4, b: "1970", c: "other" },
+    ]);
+    const kept = orders.where((c) => sparkExpr`country = "FR" and cast(${c.total} as int) = ${12}`);
+    expect(await kept.count()).toBe(1);
+  });
+
+  it("must exist, and be outside quotes", () => {
+    expect(() => session.sparkSql("select :missing")).toThrow(expect.objectContaining({ code: "SQL_ANALYSIS" }));
+    expect(() => session.sparkSql`select "%${"x"}%"`).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+  });
+
+  it("reach a registered function once for each row", async () => {
+    const calls = vc.longAccumulator();
+    const text = udf((id) => (calls.add(1), `${id}`), { args: ["integer"], returns: "varchar" });
+    session.udf.register("as_text", text);
+    expect(await session.sparkSql("select cast(as_text(id) as int) n from orders order by n").collect()).toEqual([{ n: 1 }, { n: 2 }]);
+    await orders.select((c) => ({ n: text(c.id).cast("int") })).collect();
+    expect(calls.value).toBe(4);
+  });
+});
+
+it.each([
+  ["select strftime(d, '%Y')", "the function strftime"],
+  ["select `log2`(8)", "the function log2"],
+  ["select constructor(1)", "the function constructor"],
+  ["select main.log(8)", "the qualified function log"],
+  ["select distinct on (a) log(a) from t", "DISTINCT ON"],
+  ["select * from read_csv('x')", "the function read_csv"],
+  ["select split(s, ',', 2)", "split with 3 operands"],
+  ["select split(s, t)", "not a constant string"],
+  ["select trim(both 'x' from s)", "FROM"],
+  ["select 2 ^ 3", "the operator ^"],
+  ["select 1.7::int", "the operator ::"],
+  ["select exists(xs, x -> x > 1)", "a lambda"],
+  ["select xs[i]", "a computed index"],
+  ["select explode(a), (select 1), explode(b)", "a second generator"],
+  ["select cast(xs as array<int>)", "a cast to array<int>"],
+  ["select col1 from values (1, 2)", "default name"],
+  ["select interval '1-2' year to month", "YEAR TO"],
+  ["select * from t sort by a", "SORT BY"],
+  ["select first(a) ignore nulls", "IGNORE NULLS"],
+  ["select x'41'", "the prefix x"],
+  ["select $$a$$", "the operator $"],
+])("refuses %s", (text, construct) => {
+  const message = expect.stringContaining(construct);
+  expect(() => session.sparkSql(text)).toThrow(expect.objectContaining({ code: "SQL_UNSUPPORTED", message }));
+  expect(() => session.sparkSql(text)).toThrow(/session\.sql/);
+});
+
+it("has the checks of session.sql, and does not join an instant as other text than Spark's", async () => {
+  expect((await errorOf(session.sparkSql("select * from 'orders.csv'").collect())).code).toBe("SQL_UNSUPPORTED");
+  expect((await errorOf(session.sparkSql("select 1; select 2").collect())).code).toBe("SQL_UNSUPPORTED");
+  expect((await errorOf(session.sparkSql("select 'at ' || current_timestamp()").collect())).message).toContain("use concat");
+});
+
+describe("with random quotes, backslashes and comments", () => {
+  const PIECES = ["'", '"', "`", "\\", "--", "/*", "*/", "\n", "\r", "$$", "$1", ":a", "\0", "\x000\0", ";", " ", "e", "r", "é", "%", ")", "("];
+  const hostile = fc.array(fc.constantFrom(...PIECES), { maxLength: 8 }).map((pieces) => pieces.join(""));
+  const template = (parts: string[]) => Object.assign([...parts], { raw: parts });
+
+  it("keeps every value out of the text, and every placeholder out of quotes", () => {
+    const words = [...PIECES.filter((piece) => !piece.includes("\0")), "select ", "cast(", " as int)", " like ", " rlike ", "||", ",", "-", "/", "*", "'a'", "split(s,"];
+    const part = fc.array(fc.constantFrom(...words), { maxLength: 4 }).map((pieces) => pieces.join(""));
+    let translated = 0;
+    const property = fc.property(fc.array(part, { minLength: 2, maxLength: 3 }), hostile, (parts, value) => {
+      const attempt = (text: string) => {
+        try {
+          return translate({ parts, values: [text, text] }).parts;
+        } catch (error) {
+          if (!VolleyError.is(error)) throw error;
+          return undefined;
+        }
+      };
+      const [actual, harmless] = [attempt(`secret${value}`), attempt("x")];
+      if (actual === undefined) return;
+      translated++;
+      expect(actual).toEqual(harmless);
+      const sql = actual.join("\0");
+      expect(quotedParts(sql).filter((quoted) => quoted.includes("\0"))).toEqual([]);
+      expect(sql.replace(/'[^']*'|"[^"]*"/g, " ")).not.toMatch(/--|\/\*|['"`$]/);
+    });
+    fc.assert(property, { seed: 1, numRuns: 20_000 });
+    expect(translated).toBeGreaterThan(1000);
+  });
+
+  it("returns values and literals unchanged", { timeout: 60_000 }, async () => {
+    const item = fc.record({ value: hostile, literal: hostile, comment: hostile, quote: fc.constantFrom("'", '"') });
+    const property = fc.asyncProperty(fc.array(item, { minLength: 10, maxLength: 10 }), async (items) => {
+      const parts = items.map(({ literal, comment, quote }, index) => {
+        const escaped = literal.replace(/['"\\]/g, "\\$&").replaceAll("\0", "\\u0000");
+        const note = comment.replace(/[\0*\r\n]/g, "");
+        return `${index === 0 ? "array(" : ","} /* ${note} */ ${quote}${escaped}${quote} -- ${note} \n,`;
+      });
+      const [values, expected] = [items.map(({ value }) => value), items.flatMap(({ literal, value }) => [literal, value])];
+      const query = session.sparkSql(template([`select ${parts[0]}`, ...parts.slice(1), ") v"]), ...values);
+      expect(await query.first()).toEqual({ v: expected });
+      const column = session.range(1).select(() => ({ v: sparkExpr(template([...parts, ")"]), ...values) }));
+      expect(await column.first()).toEqual({ v: expected });
+    });
+    await fc.assert(property, { seed: 1, numRuns: 20 });
+  });
+});
