@@ -6,7 +6,9 @@ import { check } from "./compare.ts";
 import { type Engine, inProcess, onMaster } from "./engines.ts";
 import { fuzz } from "./fuzz.ts";
 import { largeProgram, smallProgram } from "./generator/program.ts";
+import { script } from "./generator/scripts.ts";
 import type { Batch, BatchMessage } from "./run.ts";
+import { startScriptCheck } from "./scripts.ts";
 
 const LARGE_EVERY = 500;
 
@@ -16,6 +18,7 @@ const send = (message: BatchMessage) => new Promise((resolve) => process.send?.(
 const local = [inProcess(false), inProcess(true)];
 const withoutOne = OPTIMIZATION_NAMES.map((name) => inProcess({ disable: [name] }));
 const real = [await onMaster(master, false), await onMaster(master, true)];
+const scripts = await startScriptCheck(master);
 try {
   if (file === undefined) await checkSeeds();
   else {
@@ -23,7 +26,7 @@ try {
     await send({ outcome: difference?.kind ?? "agreed", report: difference?.details, applied: [] });
   }
 } finally {
-  for (const engine of real) await engine.stop();
+  for (const engine of [...real, scripts]) await engine.stop();
 }
 process.disconnect();
 
@@ -41,12 +44,9 @@ async function checkSeeds(): Promise<void> {
     const isLarge = seed % LARGE_EVERY === 0;
     const engines = isLarge ? real : enginesFor(seed);
     const options = { shrinks: failures < shrinks && !isLarge };
-    const {
-      oracle,
-      difference,
-      report,
-      applied = [],
-    } = await fuzz(seed, isLarge ? largeProgram : smallProgram, engines, options);
+    const ofProgram = await fuzz(seed, isLarge ? largeProgram : smallProgram, engines, options);
+    const ofScript = await fuzz(seed, script, scripts.check, options);
+    const { oracle, difference, report, applied = [] } = ofScript.difference === undefined ? ofProgram : ofScript;
     if (difference !== undefined) failures++;
     await send({ outcome: difference?.kind ?? `agreed (oracle: ${oracle})`, report, applied });
   }

@@ -18,6 +18,8 @@ export interface Verdict {
   readonly applied?: readonly string[];
 }
 
+export type Check = (source: string) => Promise<Verdict>;
+
 /** The errors that a program can cause. Any other error is a defect, even if the oracle throws too. */
 const PROGRAM_ERRORS = ["USER_FUNCTION_FAILED", "NOT_A_PAIR", "NOT_ITERABLE", "EMPTY_COLLECTION"];
 const REJECTIONS = ["ROW_NOT_TRANSFERABLE", "UNSUPPORTED_KEY"];
@@ -83,7 +85,11 @@ function unexpected(error: Error | undefined): Difference {
   return { kind: `unexpected error ${codeOf(error) || error?.name}`, details: String(error?.stack).slice(0, 900) };
 }
 
-function compareLists(kind: string, actual: readonly string[], expected: readonly string[]): Difference | undefined {
+export function compareLists(
+  kind: string,
+  actual: readonly string[],
+  expected: readonly string[],
+): Difference | undefined {
   const index = [...expected, undefined].findIndex((item, at) => item !== actual[at]);
   if (index < 0) return undefined;
   const [got, wanted] = [actual[index], expected[index]].map((item) => item?.slice(0, 300) ?? "missing");

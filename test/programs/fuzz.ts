@@ -1,6 +1,6 @@
 /** Generates, checks and shrinks the program of one seed. */
 
-import { check, type Verdict } from "./compare.ts";
+import { type Check, check, type Verdict } from "./compare.ts";
 import type { Engine } from "./engines.ts";
 import { Choices } from "./generator/choices.ts";
 import type { Generator } from "./generator/program.ts";
@@ -14,15 +14,16 @@ export interface SeedResult extends Verdict {
 export async function fuzz(
   seed: number,
   generator: Generator,
-  engines: readonly Engine[],
+  engines: readonly Engine[] | Check,
   { shrinks = true } = {},
 ): Promise<SeedResult> {
   const choices = new Choices(seed);
   const source = generator(choices);
-  const verdict = await check(source, engines);
+  const checkSource: Check = typeof engines === "function" ? engines : (program) => check(program, engines);
+  const verdict = await checkSource(source);
   if (verdict.difference === undefined) return { ...verdict, report: undefined };
   const found = { source, difference: verdict.difference };
-  const { difference, source: shortest } = shrinks ? await shrink(generator, choices.tree, found, engines) : found;
+  const { difference, source: shortest } = shrinks ? await shrink(generator, choices.tree, found, checkSource) : found;
   return { ...verdict, report: `seed ${seed}, ${difference.kind}\n${difference.details}\n\n${shortest}\n` };
 }
 

@@ -1,7 +1,6 @@
 /** Shrinks a failing program by simplifying the choices that generated it, so that every candidate is well formed. */
 
-import { check, type Difference } from "./compare.ts";
-import type { Engine } from "./engines.ts";
+import type { Check, Difference } from "./compare.ts";
 import { Choices, type ChoiceTree, emptyTree } from "./generator/choices.ts";
 import type { Generator } from "./generator/program.ts";
 
@@ -12,7 +11,7 @@ export interface Failure {
   readonly difference: Difference;
 }
 
-export async function shrink(generator: Generator, tree: ChoiceTree, failure: Failure, engines: readonly Engine[]) {
+export async function shrink(generator: Generator, tree: ChoiceTree, failure: Failure, check: Check) {
   let [best, runs] = [failure, 0];
   const tried = new Set<string>();
 
@@ -22,7 +21,7 @@ export async function shrink(generator: Generator, tree: ChoiceTree, failure: Fa
     const source = generator(new Choices(tree));
     if (source.length < best.source.length && !tried.has(source) && runs++ < RUNS_MAX) {
       tried.add(source);
-      const { difference } = await check(source, engines);
+      const { difference } = await check(source);
       if (difference?.kind === failure.difference.kind) {
         best = { source, difference };
         return true;

@@ -7,9 +7,10 @@
  */
 
 import { rmdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "@volley/engine/lib/task-warnings.js";
 import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
 import { blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
@@ -403,7 +404,7 @@ export class Executor {
     this.#taskToLocations.delete(task.taskId);
     if (ending.outcome !== "succeeded") removeMapOutput(this.#config.localDir, task.taskId);
     this.#unreported++;
-    reportOf(task, ending, this.#blocks, this.#config.executorId)
+    reportOf(task, this.#withDiskWarning(ending), this.#blocks, this.#config.executorId)
       .then(
         (report) => this.#reporter.task(report),
         (error: unknown) => logInternalError(error),
@@ -412,6 +413,19 @@ export class Executor {
         this.#unreported--;
         this.#decommissioner?.notifyTaskEnded();
       });
+  }
+
+  #withDiskWarning(ending: TaskEnding): TaskEnding {
+    const code = ending.outcome === "succeeded" ? this.#blocks.takeCacheWriteCode() : undefined;
+    if (ending.outcome !== "succeeded" || code === undefined) return ending;
+    // The executors of a host share this directory, so the driver logs the warning once.
+    const directory = dirname(this.#config.localDir);
+    const warning = `cached partitions cannot be written to ${directory} (${code}), so they are computed again whenever they are needed. Free some space, or set localDir to another disk`;
+    const warnings = [warning.slice(0, WARNING_LENGTH_MAX), ...(ending.success.warnings ?? [])].slice(
+      0,
+      TASK_WARNINGS_MAX,
+    );
+    return { ...ending, success: { ...ending.success, warnings } };
   }
 
   #locationsOf(taskId: number): LaunchLocations {

@@ -27,7 +27,8 @@ const TASK_BYTES_MAX = 16 << 20;
  * `mapPartitions` and its variants are left out, because their functions often hold a resource until the task ends.
  */
 const KEEPS_PARTITIONS = new Set(
-  "mapAsync join cogroup subtractByKey commonKeys combineLocally groupLocally distinctLocally".split(" "),
+  `mapAsync join cogroup subtractByKey commonKeys combineLocally groupLocally distinctLocally zipWithIndex
+  sampleByKeyExact`.split(/\s+/),
 );
 
 interface Params {

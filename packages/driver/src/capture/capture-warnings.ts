@@ -1,5 +1,6 @@
 /** Warnings about closures that run without errors but probably not as intended. */
 
+import { types } from "node:util";
 import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
@@ -18,7 +19,9 @@ export interface CaptureWarning {
 /** Warns about functions passed to operators that mutate captured state, because the driver never sees the change. */
 export function captureWarnings(nodes: readonly GraphNode[], options: CaptureOptions): CaptureWarning[] {
   const warnings: CaptureWarning[] = [];
-  for (const { fn, step } of nodes) {
+  for (const node of nodes) {
+    if (types.isSharedArrayBuffer(node.value)) warnings.push(...sharedMemoryWarning(node, options));
+    const { fn, step } = node;
     if (fn === undefined || step.kind !== "root") continue;
     const { assignedNames, mutatedNames } = fn.analysis.info;
     const nameToBinding = new Map(fn.bindings.map((binding) => [binding.name, binding]));
@@ -46,6 +49,22 @@ export function captureWarnings(nodes: readonly GraphNode[], options: CaptureOpt
     }
   }
   return warnings;
+}
+
+export const SHARED_MEMORY_ADVICE =
+  "Tasks get a copy, so neither the driver nor other tasks see what they write to it. Use an accumulator, or return the results as rows";
+
+function sharedMemoryWarning(buffer: GraphNode, options: CaptureOptions): CaptureWarning[] {
+  let variable: string | undefined;
+  for (let node: GraphNode | undefined = buffer; node !== undefined; node = node.from) {
+    if (node.step.kind === "variable") variable ??= node.step.name;
+    if (node.step.kind !== "root") continue;
+    const { operator, ...place } = options.describe(node.step.index);
+    const where = variable === undefined ? "" : ` in \`${variable}\``;
+    const message = `${operator} captures a SharedArrayBuffer${where}. ${SHARED_MEMORY_ADVICE}`;
+    return [{ variable: "SharedArrayBuffer", place, message }];
+  }
+  return [];
 }
 
 function isChanged(value: unknown, uses: readonly NameUse[]): boolean {

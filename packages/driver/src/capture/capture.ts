@@ -23,6 +23,7 @@ import { type ClosureContents, closureContents } from "./closure-contents.js";
 import { deferCaptureError } from "./deferred-errors.js";
 import { describeValues } from "./describe-values.js";
 import { shareWritableGlobals } from "./functions/bindings.js";
+import { isOwnClass } from "./functions/function-descriptions.js";
 import { FunctionCapturer } from "./functions/function-nodes.js";
 import { InstancePrivates } from "./functions/instance-privates.js";
 import { shareVariables } from "./functions/variable-cells.js";
@@ -46,6 +47,8 @@ import { captureZodSchema } from "./values/zod-schemas.js";
 export interface CapturedEnvelope {
   readonly bytes: Uint8Array;
   readonly rootCount: number;
+  /** The program's own classes in the envelope. Each is a further root, after those that were given. */
+  readonly classes: readonly Function[];
   /** Describes each root to the stage compiler. Call it at once, before the captured values can change. */
   readonly describeRoots: () => readonly ValueInfo[];
   /** Lists the roots that are functions, with the variables that they capture. */
@@ -130,8 +133,10 @@ class Capture {
       order.flatMap(({ fn }) => fn ?? []),
       () => roots.map((_, index) => this.#run.options.describe(index).operator),
     );
+    const classes = order.flatMap(({ fn }) => (fn !== undefined && isOwnClass(this.#run, fn) ? fn.fn : []));
     return {
-      bytes: writer.finish(roots),
+      bytes: writer.finish([...roots, ...classes]),
+      classes,
       rootCount: roots.length,
       describeRoots: () => describeValues(roots, graph),
       describeClosures: () => closureContents(roots, graph, nodeBytes),

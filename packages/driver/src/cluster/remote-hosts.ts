@@ -109,6 +109,10 @@ export class RemoteHosts implements ClusterSupport {
     return { variables: allowed, workingDirectory, additions: this.#code.additions };
   }
 
+  localDirectory(): string {
+    return this.#code.archives.directory();
+  }
+
   close(): void {
     this.#code.archives.remove();
   }

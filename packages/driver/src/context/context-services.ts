@@ -13,8 +13,10 @@ import { isRemote } from "@volley/engine/lib/locations.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { mixSeed } from "@volley/engine/lib/prng.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
+import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
+import { cursor } from "@volley/engine/operators/sources/cursor.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
 import { explainJob } from "@volley/engine/plan/explain.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
@@ -48,6 +50,7 @@ import { ClassTable } from "../job/class-table.js";
 import { Cleaner } from "../job/cleaner.js";
 import { collectGarbage } from "../job/collect-garbage.js";
 import { Computations } from "../job/computations.js";
+import { CursorSource, type RowSource } from "../job/cursor-source.js";
 import { GcScheduler } from "../job/gc-scheduler.js";
 import type { CaptureValues } from "../job/job-capture.js";
 import { type JobLabels, JobRunner } from "../job/job-runner.js";
@@ -57,6 +60,7 @@ import { MetadataStore } from "../job/metadata-store.js";
 import { ResultDecoder } from "../job/result-decoder.js";
 import { Setups } from "../job/setups.js";
 import { type BroadcastStore, SharedVariables } from "../job/shared-variables.js";
+import { SourceStore } from "../job/source-store.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
 import type { EventBody } from "../observe/events.js";
 import { formatBytes } from "../observe/units.js";
@@ -89,6 +93,7 @@ export class ContextServices implements RddServices {
   readonly driver: Driver;
   readonly shared: SharedVariables;
   readonly jobs: JobRunner;
+  readonly sources: SourceStore;
   readonly scope = new JobScope();
   readonly #computations = new Computations((event) => this.#post(event));
   readonly #setups = new Setups();
@@ -105,6 +110,7 @@ export class ContextServices implements RddServices {
   /** Broadcasts used by classes or by other broadcasts, which must never be garbage-collected. */
   readonly #pinnedBroadcasts: object[] = [];
   readonly #largeValues: LargeValues;
+  readonly #rddIdToCursor = new Map<number, WeakRef<CursorSource>>();
   readonly #warned = new Set<string>();
   readonly #settings = new WeakMap<RddNode, RddSettings>();
   readonly #persisted = new Map<number, WeakRef<RDD<unknown>>>();
@@ -153,8 +159,16 @@ export class ContextServices implements RddServices {
       return this.#capture([value], () => site).bytes;
     });
     this.#largeValues = new LargeValues(driver, () => this.shared.nextId());
+    this.sources = new SourceStore({
+      driver,
+      classes: this.#classes,
+      onStored: (rddId, bytes) => this.#gc.stored("rdd", rddId, bytes),
+      warn: (message) => this.#warnForTask(message),
+    });
     this.jobs = new JobRunner({
       driver,
+      sources: this.sources,
+      settingsOf: (node) => this.settingsOf(node),
       metadata: this.#metadata,
       listFiles: (paths, options) => this.fileSystem.listSplits(paths, options),
       optimizations: this.optimizations,
@@ -166,7 +180,11 @@ export class ContextServices implements RddServices {
       onAccumulators: (bytes) => this.shared.merge(bytes),
       onWarning: (message) => this.#warnForTask(message),
     });
-    driver.onStopping = () => this.#warnIfNoActionRan();
+    driver.onStopping = (reason) => {
+      this.#warnIfNoActionRan();
+      this.jobs.cancelInProgress(() => true, reason);
+      for (const rows of this.#rddIdToCursor.values()) rows.deref()?.closeUnread();
+    };
     driver.onStopped = () =>
       this.#setups.dispose((error) => this.#warnForTask(`disposing of the result of vc.setup failed: ${error}`));
     driver.isPersisted = (rddId) => this.#persisted.has(rddId);
@@ -189,10 +207,11 @@ export class ContextServices implements RddServices {
     });
     this.#cleaner = new Cleaner(({ rddId, isExchange, isSource }) => {
       this.#persisted.delete(rddId);
+      this.#rddIdToCursor.delete(rddId);
       if (isExchange) this.#releaseShuffle(rddId);
       this.#gc.released("rdd", rddId);
       void driver.releaseRdd(rddId);
-      if (isSource) void driver.removeSource(rddId);
+      if (isSource) this.sources.remove(rddId);
     });
   }
 
@@ -202,6 +221,15 @@ export class ContextServices implements RddServices {
     const broadcastId = this.shared.nextId();
     this.driver.putBlock({ kind: "broadcast", broadcastId }, bytes);
     return this.#setups.run(broadcastId, run, dispose);
+  }
+
+  /** Implements `VolleyContext.fromAsyncIterable`. */
+  cursorNode(source: RowSource, numSlices: number | undefined, site: CallSite): RddNode {
+    const { sources: store, defaultParallelism } = this;
+    const rows = new CursorSource(source, { store, site, numSlices, defaultParallelism });
+    const node = cursor(this.nodeFactoryAt(site), { numSlices, read: rows.read.bind(rows) });
+    this.#rddIdToCursor.set(node.id, new WeakRef(rows));
+    return node;
   }
 
   #releaseShuffle(shuffleId: number): void {
@@ -226,7 +254,12 @@ export class ContextServices implements RddServices {
       return id;
     };
     try {
-      const { bytes, describeRoots, describeClosures } = this.#capture(roots, siteOf, storeAsBlock, broadcasts);
+      const { bytes, classes, describeRoots, describeClosures } = this.#capture(
+        roots,
+        siteOf,
+        storeAsBlock,
+        broadcasts,
+      );
       const infos = describeRoots();
       if (this.driver.observers.recordsDetails) {
         for (const { root, largestData: _, ...closure } of describeClosures())
@@ -242,7 +275,7 @@ export class ContextServices implements RddServices {
         broadcasts.length = 0;
         this.#largeValues.release(held);
       });
-      return { id, roots: infos };
+      return { id, bytes, roots: infos, classes };
     } catch (error) {
       this.#largeValues.release(held);
       throw error;
@@ -278,6 +311,7 @@ export class ContextServices implements RddServices {
       storeAsBlock: storeAsBlock,
       rewritesSpread: this.optimizations.has("spreadRewrite"),
     });
+    for (const type of captured.classes) this.#classes.own.add(type);
     this.driver.config.cluster?.captured(captured.bytes);
     if (usesSetup && !isSetup) this.#setups.warnOfChanges(warn);
     for (const warning of captured.warnings) this.#warn(warning);
@@ -358,6 +392,10 @@ export class ContextServices implements RddServices {
     return decodeRows(encodeRows([value], this.#classes), this.#classes)[0] as T;
   }
 
+  isUnchanged(partitioner: Partitioner, site: CallSite): boolean {
+    return this.jobs.isUnchanged(partitioner, site);
+  }
+
   after(milliseconds: number, call: () => void): () => void {
     const timer = setTimeout(call, milliseconds);
     return () => clearTimeout(timer);
@@ -430,6 +468,7 @@ export class ContextServices implements RddServices {
   async unpersist(node: RddNode): Promise<void> {
     this.#persisted.delete(node.id);
     this.#gc.released("rdd", node.id);
+    this.jobs.kept.onUnpersisted(node);
     await this.driver.releaseRdd(node.id);
   }
 

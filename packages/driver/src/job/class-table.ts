@@ -1,6 +1,6 @@
 /**
  * Registry of user classes whose instances appear in rows. Classes get an id on first use, and executors fetch their
- * definitions as blocks.
+ * definitions as blocks. A job captures the program's own classes again, so that their methods see its variables.
  */
 
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
@@ -18,6 +18,8 @@ export class ClassTable implements ClassRegistry {
   readonly #classToId = new Map<Function, number>();
   readonly #idToClass: Function[] = [];
   readonly #directoryToId = new Map<string, number>();
+  /** The program's own classes, as opposed to those that executors load from packages. */
+  readonly own = new WeakSet<Function>();
   readonly #publish: Publish;
 
   constructor(publish: Publish) {
@@ -42,7 +44,12 @@ export class ClassTable implements ClassRegistry {
     if (id === undefined) {
       id = this.#idToClass.push(constructor) - 1;
       this.#classToId.set(constructor, id);
-      this.#publish(id, () => constructor, isCaptured);
+      try {
+        this.#publish(id, () => constructor, isCaptured);
+      } catch (error) {
+        this.#classToId.delete(constructor);
+        throw error;
+      }
     }
     return id;
   }

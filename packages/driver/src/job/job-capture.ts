@@ -1,98 +1,258 @@
 /**
- * A snapshot of the values that a job's functions capture, taken when the action is called. As in Spark, later changes
- * have no effect. The whole job uses one envelope, so functions that share a variable also share it on the executors.
+ * The values that an action's functions capture, taken when it is called. The action uses one envelope, so functions that
+ * share a variable also share it on the executors.
+ *
+ * A node with a stored result keeps the capture that made it (kept-captures.ts), and a later capture refers to that one
+ * instead of reading the node's lineage again. A capture must hold no node strongly, because it outlives checkpoints.
  */
 
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
-import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
+import { EnvelopeReader } from "@volley/engine/closure/envelope-reader.js";
+import { areEqualCaptures, type CapturedRoot } from "@volley/engine/closure/equal-captures.js";
+import type { Owner } from "@volley/engine/compiler/ir/pipeline.js";
+import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import type { Sink } from "@volley/engine/compiler/operator.js";
 import { bindingsOf } from "@volley/engine/compiler/operator-registry.js";
+import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { CallSite } from "@volley/engine/lib/call-site.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
+import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
+import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
+import { PARTITIONER_BINDING, userPartitionerOf } from "@volley/engine/operators/shuffle/partitioning.js";
+import type { BindingLocation, BindingScope, CapturedBinding } from "@volley/engine/plan/binding-scope.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { KeptCaptures } from "./kept-captures.js";
 
-type Owner = RddNode | Sink;
+export interface JobEnvelope {
+  readonly id: number;
+  readonly bytes: Uint8Array;
+  readonly roots: readonly ValueInfo[];
+  /** The program's own classes. They are the roots after `roots`. */
+  readonly classes: readonly Function[];
+}
 
 /** Serializes values into an envelope. `siteOf` returns the call site that each root value belongs to. */
-export type CaptureValues = (
-  roots: readonly unknown[],
-  siteOf: (root: number) => CallSite,
-) => { readonly id: number; readonly roots: readonly ValueInfo[] };
+export type CaptureValues = (roots: readonly unknown[], siteOf: (root: number) => CallSite) => JobEnvelope;
 
-export class JobCapture {
-  readonly #capture: CaptureValues;
+export interface CaptureHost {
+  readonly metadata: PlanMetadata;
+  readonly kept: KeptCaptures<JobCapture>;
+  readonly capture: CaptureValues;
+  /** Returns the program's classes among the rows of a source. The set grows while a cursor is read. */
+  rowClassesOf(node: RddNode): ReadonlySet<Function> | undefined;
+  environment(): StageEnvironment;
+  warn(message: string): void;
+}
+
+interface Root {
+  readonly envelope: JobEnvelope;
+  readonly index: number;
+}
+
+export class JobCapture implements BindingScope {
+  readonly #host: CaptureHost;
   readonly #actionSite: CallSite;
-  /** The envelope id and first root index of each owner's bindings. */
-  readonly #locations = new WeakMap<Owner, readonly [number, number]>();
-  readonly #rootInfos = new Map<number, readonly ValueInfo[]>();
+  readonly #firstRoots = new WeakMap<Owner, Root>();
+  readonly #classToRoot = new Map<Function, Root | undefined>();
+  readonly #sourceClasses = new Set<ReadonlySet<Function>>();
+  /** The nodes that an earlier capture has stored. */
+  readonly #inherited = new WeakMap<RddNode, JobCapture>();
+  /** Inherited nodes whose values have not changed. They use this envelope, and so share objects with their consumers. */
+  readonly #unchanged = new WeakSet<RddNode>();
+  /** A node stays a block after `unpersist`, so that its rows are computed in the same way, from the same random numbers. */
+  readonly #blocks = new WeakSet<RddNode>();
+  readonly #partitionerToRoot = new WeakMap<Partitioner, Root>();
+  #environment: StageEnvironment | undefined;
   readonly envelopeIds = new Set<number>();
-  readonly environment: StageEnvironment;
+  readonly classEnvelopeIds: number[] = [];
 
-  /**
-   * `parentsToCapture` returns the parents of a node that must also be captured. It returns none if the node's shuffle is already
-   * written.
-   */
-  constructor(
-    root: RddNode,
-    sink: Sink,
-    site: CallSite,
-    parentsToCapture: (node: RddNode) => readonly RddNode[],
-    capture: CaptureValues,
-    currentEnvironment: () => StageEnvironment,
-  ) {
-    this.#capture = capture;
+  constructor(site: CallSite, host: CaptureHost) {
     this.#actionSite = site;
-    this.#captureOwners([...parentsFirst([root], parentsToCapture), sink]);
+    this.#host = host;
+  }
+
+  get environment(): StageEnvironment {
+    this.#environment ??= this.#host.environment();
+    return this.#environment;
+  }
+
+  /** Captures a sink and the lineage of `root`, as far as that has not been done. */
+  include(root: RddNode, sink: Sink): void {
+    const { metadata, kept, rowClassesOf } = this.#host;
+    const classes = new Set<Function>();
+    const parentsOf = (node: RddNode): readonly RddNode[] => {
+      if (this.#firstRoots.has(node)) return [];
+      const owner = this.#inherited.get(node) ?? kept.inherit(node, this);
+      if (owner !== undefined) this.#inherited.set(node, owner);
+      for (const type of owner === undefined ? [] : owner.#classToRoot.keys()) classes.add(type);
+      const ofSource = rowClassesOf(node);
+      if (ofSource !== undefined) this.#sourceClasses.add(ofSource);
+      const checkpoint = metadata.checkpoint(node);
+      if (checkpoint !== undefined) return [checkpoint];
+      return owner !== undefined && (isExchange(node) || this.#isStoredAsRows(node)) ? [] : node.inputs;
+    };
+    const isNew = (node: RddNode) =>
+      !this.#firstRoots.has(node) && !(this.#inherited.has(node) && this.#isStoredAsRows(node));
+    const nodes = parentsFirst([root], parentsOf).filter(isNew);
+    this.#captureOwners([...nodes, sink], classes);
     // After the capture, which finds the variables that the functions name.
-    this.environment = currentEnvironment();
-  }
-
-  /**
-   * Returns the [envelope, root] location of a binding. Bindings not captured with the job, such as those of a sampling
-   * sink, are captured now.
-   */
-  locate(owner: Owner, index: number): readonly [number, number] {
-    let bindingLocation = this.#locations.get(owner);
-    if (bindingLocation === undefined) {
-      this.#captureOwners([owner]);
-      bindingLocation = this.#locations.get(owner) as readonly [number, number];
+    this.#environment ??= this.#host.environment();
+    for (const node of nodes) {
+      const owner = this.#inherited.get(node);
+      if (owner === undefined) this.#claim(node);
+      else if (this.#hasValuesOf(owner, node)) this.#unchanged.add(node);
+      // Instances of the earlier capture's classes become instances of this one's by being serialized.
+      else if (owner.classEnvelopeIds.length > 0) this.#blocks.add(node);
     }
-    return [bindingLocation[0], bindingLocation[1] + index];
   }
 
-  /** Describes a binding to the stage compiler, as it was when it was captured. */
-  describe(owner: Owner, index: number): ValueInfo {
-    const [envelopeId, root] = this.locate(owner, index);
-    return this.#rootInfos.get(envelopeId)?.[root] as ValueInfo;
+  /** Captures the classes of the rows that cursors have returned since the action was called. */
+  includeSourceClasses(): void {
+    this.#captureOwners([]);
+  }
+
+  #isStoredAsRows(node: RddNode): boolean {
+    const { metadata } = this.#host;
+    return metadata.storageLevel(node) !== StorageLevel.NONE || metadata.checkpoint(node) !== undefined;
+  }
+
+  #claim(node: RddNode): void {
+    const { kept } = this.#host;
+    kept.claim(node, this);
+    const partitioner = userPartitionerOf(node);
+    const own = this.#rootOf(node, PARTITIONER_BINDING);
+    if (partitioner === undefined || own === undefined) return;
+    // The owner, and with it its envelope, lives as long as the partitioner.
+    const owner = kept.inherit(partitioner, this);
+    const first = owner === undefined ? undefined : owner.#partitionerToRoot.get(partitioner);
+    this.#partitionerToRoot.set(partitioner, first === undefined || areEqual(first, own) ? own : first);
+  }
+
+  /** Whether a partitioner has the values with which this capture has placed rows. */
+  isUnchanged(partitioner: Partitioner, envelope: JobEnvelope): boolean {
+    return areEqual(this.#partitionerToRoot.get(partitioner), { envelope, index: 0 });
+  }
+
+  /** Whether the functions that hand their rows directly to the consumers of `last` have the same values in both captures. */
+  #hasValuesOf(owner: JobCapture, last: RddNode): boolean {
+    const nodeToScope = new Map([[last, owner]]);
+    let hasFunctions = false;
+    for (const [node, scope] of nodeToScope) {
+      for (const [index, value] of bindingsOf(node).entries()) {
+        hasFunctions ||= typeof value === "function";
+        if (!areEqual(scope.#rootOf(node, index), this.#rootOf(node, index))) return false;
+      }
+      for (const parent of isExchange(node) ? [] : node.inputs) {
+        if (this.#host.metadata.checkpoint(parent) !== undefined) continue;
+        if (scope.#blocks.has(parent) !== this.#isStoredAsRows(parent)) return false;
+        if (scope.#blocks.has(parent) && scope.#ownerOf(parent) !== this.#ownerOf(parent)) return false;
+        if (!scope.#blocks.has(parent)) nodeToScope.set(parent, scope.enter(parent));
+      }
+    }
+    const hasClass = ([type, root]: [Function, Root | undefined]) => areEqual(root, this.#classToRoot.get(type));
+    return !hasFunctions || [...owner.#classToRoot].every(hasClass);
+  }
+
+  #ownerOf(node: RddNode): JobCapture {
+    return this.#inherited.get(node) ?? this;
+  }
+
+  enter(node: RddNode): JobCapture {
+    return this.#unchanged.has(node) ? this : this.#ownerOf(node);
+  }
+
+  readsBlocks(node: RddNode): boolean {
+    const { metadata, kept } = this.#host;
+    // The node may have been persisted since the action was called.
+    if (metadata.storageLevel(node) !== StorageLevel.NONE && !this.#inherited.has(node)) kept.claim(node, this);
+    if (this.cacheLevel(node) === StorageLevel.NONE) return this.#blocks.has(node);
+    kept.onPlanned(node);
+    this.#blocks.add(node);
+    return true;
+  }
+
+  cacheLevel(node: RddNode): StorageLevel {
+    const { metadata, kept } = this.#host;
+    const hasTheseValues = kept.ownerOf(node) === this.#ownerOf(node) || metadata.checkpoint(node) !== undefined;
+    return hasTheseValues ? metadata.storageLevel(node) : StorageLevel.NONE;
+  }
+
+  find(owner: Owner, index: number): CapturedBinding | undefined {
+    const partitioner = index === PARTITIONER_BINDING && "inputs" in owner ? userPartitionerOf(owner) : undefined;
+    const root = (partitioner && this.#partitionerToRoot.get(partitioner)) ?? this.#rootOf(owner, index);
+    return root && { location: [root.envelope.id, root.index], info: root.envelope.roots[root.index] as ValueInfo };
+  }
+
+  /** Like `find`, but captures the owner now if that has not been done. */
+  capture(owner: Owner, index: number): CapturedBinding {
+    this.#captureOwners([owner]);
+    return this.find(owner, index) as CapturedBinding;
   }
 
   /** Captures plain data that was computed after the action was called. */
-  captureLate(values: readonly unknown[]): readonly (readonly [number, number])[] {
-    const id = this.#envelope(values, () => this.#actionSite);
+  captureLate(values: readonly unknown[]): readonly BindingLocation[] {
+    const { id } = this.#envelope(values, () => this.#actionSite);
     return values.map((_, root) => [id, root] as const);
   }
 
-  #captureOwners(owners: readonly Owner[]): void {
+  #rootOf(owner: Owner, index: number): Root | undefined {
+    const first = this.#firstRoots.get(owner);
+    return first && { envelope: first.envelope, index: first.index + index };
+  }
+
+  #captureOwners(owners: readonly Owner[], inheritedClasses: ReadonlySet<Function> = new Set()): void {
     const roots: unknown[] = [];
     const sites: CallSite[] = [];
     const starts: [Owner, number][] = [];
     for (const owner of owners) {
-      if (this.#locations.has(owner)) continue;
+      if (this.#firstRoots.has(owner)) continue;
       starts.push([owner, roots.length]);
-      const isNode = "inputs" in owner;
       for (const value of bindingsOf(owner)) {
         roots.push(value);
-        sites.push(isNode ? owner.site : this.#actionSite);
+        sites.push("inputs" in owner ? owner.site : this.#actionSite);
       }
     }
-    const id = roots.length === 0 ? 0 : this.#envelope(roots, (root) => sites[root]!);
-    for (const [owner, start] of starts) this.#locations.set(owner, [id, start]);
+    const wanted = [inheritedClasses, ...this.#sourceClasses].flatMap((classes) => [...classes]);
+    const classes = wanted.filter((type) => !this.#classToRoot.has(type));
+    const envelope = this.#envelopeWithClasses(roots, classes, (root) => sites[root] ?? this.#actionSite);
+    for (const [owner, index] of starts) this.#firstRoots.set(owner, { envelope, index });
+    if (envelope.classes.length > 0) this.classEnvelopeIds.push(envelope.id);
+    for (const [at, type] of envelope.classes.entries())
+      if (!this.#classToRoot.has(type)) this.#classToRoot.set(type, { envelope, index: envelope.roots.length + at });
+    for (const type of classes) if (!this.#classToRoot.has(type)) this.#classToRoot.set(type, undefined);
   }
 
-  #envelope(roots: readonly unknown[], siteOf: (root: number) => CallSite): number {
-    const { id, roots: infos } = this.#capture(roots, siteOf);
-    this.#rootInfos.set(id, infos);
-    this.envelopeIds.add(id);
-    return id;
+  /** A class that can no longer be captured may have no instance among the rows, and so must not fail the action. */
+  #envelopeWithClasses(roots: unknown[], classes: Function[], siteOf: (root: number) => CallSite): JobEnvelope {
+    if (classes.length === 0) return roots.length === 0 ? NO_ENVELOPE : this.#envelope(roots, siteOf);
+    try {
+      return this.#envelope([...roots, classes], siteOf);
+    } catch (error) {
+      if (!VolleyError.is(error)) throw error;
+      const envelope = this.#envelopeWithClasses(roots, [], siteOf);
+      this.#host.warn(`the methods of rows keep the variables of an earlier action, because ${error.message}`);
+      return envelope;
+    }
   }
+
+  #envelope(roots: readonly unknown[], siteOf: (root: number) => CallSite): JobEnvelope {
+    const envelope = this.#host.capture(roots, siteOf);
+    this.envelopeIds.add(envelope.id);
+    return envelope;
+  }
+}
+
+const NO_ENVELOPE: JobEnvelope = { id: 0, bytes: new Uint8Array(0), roots: [], classes: [] };
+
+const envelopeToReader = new WeakMap<JobEnvelope, EnvelopeReader>();
+
+function areEqual(first: Root | undefined, second: Root | undefined): boolean {
+  if (first === undefined || second === undefined) return first === second;
+  const opened = ({ envelope, index }: Root): CapturedRoot => {
+    const reader = envelopeToReader.get(envelope) ?? new EnvelopeReader(envelope.bytes);
+    envelopeToReader.set(envelope, reader);
+    return { envelope: reader, root: index };
+  };
+  return areEqualCaptures(opened(first), opened(second));
 }

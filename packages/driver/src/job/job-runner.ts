@@ -5,34 +5,35 @@
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
-import type { Sink } from "@volley/engine/compiler/operator.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { type CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
 import { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Optimizations } from "@volley/engine/lib/optimizations.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
+import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import { KEPT_CALLS_KIND } from "@volley/engine/operators/narrow/kept-calls.js";
-import type { ParallelizeParams } from "@volley/engine/operators/sources/parallelize.js";
+import { PARTITIONER_BINDING, partitioningBindings } from "@volley/engine/operators/shuffle/partitioning.js";
 import { type PlanRequest, planJob, planMapStage } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
-import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
-import { cancelledError } from "../errors/job-errors.js";
+import type { JobRequest, RddSettings } from "@volley/engine/rdd/rdd-context.js";
 import { groupThenReduceAdvice } from "../observe/advice/code-advice.js";
 import { smallJoinSideAdvice } from "../observe/advice/join-advice.js";
 import type { Driver } from "../runtime/driver.js";
 import { CallTally } from "../runtime/services/call-tally.js";
+import { onceAborted } from "../runtime/signal-fan-out.js";
 import type { ClassTable } from "./class-table.js";
-import { type CaptureValues, JobCapture } from "./job-capture.js";
+import { type CaptureHost, type CaptureValues, JobCapture } from "./job-capture.js";
 import { JobDescriptions } from "./job-descriptions.js";
 import { currentEnvironment, withEnvironment } from "./job-environment.js";
 import { JoinKeyTypes } from "./join-key-types.js";
-import type { MetadataStore } from "./metadata-store.js";
+import { KeptCaptures } from "./kept-captures.js";
+import type { MetadataStore, ToolsFor } from "./metadata-store.js";
 import { RepeatedCalls } from "./repeated-calls.js";
 import { type MapStagePlan, RetainedStages } from "./retained-stages.js";
 import { RowsRead } from "./rows-read.js";
-import { SliceEncoder } from "./slice-encoder.js";
+import type { SourceStore } from "./source-store.js";
 
 /** Group, tags and pool of the async context in which an action was called. */
 export interface JobLabels {
@@ -46,6 +47,14 @@ export interface JobLabels {
 
 type OnResult = (partition: number, bytes: Uint8Array) => void;
 
+/** One call of an action, or one round of an action that runs several jobs. */
+interface Call {
+  readonly capture: JobCapture;
+  readonly labels: JobLabels;
+  /** Aborted, with the error to reject with, when the call is cancelled. */
+  readonly signal: AbortSignal;
+}
+
 /** How often a job continues after RDDs in its lineage have been recovered. */
 const MAX_RECOVERIES = 3;
 
@@ -55,6 +64,8 @@ export interface JobRunnerDependencies {
   readonly listFiles: PrepareTools["listFiles"];
   readonly optimizations: Optimizations;
   readonly classes: ClassTable;
+  readonly sources: SourceStore;
+  readonly settingsOf: (node: RddNode) => RddSettings;
   readonly capture: CaptureValues;
   readonly setupIds: () => readonly number[];
   readonly labels: () => JobLabels;
@@ -67,18 +78,20 @@ export class JobRunner {
   readonly #dependencies: JobRunnerDependencies;
   readonly stages: RetainedStages;
   readonly repeatedCalls: RepeatedCalls;
-  readonly #sources = new WeakSet<RddNode>();
-  readonly #sliceEncoder: SliceEncoder;
+  readonly kept: KeptCaptures<JobCapture>;
+  readonly #captureHost: CaptureHost;
   readonly #rowsRead: RowsRead;
   readonly #keyTypes = new JoinKeyTypes();
   readonly #descriptions: JobDescriptions;
   /** Closure captures of actions that run more than one job. */
   readonly #actions = new WeakMap<object, JobCapture>();
-  readonly #endedActions = new FinalizationRegistry<ReadonlySet<number>>((envelopeIds) =>
+  /** The captures that may be used again. Their envelopes are released when they are garbage-collected. */
+  readonly #lasting = new WeakSet<JobCapture>();
+  readonly #collectedCaptures = new FinalizationRegistry<ReadonlySet<number>>((envelopeIds) =>
     this.#releaseEnvelopes(envelopeIds),
   );
-  /** The labels of each action in progress, mapped to a cancellation reason once it has been cancelled. */
-  readonly #inProgress = new Map<JobLabels, string | undefined>();
+  /** The calls in progress, each with the function that cancels it. */
+  readonly #inProgress = new Map<Call, (reason: string) => void>();
   readonly #captureToTally = new WeakMap<JobCapture, CallTally>();
   /** The tallies of actions that have inferred types from kept rows. The action that reads those rows continues them. */
   readonly #keptToTally = new WeakMap<RddNode, CallTally>();
@@ -90,11 +103,31 @@ export class JobRunner {
 
   constructor(dependencies: JobRunnerDependencies) {
     this.#dependencies = dependencies;
-    const { driver, classes } = dependencies;
+    const { driver, metadata, sources, settingsOf } = dependencies;
     this.repeatedCalls = new RepeatedCalls(dependencies.metadata, (message) =>
       driver.events.append({ kind: "log", level: "warn", message }),
     );
-    this.#sliceEncoder = new SliceEncoder(classes);
+    this.kept = new KeptCaptures({
+      settingsOf,
+      hasStored: ({ id }) => driver.wasShuffleComplete(id) || driver.cachedBlocks(id).length > 0,
+      dropCached: ({ id }) => void (driver.isStopped || driver.releaseRdd(id)),
+      onIdle: (capture, isKept) => {
+        if (isKept) this.#releaseWhenCollected(capture);
+        if (!this.#lasting.has(capture)) this.#releaseEnvelopes(capture.envelopeIds);
+      },
+    });
+    this.#captureHost = {
+      metadata,
+      kept: this.kept,
+      capture: (roots, siteOf) => {
+        const envelope = dependencies.capture(roots, siteOf);
+        this.stages.hold(envelope.id);
+        return envelope;
+      },
+      rowClassesOf: (node) => (node.inputs.length === 0 ? sources.classesOf(node.id) : undefined),
+      environment: () => currentEnvironment(driver.config, dependencies.setupIds()),
+      warn: dependencies.onWarning,
+    };
     this.#descriptions = new JobDescriptions(driver.events);
     this.#rowsRead = new RowsRead((shuffleId) => driver.rowsVersion(shuffleId));
     this.stages = new RetainedStages(
@@ -112,34 +145,51 @@ export class JobRunner {
     const site = given.options && optionsToCallSite.get(given.options);
     const request = site === undefined ? given : { ...given, site };
     this.wasUsed = true;
-    const labels = this.#dependencies.labels();
-    const { signal } = request.options ?? {};
-    if (signal?.aborted) return Promise.reject(cancelled(request.site, signal.reason));
-    let capture: JobCapture;
-    try {
-      capture = this.#captureJob(request);
-    } catch (error) {
-      return Promise.reject(error);
-    }
-    this.#inProgress.set(labels, undefined);
-    return this.#runCaptured(request, capture, labels, onResult)
-      .catch((error: unknown) => {
+    return this.#withCall(request, (call) =>
+      this.#runCaptured(request, call, call.capture, onResult).catch((error: unknown) => {
         throw withCallSite(error, request.site);
-      })
-      .finally(() => {
-        this.#inProgress.delete(labels);
-        this.#release(capture, request);
-      });
+      }),
+    );
   }
 
-  /** Cancels actions that have not submitted their job yet because they are still listing files or sampling keys. */
+  /** Captures the request's closures before it returns, and runs `body` with them. */
+  async #withCall<T>(request: JobRequest, body: (call: Call) => Promise<T>): Promise<T> {
+    const { node, sink, site, action } = request;
+    const given = request.options?.signal;
+    if (given?.aborted) throw cancelled(site, "by its signal before it started", given.reason);
+    const known = action && this.#actions.get(action);
+    const capture = known ?? new JobCapture(site, this.#captureHost);
+    const controller = new AbortController();
+    const call = { capture, labels: this.#dependencies.labels(), signal: controller.signal };
+    const unlisten =
+      given && onceAborted(given, () => controller.abort(cancelled(site, "by its signal", given.reason)));
+    this.#inProgress.set(call, (reason) => controller.abort(cancelled(site, `because ${reason}`)));
+    this.kept.begin(capture);
+    try {
+      if (known === undefined) {
+        capture.include(node, sink);
+        this.#adviseOn(node);
+      }
+      if (action !== undefined) {
+        this.#actions.set(action, capture);
+        this.#releaseWhenCollected(capture);
+      }
+      return await body(call);
+    } finally {
+      unlisten?.();
+      this.#inProgress.delete(call);
+      this.kept.end(capture);
+    }
+  }
+
+  /** Cancels actions that have not submitted their job yet because they are still listing files or reading a cursor. */
   cancelInProgress(matches: (labels: JobLabels) => boolean, reason: string): void {
-    for (const labels of this.#inProgress.keys()) if (matches(labels)) this.#inProgress.set(labels, reason);
+    for (const [{ labels }, cancel] of this.#inProgress) if (matches(labels)) cancel(reason);
   }
 
-  /** If the action may run more jobs, its envelopes are only released when the action object is garbage collected. */
-  #release(capture: JobCapture, request: JobRequest): void {
-    if (request.action === undefined) this.#releaseEnvelopes(capture.envelopeIds);
+  #releaseWhenCollected(capture: JobCapture): void {
+    if (!this.#lasting.has(capture)) this.#collectedCaptures.register(capture, capture.envelopeIds);
+    this.#lasting.add(capture);
   }
 
   #releaseEnvelopes(envelopeIds: ReadonlySet<number>): void {
@@ -147,75 +197,52 @@ export class JobRunner {
   }
 
   /** Returns the plan that an action on the node would run. */
-  async explain(request: JobRequest): Promise<PlannedJob> {
+  explain(request: JobRequest): Promise<PlannedJob> {
     this.wasUsed = true;
-    const capture = this.#captureJob(request);
-    try {
-      await this.#prepare(request.node, capture, request, this.#dependencies.labels());
-      return this.#plan(request, capture, this.#partitionsOf(request));
-    } finally {
-      this.#release(capture, request);
-    }
+    return this.#withCall(request, async (call) => {
+      await this.#prepare(request, call);
+      return this.#plan(request, call.capture, call.capture, this.#partitionsOf(request));
+    });
   }
 
   /** Determines a node's number of partitions. */
   async numPartitions(request: Omit<JobRequest, "sink">): Promise<number> {
     const { metadata } = this.#dependencies;
-    if (!metadata.isPrepared(request.node)) {
-      const labels = this.#dependencies.labels();
-      const full = { ...request, sink: count() };
-      const capture = this.#captureJob(full);
-      await this.#prepare(request.node, capture, full, labels).finally(() => this.#release(capture, full));
-    }
+    const full = { ...request, sink: count() };
+    if (!metadata.isPrepared(request.node)) await this.#withCall(full, (call) => this.#prepare(full, call));
     return metadata.numPartitions(request.node);
   }
 
-  #captureJob({ node, sink, site, action }: JobRequest): JobCapture {
-    const known = action === undefined ? undefined : this.#actions.get(action);
-    if (known !== undefined) return known;
-    const created = this.#newCapture(node, sink, site);
-    this.#registerSources(node);
-    if (action !== undefined) {
-      this.#actions.set(action, created);
-      this.#endedActions.register(action, created.envelopeIds);
-    }
-    return created;
-  }
-
-  #newCapture(node: RddNode, sink: Sink, site: CallSite): JobCapture {
-    const { metadata, driver, capture } = this.#dependencies;
-    const parentsToCapture = (at: RddNode): readonly RddNode[] => {
-      const replacement = metadata.checkpoint(at);
-      if (replacement !== undefined) return [replacement];
-      return isExchange(at) && driver.isShuffleComplete(at.id) ? [] : at.inputs;
-    };
-    const held: CaptureValues = (roots, siteOf) => {
-      const envelope = capture(roots, siteOf);
-      this.stages.hold(envelope.id);
-      return envelope;
-    };
-    return new JobCapture(node, sink, site, parentsToCapture, held, () =>
-      currentEnvironment(this.#dependencies.driver.config, this.#dependencies.setupIds()),
+  /** Whether a partitioner's code would now be captured as it was for its first shuffle. */
+  isUnchanged(partitioner: Partitioner, site: CallSite): boolean {
+    const owner = this.kept.ownerOf(partitioner);
+    if (owner === undefined) return true;
+    const envelope = this.#captureHost.capture(
+      [partitioningBindings({ partitioner })[PARTITIONER_BINDING]],
+      () => site,
     );
+    this.stages.release(envelope.id);
+    return owner.isUnchanged(partitioner, envelope);
   }
 
+  /** `scope` has the values that the request's node runs with. */
   async #runCaptured(
     request: JobRequest,
-    capture: JobCapture,
-    labels: JobLabels,
+    call: Call,
+    scope: JobCapture,
     onResult: OnResult,
   ): Promise<readonly number[]> {
     await request.after;
-    await this.#prepare(request.node, capture, request, labels);
+    await this.#prepare(request, call);
     const partitions = this.#partitionsOf(request);
     const delivered = new Set<number>();
     for (let recoveries = 0; ; recoveries++) {
       // Finished partitions do not run again, so their side effects and accumulator updates are not repeated.
       const remaining = partitions.filter((partition) => !delivered.has(partition));
-      const job = this.#plan(request, capture, remaining);
+      const job = this.#plan(request, call.capture, scope, remaining);
       const checkRows = () => this.#rowsRead.check(delivered, job.stages.at(-1)!);
       try {
-        await this.#runPlanned(job, remaining, request, capture, labels, (partition, bytes) => {
+        await this.#runPlanned(job, remaining, request, call, (partition, bytes) => {
           if (delivered.size === 0) checkRows();
           delivered.add(partition);
           onResult(partition, bytes);
@@ -235,12 +262,10 @@ export class JobRunner {
     job: PlannedJob,
     partitions: readonly number[],
     request: JobRequest,
-    capture: JobCapture,
-    labels: JobLabels,
+    { capture, labels, signal }: Call,
     onResult: OnResult,
   ): Promise<void> {
-    const reason = this.#inProgress.get(labels);
-    if (reason !== undefined) throw cancelledError(job, reason);
+    signal.throwIfAborted();
     const done = this.stages.use(job.stages, capture);
     // Libraries call isEmpty before they read all rows.
     if (request.sink.operator.kind === "take" && request.site.operator !== "isEmpty")
@@ -260,6 +285,7 @@ export class JobRunner {
         isFinal: request.isFinal,
         callTally,
       });
+      this.kept.onJobSucceeded(capture);
       for (const message of this.#keyTypes.mismatches(job)) this.#dependencies.onWarning(message);
       if (request.action !== undefined) this.#rowsRead.check(request.action, job.stages.at(-1) as PlannedStage);
     } catch (error) {
@@ -293,32 +319,38 @@ export class JobRunner {
     return undefined;
   }
 
-  async #prepare(node: RddNode, capture: JobCapture, request: JobRequest, labels: JobLabels): Promise<void> {
-    if (this.#dependencies.metadata.isPrepared(node)) return;
-    await this.#dependencies.metadata.prepareAll(node, this.#prepareTools(capture, request, labels));
+  async #prepare(request: JobRequest, call: Call): Promise<void> {
+    const { metadata } = this.#dependencies;
+    if (metadata.isPrepared(request.node)) return;
+    await metadata.prepareAll(request.node, this.#prepareTools(request, call));
+    call.capture.includeSourceClasses();
   }
 
-  #prepareTools(capture: JobCapture, outer: JobRequest, labels: JobLabels): PrepareTools {
-    const { metadata } = this.#dependencies;
-    const tools: PrepareTools = {
+  #prepareTools(outer: JobRequest, call: Call): ToolsFor {
+    const { metadata, listFiles, classes, sources } = this.#dependencies;
+    const toolsFor: ToolsFor = (prepared) => ({
       metadata,
-      listFiles: this.#dependencies.listFiles,
+      listFiles,
+      signal: call.signal,
       prepared: async (node) => {
-        await metadata.prepareAll(node, tools);
+        await metadata.prepareAll(node, toolsFor);
         return metadata.numPartitions(node);
       },
       run: async (node, sink, partitions, purpose) => {
-        await metadata.prepareAll(node, tools);
+        this.kept.claim(prepared, call.capture);
+        const scope = this.kept.ownerOf(prepared) ?? call.capture;
+        if (scope === call.capture) scope.include(node, sink);
         const request: JobRequest = { node, sink, partitions, purpose, site: outer.site, options: outer.options };
         const results = new Map<number, readonly unknown[]>();
-        const ran = await this.#runCaptured(request, capture, labels, (partition, bytes) => {
-          results.set(partition, decodeRows(bytes, this.#dependencies.classes));
+        const ran = await this.#runCaptured(request, call, scope, (partition, bytes) => {
+          results.set(partition, decodeRows(bytes, classes));
         });
+        this.kept.keep(prepared);
         return ran.map((partition) => results.get(partition) ?? []);
       },
-      putSource: (node, slices) => this.#putSource(node, sliceReader(slices), slices.length),
-    };
-    return tools;
+      putSource: (node, slices) => sources.serveLazily(node.id, slices.length, sliceReader(slices)),
+    });
+    return toolsFor;
   }
 
   #partitionsOf({ node, partitions, site }: JobRequest): readonly number[] {
@@ -333,8 +365,8 @@ export class JobRunner {
     return wanted;
   }
 
-  #plan(request: JobRequest, capture: JobCapture, partitions: readonly number[]): PlannedJob {
-    const job = planJob(this.#planRequest(request, capture, partitions));
+  #plan(request: JobRequest, capture: JobCapture, scope: JobCapture, partitions: readonly number[]): PlannedJob {
+    const job = planJob({ ...this.#planRequest(request, capture, partitions), scope });
     for (const { stageId, allocatingSite: site } of job.stages)
       if (site !== undefined) this.#dependencies.driver.observers.stageAdvisor.allocatesArrays(stageId, site);
     return { ...job, stages: job.stages.map((stage) => withEnvironment(stage, capture.environment)) };
@@ -374,17 +406,17 @@ export class JobRunner {
       plannedStage: (exchange) => this.stages.get(exchange),
       nextStageId: () => this.#stageIds++,
       nextStageKey: () => this.#stageKeys++,
-      captured: (owner, index) => capture.locate(owner, index),
+      scope: capture,
+      scopeOfShuffle: (exchange) => {
+        this.kept.claim(exchange, capture);
+        return this.kept.ownerOf(exchange) ?? capture;
+      },
       captureLate: (values) => capture.captureLate(values),
-      compiler: { optimizations, describe: (owner, index) => capture.describe(owner, index) },
+      compiler: { optimizations, capture: (owner, index) => capture.capture(owner, index) },
     };
   }
 
-  /**
-   * Registers the slices passed to parallelize as driver blocks, which are encoded when an executor requests them.
-   * The same walk of the lineage looks for advice.
-   */
-  #registerSources(root: RddNode): void {
+  #adviseOn(root: RddNode): void {
     const { driver, metadata } = this.#dependencies;
     const isPersisted = (node: RddNode) => metadata.storageLevel(node).useMemory || metadata.storageLevel(node).useDisk;
     const parentsOf = (node: RddNode) => (isExchange(node) && driver.isShuffleComplete(node.id) ? [] : node.inputs);
@@ -392,18 +424,6 @@ export class JobRunner {
       for (const advice of [groupThenReduceAdvice(node, isPersisted), ...smallJoinSideAdvice(node)])
         if (advice !== undefined && !driver.isShuffleComplete(advice.shuffleId))
           driver.observers.stageAdvisor.adviseAfterShuffle(advice);
-      if (node.kind !== "parallelize" || this.#sources.has(node)) continue;
-      const { snapshot: fix, slice, numSlices } = node.params as ParallelizeParams;
-      fix();
-      this.#putSource(node, slice, numSlices);
-    }
-  }
-
-  #putSource(node: RddNode, slice: (partition: number) => readonly unknown[], numSlices: number): void {
-    const { driver } = this.#dependencies;
-    this.#sources.add(node);
-    for (let partition = 0; partition < numSlices; partition++) {
-      driver.putBlock({ kind: "source", rddId: node.id, partition }, () => this.#sliceEncoder.encode(slice(partition)));
     }
   }
 }
@@ -416,6 +436,6 @@ function sliceReader(slices: readonly (readonly unknown[])[]): (partition: numbe
   return (partition) => slices[partition] ?? [];
 }
 
-function cancelled(site: CallSite, cause: unknown): VolleyError {
-  return new VolleyError("CANCELLED", `${site} was cancelled by its signal before it started`, { cause });
+function cancelled(site: CallSite, why: string, cause?: unknown): VolleyError {
+  return new VolleyError("CANCELLED", `${site} was cancelled ${why}`, cause === undefined ? {} : { cause });
 }

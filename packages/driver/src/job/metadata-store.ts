@@ -15,6 +15,10 @@ import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { knownPartitions } from "@volley/engine/plan/known-partitions.js";
 import type { RddSettings } from "@volley/engine/rdd/rdd-context.js";
+import { untilAborted } from "../runtime/signal-fan-out.js";
+
+/** Returns the tools with which a node is prepared. */
+export type ToolsFor = (node: RddNode) => PrepareTools;
 
 interface NodeMetadata {
   readonly numPartitions: number;
@@ -67,7 +71,7 @@ export class MetadataStore implements PlanMetadata {
   }
 
   /** Computes the metadata needed to plan a job on `root`, parents first. Failed steps are retried on the next call. */
-  async prepareAll(root: RddNode, tools: PrepareTools): Promise<void> {
+  async prepareAll(root: RddNode, toolsFor: ToolsFor): Promise<void> {
     const parentsOf = (node: RddNode) => {
       if (this.#cached.has(node)) return [];
       const replacement = this.checkpoint(node);
@@ -76,16 +80,16 @@ export class MetadataStore implements PlanMetadata {
     for (const node of parentsFirst([root], parentsOf)) {
       if (this.#cached.has(node)) continue;
       try {
-        await this.#prepareNode(node, tools);
+        await this.#prepareNode(node, toolsFor);
       } catch (error) {
         throw withCallSite(error, node.site);
       }
     }
   }
 
-  async #prepareNode(node: RddNode, tools: PrepareTools): Promise<void> {
+  async #prepareNode(node: RddNode, toolsFor: ToolsFor): Promise<void> {
     const operator = operatorOf(node);
-    if (operator.prepare !== undefined) this.#prepared.set(node, await this.#prepareOnce(node, tools));
+    if (operator.prepare !== undefined) this.#prepared.set(node, await this.#prepareOnce(node, toolsFor(node)));
     const replacement = this.checkpoint(node);
     const numPartitions =
       replacement !== undefined
@@ -98,9 +102,9 @@ export class MetadataStore implements PlanMetadata {
   async #prepareOnce(node: RddNode, tools: PrepareTools): Promise<unknown> {
     for (let others = this.#inProgress.get(node); others !== undefined; others = this.#inProgress.get(node)) {
       try {
-        return await others;
+        return await untilAborted(others, tools.signal);
       } catch (error) {
-        if (!VolleyError.is(error, "CANCELLED")) throw error;
+        if (tools.signal?.aborted || !VolleyError.is(error, "CANCELLED")) throw error;
       }
     }
     const { prepare } = operatorOf(node);

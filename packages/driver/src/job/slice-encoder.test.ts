@@ -11,7 +11,7 @@ const classes: ClassRegistry = {
 };
 
 test("a block matches encodeRows and is not overwritten by later blocks", () => {
-  const encoder = new SliceEncoder(classes);
+  const encoder = new SliceEncoder();
   const slices = [
     Array.from({ length: 60_000 }, (_, i) => ({ id: i, name: `name ${i}`, price: i / 8, at: new Date(i) })),
     // Several row types, and one batch larger than a slab.
@@ -19,7 +19,7 @@ test("a block matches encodeRows and is not overwritten by later blocks", () => 
     [],
     Array.from({ length: 50_000 }, (_, i) => [i, [i, "y"]]),
   ];
-  const blocks = slices.map((rows) => encoder.encode(rows));
+  const blocks = slices.map((rows) => encoder.encode(rows, classes));
   expect(blocks.map((block, index) => Buffer.compare(block, encodeRows(slices[index] as unknown[], classes)))).toEqual([
     0, 0, 0, 0,
   ]);

@@ -11,18 +11,13 @@ import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 const SLAB_BYTES = 4 << 20;
 
 export class SliceEncoder {
-  readonly #classes: ClassRegistry;
   /** Slabs from earlier blocks, held weakly so that V8 can reclaim them. */
   #slabs = new WeakRef<Uint8Array[]>([]);
 
-  constructor(classes: ClassRegistry) {
-    this.#classes = classes;
-  }
-
   /** Returns the same bytes as `encodeRows`. Errors from the writer propagate. */
-  encode(rows: readonly unknown[]): Uint8Array {
+  encode(rows: readonly unknown[], classes: ClassRegistry): Uint8Array {
     const buffered = new BufferedBatches(this.#takeSlabs());
-    const writer: BlockWriter = new BlockWriter(this.#classes, {
+    const writer: BlockWriter = new BlockWriter(classes, {
       onBatch: () => writer.spill((body) => buffered.put(body)),
     });
     writer.pushAll(rows);

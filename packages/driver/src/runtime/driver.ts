@@ -64,6 +64,8 @@ export interface DriverConfig {
   readonly advertisedHost?: string | undefined;
   /** The port that executors dial. Defaults to the port that the driver listens on. */
   readonly advertisedPort?: number | undefined;
+  /** Returns a private directory on the driver's disk, which is removed when the application ends. */
+  readonly localDirectory?: (() => string) | undefined;
   /** Set if executors run on other hosts. */
   readonly cluster?: ClusterSupport | undefined;
   readonly core: SchedulerCore;
@@ -114,7 +116,7 @@ export class Driver {
   #server: DriverServer | undefined;
   #stopped: Promise<void> | undefined;
   /** Called just before shutdown begins, as the last chance to log anything. */
-  onStopping: (() => void) | undefined;
+  onStopping: ((reason: string) => void) | undefined;
   /** Awaited after the executors have stopped. */
   onStopped: (() => Promise<void>) | undefined;
   /** Whether an RDD is still persisted. */
@@ -414,7 +416,7 @@ export class Driver {
 
   /** Stops all executors, rejects running jobs and closes the server. Repeated calls return the same promise. */
   stop(reason = "the context was stopped"): Promise<void> {
-    if (this.#stopped === undefined) this.onStopping?.();
+    if (this.#stopped === undefined) this.onStopping?.(reason);
     this.#stopped ??= this.#keepAlive(this.#stop(reason));
     return this.#stopped;
   }

@@ -30,3 +30,12 @@ export function onceAborted(signal: AbortSignal, onAbort: () => void): () => voi
     signal.removeEventListener("abort", listener);
   };
 }
+
+/** Settles like `promise`, or rejects with the signal's reason as soon as it is aborted. */
+export function untilAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return promise;
+  return new Promise((resolve, reject) => {
+    if (signal.aborted) reject(signal.reason);
+    promise.then(resolve, reject).finally(onceAborted(signal, () => reject(signal.reason)));
+  });
+}

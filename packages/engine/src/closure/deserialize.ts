@@ -57,11 +57,26 @@ export class Envelope {
    * calls.
    */
   deserialize(rootIndexes: readonly number[], host: DeserializeHost): unknown[] {
+    return this.newCopy(host)(rootIndexes);
+  }
+
+  /** Like `deserialize`, but objects stay shared across the calls of the returned function. */
+  newCopy(host: DeserializeHost): (rootIndexes: readonly number[]) => unknown[] {
     const run = new Deserializer(this.#reader, host, (index) => this.#factory(index, host));
-    run.deserialize(this.#order(rootIndexes));
-    return rootIndexes.map((index) => {
-      assert(index < this.rootCount, `root ${index} is in the envelope`);
-      return run.resolve(this.#reader.roots[index]);
+    return (rootIndexes) => {
+      run.deserialize(this.#order(rootIndexes));
+      return rootIndexes.map((index) => {
+        assert(index < this.rootCount, `root ${index} is in the envelope`);
+        return run.resolve(this.#reader.roots[index]);
+      });
+    };
+  }
+
+  /** Returns the index of the root that is a copy of this class, or -1. */
+  rootOfClass(classId: number): number {
+    return this.#reader.roots.findLastIndex((root) => {
+      const record = root instanceof NodeRef ? this.#reader.record(root.id) : undefined;
+      return (record?.kind === NODE.class || record?.kind === NODE.function) && record.numbers[1] === classId;
     });
   }
 
@@ -105,7 +120,7 @@ export class Envelope {
   }
 }
 
-/** One call of `deserialize`. */
+/** One copy of an envelope's values. */
 class Deserializer {
   readonly #reader: EnvelopeReader;
   readonly #host: DeserializeHost;
@@ -122,7 +137,8 @@ class Deserializer {
     this.#factoryOf = factoryOf;
   }
 
-  deserialize(order: Uint32Array): void {
+  deserialize(reached: Uint32Array): void {
+    const order = this.#values.length === 0 ? reached : reached.filter((id) => !(id in this.#values));
     for (const id of order) this.#values[id] = this.#create(id, this.#reader.record(id));
     for (const id of order) this.#fill(id, this.#reader.record(id));
     for (const made of this.#schemas.keys()) finishSchema(made, this.#schemas);
@@ -252,7 +268,8 @@ class Deserializer {
     const factory = this.#factoryOf(index);
     const values = this.#resolveAll(record.slots);
     const isBare = template.assignsNothing && isUnmodified(record) && record.numbers[1] === -1;
-    const reused = isBare ? this.#reusedCode.find(factory, values) : undefined;
+    const state = withProperties(values, record);
+    const reused = isBare ? this.#reusedCode.find(factory, state) : undefined;
     if (reused !== undefined) return reused as object;
     // Fast paths that avoid spreading in the common cases.
     const fn =
@@ -261,7 +278,7 @@ class Deserializer {
         : values.length === 2
           ? factory(values[0], values[1])
           : factory(...values);
-    if (isBare) this.#reusedCode.keep(factory, values, fn, fn as Function);
+    if (isBare) this.#reusedCode.keep(factory, state, fn, fn as Function);
     recordRecipe(fn as object, { template, values });
     return fn as object;
   }
@@ -290,9 +307,10 @@ class Deserializer {
     const count = record.slots.length - statics - lateCount;
     const [factory, values] = [this.#factoryOf(index), this.#resolveAll(record.slots.slice(0, count))];
     const isBare = assignsNothing && isUnmodified(record) && lateCount === 0 && statics === 0;
-    const reused = isBare ? (this.#reusedCode.find(factory, values) as DeserializedClass | undefined) : undefined;
+    const state = withProperties(values, record);
+    const reused = isBare ? (this.#reusedCode.find(factory, state) as DeserializedClass | undefined) : undefined;
     const image = reused ?? registerDeserializedClass(factory(...values) as DeserializedClass);
-    if (isBare && reused === undefined) this.#reusedCode.keep(factory, values, image, image.made);
+    if (isBare && reused === undefined) this.#reusedCode.keep(factory, state, image, image.made);
     this.#classes.set(image.made, image);
     if (image.setLate !== undefined) this.#late.set(id, image.setLate);
     if (record.hasPrototype) Object.setPrototypeOf(image.made, this.resolve(record.prototype) as object | null);
@@ -408,4 +426,9 @@ function isUnmodified({ hasPrototype, special, privates, closed, keys }: NodeRec
   const isPlain = ({ key, value, attributes }: SpecialProperty) =>
     attributes === ATTRIBUTE_PLAIN && !(key instanceof NodeRef) && !(value instanceof NodeRef);
   return !hasPrototype && keys.length + privates.length + closed === 0 && special.every(isPlain);
+}
+
+/** One task can use two copies of a class that differ only in a static field, so its properties are part of its identity. */
+function withProperties(values: readonly unknown[], { special }: NodeRecord): readonly unknown[] {
+  return special.length === 0 ? values : [...values, ...special.flatMap(({ key, value }) => [key, value])];
 }

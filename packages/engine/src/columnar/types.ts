@@ -37,6 +37,8 @@ export interface ClassRegistry {
   byId(classId: number): Function;
   /** Returns accessors for a class with own or inherited private members, or undefined if they are inaccessible. */
   privateFields?(constructor: Function): PrivateFields | undefined;
+  /** Called with a typed array that is being encoded. Of those in one column of a batch, it gets only the first. */
+  onView?(view: ArrayBufferView): void;
   /**
    * Copy loops for numeric arrays, which V8 specializes on as it does on classes. Shared by all tasks of a stage
    * program.

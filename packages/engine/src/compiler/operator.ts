@@ -31,6 +31,8 @@ interface OperatorBase<P> {
   lateBindings?(node: RddNode<P>, metadata: PlanMetadata): readonly unknown[];
   /** Computes the information needed to plan stages, such as file splits or range bounds. Runs once per node. */
   prepare?(node: RddNode<P>, tools: PrepareTools): Promise<unknown>;
+  /** @internal True if `prepare` counts the rows of the input, which must therefore keep the values of that job. */
+  readonly countsInput?: boolean;
   /** True if `partitions` depends on the result of `prepare`. */
   readonly countsAtRunTime?: boolean;
   /**

@@ -28,6 +28,8 @@ export interface ListOptions {
 
 export interface PrepareTools {
   readonly metadata: PlanMetadata;
+  /** Aborted when the action is cancelled. Its reason is the error to reject with. */
+  readonly signal?: AbortSignal | undefined;
   /** Prepares a node, which need not be in the current lineage, and returns its number of partitions. */
   prepared(node: RddNode): Promise<number>;
   /**

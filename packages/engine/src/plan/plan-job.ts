@@ -3,8 +3,7 @@
  * result stage.
  */
 
-import type { CompilerOptions, PipelineEnd } from "../compiler/compile-pipeline.js";
-import type { BindingRef } from "../compiler/emit/function-builder.js";
+import type { PipelineEnd } from "../compiler/compile-pipeline.js";
 import { isExchange, parentsFirst, stageNodes } from "../compiler/lineage-traversal.js";
 import type { Sink } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
@@ -12,8 +11,9 @@ import type { PlanMetadata } from "../compiler/plan-metadata.js";
 import type { CallSite } from "../lib/call-site.js";
 import { VolleyError } from "../lib/errors.js";
 import type { RddNode } from "../lineage/node.js";
+import type { BindingLocation, BindingScope } from "./binding-scope.js";
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
-import { StagePlanner } from "./stage-planner.js";
+import { type StageBinding, type StageCompiler, StagePlanner } from "./stage-planner.js";
 
 export interface PlanRequest {
   readonly node: RddNode;
@@ -22,17 +22,19 @@ export interface PlanRequest {
   readonly partitions: readonly number[];
   readonly site: CallSite;
   readonly metadata: PlanMetadata;
-  readonly compiler: CompilerOptions;
+  readonly compiler: StageCompiler;
+  /** The values that `node` runs with. */
+  readonly scope: BindingScope;
+  /** Returns the values that a shuffle is written with. */
+  readonly scopeOfShuffle: (exchange: RddNode) => BindingScope;
   /** Whether stages list their operators. Resolving the call sites is expensive. */
   readonly listsOperators?: boolean | undefined;
   /** Returns the stage that an earlier job planned for a shuffle whose output is available or being computed. */
   readonly plannedStage: (exchange: RddNode) => PlannedStage | undefined;
   readonly nextStageId: () => number;
   readonly nextStageKey: () => number;
-  /** Returns the [envelope, root] of an operator's binding, which was captured when the action was called. */
-  readonly captured: (owner: RddNode | Sink, index: number) => readonly [number, number];
   /** Captures values that became known after the action was called into a separate envelope. */
-  readonly captureLate: (values: readonly unknown[]) => readonly (readonly [number, number])[];
+  readonly captureLate: (values: readonly unknown[]) => readonly BindingLocation[];
 }
 
 /** The exchanges that a stage ending at `root` reads. */
@@ -67,10 +69,17 @@ export function planMapStage(request: PlanRequest, exchange: RddNode): PlannedSt
   const { metadata } = request;
   const root = exchange.inputs[0]!;
   const partitions = everyPartition(root, metadata);
-  return planStage(request, root, { kind: "write", node: exchange }, partitions, exchange.site, {
-    shuffleId: exchange.id,
-    reducePartitions: metadata.numPartitions(exchange),
-  });
+  return planStage(
+    { ...request, scope: request.scopeOfShuffle(exchange) },
+    root,
+    { kind: "write", node: exchange },
+    partitions,
+    exchange.site,
+    {
+      shuffleId: exchange.id,
+      reducePartitions: metadata.numPartitions(exchange),
+    },
+  );
 }
 
 function everyPartition(node: RddNode, metadata: PlanMetadata): readonly number[] {
@@ -89,7 +98,7 @@ function planStage(
   const nodes = stageNodes(root, (node) => metadata.checkpoint(node));
   const barriers = nodes.filter((node) => isBarrier(node) && metadata.checkpoint(node) === undefined);
   for (const node of barriers) requireAllTasks(node, partitions.length, metadata);
-  const planner = new StagePlanner(root, end, metadata, partitions, request.compiler);
+  const planner = new StagePlanner(root, request.scope, end, metadata, partitions, request.compiler);
   const { sources, pipelines, bindings, sites, passes, allocatingSite } = planner.takeResult();
   return Object.freeze({
     stageId: request.nextStageId(),
@@ -135,13 +144,13 @@ function requireAllTasks(node: RddNode, tasks: number, metadata: PlanMetadata): 
   );
 }
 
-function resolveBindings(request: PlanRequest, refs: readonly BindingRef[]): readonly (readonly [number, number])[] {
+function resolveBindings(request: PlanRequest, bindings: readonly StageBinding[]): readonly BindingLocation[] {
   const late: unknown[] = [];
   const lateAt: number[] = [];
-  const resolved = refs.map((ref, at): readonly [number, number] => {
-    if (!ref.late) return request.captured(ref.owner, ref.index);
-    const node = ref.owner as RddNode;
-    late.push(operatorOf(node).lateBindings?.(node, request.metadata)[ref.index]);
+  const resolved = bindings.map((binding, at): BindingLocation => {
+    if ("location" in binding) return binding.location;
+    const { node, lateIndex } = binding;
+    late.push(operatorOf(node).lateBindings?.(node, request.metadata)[lateIndex]);
     lateAt.push(at);
     return [0, 0];
   });

@@ -8,21 +8,21 @@
  * When changing this file, do not recurse over nodes, and keep the cost of a walk linear in the pipeline's length.
  */
 
-import type { CompilerOptions, PipelineEnd, PipelineHead } from "../compiler/compile-pipeline.js";
+import type { PipelineEnd, PipelineHead } from "../compiler/compile-pipeline.js";
 import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
+import type { Owner } from "../compiler/ir/pipeline.js";
 import { narrowParents, stageNodes } from "../compiler/lineage-traversal.js";
-import type { AliasOperator, PartitionOperator, Sink } from "../compiler/operator.js";
+import type { AliasOperator, PartitionOperator } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
 import { compileCached } from "../compiler/pipeline-cache.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
 import { assert } from "../lib/assert.js";
 import type { CallSite } from "../lib/call-site.js";
-import type { OptimizationName } from "../lib/optimizations.js";
+import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
-import { StorageLevel } from "../lineage/storage-level.js";
 import type { PipelineSpec, TaskInput } from "../runtime/task-spec.js";
 import { type BlockId, blockName } from "../wire/block-id.js";
-import { snapshotMetadata } from "./metadata-snapshot.js";
+import type { BindingLocation, BindingScope, CapturedBinding } from "./binding-scope.js";
 import type { PlannedTask } from "./planned-job.js";
 import { UnionLeaves } from "./union-leaves.js";
 
@@ -37,14 +37,37 @@ interface Walk {
   readonly head: PipelineHead;
   readonly chain: readonly RddNode[];
   readonly key: string;
-  /** Partition of each node of the walk. */
-  readonly partitions: ReadonlyMap<RddNode, number>;
+  /** The partition and the scope of each node of the walk. A cached head has the scope of its consumer. */
+  readonly positions: ReadonlyMap<Owner, Position>;
+}
+
+interface Position {
+  readonly partition: number;
+  readonly scope: BindingScope;
+}
+
+/** What the planner has learned about one scope. */
+interface ScopeState {
+  readonly id: number;
+  /** Calls to persist and unpersist after planning must not change the path that a task takes through the lineage. */
+  readonly readsBlocks: Map<RddNode, boolean>;
+  readonly unionLeaves: Map<RddNode, UnionLeaves>;
+}
+
+/** A value of the stage's programs. One that is known only after `prepare` has not been captured yet. */
+export type StageBinding =
+  | { readonly location: BindingLocation }
+  | { readonly node: RddNode; readonly lateIndex: number };
+
+export interface StageCompiler {
+  readonly optimizations: Optimizations;
+  /** Returns a binding that its scope lacks, such as one of the sink of a sampling job. */
+  capture(owner: Owner, index: number): CapturedBinding;
 }
 
 /** A pipeline to be run for one partition of its last node. */
-interface PipelineRequest {
+interface PipelineRequest extends Position {
   readonly node: RddNode;
-  readonly partition: number;
   /** "root" is the stage's own output. "fill" computes a block for the node's cache, so it skips the cache lookup. */
   readonly end: "root" | (PipelineEnd & { readonly kind: "rows" | "fill" | "pairs" });
 }
@@ -52,7 +75,7 @@ interface PipelineRequest {
 export interface StagePipelines {
   readonly sources: readonly string[];
   readonly pipelines: readonly PipelineSpec[];
-  readonly bindings: readonly BindingRef[];
+  readonly bindings: readonly StageBinding[];
   /** The optimizations that changed each pipeline. */
   readonly passes: readonly (readonly OptimizationName[])[];
   readonly allocatingSite: string | undefined;
@@ -62,12 +85,12 @@ export interface StagePipelines {
 
 export class StagePlanner {
   readonly #metadata: PlanMetadata;
-  /** The live metadata. Used for everything except the path through the lineage, which follows the snapshot. */
-  readonly #liveMetadata: PlanMetadata;
   readonly #root: RddNode;
+  readonly #scope: BindingScope;
+  readonly #scopes = new Map<BindingScope, ScopeState>();
   /** Cleared after planning. A map stage must not retain its exchange, whose garbage collection frees the shuffle. */
   #end: PipelineEnd | undefined;
-  #compiler: CompilerOptions | undefined;
+  #compiler: StageCompiler | undefined;
   #allocatingSite: string | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
   readonly #async: ReadonlySet<RddNode>;
@@ -77,24 +100,24 @@ export class StagePlanner {
   readonly #inputRefs: (readonly InputRef[])[] = [];
   readonly #pipelineIndex = new Map<string, number>();
   readonly #sites: (CallSite | undefined)[] = [];
-  readonly #unionLeaves = new Map<RddNode, UnionLeaves>();
-  #bindings: BindingRef[] = [];
-  #bindingIndex = new Map<RddNode | Sink, Map<string, number>>();
+  #bindings: StageBinding[] = [];
+  readonly #bindingIndex = new Map<string, number>();
 
   constructor(
     root: RddNode,
+    scope: BindingScope,
     end: PipelineEnd,
     metadata: PlanMetadata,
     partitions: readonly number[],
-    compiler: CompilerOptions,
+    compiler: StageCompiler,
   ) {
     this.#compiler = compiler;
     this.#root = root;
+    this.#scope = scope;
     this.#end = end;
     const replaced = (node: RddNode) => metadata.checkpoint(node);
     const nodes = stageNodes(root, replaced);
-    this.#metadata = snapshotMetadata(metadata, nodes);
-    this.#liveMetadata = metadata;
+    this.#metadata = withCurrentCheckpoints(metadata, nodes);
     this.#async = asyncNodes(nodes, replaced);
     const uniform = nodes.every((node) => operatorOf(node).shape !== "alias");
     for (const partition of uniform ? partitions.slice(0, 1) : partitions) this.task(partition);
@@ -106,7 +129,7 @@ export class StagePlanner {
   takeResult(): StagePipelines {
     const bindings = this.#bindings;
     this.#bindings = [];
-    this.#bindingIndex = new Map();
+    this.#bindingIndex.clear();
     return {
       sources: this.#sources,
       pipelines: this.#pipelines,
@@ -124,7 +147,7 @@ export class StagePlanner {
     const cachedBlocks: string[] = [];
     const queue: { request: PipelineRequest; at: number }[] = [];
     const enter = (request: PipelineRequest): number => {
-      const key = `${request.node.id}:${request.partition}:${endKey(request.end)}`;
+      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}`;
       const known = entries.get(key);
       if (known !== undefined) return known;
       const at = table.push({ kind: "list", items: [] }) - 1;
@@ -133,7 +156,8 @@ export class StagePlanner {
       return at;
     };
     const cached = (block: BlockId) => cachedBlocks.push(blockName(block));
-    const root = this.#resolvePipeline({ node: this.#root, partition, end: "root" }, table, enter, cached);
+    const last: PipelineRequest = { node: this.#root, partition, scope: this.#scope, end: "root" };
+    const root = this.#resolvePipeline(last, table, enter, cached);
     for (let next = 0; next < queue.length; next++) {
       const { request, at } = queue[next]!;
       const { pipeline, inputs } = this.#resolvePipeline(request, table, enter, cached);
@@ -151,60 +175,85 @@ export class StagePlanner {
     const walk = this.#walk(request);
     const pipeline = this.#pipeline(walk, request);
     const inputs = this.#inputRefs[pipeline]!.map(({ node, what }) => {
-      const partition = walk.partitions.get(node);
-      assert(partition !== undefined, "every input belongs to a node on the walk");
-      return this.#input(node, what, partition, walk.head, table, enter, cached);
+      const position = walk.positions.get(node);
+      assert(position !== undefined, "every input belongs to a node on the walk");
+      return this.#input(node, what, position, walk.head, table, enter, cached);
     });
     return { pipeline, inputs };
   }
 
-  #walk({ node: last, partition: wanted, end }: PipelineRequest): Walk {
+  #stateOf(scope: BindingScope): ScopeState {
+    let state = this.#scopes.get(scope);
+    if (state === undefined) {
+      state = { id: this.#scopes.size, readsBlocks: new Map(), unionLeaves: new Map() };
+      this.#scopes.set(scope, state);
+    }
+    return state;
+  }
+
+  #readsBlocks(scope: BindingScope, node: RddNode): boolean {
+    const { readsBlocks } = this.#stateOf(scope);
+    const reads = readsBlocks.get(node) ?? scope.readsBlocks(node);
+    readsBlocks.set(node, reads);
+    return reads;
+  }
+
+  #walk({ node: last, partition: wanted, scope: outer, end }: PipelineRequest): Walk {
     const metadata = this.#metadata;
     const chain: RddNode[] = [];
-    const partitions = new Map<RddNode, number>();
-    let pathKey = `${endKey(end)}|${last.id}`;
+    const positions = new Map<Owner, Position>();
+    let pathKey = `${endKey(end)}|${last.id} in ${this.#stateOf(outer).id}`;
     let node = last;
     let partition = wanted;
+    let scope = outer;
     let aliased = false;
     const finish = (kind: PipelineHead["kind"]): Walk => {
-      partitions.set(node, partition);
-      return { head: { kind, node }, chain: chain.reverse(), key: `${pathKey}|${kind}|${node.id}`, partitions };
+      positions.set(node, { partition, scope });
+      return { head: { kind, node }, chain: chain.reverse(), key: `${pathKey}|${kind}|${node.id}`, positions };
     };
     for (;;) {
-      const isLast = node === last;
-      if (metadata.storageLevel(node) !== StorageLevel.NONE && !(isLast && end !== "root" && end.kind === "fill"))
-        return finish("cached");
+      const isFilled = node === last && end !== "root" && end.kind === "fill";
+      if (!isFilled && this.#readsBlocks(scope, node)) return finish("cached");
       const checkpoint = metadata.checkpoint(node);
       if (checkpoint !== undefined) {
         node = checkpoint;
+        scope = this.#scope;
         pathKey += "|c";
         continue;
       }
+      const inner = scope.enter(node);
+      if (inner !== scope) pathKey += `|${node.id} in ${this.#stateOf(inner).id}`;
+      scope = inner;
       const operator = operatorOf(node);
       if (operator.shape === "row") {
         if (chain.length >= PIPELINE_OPERATORS_MAX) return finish("continued");
         chain.push(node);
-        partitions.set(node, partition);
+        positions.set(node, { partition, scope });
         // Upstream of an alias, the last node alone no longer identifies the path.
         if (aliased) pathKey += `|${node.id}`;
         node = node.inputs[0]!;
       } else if (operator.shape === "alias") {
-        ({ node, partition } = this.#resolveAlias(operator, node, partition));
+        ({ node, partition } = this.#resolveAlias(operator, node, { partition, scope }));
         aliased = true;
       } else return finish("operator");
     }
   }
 
   /** Resolves a partition of an alias to the underlying node and partition. */
-  #resolveAlias(operator: AliasOperator<unknown>, node: RddNode, partition: number) {
+  #resolveAlias(operator: AliasOperator<unknown>, node: RddNode, { partition, scope }: Position) {
     if (operator.parent !== undefined) {
       const parent = operator.parent(node, partition, this.#metadata);
       return { node: node.inputs[parent.input]!, partition: parent.partition };
     }
-    let leaves = this.#unionLeaves.get(node);
+    const { unionLeaves } = this.#stateOf(scope);
+    let leaves = unionLeaves.get(node);
     if (leaves === undefined) {
-      leaves = new UnionLeaves(node, this.#metadata);
-      this.#unionLeaves.set(node, leaves);
+      const isStored = (union: RddNode) =>
+        this.#readsBlocks(scope, union) ||
+        this.#metadata.checkpoint(union) !== undefined ||
+        scope.enter(union) !== scope;
+      leaves = new UnionLeaves(node, this.#metadata, isStored);
+      unionLeaves.set(node, leaves);
     }
     return leaves.of(partition);
   }
@@ -212,23 +261,31 @@ export class StagePlanner {
   #pipeline(walk: Walk, request: PipelineRequest): number {
     const known = this.#pipelineIndex.get(walk.key);
     if (known !== undefined) return known;
-    assert(
-      this.#end !== undefined && this.#compiler !== undefined,
-      "every pipeline is known once the stage is planned",
-    );
+    const compiler = this.#compiler;
+    assert(this.#end !== undefined && compiler !== undefined, "every pipeline is known once the stage is planned");
     const end = request.end === "root" ? this.#end : request.end;
+    const captured = (owner: Owner, index: number) =>
+      (walk.positions.get(owner) ?? request).scope.find(owner, index) ?? compiler.capture(owner, index);
     const compiled = compileCached(
       { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(request.node) },
-      this.#compiler,
+      { optimizations: compiler.optimizations, describe: (owner, index) => captured(owner, index).info },
     );
+    const bindingOf = ({ owner, index, late }: BindingRef): StageBinding =>
+      late && "inputs" in owner ? { node: owner, lateIndex: index } : { location: captured(owner, index).location };
+    // Any other pipeline hands its rows to a consumer as they are, and so must create them from the consumer's classes.
+    const isSerialized = request.end === "root" || request.end.kind === "fill";
+    const classes = isSerialized
+      ? request.scope.classEnvelopeIds.map((id) => this.#binding({ location: [id, 0] }))
+      : [];
     this.#passes.push(compiled.passes);
     const { allocates } = compiled;
     if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
     this.#pipelines.push({
       source: this.#source(compiled.source),
-      bindings: compiled.bindings.map((ref) => this.#binding(ref)),
+      bindings: compiled.bindings.map((ref) => this.#binding(bindingOf(ref))),
       firstSite: this.#sites.length,
+      ...(classes.length > 0 && { classes }),
     });
     for (const owner of compiled.sites) this.#sites.push("site" in owner ? owner.site : undefined);
     this.#inputRefs.push(compiled.inputs);
@@ -245,17 +302,12 @@ export class StagePlanner {
     return index;
   }
 
-  #binding(ref: BindingRef): number {
-    let ofOwner = this.#bindingIndex.get(ref.owner);
-    if (ofOwner === undefined) {
-      ofOwner = new Map();
-      this.#bindingIndex.set(ref.owner, ofOwner);
-    }
-    const key = `${ref.late}:${ref.index}`;
-    let index = ofOwner.get(key);
+  #binding(binding: StageBinding): number {
+    const key = "location" in binding ? String(binding.location) : `late ${binding.node.id} ${binding.lateIndex}`;
+    let index = this.#bindingIndex.get(key);
     if (index === undefined) {
-      index = this.#bindings.push(ref) - 1;
-      ofOwner.set(key, index);
+      index = this.#bindings.push(binding) - 1;
+      this.#bindingIndex.set(key, index);
     }
     return index;
   }
@@ -263,7 +315,7 @@ export class StagePlanner {
   #input(
     node: RddNode,
     what: InputRef["what"],
-    partition: number,
+    { partition, scope }: Position,
     head: PipelineHead,
     table: TaskInput[],
     enter: (request: PipelineRequest) => number,
@@ -271,7 +323,7 @@ export class StagePlanner {
   ): number {
     const add = (input: TaskInput) => table.push(input) - 1;
     const rows = (of: RddNode, at: number, end: PipelineRequest["end"] = { kind: "rows" }) =>
-      enter({ node: of, partition: at, end });
+      enter({ node: of, partition: at, scope, end });
     switch (what.kind) {
       case "partition":
         return add({ kind: "partition", partition });
@@ -282,8 +334,8 @@ export class StagePlanner {
           kind: "cached",
           block,
           // Use the live level, so that tasks that start after an unpersist cache nothing.
-          level: this.#liveMetadata.storageLevel(node).name,
-          compute: rows(node, partition, { kind: "fill", node }),
+          level: scope.cacheLevel(node).name,
+          compute: enter({ node, partition, scope: scope.enter(node), end: { kind: "fill", node } }),
         });
       }
       case "input": {
@@ -293,10 +345,10 @@ export class StagePlanner {
         const end: PipelineRequest["end"] = what.pairs === true ? { kind: "pairs", consumer: node } : { kind: "rows" };
         const items = parents.map(({ input, partition: at }) => {
           const parent = node.inputs[input]!;
-          const walk = what.blocks === true ? this.#walk({ node: parent, partition: at, end }) : undefined;
+          const walk = what.blocks === true ? this.#walk({ node: parent, partition: at, scope, end }) : undefined;
           if (walk?.head.kind !== "cached" || walk.chain.length > 0) return rows(parent, at, end);
           const of = walk.head.node;
-          const own = walk.partitions.get(of) as number;
+          const own = walk.positions.get(of) as Position;
           return this.#input(of, { kind: "cached" }, own, walk.head, table, enter, cached);
         });
         return items.length === 1 ? items[0]! : add({ kind: "list", items });
@@ -309,6 +361,21 @@ export class StagePlanner {
       }
     }
   }
+}
+
+/** Task inputs are resolved later, and again after failures. A checkpoint that is made meanwhile must not change them. */
+function withCurrentCheckpoints(metadata: PlanMetadata, nodes: readonly RddNode[]): PlanMetadata {
+  const checkpoints = new Map<RddNode, RddNode>();
+  for (const node of nodes) {
+    const checkpoint = metadata.checkpoint(node);
+    if (checkpoint !== undefined) checkpoints.set(node, checkpoint);
+  }
+  return {
+    numPartitions: (node) => metadata.numPartitions(node),
+    prepared: (node) => metadata.prepared(node),
+    storageLevel: (node) => metadata.storageLevel(node),
+    checkpoint: (node) => checkpoints.get(node),
+  };
 }
 
 function endKey(end: PipelineRequest["end"]): string {

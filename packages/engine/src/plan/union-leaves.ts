@@ -7,19 +7,15 @@ import { operatorOf } from "../compiler/operator-registry.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
 import { assert } from "../lib/assert.js";
 import type { RddNode } from "../lineage/node.js";
-import { StorageLevel } from "../lineage/storage-level.js";
 
 export class UnionLeaves {
   readonly #nodes: RddNode[] = [];
   /** The index of each node's first partition, followed by the total count. */
   readonly #starts: number[] = [0];
 
-  /**
-   * `root` is a union. Persisted or checkpointed unions inside it are leaves, because their own partitions are read.
-   */
-  constructor(root: RddNode, metadata: PlanMetadata) {
-    const isOpen = (node: RddNode) =>
-      node === root || (metadata.storageLevel(node) === StorageLevel.NONE && metadata.checkpoint(node) === undefined);
+  /** `root` is a union. A union inside it is a leaf if it `isStored`, because its own partitions are read then. */
+  constructor(root: RddNode, metadata: PlanMetadata, isStored: (union: RddNode) => boolean) {
+    const isOpen = (node: RddNode) => node === root || !isStored(node);
     const pending = [root];
     for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
       const operator = operatorOf(node);

@@ -76,7 +76,9 @@ async function rowsInRounds<T>(
       action,
     });
     const parts = await job.catch((error: unknown) => {
-      if (scanned === 0 || !VolleyError.is(error, "NONDETERMINISTIC_OUTPUT")) throw error;
+      // A task that reports this has found other rows than an extra job counted, and would find them again.
+      if (scanned === 0 || !VolleyError.is(error, "NONDETERMINISTIC_OUTPUT") || error.details.attempt !== undefined)
+        throw error;
     });
     if (parts === undefined) return undefined;
     for (const part of parts) for (const row of part) if (rows.length < n) rows.push(row as T);

@@ -6,7 +6,7 @@ import { groupByKey } from "../operators/shuffle/group-by-key.js";
 import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
-import { baseOf, derive, RddBase } from "./rdd-base.js";
+import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { KeyOf, Loose, LooseValues, LooseZero, PairsOnly, Row, ValueOf } from "./row-types.js";
 
 type Merge = (a: never, b: never) => unknown;
@@ -133,6 +133,7 @@ function foldIntoZero<U>(
   by: Partitioning | undefined,
 ): RDD<U> {
   const partitioner = partitionerFor([baseOf(rdd)], by, method);
-  const aggregator = { create: undefined, zero: { value: zero }, mergeValue: seqOp, mergeCombiners: combOp };
+  const value = copyOfArgument(baseOf(rdd).services, zero);
+  const aggregator = { create: undefined, zero: { value }, mergeValue: seqOp, mergeCombiners: combOp };
   return derive(rdd, new CallSite(method), (make, parent) => combineByKey(make, parent, aggregator, partitioner));
 }

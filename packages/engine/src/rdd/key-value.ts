@@ -15,7 +15,7 @@ import { requireActionOptions, requireFunction, requireRowFunction, throwInvalid
 import { concat } from "./collecting.js";
 import { type Partitioning, requirePartitioning } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
-import { baseOf, derive, RddBase } from "./rdd-base.js";
+import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { KeyOf, Loose, LooseValues, PairsOnly, Row, ValueOf } from "./row-types.js";
 
@@ -120,16 +120,18 @@ export abstract class KeyValue<T> extends RddBase {
     const { services, node } = baseOf(this);
     const { partitioner } = node;
     const site = new CallSite("lookup");
+    const copy = copyOfArgument(services, key);
+    const isUsable = partitioner !== undefined && services.isUnchanged(partitioner, site);
     const partitions = (numPartitions: number) => {
       const known =
         numPartitions > 0 &&
-        partitioner !== undefined &&
+        isUsable &&
         (!(partitioner instanceof RangePartitioner) || partitioner.bounds !== undefined);
       return known
-        ? [partitionOfKey(key, partitioner, site)]
+        ? [partitionOfKey(copy, partitioner, site)]
         : Array.from({ length: numPartitions }, (_, index) => index);
     };
-    return concat(await services.runJob({ node, sink: lookup(key), partitions, site, options }));
+    return concat(await services.runJob({ node, sink: lookup(copy), partitions, site, options }));
   }
 
   /**

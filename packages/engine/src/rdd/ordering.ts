@@ -28,7 +28,7 @@ import {
   requirePartitioning,
 } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
-import { baseOf, derive, RddBase } from "./rdd-base.js";
+import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { KeyOf, PairsOnly, Row } from "./row-types.js";
 
@@ -181,11 +181,14 @@ export abstract class Ordering<T> extends RddBase {
    * @see Spark's OrderedRDDFunctions.filterByRange
    */
   filterByRange(this: PairsOnly<T>, lower: KeyOf<T>, upper: KeyOf<T>): RDD<T> {
+    const [from, to] = [lower, upper].map((key) => copyOfArgument(baseOf(this).services, key));
     return derive(this, new CallSite("filterByRange"), (make, parent) => {
       const { partitioner } = parent;
       const ranges = partitioner instanceof RangePartitioner ? partitioner : undefined;
-      const pruned = ranges === undefined ? parent : rangePartitions(make, parent, ranges, lower, upper);
-      return filterByRange(make, pruned, { lower, upper, compare: ranges?.compare });
+      // A user's comparator may read variables that have changed since the rows were placed.
+      const isPruned = ranges !== undefined && ranges.compare === undefined;
+      const pruned = isPruned ? rangePartitions(make, parent, ranges, from, to) : parent;
+      return filterByRange(make, pruned, { lower: from, upper: to, compare: ranges?.compare });
     });
   }
 }

@@ -1,6 +1,7 @@
 /** The base of all RDD method groups: the lineage node, the services, and helpers for creating derived RDDs. */
 
 import type { CallSite } from "../lib/call-site.js";
+import { VolleyError } from "../lib/errors.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { RDD } from "./rdd.js";
 import type { ContextOfRdds, RddServices } from "./rdd-context.js";
@@ -63,5 +64,19 @@ export function mixIn(target: { readonly prototype: object }, groups: readonly {
       PropertyDescriptor
     >;
     Object.defineProperties(target.prototype, members);
+  }
+}
+
+/**
+ * Copies data that a method receives, so that the caller may change it afterwards. A value that cannot be a row is returned
+ * as it is: the action either captures it like a variable, or reports it.
+ */
+export function copyOfArgument<T>(services: RddServices, value: T): T {
+  if (typeof value !== "object" || value === null) return value;
+  try {
+    return services.cloneValue(value);
+  } catch (error) {
+    if (VolleyError.is(error)) return value;
+    throw error;
   }
 }

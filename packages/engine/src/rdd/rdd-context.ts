@@ -5,6 +5,7 @@ import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
+import type { Partitioner } from "../lineage/partitioner.js";
 import { StorageLevel } from "../lineage/storage-level.js";
 import type { Memo } from "../runtime/calls/call-host.js";
 import type { Formats } from "./file-formats.js";
@@ -200,6 +201,8 @@ export interface RddServices {
   knownPartitions(node: RddNode): number | undefined;
   /** Copies a value as if it were sent to an executor and back. Used to clone zero values. */
   cloneValue<T>(value: T): T;
+  /** Whether the partitioner, as called on the driver now, has the variables with which it has placed rows. */
+  isUnchanged(partitioner: Partitioner, site: CallSite): boolean;
   /** Schedules a callback after a delay and returns a function that cancels it. */
   after(milliseconds: number, call: () => void): () => void;
   /** Returns a seed for sampling when the caller does not provide one. */

@@ -79,6 +79,7 @@ export abstract class Tree<T> extends RddBase {
     const make = services.nodeFactoryAt(site);
     const start = checkedAt(site, () => services.cloneValue<unknown>(zero));
     const folded = { value: zero };
+    const unchanged = services.cloneValue(start);
     const { node, isMerged } = buildMergeTree(
       make,
       this,
@@ -89,10 +90,10 @@ export abstract class Tree<T> extends RddBase {
     const sink = isMerged ? collect() : aggregate(zero, seqOp);
     const totals = concat<unknown>(await services.runJob({ node, sink, site, options }));
     const merge = onDriver(combOp, site);
-    return totals.reduce(
-      (all, total) => merge(all, merge(services.cloneValue<unknown>(zero), total)),
-      start,
-    ) as LooseZero<U, T>;
+    return totals.reduce((all, total) => merge(all, merge(services.cloneValue(unchanged), total)), start) as LooseZero<
+      U,
+      T
+    >;
   }
 }
 

@@ -3,7 +3,7 @@
 import { assert } from "../lib/assert.js";
 import { StorageLevel } from "../lineage/storage-level.js";
 import type { CacheOutcome, TaskIo } from "./task-io.js";
-import { seedCachedPartition } from "./task-random.js";
+import { generatorOf, useGenerator } from "./task-random.js";
 import type { TaskInput } from "./task-spec.js";
 
 export type CachedInput = TaskInput & { readonly kind: "cached" };
@@ -37,7 +37,9 @@ export async function getOrComputeAsync(
 /** A task report has room for a limited number of metrics, and a long lineage can have any number of cached RDDs. */
 const TASK_METRICS_MAX = 128;
 
-function read(io: TaskIo, { block }: CachedInput): Uint8Array | undefined {
+function read(io: TaskIo, { block, level }: CachedInput): Uint8Array | undefined {
+  // A block of this name may hold rows that were computed from other values.
+  if (level === StorageLevel.NONE.name) return undefined;
   const found = io.readCached(block);
   const outcome = found === undefined ? "cacheMisses" : "cacheHits";
   io.metrics[outcome]++;
@@ -52,12 +54,13 @@ function countForRdd({ metrics }: TaskIo, block: CachedInput["block"], outcome: 
 }
 
 /** Returns the function to call when the computation has ended, successfully or not. */
-function beginComputation(io: TaskIo, { block }: CachedInput): () => void {
+function beginComputation(io: TaskIo, { block, level }: CachedInput): () => void {
   assert(block.kind === "rdd", "cached blocks are partitions of an RDD");
-  const resumeRandom = seedCachedPartition(block.rddId, block.partition);
+  // The task's own numbers then do not depend on whether it computed the partition or found it in the cache.
+  const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id: block.rddId, partition: block.partition }));
   return () => {
-    resumeRandom();
-    io.unlockCached?.(block);
+    useGenerator(ofTask);
+    if (level !== StorageLevel.NONE.name) io.unlockCached?.(block);
   };
 }
 

@@ -9,14 +9,15 @@ import { type PreparedTask, runAttempt } from "./run-attempt.js";
 import { openShared } from "./shared-inputs.js";
 import { deserializeHostOf } from "./slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
+import { TaskBindings } from "./task-bindings.js";
 import { TaskClasses } from "./task-classes.js";
 import { TaskHandles } from "./task-handles.js";
 import type { MapOutput, TaskIo } from "./task-io.js";
 import { seedRandom } from "./task-random.js";
 import { type RunningPipeline, TaskRuntime } from "./task-runtime.js";
-import type { PipelineSpec, StageSpec, TaskInput, TaskSpec } from "./task-spec.js";
+import type { PipelineSpec, StageSpec, TaskSpec } from "./task-spec.js";
 
-type Compiled = (t: TaskRuntime, bindings: readonly unknown[], pipeline: RunningPipeline) => unknown;
+type Compiled = (t: TaskRuntime, bindings: readonly unknown[], pipeline: RunningPipeline) => ReturnType<OpenPipeline>;
 
 /**
  * The cache's size limit. Programs are cached by source, so later iterations of an iterative job compile nothing. The
@@ -97,38 +98,49 @@ function prepareTask(
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
   }, numberGathers);
-  const used = pipelinesOf(task);
-  let bindings = deserializeBindings(spec, used, envelopeOf, deserializeHost);
-  const start = (pipeline: number, inputs: readonly TaskInput[]): unknown => {
-    const program = spec.pipelines[pipeline];
-    assert(program !== undefined, `pipeline ${pipeline} is in the stage`);
-    const own = program.bindings.map((index) => bindings.get(index));
-    return compiledOf(program)(runtime, own, { inputs, firstSite: program.firstSite });
+  // A pipeline that fills a cache deserializes its functions only if it runs.
+  let bindings = new TaskBindings(spec, envelopeOf, deserializeHost);
+  const enterPartition = (partition: number) => {
+    setPartitionId(partition);
+    bindings = new TaskBindings(spec, envelopeOf, deserializeHost);
   };
-  const entry = (index: number) => runtime.inputs.entry(index);
-  const runtime = new TaskRuntime(
-    io,
-    classes,
-    task.inputs,
-    openShared(
-      task.inputs,
-      task.roots,
-      (input) => start(input.pipeline, input.inputs.map(entry)) as ReturnType<OpenPipeline>,
-    ),
-    deserializeHost,
-    (partition) => {
-      setPartitionId(partition);
-      bindings = deserializeBindings(spec, used, envelopeOf, deserializeHost);
-    },
-  );
+  const pipelineAt = (index: number): PipelineSpec => {
+    const pipeline = spec.pipelines[index];
+    assert(pipeline !== undefined, `pipeline ${index} is in the stage`);
+    return pipeline;
+  };
+  /** There is one runtime for each set of classes that rows are decoded with. */
+  const runtimes = new Map<string, TaskRuntime>();
+  const runtimeFor = (definitions: readonly number[]): TaskRuntime => {
+    const known = runtimes.get(String(definitions));
+    if (known !== undefined) return known;
+    const registry = classes.overriddenBy((classId) => bindings.classOf(definitions, classId));
+    const open = openShared(task.inputs, task.roots, (input) => start(input.pipeline, input.inputs, definitions));
+    const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition);
+    runtimes.set(String(definitions), runtime);
+    return runtime;
+  };
+  const start = (index: number, entries: readonly number[], outerClasses: readonly number[]): ReturnType<Compiled> => {
+    const pipeline = pipelineAt(index);
+    const runtime = runtimeFor(pipeline.classes ?? outerClasses);
+    const inputs = entries.map((entry) => runtime.inputs.entry(entry));
+    return compiledOf(pipeline)(runtime, bindings.valuesOf(pipeline.bindings), {
+      inputs,
+      firstSite: pipeline.firstSite,
+    });
+  };
+  // Packages that the functions import are loaded before the random numbers are seeded, and outside any user function.
+  for (const index of pipelinesThatRun(task)) bindings.valuesOf(pipelineAt(index).bindings);
   return {
     run: () => {
       // Any job that recomputes a map output must produce the same rows, so map stages use the id of their shuffle.
       const kind = spec.shuffleId === undefined ? "stage" : "shuffle";
       seedRandom(task.seed, { kind, id: spec.shuffleId ?? task.stageId, partition: task.partition });
-      return start(task.pipeline, task.roots.map(entry));
+      return start(task.pipeline, task.roots, []);
     },
-    closeInputs: () => runtime.rows.borrowed.closeAll(),
+    closeInputs: () => {
+      for (const runtime of runtimes.values()) runtime.rows.borrowed.closeAll();
+    },
     outcome: (result) => ({
       ...outcomeOf(result),
       accumulators: io.discardsAccumulators === true ? undefined : handles.updates(classes),
@@ -141,39 +153,15 @@ function outcomeOf(result: unknown): TaskOutcome {
   return { mapOutput: result as MapOutput };
 }
 
-/** Returns the indices of all pipelines that a task runs. */
-function pipelinesOf(task: TaskSpec): ReadonlySet<number> {
+/** Returns the indices of the pipelines that a task runs if it finds its cached partitions. */
+function pipelinesThatRun(task: TaskSpec): ReadonlySet<number> {
   const used = new Set([task.pipeline]);
-  for (const input of task.inputs) if (input.kind === "pipeline") used.add(input.pipeline);
+  const entries = new Set(task.roots);
+  for (const entry of entries) {
+    const input = task.inputs[entry];
+    if (input?.kind === "pipeline") used.add(input.pipeline);
+    if (input?.kind === "pipeline") for (const next of input.inputs) entries.add(next);
+    if (input?.kind === "list") for (const next of input.items) entries.add(next);
+  }
   return used;
-}
-
-/** Deserializes a fresh copy of the pipelines' bindings for this task. Values shared by pipelines stay shared. */
-function deserializeBindings(
-  spec: StageSpec,
-  used: ReadonlySet<number>,
-  envelopeOf: (id: number) => Envelope,
-  host: DeserializeHost,
-): ReadonlyMap<number, unknown> {
-  const wanted = new Map<number, { index: number; root: number }[]>();
-  const seen = new Set<number>();
-  for (const pipeline of used) {
-    for (const index of spec.pipelines[pipeline]!.bindings) {
-      if (seen.has(index)) continue;
-      seen.add(index);
-      const [envelopeId, root] = spec.bindings[index]!;
-      const list = wanted.get(envelopeId);
-      if (list === undefined) wanted.set(envelopeId, [{ index, root }]);
-      else list.push({ index, root });
-    }
-  }
-  const bindings = new Map<number, unknown>();
-  for (const [envelopeId, list] of wanted) {
-    const values = envelopeOf(envelopeId).deserialize(
-      list.map(({ root }) => root),
-      host,
-    );
-    for (const [at, { index }] of list.entries()) bindings.set(index, values[at]);
-  }
-  return bindings;
 }

@@ -38,7 +38,7 @@ export class ExactDraws {
     if (remaining === undefined || remaining.rows === 0) {
       throw new VolleyError(
         "NONDETERMINISTIC_OUTPUT",
-        "the rows of sampleByKeyExact differ from those that it counted",
+        "the rows of sampleByKeyExact differ from those that it counted. Its functions return different rows each time, so call cache() before this method",
       );
     }
     remaining.rows--;

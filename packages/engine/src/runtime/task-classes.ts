@@ -57,6 +57,16 @@ export class TaskClasses implements ClassRegistry {
     return found;
   }
 
+  /** Returns a registry that decodes rows with the classes that `find` returns, and with this one's for the others. */
+  overriddenBy(find: (classId: number) => Function | undefined): ClassRegistry {
+    return {
+      numberGathers: this.numberGathers,
+      idOf: (constructor) => this.idOf(constructor),
+      privateFields: (constructor) => this.privateFields(constructor),
+      byId: (classId) => find(classId) ?? this.byId(classId),
+    };
+  }
+
   byId(classId: number): Function {
     if (!this.#idToClass.has(classId)) this.#load(classId);
     const found = this.#idToClass.get(classId);

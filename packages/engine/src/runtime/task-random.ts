@@ -6,7 +6,7 @@
 import { Prng } from "../lib/prng.js";
 
 /** What a sequence belongs to. Each kind numbers its members separately. */
-const STREAM_KINDS = { stage: 0, shuffle: 1, cachedRdd: 2 } as const;
+const STREAM_KINDS = { stage: 0, shuffle: 1, cachedRdd: 2, countedInput: 3 } as const;
 
 interface RandomStream {
   readonly kind: keyof typeof STREAM_KINDS;
@@ -37,18 +37,13 @@ export function seedRandom(seed: number, stream: RandomStream): void {
   generator = generatorOf(stream);
 }
 
-/**
- * Switches to the sequence of a persisted partition, and returns a function that resumes the task's own. The task's
- * numbers then do not depend on whether it computed the partition or found it in the cache.
- */
-export function seedCachedPartition(rddId: number, partition: number): () => void {
+/** Switches to another sequence, and returns the one that was in use. */
+export function useGenerator(next: Prng | undefined): Prng | undefined {
   const previous = generator;
-  generator = generatorOf({ kind: "cachedRdd", id: rddId, partition });
-  return () => {
-    generator = previous;
-  };
+  generator = next;
+  return previous;
 }
 
-function generatorOf({ kind, id, partition }: RandomStream): Prng {
+export function generatorOf({ kind, id, partition }: RandomStream): Prng {
   return Prng.fromParts(applicationSeed, STREAM_KINDS[kind], id, partition);
 }

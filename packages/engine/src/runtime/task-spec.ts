@@ -13,7 +13,8 @@ import type { FileSplit } from "./task-io.js";
 export type TaskInput =
   /** Only the partition index (range, shuffle reads, ...). */
   | { readonly kind: "partition"; readonly partition: number }
-  | { readonly kind: "block"; readonly block: BlockId }
+  /** With `count`, that many consecutive blocks of a source. */
+  | { readonly kind: "block"; readonly block: BlockId; readonly count?: number | undefined }
   | { readonly kind: "splits"; readonly splits: readonly FileSplit[] }
   /**
    * Another pipeline of the same stage, run as a row source: the input of a `cut` operator, the computation of a cached
@@ -39,6 +40,8 @@ export interface PipelineSpec {
   readonly bindings: readonly number[];
   /** The index of this pipeline's first site among the stage's sites. */
   readonly firstSite: number;
+  /** Indices into the stage's `bindings`, whose envelopes define the classes of rows. By default, those of the consumer do. */
+  readonly classes?: readonly number[] | undefined;
 }
 
 /** The driver's process state when an action was called. Executors on the driver's machine adopt it. */

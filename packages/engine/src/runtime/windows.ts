@@ -1,7 +1,7 @@
 /** Yields windows of `size` consecutive rows. Rows from `tail` complete the last windows but never start one. */
 export function* windows(
   rows: Iterable<unknown>,
-  [offset, tail]: readonly [offset: number, tail: readonly unknown[]],
+  { offset, tail }: { readonly offset: number; readonly tail: readonly unknown[] },
   size: number,
   step: number,
 ): Generator<unknown[]> {

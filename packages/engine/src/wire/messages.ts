@@ -125,7 +125,7 @@ export const FileSplitSchema = z.strictObject({
  */
 export const TaskInputSchema = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("partition"), partition: count }),
-  z.strictObject({ kind: z.literal("block"), block: BlockIdSchema }),
+  z.strictObject({ kind: z.literal("block"), block: BlockIdSchema, count: count.optional() }),
   z.strictObject({ kind: z.literal("splits"), splits: z.array(FileSplitSchema) }),
   z.strictObject({ kind: z.literal("pipeline"), pipeline: count, partition: count, inputs: z.array(count) }),
   z.strictObject({ kind: z.literal("shuffle"), shuffleId: count, partition: count }),
@@ -136,7 +136,9 @@ export const TaskInputSchema = z.discriminatedUnion("kind", [
 export const StageSpecSchema = z.strictObject({
   stageKey: count,
   sources: z.array(z.string()),
-  pipelines: z.array(z.strictObject({ source: count, bindings: z.array(count), firstSite: count })),
+  pipelines: z.array(
+    z.strictObject({ source: count, bindings: z.array(count), firstSite: count, classes: z.array(count).optional() }),
+  ),
   bindings: z.array(z.tuple([count, count])),
   shuffleId: count.optional(),
   environment: z

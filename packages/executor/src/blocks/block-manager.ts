@@ -60,6 +60,9 @@ export class BlockManager {
   /** Puts that could not complete synchronously. `removed` is set if the block is removed in the meantime. */
   readonly #pendingPuts = new Map<string, { removed: boolean }>();
 
+  /** The error code of the last write of a cached partition that failed, until it has been reported. */
+  #cacheWriteCode: string | undefined;
+
   constructor(memory: MemoryStore, disk: DiskStore, listener: BlockListener) {
     this.#memory = memory;
     this.#disk = disk;
@@ -117,6 +120,13 @@ export class BlockManager {
     if (this.locate(name) !== undefined) this.#levels.set(name, level);
     if (this.#diskRddIds.has(id.rddId)) this.#addDiskLevel(name);
     return where !== undefined;
+  }
+
+  /** Returns the error code of a cached partition that could not be written to disk, once. */
+  takeCacheWriteCode(): string | undefined {
+    const code = this.#cacheWriteCode;
+    this.#cacheWriteCode = undefined;
+    return code;
   }
 
   /** From now on, the partitions of an RDD are evicted to disk instead of being dropped. */
@@ -289,6 +299,7 @@ export class BlockManager {
         return await this.#disk.write(name, bytes);
       } catch (error) {
         if (mayEvict && isDiskFull(error) && (await this.freeDiskSpace())) continue;
+        if (!mayEvict) this.#cacheWriteCode = (error as NodeJS.ErrnoException).code ?? "an error";
         throw error;
       }
     }

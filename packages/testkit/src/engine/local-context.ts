@@ -20,9 +20,10 @@ import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { binaryFiles, binaryRecords, objectFile, wholeTextFiles } from "@volley/engine/operators/sources/files.js";
-import { type ParallelizeParams, parallelize } from "@volley/engine/operators/sources/parallelize.js";
+import { parallelize, sliceOf } from "@volley/engine/operators/sources/parallelize.js";
 import { range } from "@volley/engine/operators/sources/range.js";
 import { textFile } from "@volley/engine/operators/sources/text-file.js";
+import type { BindingScope, CapturedBinding } from "@volley/engine/plan/binding-scope.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
 import { explainJob } from "@volley/engine/plan/explain.js";
 import { knownPartitions } from "@volley/engine/plan/known-partitions.js";
@@ -94,6 +95,7 @@ export class LocalContext implements RddServices {
   readonly applied = new Set<string>();
   readonly #preparedNodes = new Map<RddNode, PreparedNode>();
   readonly #settings = new Map<RddNode, RddSettings>();
+  readonly #nodeToRows = new Map<RddNode, readonly unknown[]>();
   readonly #programs = new ProgramCache();
   readonly #mapOutputs = new Map<number, MapOutput[]>();
   readonly #metadata: PlanMetadata;
@@ -125,7 +127,9 @@ export class LocalContext implements RddServices {
   // --- sources --------------------------------------------------------------------------------------------------------------------
 
   parallelize<T extends Row>(data: readonly T[], numSlices = this.defaultParallelism): RDD<T> {
-    return new RDD<T>(this, parallelize(this.nodeFactoryAt(new CallSite("parallelize")), data, numSlices));
+    const node = parallelize(this.nodeFactoryAt(new CallSite("parallelize")), numSlices);
+    this.#nodeToRows.set(node, data);
+    return new RDD<T>(this, node);
   }
 
   range(start: number, end: number, step = 1, numSlices = this.defaultParallelism): RDD<number> {
@@ -194,6 +198,10 @@ export class LocalContext implements RddServices {
 
   cloneValue<T>(value: T): T {
     return decodeRows(encodeRows([value], this.#transport.classes), this.#transport.classes)[0] as T;
+  }
+
+  isUnchanged(): boolean {
+    return true;
   }
 
   /** Timers run only when `fireTimers` is called, so the test controls time. */
@@ -364,26 +372,30 @@ export class LocalContext implements RddServices {
       if (first === undefined) return { ...envelope(bindingsOf(owner)), root: index };
       return { ...jobEnvelope, root: first + index };
     };
+    const find = (owner: RddNode | Sink, index: number): CapturedBinding => {
+      const { id, roots, root } = locate(owner, index);
+      return { location: [id, root], info: roots[root]! };
+    };
+    // Unlike the driver, this reads the variables of stored results again.
+    const scope: BindingScope = {
+      enter: () => scope,
+      readsBlocks: (node) => this.settingsOf(node).storageLevel !== StorageLevel.NONE,
+      cacheLevel: (node) => this.settingsOf(node).storageLevel,
+      find,
+      classEnvelopeIds: [],
+    };
     return planJob({
+      scope,
+      scopeOfShuffle: () => scope,
       node: request.node,
       sink: request.sink,
       partitions: [...new Set(partitions)],
       site: request.site,
       metadata: this.#metadata,
-      compiler: {
-        optimizations: this.optimizations,
-        describe: (owner, index) => {
-          const { roots, root } = locate(owner, index);
-          return roots[root]!;
-        },
-      },
+      compiler: { optimizations: this.optimizations, capture: find },
       plannedStage: () => undefined,
       nextStageId: () => this.#ids++,
       nextStageKey: () => this.#ids++,
-      captured: (owner, index) => {
-        const { id, root } = locate(owner, index);
-        return [id, root];
-      },
       captureLate: (values) => {
         const { id } = envelope(values);
         return values.map((_, index) => [id, index] as const);
@@ -421,10 +433,11 @@ export class LocalContext implements RddServices {
 
   #putSources(root: RddNode): void {
     for (const node of parentsFirst([root], (at) => at.inputs)) {
-      if (node.kind !== "parallelize" || this.store.hasSource(node.id)) continue;
-      const { slice, numSlices } = node.params as ParallelizeParams;
-      for (let partition = 0; partition < numSlices; partition++)
-        this.store.putSource(node.id, partition, encodeRows(slice(partition), this.#transport.classes));
+      const rows = this.#nodeToRows.get(node);
+      if (rows === undefined || this.store.hasSource(node.id)) continue;
+      const numSlices = this.#metadata.numPartitions(node);
+      for (let index = 0; index < numSlices; index++)
+        this.store.putSource(node.id, index, encodeRows(sliceOf(rows, numSlices, index), this.#transport.classes));
     }
   }
 }

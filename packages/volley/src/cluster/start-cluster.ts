@@ -82,6 +82,7 @@ export async function startCluster({
       advertisedHost,
       advertisedPort: options.driverAdvertisePort,
       cluster,
+      localDirectory: () => cluster.localDirectory(),
       core,
       source: backend,
       initialExecutors: initialExecutors(options, master),

@@ -14,7 +14,6 @@ import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
 import { checkOptions } from "@volley/engine/lib/check-options.js";
 import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
-import { VolleyError } from "@volley/engine/lib/errors.js";
 import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
 import {
   type Accumulator,
@@ -25,7 +24,6 @@ import {
 import type { Broadcast } from "@volley/engine/lineage/broadcast.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
-import { collected } from "@volley/engine/operators/narrow/collected.js";
 import { onePerPartition } from "@volley/engine/operators/narrow/map-partitions.js";
 import {
   binaryFiles,
@@ -34,7 +32,7 @@ import {
   objectFile,
   wholeTextFiles,
 } from "@volley/engine/operators/sources/files.js";
-import { parallelize } from "@volley/engine/operators/sources/parallelize.js";
+import { parallelize, sliceOf } from "@volley/engine/operators/sources/parallelize.js";
 import { range } from "@volley/engine/operators/sources/range.js";
 import { textFile } from "@volley/engine/operators/sources/text-file.js";
 import {
@@ -198,7 +196,8 @@ export class VolleyContext {
 
   /**
    * Returns an RDD of the elements of an array or other iterable, split into `numSlices` partitions of about equal
-   * size. An array is read when the first action is called; any other iterable is consumed immediately.
+   * size. As in PySpark, the rows are copied by this call, so the array and its objects may be changed afterwards. A row
+   * that cannot be serialized fails the action that reads it with ROW_NOT_TRANSFERABLE.
    *
    * @example vc.parallelize([1, 2, 3], 2)
    * @see Spark's SparkContext.parallelize
@@ -216,9 +215,9 @@ export class VolleyContext {
         `parallelize takes an array or another iterable of rows, not ${typeof data === "string" ? "a string; split it first" : String(data)}`,
       );
     }
-    const isArray = Array.isArray(data);
-    const rows: readonly T[] = isArray ? data : Array.from(data);
-    return this.#source("parallelize", (make) => parallelize(make, rows, numSlices, !isArray));
+    const rdd = this.#source<T>("parallelize", (make) => parallelize(make, numSlices));
+    this.services.sources.copy(rdd.node.id, Array.isArray(data) ? data : Array.from(data), numSlices, rdd.node.site);
+    return rdd;
   }
 
   /**
@@ -248,7 +247,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.emptyRDD
    */
   emptyRDD<T = never>(): RDD<T> {
-    return this.#source("emptyRDD", (make) => parallelize(make, [], 0));
+    return this.#source("emptyRDD", (make) => parallelize(make, 0));
   }
 
   /**
@@ -449,43 +448,31 @@ export class VolleyContext {
   }
 
   /**
-   * Returns an RDD of the rows of an async iterable or web stream. The driver consumes the source once, when the first
-   * action needs it, and retains the rows. Not in Spark.
+   * Returns an RDD of the rows of a database cursor, a stream or any other iterable. Not in Spark.
+   *
+   * The first action reads the source to its end before any task starts, even for `take(3)`. The driver keeps up to 16 MiB
+   * of its rows in memory and the rest under `localDir`. Partitions are runs of consecutive rows: `numSlices` of them, or
+   * by default at least `defaultParallelism`, of at most 32 MiB each.
+   *
+   * If the read fails or is cancelled, an iterable fails all later actions too. A function is called again by the next
+   * action, and never after one complete read. Its `signal` is aborted when the last action that waits for it is cancelled.
    *
    * @example vc.fromAsyncIterable(createInterface({ input: process.stdin }))
+   * @throws INVALID_ARGUMENT if `source` is neither an iterable nor a function. Actions reject with USER_FUNCTION_FAILED if
+   * the source throws, ROW_NOT_TRANSFERABLE for a row that cannot be serialized, and OUTPUT_FAILED if the disk is full.
    */
   fromAsyncIterable<T extends Row>(
-    source: AsyncIterable<T> | Iterable<T>,
-    numSlices: number = this.defaultParallelism,
+    source:
+      | AsyncIterable<T>
+      | Iterable<T>
+      | ((options: {
+          readonly signal: AbortSignal;
+        }) => AsyncIterable<T> | Iterable<T> | PromiseLike<AsyncIterable<T> | Iterable<T>>),
+    numSlices?: number,
   ): RDD<T> {
-    requirePartitions(numSlices, "fromAsyncIterable");
-    const isIterable =
-      typeof source === "object" && source !== null && (Symbol.asyncIterator in source || Symbol.iterator in source);
-    if (!isIterable)
-      throwInvalid("fromAsyncIterable takes an async iterable, such as a stream or an async generator's result");
-    // `readline` drops the lines that arrive before its iterator exists.
-    const iterator = Symbol.asyncIterator in source ? source[Symbol.asyncIterator]() : source[Symbol.iterator]();
-    const rest =
-      Symbol.asyncIterator in source
-        ? { [Symbol.asyncIterator]: () => iterator }
-        : { [Symbol.iterator]: () => iterator };
-    let failure: VolleyError | undefined;
-    const gather = async () => {
-      // An iterator that has thrown has ended, and would now look empty.
-      if (failure !== undefined) throw failure;
-      const rows: T[] = [];
-      try {
-        for await (const row of rest as typeof source) rows.push(row);
-      } catch (cause) {
-        const thrown = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
-        failure = new VolleyError("USER_FUNCTION_FAILED", `the source given to fromAsyncIterable failed: ${thrown}`, {
-          cause,
-        });
-        throw failure;
-      }
-      return rows;
-    };
-    return this.#source("fromAsyncIterable", (make) => collected(make, gather, numSlices));
+    if (numSlices !== undefined) requirePartitions(numSlices, "fromAsyncIterable");
+    this.services.assertRunning();
+    return new RDD<T>(this.services, this.services.cursorNode(source, numSlices, new CallSite("fromAsyncIterable")));
   }
 
   /**
@@ -505,7 +492,9 @@ export class VolleyContext {
   ): RDD<T> {
     requirePartitions(numSlices, "fromArrow");
     const rows = this.services.formats().tableRows(table);
-    return this.#source("fromArrow", (make) => parallelize(make, rows, numSlices, true));
+    const rdd = this.#source<T>("fromArrow", (make) => parallelize(make, numSlices));
+    this.services.sources.serveLazily(rdd.node.id, numSlices, sliceOf.bind(undefined, rows, numSlices));
+    return rdd;
   }
 
   #source<T>(name: string, node: (make: NodeFactory) => RddNode): RDD<T> {
@@ -645,7 +634,13 @@ export class VolleyContext {
     requireActionOptions(options, "runJob");
     const site = new CallSite("runJob");
     const node = onePerPartition(this.services.nodeFactoryAt(site), rdd.node, f as never);
-    const results = await this.services.runJob({ node, sink: collect(), partitions, site, options });
+    const results = await this.services.runJob({
+      node,
+      sink: collect(),
+      partitions: Array.isArray(partitions) ? [...partitions] : partitions,
+      site,
+      options,
+    });
     return results.map(([value]) => value as U);
   }
 

@@ -75,6 +75,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       advertisedHost: options.driverHost,
       core,
       source,
+      localDirectory: () => source.directory,
       initialExecutors: executors,
       secrets: createSecrets(options.secret),
       tls,

@@ -186,6 +186,13 @@ function factoryInputsOf(
   };
 }
 
+/** Whether a function is a class of the program itself, and not of a package that is copied. */
+export function isOwnClass(run: CaptureRun, { fn, isClass, nestedIn, definedAt }: FunctionCapture): boolean {
+  return (
+    (isClass || isInstantiated(run, fn)) && nestedIn === undefined && !/[\\/]node_modules[\\/]/.test(definedAt.file)
+  );
+}
+
 /** Detects an ES5-style class: a function whose prototype is captured. */
 function isInstantiated(run: CaptureRun, fn: Function): boolean {
   const prototype: unknown = Object.getOwnPropertyDescriptor(fn, "prototype")?.value;

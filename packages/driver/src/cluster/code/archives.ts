@@ -18,16 +18,23 @@ export class Archives {
   readonly #directory: string;
   readonly #hashToPath = new Map<string, string>();
   #count = 0;
+  #exists = false;
 
-  /** The temporary directory is created in `parent` when the first archive is. */
+  /** The temporary directory is created in `parent` when it is first needed. */
   constructor(parent: string) {
     this.#directory = join(parent, applicationDirectoryName());
   }
 
+  /** Returns the directory, in which the driver also keeps its other temporary files. */
+  directory(): string {
+    if (!this.#exists) createApplicationDirectory(this.#directory);
+    this.#exists = true;
+    return this.#directory;
+  }
+
   /** Packs files under their absolute paths, following links. Resolves with the archive's hash. */
   async pack(files: readonly string[]): Promise<string> {
-    if (this.#count === 0) createApplicationDirectory(this.#directory);
-    const path = join(this.#directory, `${this.#count++}.tgz`);
+    const path = join(this.directory(), `${this.#count++}.tgz`);
     const hash = createHash("sha256");
     const names = files.map((file) => `.${file}`);
     const options = { file: path, cwd: "/", gzip: { level: 1 }, portable: true, follow: true, strict: true };
@@ -45,7 +52,7 @@ export class Archives {
   }
 
   remove(): void {
-    if (this.#count > 0) removeApplicationDirectory(this.#directory);
+    if (this.#exists) removeApplicationDirectory(this.#directory);
   }
 }
 

@@ -9,6 +9,7 @@ const RDDS_MAX = 1_000;
 
 interface PersistedRdd {
   readonly site: string;
+  readonly usesDisk: boolean;
   /** The size of each block in memory, by executor and block name. */
   readonly inMemory: Map<string, number>;
   evictions: number;
@@ -34,7 +35,12 @@ export class CacheAdvisor {
   add(event: VolleyEvent): void {
     if (event.kind === "rddPersisted") {
       const counts = { evictions: 0, evictedBytes: 0, movedToDisk: 0, misses: 0, rejections: 0 };
-      this.#rdds.set(event.rddId, { site: event.site, inMemory: new Map(), ...counts });
+      this.#rdds.set(event.rddId, {
+        site: event.site,
+        usesDisk: event.level.includes("DISK"),
+        inMemory: new Map(),
+        ...counts,
+      });
       if (this.#rdds.size > RDDS_MAX) this.#rdds.delete(this.#rdds.keys().next().value as number);
     } else if (event.kind === "blockUpdated") this.#blockUpdated(event);
     else if (event.kind === "taskEnd") this.#taskEnded(event);
@@ -79,6 +85,8 @@ export class CacheAdvisor {
 
   #report(): void {
     for (const rdd of this.#affected) {
+      // Its executor has warned that it cannot write to its disk.
+      if (rdd.usesDisk && rdd.movedToDisk === 0) continue;
       const remedy = rdd.movedToDisk > 0 ? "Unpersist" : "Persist it with MEMORY_AND_DISK, unpersist";
       const message = `${describeCost(rdd)} ${remedy} RDDs that are no longer needed, or raise executorMemoryMiB.`;
       this.#advise({ rule: "cache-eviction", message, site: rdd.site });

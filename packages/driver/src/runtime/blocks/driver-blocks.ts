@@ -4,7 +4,7 @@ type Content = Uint8Array | (() => Uint8Array);
 
 /**
  * Blocks served by the driver: `parallelize` slices, broadcasts and class definitions. A block stored as a function is
- * encoded on every request, because its rows are already in the user's array and executors cache what they fetch.
+ * read or encoded on every request, because executors cache what they fetch.
  */
 export class DriverBlocks {
   readonly #blocks = new Map<string, Content>();

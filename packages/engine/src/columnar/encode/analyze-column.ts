@@ -14,6 +14,7 @@ import { type NullKind, STRUCT_FIELDS_MAX, type StructField, TUPLE_WIDTH_MAX, TY
 import type { ClassRegistry } from "../types.js";
 import { openClassIdOf } from "../values/row-classes.js";
 import { BatchTooLarge } from "./batch-too-large.js";
+import { CellBudget, NotATable } from "./cell-budget.js";
 import { type ColumnPlan, countNulls, isNull, plan, planAny, planStruct } from "./column-plan.js";
 import { NumberGathers } from "./number-copy-loops.js";
 import { BYTES, planBytes, planVectors, VECTORS } from "./plan-binary.js";
@@ -52,7 +53,15 @@ export function analyzeColumn(
   classes: ClassRegistry,
   depth = 0,
 ): ColumnPlan {
-  return planTyped(values) ?? new Analyzer(classes).column(values as readonly unknown[], count, depth, false);
+  const typed = planTyped(values);
+  if (typed !== undefined) return typed;
+  const rows = values as readonly unknown[];
+  try {
+    return new Analyzer(classes, new CellBudget(rows, count)).column(rows, count, depth, false);
+  } catch (error) {
+    if (error instanceof NotATable) return planAny(rows, count, true);
+    throw error;
+  }
 }
 
 /** Analyzes [key, value] rows without materializing the pairs. Throws BatchTooLarge. */
@@ -86,9 +95,11 @@ interface Objects {
 
 class Analyzer {
   readonly #classes: ClassRegistry;
+  readonly #budget: CellBudget;
 
-  constructor(classes: ClassRegistry) {
+  constructor(classes: ClassRegistry, budget: CellBudget) {
     this.#classes = classes;
+    this.#budget = budget;
   }
 
   get #numbers(): NumberGathers {
@@ -141,7 +152,9 @@ class Analyzer {
     const first = values.find((value) => typeof value === "object" && value !== null) as object;
     const prototype = Object.getPrototypeOf(first) as object | null;
     if (prototype === null) return undefined;
+    if (depth >= 2) this.#budget.spendOnColumn();
     if (prototype === Date.prototype) return planDates(values, count, nulls, nullCount);
+    if (ArrayBuffer.isView(first)) this.#classes.onView?.(first);
     const vector = VECTORS.get(prototype);
     if (vector !== undefined) return planVectors(values, count, nulls, nullCount, prototype, vector);
     const bytes = BYTES.get(prototype);
@@ -168,6 +181,7 @@ class Analyzer {
   }
 
   #elements(columns: readonly Column[], { values, count, nullCount, depth, inList }: Objects): ColumnPlan[] {
+    if (depth >= 2) this.#budget.spend(columns.length * count);
     blankStrings(columns, values, nullCount);
     return columns.map((column) => planTyped(column) ?? this.column(column as unknown[], count, depth + 1, inList));
   }
@@ -203,7 +217,7 @@ class Analyzer {
     return plan({ kind: "struct", form: "tuple", classId: 0, fields, nulls }, values, count, { nullCount, children });
   }
 
-  #lists({ values, count, nulls, nullCount, depth }: Objects): ColumnPlan | undefined {
+  #lists({ values, count, nulls, nullCount, depth, inList }: Objects): ColumnPlan | undefined {
     const offsets = new Int32Array(count + 1);
     let total = 0;
     for (let i = 0; i < count; i++) {
@@ -215,6 +229,7 @@ class Analyzer {
       }
       offsets[i + 1] = total;
     }
+    if (depth >= 2 || inList) this.#budget.spend(total);
     const numbers = this.#numbers.items(values, count, total);
     const child = numbers ? numbersPlan(numbers) : this.column(flatten(values, count, total), total, depth + 1, true);
     return plan({ kind: "list", item: child.type, nulls }, values, count, { nullCount, children: [child], offsets });

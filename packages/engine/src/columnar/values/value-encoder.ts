@@ -308,6 +308,7 @@ export class ValueEncoder {
   }
 
   #view(value: ArrayBufferView, prototype: object): void {
+    this.#classes.onView?.(value);
     const isBuffer = value instanceof Buffer;
     const index = VIEW_CLASSES.findIndex((one) => value instanceof one);
     const expected = isBuffer ? Buffer.prototype : (VIEW_CLASSES[index]?.prototype as object);

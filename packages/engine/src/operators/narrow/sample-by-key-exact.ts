@@ -3,13 +3,16 @@
  * counted per partition. The driver then draws a quota for each partition, and each task draws the rows to fill it.
  */
 
+import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { assert } from "../../lib/assert.js";
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/key-map.js";
 import { mixSeed, Prng } from "../../lib/prng.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
+import type { CountedInput } from "../../runtime/counted-rows.js";
 import { countByKey } from "../actions/count-by-key.js";
+import { countingFor, emitCountedInput } from "./counted-input.js";
 
 export interface SampleByKeyExactParams {
   readonly withReplacement: boolean;
@@ -20,37 +23,37 @@ export interface SampleByKeyExactParams {
 /** A key, its row count in one partition, and the number of those rows to draw. */
 type Quota = readonly [key: unknown, rows: number, drawn: number];
 
-const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams>({
+type KeyCounts = readonly (readonly [key: unknown, rows: number])[];
+
+const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams, PartitionOperator<SampleByKeyExactParams>>({
   kind: "sampleByKeyExact",
   label: "MapPartitionsRDD",
-  shape: "row",
+  shape: "partition",
+  countsInput: true,
   bindings: ({ seed }) => [seed],
-  async prepare(node, tools) {
-    const parent = node.inputs[0]!;
-    await tools.prepared(parent);
-    const counts = (await tools.run(parent, countByKey())) as readonly (readonly (readonly [unknown, number])[])[];
-    return drawQuotas(counts, node.params);
+  async prepare(node, tools): Promise<readonly [CountedInput, readonly (readonly Quota[])[]]> {
+    const byKey = (await tools.run(node.inputs[0]!, countingFor(node, countByKey()))) as readonly KeyCounts[];
+    const counts = byKey.map((part) => part.reduce((sum, [, rows]) => sum + rows, 0));
+    return [{ rddId: node.id, counts }, drawQuotas(byKey, node.params)];
   },
-  lateBindings: (node, metadata) => [metadata.prepared<readonly (readonly Quota[])[]>(node)],
-  emit(e) {
+  lateBindings: (node, metadata) => metadata.prepared(node),
+  emit(e, next) {
     const [draws, times] = [e.let("draws"), e.let("times")];
     e.w.line(
-      `${draws} = t.sampling.exactDraws(${e.late(0)}[${e.partition()}], ${e.binding(0)}, ${e.partition()}, ${e.params.withReplacement});`,
+      `${draws} = t.sampling.exactDraws(${e.late(1)}[${e.partition()}], ${e.binding(0)}, ${e.partition()}, ${e.params.withReplacement});`,
     );
-    return {
-      row(row, next) {
-        const [key] = e.pair(row);
-        e.mark(row);
-        e.w.line(`${times} = ${draws}.next(${e.code(key)});`);
-        e.loop(`for (; ${times} > 0; ${times}--)`, () => next(row));
-      },
-    };
+    e.iterate(emitCountedInput(e), (row) => {
+      const [key] = e.pair(row);
+      e.mark(row);
+      e.w.line(`${times} = ${draws}.next(${e.code(key)});`);
+      e.loop(`for (; ${times} > 0; ${times}--)`, () => next(row));
+    });
   },
 });
 
 /** Draws the number of rows that each partition contributes for each key. */
 function drawQuotas(
-  counts: readonly (readonly (readonly [unknown, number])[])[],
+  counts: readonly KeyCounts[],
   { fractions, seed, withReplacement }: SampleByKeyExactParams,
 ): readonly (readonly Quota[])[] {
   const totals = new KeyMap<unknown, { left: number; wanted: number; readonly random: Prng }>();

@@ -1,6 +1,8 @@
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
+import type { CountedInput } from "../../runtime/counted-rows.js";
 import { partitionHeads } from "../actions/head.js";
+import { countingFor, emitCountedInput } from "./counted-input.js";
 
 export interface SlidingParams {
   readonly size: number;
@@ -17,40 +19,37 @@ interface WindowPartition {
   readonly tail: readonly unknown[];
 }
 
+type Prepared = readonly [CountedInput, readonly WindowPartition[]];
+
 const slidingOperator = defineOperator<SlidingParams>({
   kind: "sliding",
   label: "SlidingRDD",
   shape: "partition",
+  countsInput: true,
   bindings: ({ size, step }) => [size, step],
-  async prepare(node, tools): Promise<readonly WindowPartition[]> {
+  async prepare(node, tools): Promise<Prepared> {
     const parent = node.inputs[0]!;
     const parts = await tools.prepared(parent);
-    if (parts <= 1) return parts === 0 ? [] : [{ parent: 0, offset: 0, tail: [] }];
+    if (parts <= 1) return [{ rddId: node.id, counts: [] }, parts === 0 ? [] : [{ parent: 0, offset: 0, tail: [] }]];
     const { size, step } = node.params;
     // With a step of 1, it is enough to know whether a partition contains a full window.
-    const heads = await tools.run(parent, partitionHeads(size, step > 1));
-    return windowPartitions(
-      heads.map(([row]) => row as Head),
-      node.params,
-    );
+    const results = await tools.run(parent, countingFor(node, partitionHeads(size, step > 1)));
+    const heads = results.map(([row]) => row as Head);
+    const counted = { rddId: node.id, counts: heads.map(([count]) => count), ...(step === 1 && { countMax: size }) };
+    return [counted, windowPartitions(heads, node.params)];
   },
   // Partitions in which no window begins are left out, as Spark does.
   countsAtRunTime: true,
-  partitions: (node, metadata) => metadata.prepared<readonly WindowPartition[]>(node).length,
+  partitions: (node, metadata) => metadata.prepared<Prepared>(node)[1].length,
   inputs: (node, partition, metadata) => [
-    [
-      {
-        input: 0,
-        partition: metadata.prepared<readonly WindowPartition[]>(node)[partition]!.parent,
-      },
-    ],
+    [{ input: 0, partition: metadata.prepared<Prepared>(node)[1][partition]!.parent }],
   ],
-  lateBindings: (node, metadata) => [
-    metadata.prepared<readonly WindowPartition[]>(node).map(({ offset, tail }) => [offset, tail]),
-  ],
+  lateBindings: (node, metadata) => metadata.prepared<Prepared>(node),
   emit(e, next) {
-    const reach = `${e.late(0)}[${e.partition()}]`;
-    e.iterate(`t.rows.windows(${e.syncInput(0)}, ${reach}, ${e.binding(0)}, ${e.binding(1)})`, next);
+    const reach = `${e.late(1)}[${e.partition()}]`;
+    const rows = emitCountedInput(e, `${reach}.parent`);
+    const syncRows = e.isAsync ? `await t.rows.gather(${rows})` : rows;
+    e.iterate(`t.rows.windows(${syncRows}, ${reach}, ${e.binding(0)}, ${e.binding(1)})`, next);
   },
 });
 

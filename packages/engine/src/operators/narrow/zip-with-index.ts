@@ -1,32 +1,31 @@
 import { tuple } from "../../compiler/ir/expression.js";
+import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
+import type { CountedInput } from "../../runtime/counted-rows.js";
 import { count } from "../actions/count.js";
+import { countingFor, emitCountedInput } from "./counted-input.js";
 
-const zipWithIndexOperator = defineOperator<object>({
+const zipWithIndexOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "zipWithIndex",
   label: "ZippedWithIndexRDD",
-  shape: "row",
+  shape: "partition",
+  countsInput: true,
   /** Counts every partition but the last to find each partition's starting index. */
-  async prepare(node, tools) {
+  async prepare(node, tools): Promise<readonly [CountedInput, number[]]> {
     const parent = node.inputs[0]!;
-    const parts = await tools.prepared(parent);
+    const partitions = Array.from({ length: (await tools.prepared(parent)) - 1 }, (_, partition) => partition);
+    const results = partitions.length === 0 ? [] : await tools.run(parent, countingFor(node, count()), partitions);
+    const counts = results.map(([rows]) => rows as number);
     const starts = [0];
-    if (parts > 1) {
-      const counted = await tools.run(
-        parent,
-        count(),
-        Array.from({ length: parts - 1 }, (_, partition) => partition),
-      );
-      for (const [rows] of counted) starts.push((starts.at(-1) as number) + (rows as number));
-    }
-    return starts;
+    for (const rows of counts) starts.push((starts.at(-1) as number) + rows);
+    return [{ rddId: node.id, counts }, starts];
   },
-  lateBindings: (node, metadata) => [metadata.prepared<number[]>(node)],
-  emit(e) {
+  lateBindings: (node, metadata) => metadata.prepared(node),
+  emit(e, next) {
     const at = e.let("at");
-    e.w.line(`${at} = ${e.late(0)}[${e.partition()}];`);
-    return { row: (row, next) => next(tuple(row, e.assign(`${at}++`))) };
+    e.w.line(`${at} = ${e.late(1)}[${e.partition()}];`);
+    e.iterate(emitCountedInput(e), (row) => next(tuple(row, e.assign(`${at}++`))));
   },
 });
 

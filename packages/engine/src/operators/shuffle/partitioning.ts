@@ -1,6 +1,7 @@
 /** Generates the code that maps a key to its reduce partition. Shared by all operators that shuffle by key. */
 
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
+import { isExchange } from "../../compiler/lineage-traversal.js";
 import type { PlanMetadata } from "../../compiler/plan-metadata.js";
 import type { PrepareTools } from "../../compiler/prepare-tools.js";
 import { LateHashPartitioner } from "../../lineage/late-hash-partitioner.js";
@@ -21,6 +22,16 @@ export function partitioningBindings({ partitioner }: KeyedParams): readonly unk
 }
 
 export const PARTITIONING_BINDINGS = 2;
+/** The index of the binding that has the user's code: a custom partitioner, or the comparator of ranges. */
+export const PARTITIONER_BINDING = 1;
+
+/** Returns the partitioner of an exchange, if it runs the user's code. */
+export function userPartitionerOf(node: RddNode): Partitioner | undefined {
+  const partitioner = isExchange(node) ? (node.params as Partial<KeyedParams>).partitioner : undefined;
+  return partitioner && partitioningBindings({ partitioner })[PARTITIONER_BINDING] !== undefined
+    ? partitioner
+    : undefined;
+}
 
 export function partitioningLateBindings(node: RddNode<KeyedParams>): readonly unknown[] {
   const { partitioner } = node.params;

@@ -33,6 +33,14 @@ export class TaskBlocks {
     return this.#counted(readBatches(bytes, this.#classes));
   }
 
+  /** Reads consecutive blocks of a source, one at a time. */
+  *sourceBatches(input: TaskInput): Iterable<BatchView> {
+    assert(input.kind === "block" && input.block.kind === "source", "a source input");
+    const { block, count = 1 } = input;
+    for (let partition = block.partition; partition < block.partition + count; partition++)
+      yield* this.blockBatches({ kind: "block", block: { ...block, partition } });
+  }
+
   /** Reads a block that describes a task's input. It does not count as input itself. */
   splitBatches(input: TaskInput): Iterable<BatchView> {
     assert(input.kind === "block", "a block input");

@@ -7,6 +7,7 @@ import { callMemoized, memoHash } from "../calls/call-memoized.js";
 import { callRows } from "../calls/call-rows.js";
 import type { CallSettings } from "../calls/caller.js";
 import { ChunkedRows, emptyChunk } from "../chunked-rows.js";
+import { countedRows, seedCountedInput } from "../counted-rows.js";
 import { RowBuffer } from "../spill/row-buffer.js";
 import type { TaskIo } from "../task-io.js";
 import { windows } from "../windows.js";
@@ -19,6 +20,8 @@ export class TaskRows {
   readonly arrayIterator = ARRAY_ITERATOR;
   readonly emptyChunk = emptyChunk;
   readonly windows = windows;
+  readonly counted = countedRows;
+  readonly seedCounted = seedCountedInput;
   readonly mapPartitionAsync = mapPartitionAsync;
   readonly memoHash = memoHash;
   readonly borrowed = new BorrowedIterators();

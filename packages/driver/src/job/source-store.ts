@@ -1,0 +1,189 @@
+/**
+ * The rows of `parallelize` and `fromAsyncIterable`, as encoded blocks that the driver serves to executors. A source keeps
+ * its first blocks in memory and the others in one file, until its RDD is garbage-collected.
+ */
+
+import { closeSync, openSync, readSync, rmSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { types } from "node:util";
+import type { ClassRegistry } from "@volley/engine/columnar/types.js";
+import { assert } from "@volley/engine/lib/assert.js";
+import type { CallSite } from "@volley/engine/lib/call-site.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { sliceOf } from "@volley/engine/operators/sources/parallelize.js";
+import { SHARED_MEMORY_ADVICE } from "../capture/capture-warnings.js";
+import type { Driver } from "../runtime/driver.js";
+import type { ClassTable } from "./class-table.js";
+import { SliceEncoder } from "./slice-encoder.js";
+
+const SOURCE_MEMORY_BYTES_MAX = 16 << 20;
+/** The limit for all sources together, because a loop can create any number of small ones. */
+const MEMORY_BYTES_MAX = 128 << 20;
+/** One read or write moves less than 2 GiB. */
+const TRANSFER_BYTES_MAX = 1 << 30;
+
+/** Returns the bytes of a stored block. */
+export type StoredBlock = () => Uint8Array;
+
+export interface SourceStoreHost {
+  readonly driver: Pick<Driver, "putBlock" | "removeSource" | "config">;
+  readonly classes: ClassTable;
+  /** Tells the scheduler of garbage collections how much a source holds. */
+  onStored(rddId: number, bytes: number): void;
+  /** Logs a message, unless it has been logged before. */
+  warn(message: string): void;
+}
+
+interface StoredSource {
+  memoryBytes: number;
+  fileBytes: number;
+  path: string | undefined;
+}
+
+export class SourceStore {
+  readonly #host: SourceStoreHost;
+  readonly #encoder = new SliceEncoder();
+  readonly #rddIdToSource = new Map<number, StoredSource>();
+  readonly #rddIdToClasses = new Map<number, Set<Function>>();
+  #memoryBytes = 0;
+
+  constructor(host: SourceStoreHost) {
+    this.#host = host;
+  }
+
+  /** Encodes the slices now. A slice with a row that cannot be encoded fails the actions that read it. */
+  copy(rddId: number, rows: readonly unknown[], numSlices: number, site: CallSite): void {
+    const classes = this.registryFor(rddId, site);
+    const blocks = Array.from({ length: numSlices }, (_, index) => {
+      try {
+        return this.#addOrKeep(rddId, this.#encoder.encode(sliceOf(rows, numSlices, index), classes));
+      } catch (error) {
+        return failing(error);
+      }
+    });
+    this.serve(rddId, blocks);
+  }
+
+  /** Encodes a slice whenever an executor requests it, for rows that the user cannot change. */
+  serveLazily(rddId: number, numSlices: number, slice: (index: number) => readonly unknown[]): void {
+    const encode = (index: number) => () => this.#encoder.encode(slice(index), this.#host.classes);
+    this.serve(
+      rddId,
+      Array.from({ length: numSlices }, (_, index) => encode(index)),
+    );
+  }
+
+  serve(rddId: number, blocks: readonly StoredBlock[]): void {
+    for (const [partition, block] of blocks.entries())
+      this.#host.driver.putBlock({ kind: "source", rddId, partition }, block);
+  }
+
+  /** Returns the registry to encode a source's rows with. It notes their classes, which each action captures again. */
+  registryFor(rddId: number, site: CallSite): ClassRegistry {
+    const { classes, warn } = this.#host;
+    const found = this.classesOf(rddId);
+    return {
+      byId: (classId) => classes.byId(classId),
+      idOf(constructor) {
+        const classId = classes.idOf(constructor);
+        if (classes.own.has(constructor)) found.add(constructor);
+        return classId;
+      },
+      onView({ buffer }) {
+        if (types.isSharedArrayBuffer(buffer))
+          warn(`a row of ${site} is in a SharedArrayBuffer. ${SHARED_MEMORY_ADVICE}`);
+      },
+    };
+  }
+
+  /** Returns the program's classes among the rows of a source. The set grows while a cursor is read. */
+  classesOf(rddId: number): Set<Function> {
+    const found = this.#rddIdToClasses.get(rddId) ?? new Set();
+    this.#rddIdToClasses.set(rddId, found);
+    return found;
+  }
+
+  /** @throws OUTPUT_FAILED if the block needs the disk and cannot be written */
+  add(rddId: number, bytes: Uint8Array): StoredBlock {
+    const source = this.#rddIdToSource.get(rddId) ?? { memoryBytes: 0, fileBytes: 0, path: undefined };
+    this.#rddIdToSource.set(rddId, source);
+    this.#host.onStored(rddId, bytes.length);
+    const room = Math.min(SOURCE_MEMORY_BYTES_MAX - source.memoryBytes, MEMORY_BYTES_MAX - this.#memoryBytes);
+    const directory = bytes.length > room ? this.#host.driver.config.localDirectory?.() : undefined;
+    if (directory === undefined) {
+      source.memoryBytes += bytes.length;
+      this.#memoryBytes += bytes.length;
+      return inMemory(bytes);
+    }
+    source.path ??= join(directory, `source-${rddId}`);
+    const position = source.fileBytes;
+    try {
+      transfer(writeSync, source.path, position === 0 ? "w" : "r+", bytes, position);
+    } catch (cause) {
+      const message = `cannot store the rows of a source in ${directory}: ${(cause as Error).message}. Free some space, or set localDir to another disk`;
+      throw new VolleyError("OUTPUT_FAILED", message, { cause });
+    }
+    source.fileBytes += bytes.length;
+    return inFile(source.path, position, bytes.length);
+  }
+
+  /** The rows of an array have fitted in memory before, so they need not fail for lack of a disk. */
+  #addOrKeep(rddId: number, bytes: Uint8Array): StoredBlock {
+    try {
+      return this.add(rddId, bytes);
+    } catch (error) {
+      if (!VolleyError.is(error)) throw error;
+      this.#host.warn(`${error.message}. The rows stay in the driver's memory`);
+      return inMemory(bytes);
+    }
+  }
+
+  /** Frees the blocks that `add` has stored. */
+  discard(rddId: number): void {
+    const source = this.#rddIdToSource.get(rddId);
+    this.#rddIdToSource.delete(rddId);
+    this.#memoryBytes -= source?.memoryBytes ?? 0;
+    if (source?.path !== undefined) rmSync(source.path, { force: true });
+  }
+
+  /** Called when the source's node has been garbage-collected. */
+  remove(rddId: number): void {
+    this.discard(rddId);
+    this.#rddIdToClasses.delete(rddId);
+    void this.#host.driver.removeSource(rddId);
+  }
+}
+
+// These closures are created here so that they share no scope with the rows or the node, which they would keep alive.
+
+function inMemory(bytes: Uint8Array): StoredBlock {
+  return () => bytes;
+}
+
+function inFile(path: string, position: number, length: number): StoredBlock {
+  return () => transfer(readSync, path, "r", new Uint8Array(length), position);
+}
+
+function failing(error: unknown): StoredBlock {
+  // Until it is formatted, a stack trace holds the receivers and functions of its frames.
+  void (error as Error | undefined)?.stack;
+  return () => {
+    throw error;
+  };
+}
+
+type Transfer = (descriptor: number, bytes: Uint8Array, offset: number, length: number, position: number) => number;
+
+function transfer(move: Transfer, path: string, flags: string, bytes: Uint8Array, position: number): Uint8Array {
+  const descriptor = openSync(path, flags, 0o600);
+  try {
+    for (let done = 0; done < bytes.length; ) {
+      const moved = move(descriptor, bytes, done, Math.min(bytes.length - done, TRANSFER_BYTES_MAX), position + done);
+      assert(moved > 0, `${path} has all blocks of its source`);
+      done += moved;
+    }
+    return bytes;
+  } finally {
+    closeSync(descriptor);
+  }
+}
