@@ -39,14 +39,19 @@ const session = await F.SqlSession.create(vc);
 try {
   await session.sql`select i / 7 as x, i::varchar as digits, concat(i, ',a,', i % 97) as words,
       strftime(t, '%d/%m/%Y') as day, t::varchar as time, t::timestamptz as instant
-    from (select i, make_timestamp(i * 997000000) as t from range(${Math.ceil(Number(options.scale) * 1e6)}) r(i))`.write.parquet(join(directory, "rows"));
+    from (select i, make_timestamp(i * 997000000) as t from range(${Math.ceil(Number(options.scale) * 1e6)}) r(i))`.write.parquet(
+    join(directory, "rows"),
+  );
   const rows = session.read.parquet<Row>(join(directory, "rows"));
-  const cost = (compute: Compute) => warmCpuSeconds(() => rows.agg((c) => ({ v: F.expr`bit_xor(hash(${compute(c)})) % 2` })).collect());
+  const cost = (compute: Compute) =>
+    warmCpuSeconds(() => rows.agg((c) => ({ v: F.expr`bit_xor(hash(${compute(c)})) % 2` })).collect());
   console.log(FIGURE_HEADINGS.join("\n"));
   for (const [name, [typed, nearest]] of Object.entries(PAIRS)) {
     const [seconds, baseline] = [await cost(typed), await cost(() => nearest)];
     const note = `${seconds.toFixed(2)} and ${baseline.toFixed(2)} CPU s`;
-    console.log(figureRow({ name: `${name}, relative to DuckDB's`, value: seconds / baseline, unit: "times", goal: 2, note }));
+    console.log(
+      figureRow({ name: `${name}, relative to DuckDB's`, value: seconds / baseline, unit: "times", goal: 2, note }),
+    );
   }
 } finally {
   rmSync(directory, { recursive: true, force: true });

@@ -34,7 +34,9 @@ export function summarizeMovies(session: F.SqlSession) {
     .withColumn("genre", (c) => F.explodeOuter(c.genres));
 
   return movies
-    .withColumn("place", (c) => F.rowNumber().over(F.Window.partitionBy(c.genre, c.decade).orderBy(c.rating.desc(), c.title)))
+    .withColumn("place", (c) =>
+      F.rowNumber().over(F.Window.partitionBy(c.genre, c.decade).orderBy(c.rating.desc(), c.title)),
+    )
     .groupBy("genre", "decade")
     .agg((c) => ({
       movies: F.count(),

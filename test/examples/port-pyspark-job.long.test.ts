@@ -16,7 +16,12 @@ it("returns the rows of the PySpark job, as one query and distributed", { timeou
   const python = join(installPython("pyspark", "pyspark==4.3.0", "numpy", "scikit-learn"), "python");
   const submit = "--master local[1] --conf spark.ui.enabled=false --conf spark.sql.shuffle.partitions=2 pyspark-shell";
   const env = { ...process.env, PYSPARK_PYTHON: python, PYSPARK_SUBMIT_ARGS: submit };
-  const output = execFileSync(python, [JOB, datasetFile("movies.json")], { env, cwd: directory, encoding: "utf8", stdio: "pipe" });
+  const output = execFileSync(python, [JOB, datasetFile("movies.json")], {
+    env,
+    cwd: directory,
+    encoding: "utf8",
+    stdio: "pipe",
+  });
   const expected = JSON.parse(output.trim().split("\n").at(-1) ?? "");
   expect(expected.length).toBeGreaterThan(30);
   for (const distribute of ["auto", "always"] as const)

@@ -12,13 +12,13 @@ export {
   type ItemOf,
   type KeyOf,
   type Missing,
-  type Textual,
   type NullIn,
   type Numeric,
   type Operand,
   type Result,
   type SortKey,
   SortOrder,
+  type Textual,
   type TypeOf,
   type Widen,
   WindowSpec,
@@ -38,18 +38,89 @@ export {
   type Widened,
 } from "./api/data-frame.js";
 export {
+  addMonths,
+  currentDate,
+  currentTimestamp,
+  type DateUnit,
+  dateAdd,
+  dateDiff,
+  dateFormat,
+  dateSub,
+  dateTrunc,
+  dayOfMonth,
+  dayOfWeek,
+  fromUnixtime,
+  hour,
+  minute,
+  month,
+  quarter,
+  toDate,
+  toTimestamp,
+  tryToDate,
+  tryToTimestamp,
+  unixTimestamp,
+  weekOfYear,
+  year,
+} from "./api/date-functions.js";
+export {
   DeltaTable,
   type HistoryOptions,
   type RestoreOptions,
   type UpsertOptions,
   type VacuumOptions,
 } from "./api/delta-table.js";
-export { CaseWhen, Window, abs, avg, ceil, coalesce, collectList, collectSet, count, countDistinct, denseRank, expr, first, floor, greatest, lag, lead, least, lit, log, log10, max, median, min, monotonicallyIncreasingId, pow, rank, round, rowNumber, sparkExpr, stddev, sum, tryDivide, when, type NullInAll, type OneOf, type CaseValue } from "./api/functions.js";
-export { concat, concatWs, length, lower, lpad, regexpExtract, regexpReplace, split, substring, translate, trim, upper, type Scalar } from "./api/string-functions.js";
-export { addMonths, currentDate, currentTimestamp, dateAdd, dateDiff, dateFormat, dateSub, dateTrunc, dayOfMonth, dayOfWeek, fromUnixtime, hour, minute, month, quarter, toDate, toTimestamp, tryToDate, tryToTimestamp, unixTimestamp, weekOfYear, year, type DateUnit } from "./api/date-functions.js";
-export { array, arrayContains, arrayDistinct, elementAt, explode, explodeOuter, size, sortArray, struct } from "./api/nested-functions.js";
+export {
+  abs,
+  avg,
+  type CaseValue,
+  CaseWhen,
+  ceil,
+  coalesce,
+  collectList,
+  collectSet,
+  count,
+  countDistinct,
+  denseRank,
+  expr,
+  first,
+  floor,
+  greatest,
+  lag,
+  lead,
+  least,
+  lit,
+  log,
+  log10,
+  max,
+  median,
+  min,
+  monotonicallyIncreasingId,
+  type NullInAll,
+  type OneOf,
+  pow,
+  rank,
+  round,
+  rowNumber,
+  sparkExpr,
+  stddev,
+  sum,
+  tryDivide,
+  Window,
+  when,
+} from "./api/functions.js";
 export { Identifier, identifier } from "./api/identifier.js";
 export type { DropnaOptions, FillValue } from "./api/missing-values.js";
+export {
+  array,
+  arrayContains,
+  arrayDistinct,
+  elementAt,
+  explode,
+  explodeOuter,
+  size,
+  sortArray,
+  struct,
+} from "./api/nested-functions.js";
 export {
   type CsvOptions,
   DataFrameReader,
@@ -72,6 +143,21 @@ export type {
   WithBigints,
 } from "./api/row-types.js";
 export { type SqlOptions, SqlSession } from "./api/session.js";
+export {
+  concat,
+  concatWs,
+  length,
+  lower,
+  lpad,
+  regexpExtract,
+  regexpReplace,
+  type Scalar,
+  split,
+  substring,
+  translate,
+  trim,
+  upper,
+} from "./api/string-functions.js";
 export type { PivotValue } from "./api/summaries.js";
 export { type Udf, type UdfResult, udf } from "./api/udf.js";
 export {

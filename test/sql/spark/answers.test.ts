@@ -47,7 +47,9 @@ describe("the guide for users of Spark", async () => {
     const [actual, expected] = [await run(code), ANSWERS[python]];
     const canonical = (row: unknown) => JSON.stringify(row, Object.keys(row as object).sort());
     const sorted = (rows: unknown) =>
-      Array.isArray(rows) && !python.includes(".sort(") ? [...rows].sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1)) : rows;
+      Array.isArray(rows) && !python.includes(".sort(")
+        ? [...rows].sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1))
+        : rows;
     expect(expected).not.toBe("error");
     expect(sorted(actual)).toEqual(sorted(expected));
   });
@@ -55,12 +57,19 @@ describe("the guide for users of Spark", async () => {
   it.each(Object.entries(DIFFERENCES))("states the difference: %s", async (_, probes) => {
     for (const [[python, inSpark], [code, inVolley]] of probes) {
       expect.soft(ANSWERS[python], python).toEqual(inSpark);
-      expect.soft(await run(code).catch((error: unknown) => (VolleyError.is(error) ? "error" : error)), code).toEqual(inVolley);
+      expect
+        .soft(await run(code).catch((error: unknown) => (VolleyError.is(error) ? "error" : error)), code)
+        .toEqual(inVolley);
     }
   });
 
   it("has a program for each difference that does not need old files or another machine", () => {
-    const unchecked = tableUnder("DataFrames and files").map(([name = ""]) => name).filter((name) => !(name in DIFFERENCES));
-    expect(unchecked).toEqual(["Parquet dates in the legacy calendar, before 1582-10-15", "A timestamp without a zone"]);
+    const unchecked = tableUnder("DataFrames and files")
+      .map(([name = ""]) => name)
+      .filter((name) => !(name in DIFFERENCES));
+    expect(unchecked).toEqual([
+      "Parquet dates in the legacy calendar, before 1582-10-15",
+      "A timestamp without a zone",
+    ]);
   });
 });

@@ -27,11 +27,20 @@ const TRY_CASTS: Record<string, string[]> = {
   date: ["dmy", "loose"],
   timestamp: ["dmy"],
 };
-const PRINTED = ["yyyy-MM-dd HH:mm:ss.SSS", "yy M d H h hh a", "E EEE EEEE MMM MMMM", "yyyyMMdd'T'HH 'o''clock' SSSSSS"];
+const PRINTED = [
+  "yyyy-MM-dd HH:mm:ss.SSS",
+  "yy M d H h hh a",
+  "E EEE EEEE MMM MMMM",
+  "yyyyMMdd'T'HH 'o''clock' SSSSSS",
+];
 const PARSED: Record<string, string[]> = {
   "dd/MMM/yyyy:HH:mm:ss Z": ["10/Oct/2000:13:55:36 -0700", "10/oct/2000:13:55:36 +0530", "10/Oct/2000:13:55:36"],
   "M/d/yy h:mm a": ["1/2/99 12:05 AM", "12/31/00 1:05 pm", "2/29/72 12:00 PM", "1/2/1999 1:05 PM", "1/2/99 13:05 PM"],
-  "yyyy-MM-dd'T'HH:mm:ss.SSSXXX": ["2024-07-01T12:00:00.123Z", "2024-07-01T12:00:00.5+02:00", "2024-07-01T12:00:00.1234Z"],
+  "yyyy-MM-dd'T'HH:mm:ss.SSSXXX": [
+    "2024-07-01T12:00:00.123Z",
+    "2024-07-01T12:00:00.5+02:00",
+    "2024-07-01T12:00:00.1234Z",
+  ],
   "yyyy-MM-dd HH:mm:ss.SSSSSSSSSX": ["2024-07-01 12:00:00.123000789+02", "2024-07-01 12:00:00.1-0330"],
   "MMMM d, yyyy": ["March 5, 2024", "May 31, 2024", "Mar 5, 2024", "March  5, 2024"],
   "dd.MM hh:mm": ["31.12 12:30", "29.02 01:00", "01x01 01:00"],
@@ -40,7 +49,16 @@ const PARSED: Record<string, string[]> = {
   "yyyy-MM": ["2024-02", "2024-13"],
 };
 const REGEXES = [",", String.raw`\s*,\s*`, String.raw`\.`, String.raw`[^\w\s]+`, "y.+", String.raw`(?i)^\s*ADA`];
-const DATE_PARTS = { year: F.year, quarter: F.quarter, month: F.month, weekofyear: F.weekOfYear, dayofmonth: F.dayOfMonth, dayofweek: F.dayOfWeek, hour: F.hour, minute: F.minute };
+const DATE_PARTS = {
+  year: F.year,
+  quarter: F.quarter,
+  month: F.month,
+  weekofyear: F.weekOfYear,
+  dayofmonth: F.dayOfMonth,
+  dayofweek: F.dayOfWeek,
+  hour: F.hour,
+  minute: F.minute,
+};
 const UNITS = ["YEAR", "quarter", "mm", "week", "day", "hour", "minute", "second"] as const;
 
 const quote = (text: string) => `'${text.replace(/['\\]/g, "\\$&")}'`;
@@ -58,7 +76,10 @@ export const SCALARS: Expression[] = [
   ["cast(i / 10 as int)", (c) => c.i.div(10).cast("int")],
   ["cast('12' as int) + cast(1.7 as int)", () => F.lit("12").cast("int").plus(F.lit(1.7).cast("int"))],
   ["cast(null as date)", () => F.lit(null).cast("date")],
-  ["cast(cast(cast(cast(x as int) as string) as double) as long)", (c) => c.x.cast("int").cast("string").cast("double").cast("long")],
+  [
+    "cast(cast(cast(cast(x as int) as string) as double) as long)",
+    (c) => c.x.cast("int").cast("string").cast("double").cast("long"),
+  ],
   ["cast(cast(s as binary) as string)"],
   ["cast(cast(m / 100 as decimal(2, 2)) as string)"],
   ["cast(cast(wall as timestamp_ntz) as timestamp)"],
@@ -84,7 +105,17 @@ export const SCALARS: Expression[] = [
   ["replace(s, ',') || replace(s, '', 'x') || replace(s, 'a', k)"],
   ["translate(s, 'a,a😀', 'A;')", (c) => F.translate(c.s, "a,a😀", "A;")],
   ["translate(s, 'éa', '😀')", (c) => F.translate(c.s, "éa", "😀")],
-  ...each([[0, 2], [2, 5], [-3, 2], [-9, 4], [3, -1], [40, 1]] as const, ([start, size]) => [[`substring(s, ${start}, ${size})`, (c) => F.substring(c.s, start, size)]]),
+  ...each(
+    [
+      [0, 2],
+      [2, 5],
+      [-3, 2],
+      [-9, 4],
+      [3, -1],
+      [40, 1],
+    ] as const,
+    ([start, size]) => [[`substring(s, ${start}, ${size})`, (c) => F.substring(c.s, start, size)]],
+  ),
   ["substr(s, i)", (c) => F.substring(c.s, c.i)],
   ["substr(s, id - 3, i)", (c) => F.substring(c.s, c.id.minus(3), c.i)],
   ...each(["%a%", "50\\%\\_%", "%\\\\", "_"], (pattern) => [[`s like ${quote(pattern)}`, (c) => c.s.like(pattern)]]),
@@ -97,17 +128,33 @@ export const SCALARS: Expression[] = [
   ]),
   ["rlike(s, '(?is)X.*Z')", (c) => c.s.rlike(/X.*Z/gis)],
   ["id > 1 and lower(s) not rlike '^a' or k regexp 'c'"],
-  [String.raw`regexp_replace(s, r'(\w+), (\w+)', r'$2 \$1\\\n$1')`, (c) => F.regexpReplace(c.s, /(\w+), (\w+)/, String.raw`$2 \$1\\\n$1`)],
+  [
+    String.raw`regexp_replace(s, r'(\w+), (\w+)', r'$2 \$1\\\n$1')`,
+    (c) => F.regexpReplace(c.s, /(\w+), (\w+)/, String.raw`$2 \$1\\\n$1`),
+  ],
   ["regexp_replace(s, 'a', k)", (c) => F.regexpReplace(c.s, "a", c.k)],
   ["regexp_replace(s, '[,a]', '')", (c) => F.regexpReplace(c.s, "[,a]", "")],
   ["regexp_extract(s, '(z)?([a-z]+),', 2)", (c) => F.regexpExtract(c.s, /(z)?([a-z]+),/, 2)],
   ["regexp_extract(s, '(z)?([a-z]+),')"],
 
-  ...each(Object.entries(DATE_PARTS), ([name, typed]) => each(["d", "t", "iso"], (column) => [[`${name}(${column})`, (c) => typed(c[column])]])),
-  ["day(t)"], ["second(t)"], ["last_day(t)"], ["date(iso)"],
-  ...each(PRINTED, (pattern) => each(["t", "d", "iso"], (column) => [[`date_format(${column}, ${quote(pattern)})`, (c) => F.dateFormat(c[column], pattern)]])),
-  ...each(pairs(PARSED), ([pattern, text]) => [[`try_to_timestamp(${quote(text)}, ${quote(pattern)})`, () => F.tryToTimestamp(F.lit(text), pattern)]]),
-  ...each(["dd/MM/yyyy", "d/M/yyyy", "dd/MM/yy"], (pattern) => [[`try_to_date(dmy, '${pattern}')`, (c) => F.tryToDate(c.dmy, pattern)]]),
+  ...each(Object.entries(DATE_PARTS), ([name, typed]) =>
+    each(["d", "t", "iso"], (column) => [[`${name}(${column})`, (c) => typed(c[column])]]),
+  ),
+  ["day(t)"],
+  ["second(t)"],
+  ["last_day(t)"],
+  ["date(iso)"],
+  ...each(PRINTED, (pattern) =>
+    each(["t", "d", "iso"], (column) => [
+      [`date_format(${column}, ${quote(pattern)})`, (c) => F.dateFormat(c[column], pattern)],
+    ]),
+  ),
+  ...each(pairs(PARSED), ([pattern, text]) => [
+    [`try_to_timestamp(${quote(text)}, ${quote(pattern)})`, () => F.tryToTimestamp(F.lit(text), pattern)],
+  ]),
+  ...each(["dd/MM/yyyy", "d/M/yyyy", "dd/MM/yy"], (pattern) => [
+    [`try_to_date(dmy, '${pattern}')`, (c) => F.tryToDate(c.dmy, pattern)],
+  ]),
   ["try_to_date(iso, \"yyyy-MM-dd'T'HH:mm:ssXXX\")", (c) => F.tryToDate(c.iso, "yyyy-MM-dd'T'HH:mm:ssXXX")],
   ...each(["iso", "t", "d"], (column) => [
     [`to_date(${column})`, (c) => F.toDate(c[column])],
@@ -120,8 +167,14 @@ export const SCALARS: Expression[] = [
   ]),
   ["to_timestamp(big)", (c) => F.toTimestamp(c.big)],
   ["to_date(20240100 + id, 'yyyyMMdd')"],
-  ["unix_timestamp(substr(wall, 1, 10), 'yyyy-MM-dd')", (c) => F.unixTimestamp(F.substring(c.wall, 1, 10), "yyyy-MM-dd")],
-  ["to_timestamp(wall) > timestamp '2024-11-03 05:45:00Z'", (c) => F.toTimestamp(c.wall).gt(new Date("2024-11-03T05:45:00Z"))],
+  [
+    "unix_timestamp(substr(wall, 1, 10), 'yyyy-MM-dd')",
+    (c) => F.unixTimestamp(F.substring(c.wall, 1, 10), "yyyy-MM-dd"),
+  ],
+  [
+    "to_timestamp(wall) > timestamp '2024-11-03 05:45:00Z'",
+    (c) => F.toTimestamp(c.wall).gt(new Date("2024-11-03T05:45:00Z")),
+  ],
   ["to_date(t) >= date '2024-03-10'", (c) => F.toDate(c.t).ge(new Date("2024-03-10"))],
   ["datediff(d, date '2024-03-01')", (c) => F.dateDiff(c.d, new Date("2024-03-01"))],
   ["from_unixtime(big)", (c) => F.fromUnixtime(c.big)],
@@ -136,23 +189,37 @@ export const SCALARS: Expression[] = [
   ["datediff(t, d)", (c) => F.dateDiff(c.t, c.d)],
   ["t + interval 1 day"],
   ["current_date() = to_date(current_timestamp())", () => F.currentDate().eq(F.toDate(F.currentTimestamp()))],
-  ["unix_timestamp() = unix_timestamp(current_timestamp)", () => F.unixTimestamp().eq(F.unixTimestamp(F.currentTimestamp()))],
+  [
+    "unix_timestamp() = unix_timestamp(current_timestamp)",
+    () => F.unixTimestamp().eq(F.unixTimestamp(F.currentTimestamp())),
+  ],
 
-  ...each(["x", "m", "i"], (column) => each(["abs", "ceil", "floor", "log", "log10", "round"] as const, (name) => [[`${name}(${column})`, (c) => F[name](c[column])]])),
+  ...each(["x", "m", "i"], (column) =>
+    each(["abs", "ceil", "floor", "log", "log10", "round"] as const, (name) => [
+      [`${name}(${column})`, (c) => F[name](c[column])],
+    ]),
+  ),
   ["floor(big + 9007199254740993) % 10"],
   ["round(m, 1)", (c) => F.round(c.m, 1)],
   ["round(i, -1)", (c) => F.round(c.i, -1)],
   ["log(2, x)", (c) => F.log(2, c.x)],
   ["pow(x, i)", (c) => F.pow(c.x, c.i)],
   ["power(2, i)", (c) => F.pow(2, c.i)],
-  ["ln(x)"], ["exp(i)"], ["sqrt(x)"], ["isnan(sqrt(x))"],
+  ["ln(x)"],
+  ["exp(i)"],
+  ["sqrt(x)"],
+  ["isnan(sqrt(x))"],
   ["try_divide(x, i)", (c) => F.tryDivide(c.x, c.i)],
   ["cast(x as float) / 3", (c) => c.x.cast("float").div(3)],
   ["i % 4", (c) => c.i.mod(4)],
   ["coalesce(i, big, 1)", (c) => F.coalesce(c.i, c.big, 1)],
   ["greatest(i, x)", (c) => F.greatest(c.i, c.x)],
   ["least(s, k)", (c) => F.least(c.s, c.k)],
-  ["if(b, i, -1)"], ["ifnull(k, s)"], ["nvl(i, x)"], ["nullif(i, 3)"], ["isnull(i + 1)"],
+  ["if(b, i, -1)"],
+  ["ifnull(k, s)"],
+  ["nvl(i, x)"],
+  ["nullif(i, 3)"],
+  ["isnull(i + 1)"],
   ["case when b then 'y' when i > 0 then k end", (c) => F.when(c.b, "y").when(c.i.gt(0), c.k)],
   ["i <=> 3 or !b", (c) => c.i.eqNullSafe(3).or(c.b.not())],
   ["k in ('a', \"c\") and i between -7 and 1L"],
@@ -177,12 +244,17 @@ export const SCALARS: Expression[] = [
   ["element_at(array(k, s), 1)", (c) => F.elementAt(F.array(c.k, c.s), 1)],
   ["element_at(byName, k)", (c) => F.elementAt(c.byName, c.k)],
   ["struct(k, i + 1 as n)", (c) => F.struct({ k: c.k, n: c.i.plus(1) })],
-  ["struct(p.u, 1)"], ["named_struct('a b', i, 'c', xs)"], ["named_struct('a', i).a"],
+  ["struct(p.u, 1)"],
+  ["named_struct('a b', i, 'c', xs)"],
+  ["named_struct('a', i).a"],
 
   ["row_number() over (order by i, id)", (c) => F.rowNumber().over(F.Window.orderBy(c.i, c.id))],
   ["rank() over (order by i desc)", (c) => F.rank().over(F.Window.orderBy(c.i.desc()))],
   ["dense_rank() over (order by i nulls last)", (c) => F.denseRank().over(F.Window.orderBy(c.i.nullsLast()))],
-  ["sum(id) over (order by i asc, id rows between 1 preceding and current row)", (c) => F.sum(c.id).over(F.Window.orderBy(c.i.asc(), c.id).rowsBetween(-1, 0))],
+  [
+    "sum(id) over (order by i asc, id rows between 1 preceding and current row)",
+    (c) => F.sum(c.id).over(F.Window.orderBy(c.i.asc(), c.id).rowsBetween(-1, 0)),
+  ],
   ["ntile(3) over (order by x)"],
   [`lag(i) ${BY_ID}`, (c) => F.lag(c.i).over(byId(c))],
   [`lead(x, 1, 9) ${BY_ID}`, (c) => F.lead(c.x, 1, 9).over(byId(c))],
@@ -195,7 +267,9 @@ export const SCALARS: Expression[] = [
 
 /** These have one value for each `k`. */
 export const AGGREGATES: Expression[] = [
-  ...each(["avg", "count", "max", "min", "median", "stddev", "sum"] as const, (name) => each(["i", "x"], (column) => [[`${name}(${column})`, (c) => F[name](c[column])]])),
+  ...each(["avg", "count", "max", "min", "median", "stddev", "sum"] as const, (name) =>
+    each(["i", "x"], (column) => [[`${name}(${column})`, (c) => F[name](c[column])]]),
+  ),
   ["median(m)", (c) => F.median(c.m)],
   ["count(*)", () => F.count()],
   ["count(distinct i)", (c) => F.countDistinct(c.i)],
@@ -207,25 +281,46 @@ export const AGGREGATES: Expression[] = [
   ["first(if(id = 2, s, null), true)"],
   ["cast(sum(x) as int)", (c) => F.sum(c.x).cast("int")],
   ["date_format(max(t), 'yyyy-MM-dd HH')", (c) => F.dateFormat(F.max(c.t), "yyyy-MM-dd HH")],
-  ["mean(i)"], ["variance(x)"], ["corr(id, x)"], ["sum(distinct id % 2)"],
+  ["mean(i)"],
+  ["variance(x)"],
+  ["corr(id, x)"],
+  ["sum(distinct id % 2)"],
 ];
 
 /** Whole queries over the view `t`, whose rows are compared in order. */
 export const QUERIES: readonly (readonly [text: string, typed?: (t: F.DataFrame) => F.DataFrame<object>])[] = [
   ["select id from t order by i, id limit 3", (t) => t.orderBy("i", "id").select("id").limit(3)],
   ["select id from t order by i desc, x asc nulls last, id;"],
-  ["select id, explode(xs) as e from t order by id, e", (t) => t.select((c) => ({ id: c.id!, e: F.explode(c.xs!) })).orderBy("id", "e")],
-  ["select id, explode_outer(split(s, ',')) e from t order by 1, 2", (t) => t.select((c) => ({ id: c.id!, e: F.explodeOuter(F.split(c.s!, ",")) })).orderBy("id", "e")],
+  [
+    "select id, explode(xs) as e from t order by id, e",
+    (t) => t.select((c) => ({ id: c.id!, e: F.explode(c.xs!) })).orderBy("id", "e"),
+  ],
+  [
+    "select id, explode_outer(split(s, ',')) e from t order by 1, 2",
+    (t) => t.select((c) => ({ id: c.id!, e: F.explodeOuter(F.split(c.s!, ",")) })).orderBy("id", "e"),
+  ],
   ["select explode_outer(xs) from t order by col"],
-  ["select id, e, w from t lateral view explode(xs) a as e lateral view outer explode(words) c w where id < 6 order by all"],
+  [
+    "select id, e, w from t lateral view explode(xs) a as e lateral view outer explode(words) c w where id < 6 order by all",
+  ],
   ["select id, col from t lateral view outer explode(split(s, ',')) parts order by id, parts.col"],
   ["select a.id from t a left semi join t b on a.id = b.i order by 1"],
   ["select id from t left anti join (select i as id from t) u using (id) order by id"],
   ["select k, grouping(k) g, count(*) n from t group by rollup (k) order by g, k"],
-  ["select date_format(to_date(wall), 'yyyy') y, count(1) n from t group by date_format(to_date(wall), 'yyyy') order by y"],
+  [
+    "select date_format(to_date(wall), 'yyyy') y, count(1) n from t group by date_format(to_date(wall), 'yyyy') order by y",
+  ],
   ["select cast(x * 2 as int) / 2 h, count(*) n from t group by cast(x * 2 as int) having n > 0 order by h"],
   ["select cast(x as int), t.p.u from t where year(d) = 2024 order by id"],
-  ["with u(n) as (select id from range(1, 4)) select n, (select max(i) from t) top from u where exists (select 1 from t where i = n) union all select 0, 0 order by n"],
+  [
+    "with u(n) as (select id from range(1, 4)) select n, (select max(i) from t) top from u where exists (select 1 from t where i = n) union all select 0, 0 order by n",
+  ],
   ["select * from values (1, 'a'), (null, 'b') as v(n, s) order by n -- the end"],
-  ["select count(distinct n) n, min(n) >= 0 ok from (select monotonically_increasing_id() n from t)", (t) => t.select(() => ({ n: F.monotonicallyIncreasingId() })).agg((c) => ({ n: F.countDistinct(c.n), ok: F.min(c.n).ge(0) }))],
+  [
+    "select count(distinct n) n, min(n) >= 0 ok from (select monotonically_increasing_id() n from t)",
+    (t) =>
+      t
+        .select(() => ({ n: F.monotonicallyIncreasingId() }))
+        .agg((c) => ({ n: F.countDistinct(c.n), ok: F.min(c.n).ge(0) })),
+  ],
 ];

@@ -7,11 +7,22 @@ const PAGE = readFileSync(new URL("../../../docs/guide/from-spark.md", import.me
 /** Returns the cells of the first table under a heading. */
 export function tableUnder(heading: string): string[][] {
   const [table = ""] = /^(\|.*\n)+/m.exec(PAGE.slice(PAGE.indexOf(`### ${heading}\n`))) ?? [];
-  return table.trim().split("\n").slice(2).map((line) => line.split(/(?<!\\)\|/).slice(1, -1).map((cell) => cell.trim()));
+  return table
+    .trim()
+    .split("\n")
+    .slice(2)
+    .map((line) =>
+      line
+        .split(/(?<!\\)\|/)
+        .slice(1, -1)
+        .map((cell) => cell.trim()),
+    );
 }
 
 /** The code of both cells of each row. It runs as it is written, with the DataFrames `df`, `other` and `names`. */
-export const CALLS = tableUnder("DataFrames").map((cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string]);
+export const CALLS = tableUnder("DataFrames").map(
+  (cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string],
+);
 
 type Side = readonly [code: string, answer: unknown];
 
@@ -31,31 +42,139 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
     query("regexp_replace('aa', 'a', 'b')", "bb", "ba", "sql"),
     query("dayofweek(date '2024-03-10')", 1, 0, "sql"),
   ],
-  "SQL text": [[["spark.sql('create or replace temp view one as select 1')", []], ["session.sparkSql('create or replace temp view one as select 1')", "error"]]],
+  "SQL text": [
+    [
+      ["spark.sql('create or replace temp view one as select 1')", []],
+      ["session.sparkSql('create or replace temp view one as select 1')", "error"],
+    ],
+  ],
   "`1 / 0`": [query("1 / 0", "error", "Infinity")],
   "An index out of range": [query("array(1)[3]", "error", null)],
   "A double as text": [query("cast(12000000D as string)", "1.2E7", "12000000.0")],
-  "`round(1.005, 2)` of a double, and its cast to a decimal": [query("round(1.005D, 2)", 1.01, 1), query("cast(1.005D as decimal(5, 2))", 1.01, 1)],
+  "`round(1.005, 2)` of a double, and its cast to a decimal": [
+    query("round(1.005D, 2)", 1.01, 1),
+    query("cast(1.005D as decimal(5, 2))", 1.01, 1),
+  ],
   "Division and `avg` of decimals": [query("1.0 / 3.0", 0.333333, 0.333333333333)],
-  "A date plus an interval": [query("cast(date '2024-01-01' + interval 1 day as string)", "2024-01-02", "2024-01-02 00:00:00")],
+  "A date plus an interval": [
+    query("cast(date '2024-01-01' + interval 1 day as string)", "2024-01-02", "2024-01-02 00:00:00"),
+  ],
   "`upper('ß')`": [query("upper('ß')", "SS", "ẞ")],
-  "Regular expressions": [query("regexp_replace('ab', 'b*', '-')", "-a--", "-a-"), query("'a\\n' rlike 'a$'", true, false), query("'éa' rlike r'\\ba'", false, true)],
+  "Regular expressions": [
+    query("regexp_replace('ab', 'b*', '-')", "-a--", "-a-"),
+    query("'a\\n' rlike 'a$'", true, false),
+    query("'éa' rlike r'\\ba'", false, true),
+  ],
   "Loose text as a timestamp, without a pattern": [query("try_cast('2024' as timestamp) is null", false, true)],
-  "A column without a name": [[["spark.sql('select count(*)').columns", ["count(1)"]], ["session.sparkSql('select count(*)').columns()", ["count_star()"]]]],
-  "`union`, `intersect`, `except`": [[["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", 2], ["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", 1]]],
-  "Two `explode` in one `select`": [[["other.select(F.explode(F.array('a', 'a')), F.explode(F.array('a', 'a'))).count()", 4], ["other.select((c) => ({ x: F.explode(F.array(c.a, c.a)), y: F.explode(F.array(c.a, c.a)) }))", "error"]]],
-  "A column on both sides of a join": [[["df.join(other, 'k').columns.count('a')", 2], ["df.join(other, 'k')", "error"]]],
-  "A string as a function's argument": [[["other.select(F.upper('k')).first()[0]", "P"], ["other.select(() => ({ k: F.upper('k') }))", "error"]]],
-  "Comparing with a null from the program, as in `eq(null)`": [[["other.select(other.a == None).first()[0]", null], ["other.where((c) => c.a.eq(null))", "error"]]],
-  "A null argument of a user-defined function": [[["df.where(F.udf(lambda b: b is None, 'boolean')('b')).count()", 1], ["df.where((c) => isNull(c.b)).count()", 0]]],
-  "A seeded `sample` or `randomSplit`": [[["spark.range(0, 99, 1, 1).sample(0.5, 1).exceptAll(spark.range(0, 99, 1, 3).sample(0.5, 1)).isEmpty()", false], ["session.range(99).sample(0.5, 1).exceptAll(session.range(99).repartition(3).sample(0.5, 1)).isEmpty()", true]]],
-  "Files of a DataFrame": [[["other.write.parquet(root + '/grows') or (lambda t: other.write.mode('append').parquet(root + '/grows') or t.count())(spark.read.parquet(root + '/grows'))", 1], ["other.write.parquet(root + '/grows').then(async () => { const t = session.read.parquet(root + '/grows'); await t.count(); await other.write.parquet(root + '/grows', { mode: 'append' }); return t.count(); })", 2]]],
-  "Subdirectories that are not named `key=value`": [[["spark.read.csv(root + '/tree').count()", 1], ["session.read.csv(root + '/tree', { header: false }).count()", 2]]],
-  "Values of `key=value` directories": [[["spark.read.csv(root + '/parts').first().year", 2024], ["(await vc.csvFile(root + '/parts', { header: false }).first()).year", "2024"]]],
-  "Mistakes in a query": [[["df.select('missing') is not None", "error"], ["df.select('missing') !== undefined", true]]],
-  "A CSV header, and inferred types": [[["spark.read.csv(path, sep=';').first()[0]", "id"], ["(await session.read.csv(path, { sep: ';' }).first()).id", 1]]],
-  "A quote inside a quoted CSV field": [[["spark.read.csv(root + '/quotes.csv').first()[0]", 'say "hi"'], ["(await session.read.csv(root + '/quotes.csv', { header: false, escape: '\\\\' }).first()).column0", 'say "hi"']]],
-  "A value that does not fit its column": [[["spark.read.json(root + '/other.json', schema='k int')", [{ k: null }]], ["session.read.json(root + '/other.json', { schema: { k: 'int' } })", "error"]]],
-  "An append with other columns": [[["other.write.parquet(root + '/mixed') or names.write.mode('append').parquet(root + '/mixed')", null], ["other.write.parquet(root + '/mixed').then(() => names.write.parquet(root + '/mixed', { mode: 'append' }))", "error"]]],
-  "A 64-bit integer": [[["str(spark.sql('select 9007199254740993').first()[0])", "9007199254740993"], ["session.sql('select 9007199254740993')", "error"]]],
+  "A column without a name": [
+    [
+      ["spark.sql('select count(*)').columns", ["count(1)"]],
+      ["session.sparkSql('select count(*)').columns()", ["count_star()"]],
+    ],
+  ],
+  "`union`, `intersect`, `except`": [
+    [
+      ["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", 2],
+      ["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", 1],
+    ],
+  ],
+  "Two `explode` in one `select`": [
+    [
+      ["other.select(F.explode(F.array('a', 'a')), F.explode(F.array('a', 'a'))).count()", 4],
+      ["other.select((c) => ({ x: F.explode(F.array(c.a, c.a)), y: F.explode(F.array(c.a, c.a)) }))", "error"],
+    ],
+  ],
+  "A column on both sides of a join": [
+    [
+      ["df.join(other, 'k').columns.count('a')", 2],
+      ["df.join(other, 'k')", "error"],
+    ],
+  ],
+  "A string as a function's argument": [
+    [
+      ["other.select(F.upper('k')).first()[0]", "P"],
+      ["other.select(() => ({ k: F.upper('k') }))", "error"],
+    ],
+  ],
+  "Comparing with a null from the program, as in `eq(null)`": [
+    [
+      ["other.select(other.a == None).first()[0]", null],
+      ["other.where((c) => c.a.eq(null))", "error"],
+    ],
+  ],
+  "A null argument of a user-defined function": [
+    [
+      ["df.where(F.udf(lambda b: b is None, 'boolean')('b')).count()", 1],
+      ["df.where((c) => isNull(c.b)).count()", 0],
+    ],
+  ],
+  "A seeded `sample` or `randomSplit`": [
+    [
+      ["spark.range(0, 99, 1, 1).sample(0.5, 1).exceptAll(spark.range(0, 99, 1, 3).sample(0.5, 1)).isEmpty()", false],
+      ["session.range(99).sample(0.5, 1).exceptAll(session.range(99).repartition(3).sample(0.5, 1)).isEmpty()", true],
+    ],
+  ],
+  "Files of a DataFrame": [
+    [
+      [
+        "other.write.parquet(root + '/grows') or (lambda t: other.write.mode('append').parquet(root + '/grows') or t.count())(spark.read.parquet(root + '/grows'))",
+        1,
+      ],
+      [
+        "other.write.parquet(root + '/grows').then(async () => { const t = session.read.parquet(root + '/grows'); await t.count(); await other.write.parquet(root + '/grows', { mode: 'append' }); return t.count(); })",
+        2,
+      ],
+    ],
+  ],
+  "Subdirectories that are not named `key=value`": [
+    [
+      ["spark.read.csv(root + '/tree').count()", 1],
+      ["session.read.csv(root + '/tree', { header: false }).count()", 2],
+    ],
+  ],
+  "Values of `key=value` directories": [
+    [
+      ["spark.read.csv(root + '/parts').first().year", 2024],
+      ["(await vc.csvFile(root + '/parts', { header: false }).first()).year", "2024"],
+    ],
+  ],
+  "Mistakes in a query": [
+    [
+      ["df.select('missing') is not None", "error"],
+      ["df.select('missing') !== undefined", true],
+    ],
+  ],
+  "A CSV header, and inferred types": [
+    [
+      ["spark.read.csv(path, sep=';').first()[0]", "id"],
+      ["(await session.read.csv(path, { sep: ';' }).first()).id", 1],
+    ],
+  ],
+  "A quote inside a quoted CSV field": [
+    [
+      ["spark.read.csv(root + '/quotes.csv').first()[0]", 'say "hi"'],
+      ["(await session.read.csv(root + '/quotes.csv', { header: false, escape: '\\\\' }).first()).column0", 'say "hi"'],
+    ],
+  ],
+  "A value that does not fit its column": [
+    [
+      ["spark.read.json(root + '/other.json', schema='k int')", [{ k: null }]],
+      ["session.read.json(root + '/other.json', { schema: { k: 'int' } })", "error"],
+    ],
+  ],
+  "An append with other columns": [
+    [
+      ["other.write.parquet(root + '/mixed') or names.write.mode('append').parquet(root + '/mixed')", null],
+      [
+        "other.write.parquet(root + '/mixed').then(() => names.write.parquet(root + '/mixed', { mode: 'append' }))",
+        "error",
+      ],
+    ],
+  ],
+  "A 64-bit integer": [
+    [
+      ["str(spark.sql('select 9007199254740993').first()[0])", "9007199254740993"],
+      ["session.sql('select 9007199254740993')", "error"],
+    ],
+  ],
 };

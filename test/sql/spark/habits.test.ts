@@ -22,11 +22,17 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
 
   it("reads a template as it is written", async () => {
     expect(await session.sql`select '\s\\\`\${' as v`.first()).toEqual({ v: `\\s\\\\\`\${` });
-    expect(await one.select((c) => ({ v: F.expr`regexp_replace(${c.text}, '\s+', '-')` })).first()).toEqual({ v: "less-is" });
+    expect(await one.select((c) => ({ v: F.expr`regexp_replace(${c.text}, '\s+', '-')` })).first()).toEqual({
+      v: "less-is",
+    });
   });
 
   it("spreads the columns if their names are known, and refuses otherwise", async () => {
-    expect(await one.select(({ tags: _, ...c }) => ({ ...c, n: c.id.plus(1) })).first()).toEqual({ id: 7, text: "less  is", n: 8 });
+    expect(await one.select(({ tags: _, ...c }) => ({ ...c, n: c.id.plus(1) })).first()).toEqual({
+      id: 7,
+      text: "less  is",
+      n: 8,
+    });
     const rows = session.read.csv(file("spread.csv", "a\n1\n"));
     expect(() => rows.select((c) => ({ ...c, n: F.lit(1) }))).toThrow(/withColumns.*drop.*columns\(\)/);
     await rows.columns();
@@ -37,7 +43,11 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   });
 
   it("infers types that keep the values", async () => {
-    expect(await session.read.csv(file("flags.csv", "a,b,c\nF,NO,True\nT,yes,FALSE\n")).first()).toEqual({ a: "F", b: "NO", c: true });
+    expect(await session.read.csv(file("flags.csv", "a,b,c\nF,NO,True\nT,yes,FALSE\n")).first()).toEqual({
+      a: "F",
+      b: "NO",
+      c: true,
+    });
     const mixed = file("mixed.json", '{"a":"x","b":[{"c":1}],"d":"x"}\n{"a":1.5,"b":[{"c":"y"}],"d":{"e":1}}\n');
     expect(await session.read.json(mixed).collect()).toEqual([
       { a: "x", b: [{ c: "1" }], d: '"x"' },
@@ -50,10 +60,14 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   it("loses no first row of a CSV file without a header", async () => {
     const schema = { id: "integer", day: "date", note: "varchar" };
     file("sales/a.csv", "ID,Date,Text\n1,31/01/2024,x\n");
-    const read = (header?: boolean) => session.read.csv(pathOf("sales"), { schema, header, dateFormat: "%d/%m/%Y" }).count();
+    const read = (header?: boolean) =>
+      session.read.csv(pathOf("sales"), { schema, header, dateFormat: "%d/%m/%Y" }).count();
     expect(await read()).toBe(1);
     file("sales/b.csv", "2,29/02/2024,\n3,,z\n");
-    expect(await errorOf(read())).toMatchObject({ code: "INVALID_DATA", message: expect.stringMatching(/b\.csv.*header: false/) });
+    expect(await errorOf(read())).toMatchObject({
+      code: "INVALID_DATA",
+      message: expect.stringMatching(/b\.csv.*header: false/),
+    });
     expect(await read(true)).toBe(2);
   });
 
@@ -61,7 +75,10 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     const rows = [{ id: 7, year: 2024, price: -1.5, large: 1e15, nested: [10, 0.5] }];
     await session.createDataFrame(rows).write.json(pathOf("numbers.json"), { singleFile: true });
     expect(readFileSync(pathOf("numbers.json"), "utf8")).toBe(`${JSON.stringify(rows[0])}\n`);
-    await session.createDataFrame(rows).drop("nested").write.csv(pathOf("numbers.csv"), { singleFile: true, header: false });
+    await session
+      .createDataFrame(rows)
+      .drop("nested")
+      .write.csv(pathOf("numbers.csv"), { singleFile: true, header: false });
     expect(readFileSync(pathOf("numbers.csv"), "utf8")).toBe("7,2024,-1.5,1000000000000000\n");
     for (const format of ["parquet", "csv", "json"] as const) {
       await session.createDataFrame(rows).write[format](pathOf(`years-${format}`), { partitionBy: "year" });
@@ -102,13 +119,16 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
 
   it("casts constants like columns, twelve times over, and skips directories through a cast", async () => {
     for (const value of ["1.5::double", "1.5", "3", "true", "date '2024-01-31'", "'7'"]) {
-      const casts = (x: string) => `try_cast(${x} as int) a, cast(${x} as string) b, concat_ws('', ${x}) c, try_cast(${x} as double) d`;
+      const casts = (x: string) =>
+        `try_cast(${x} as int) a, cast(${x} as string) b, concat_ws('', ${x}) c, try_cast(${x} as double) d`;
       const constant = value.replace("::double", "D");
       const expected = await session.sparkSql(`select ${casts("x")} from (select ${constant} x)`).first();
       expect(await session.sparkSql(`select ${casts(constant)}`).first()).toEqual(expected);
     }
     const types = Array.from({ length: 12 }, (_, index) => (index % 2 === 0 ? "string" : "int"));
-    expect(await one.select((c) => ({ v: types.reduce<F.Column>((x, type) => x.cast(type), c.id) })).first()).toEqual({ v: 7 });
+    expect(await one.select((c) => ({ v: types.reduce<F.Column>((x, type) => x.cast(type), c.id) })).first()).toEqual({
+      v: 7,
+    });
     file("days/day=2023-12-31/a.csv", "n\n1\n");
     file("days/day=2024-01-01/a.csv", "n\n2\n");
     const days = session.read.csv(pathOf("days"), { schema: { n: "int", day: "varchar" } });
@@ -116,12 +136,18 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   });
 
   it("has one current time in all tasks", async () => {
-    const times = session.range(4).repartition(4).select(() => ({ now: F.currentTimestamp().cast("string") }));
+    const times = session
+      .range(4)
+      .repartition(4)
+      .select(() => ({ now: F.currentTimestamp().cast("string") }));
     expect(await times.distinct().count()).toBe(1);
   });
 
   it("keeps the values that a zod schema declares", async () => {
-    const rows = session.createDataFrame([{ id: 1n, ids: [2n] }], z.object({ id: z.bigint(), ids: z.array(z.bigint()) }));
+    const rows = session.createDataFrame(
+      [{ id: 1n, ids: [2n] }],
+      z.object({ id: z.bigint(), ids: z.array(z.bigint()) }),
+    );
     const nested = rows.select((c) => ({
       all: F.struct({ id: F.greatest(c.id, 0), item: c.ids.getItem(0), n: F.size(c.ids) }),
       list: F.sortArray(F.array(c.id, F.elementAt(c.ids, 1))),
@@ -132,7 +158,9 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   it("prints the schema, and knows whether there are rows", async () => {
     const log = vi.spyOn(console, "log").mockImplementation(() => undefined);
     await one.select((c) => ({ id: c.id, all: F.struct({ tags: c.tags }) })).printSchema();
-    expect(log.mock.calls).toEqual([["root\n |-- id: double\n |-- all: struct\n |    |-- tags: list\n |    |    |-- element: varchar"]]);
+    expect(log.mock.calls).toEqual([
+      ["root\n |-- id: double\n |-- all: struct\n |    |-- tags: list\n |    |    |-- element: varchar"],
+    ]);
     log.mockRestore();
     expect([await one.isEmpty(), await one.where((c) => c.id.lt(0)).isEmpty()]).toEqual([false, true]);
   });
@@ -145,14 +173,23 @@ it("rejects names as strings, two generators, and patterns that would mean somet
   expect(() => F.array("first", "last")).toThrow(INVALID);
   expect(() => F.concatWs(" ", "first", "last")).toThrow(INVALID);
   expect(() => rows.select((c) => ({ a: F.explode(c.tags), b: F.sparkExpr`explode(tags)` }))).toThrow(INVALID);
-  for (const pattern of ["YYYY-MM-dd", "%Y", "yyyy[-MM]", "yyyy'T", "dd dd"]) expect(() => F.toDate(text, pattern)).toThrow(INVALID);
+  for (const pattern of ["YYYY-MM-dd", "%Y", "yyyy[-MM]", "yyyy'T", "dd dd"])
+    expect(() => F.toDate(text, pattern)).toThrow(INVALID);
   expect(() => F.dateFormat(F.currentDate(), "yyyy Z")).toThrow(INVALID);
   for (const regex of [/a(?=b)/, /(?<!a)b/, /(a)\1/, "[a-z&&[^b]]"]) expect(() => F.split(text, regex)).toThrow(/udf/);
   expect(() => F.split(text, /a/y)).toThrow(INVALID);
 });
 
 it("has exact types", async () => {
-  type Source = { s: string; maybe: string | null; n: number; d: Date; xs: number[] | null; m: Map<string, boolean>; p: { u: number } | null };
+  type Source = {
+    s: string;
+    maybe: string | null;
+    n: number;
+    d: Date;
+    xs: number[] | null;
+    m: Map<string, boolean>;
+    p: { u: number } | null;
+  };
   const session = await F.SqlSession.create(vc);
   const source = session.table<Source>("source");
   const rowOf = <T>(_: F.DataFrame<T>) => undefined as T;
@@ -174,14 +211,30 @@ it("has exact types", async () => {
     power: F.pow(2, c.n),
   }));
   expectTypeOf(rowOf(selected)).toEqualTypeOf<{
-    joined: string; nullable: string | null; parts: string[] | null; item: string | null; value: boolean | null; day: Date; tried: Date | null;
-    days: number; all: { n: number; maybe: string | null }; list: (string | null)[]; set: string[]; size: number | null; outer: number | null;
-    largest: string; power: number;
+    joined: string;
+    nullable: string | null;
+    parts: string[] | null;
+    item: string | null;
+    value: boolean | null;
+    day: Date;
+    tried: Date | null;
+    days: number;
+    all: { n: number; maybe: string | null };
+    list: (string | null)[];
+    set: string[];
+    size: number | null;
+    outer: number | null;
+    largest: string;
+    power: number;
   }>();
   expectTypeOf(rowOf(source.select("s", "p").unnest("p"))).toEqualTypeOf<{ s: string; u: number | null }>();
   const united = source.select("s", "n").unionByName(source.select("s", "d"), { allowMissingColumns: true });
   expectTypeOf(rowOf(united)).toEqualTypeOf<{ s: string; n: number | null; d: Date | null }>();
-  F.udf((x) => expectTypeOf(x).toEqualTypeOf<string | null>(), { args: ["varchar"], returns: "boolean", passNulls: true });
+  F.udf((x) => expectTypeOf(x).toEqualTypeOf<string | null>(), {
+    args: ["varchar"],
+    returns: "boolean",
+    passNulls: true,
+  });
   const wrong = (c: F.Columns<Source>) => [
     // @ts-expect-error: not text
     F.trim(c.n),

@@ -19,7 +19,8 @@ describe("values", () => {
     const tagged = session.sparkSql`select ${identifier("id")}, tag from ${orders} lateral view explode(tags) t as tag
       where id in (${[1, 3]}) and tag rlike ${"^b"} and '\\' = "\\"`;
     expect(await tagged.collect()).toEqual([{ id: 1, tag: "b" }]);
-    const named = "select cast(total / :n as int) a, date_format(:day, :pattern) b, :N c from orders group by cast(total / :n as int) order by a";
+    const named =
+      "select cast(total / :n as int) a, date_format(:day, :pattern) b, :N c from orders group by cast(total / :n as int) order by a";
     expect(await session.sparkSql(named, { n: 10, N: "other", day: new Date(0), pattern: "yyyy" }).collect()).toEqual([
       { a: 1, b: "1970", c: "other" },
       { a: 4, b: "1970", c: "other" },
@@ -37,7 +38,10 @@ describe("values", () => {
     const calls = vc.longAccumulator();
     const text = udf((id) => (calls.add(1), `${id}`), { args: ["integer"], returns: "varchar" });
     session.udf.register("as_text", text);
-    expect(await session.sparkSql("select cast(as_text(id) as int) n from orders order by n").collect()).toEqual([{ n: 1 }, { n: 2 }]);
+    expect(await session.sparkSql("select cast(as_text(id) as int) n from orders order by n").collect()).toEqual([
+      { n: 1 },
+      { n: 2 },
+    ]);
     await orders.select((c) => ({ n: text(c.id).cast("int") })).collect();
     expect(calls.value).toBe(4);
   });
@@ -74,16 +78,55 @@ it.each([
 it("has the checks of session.sql, and does not join an instant as other text than Spark's", async () => {
   expect((await errorOf(session.sparkSql("select * from 'orders.csv'").collect())).code).toBe("SQL_UNSUPPORTED");
   expect((await errorOf(session.sparkSql("select 1; select 2").collect())).code).toBe("SQL_UNSUPPORTED");
-  expect((await errorOf(session.sparkSql("select 'at ' || current_timestamp()").collect())).message).toContain("use concat");
+  expect((await errorOf(session.sparkSql("select 'at ' || current_timestamp()").collect())).message).toContain(
+    "use concat",
+  );
 });
 
 describe("with random quotes, backslashes and comments", () => {
-  const PIECES = ["'", '"', "`", "\\", "--", "/*", "*/", "\n", "\r", "$$", "$1", ":a", "\0", "\x000\0", ";", " ", "e", "r", "é", "%", ")", "("];
+  const PIECES = [
+    "'",
+    '"',
+    "`",
+    "\\",
+    "--",
+    "/*",
+    "*/",
+    "\n",
+    "\r",
+    "$$",
+    "$1",
+    ":a",
+    "\0",
+    "\x000\0",
+    ";",
+    " ",
+    "e",
+    "r",
+    "é",
+    "%",
+    ")",
+    "(",
+  ];
   const hostile = fc.array(fc.constantFrom(...PIECES), { maxLength: 8 }).map((pieces) => pieces.join(""));
   const template = (parts: string[]) => Object.assign([...parts], { raw: parts });
 
   it("keeps every value out of the text, and every placeholder out of quotes", () => {
-    const words = [...PIECES.filter((piece) => !piece.includes("\0")), "select ", "cast(", " as int)", " like ", " rlike ", "||", ",", "-", "/", "*", "'a'", "split(s,"];
+    const words = [
+      ...PIECES.filter((piece) => !piece.includes("\0")),
+      "select ",
+      "cast(",
+      " as int)",
+      " like ",
+      " rlike ",
+      "||",
+      ",",
+      "-",
+      "/",
+      "*",
+      "'a'",
+      "split(s,",
+    ];
     const part = fc.array(fc.constantFrom(...words), { maxLength: 4 }).map((pieces) => pieces.join(""));
     let translated = 0;
     const property = fc.property(fc.array(part, { minLength: 2, maxLength: 3 }), hostile, (parts, value) => {
@@ -115,7 +158,10 @@ describe("with random quotes, backslashes and comments", () => {
         const note = comment.replace(/[\0*\r\n]/g, "");
         return `${index === 0 ? "array(" : ","} /* ${note} */ ${quote}${escaped}${quote} -- ${note} \n,`;
       });
-      const [values, expected] = [items.map(({ value }) => value), items.flatMap(({ literal, value }) => [literal, value])];
+      const [values, expected] = [
+        items.map(({ value }) => value),
+        items.flatMap(({ literal, value }) => [literal, value]),
+      ];
       const query = session.sparkSql(template([`select ${parts[0]}`, ...parts.slice(1), ") v"]), ...values);
       expect(await query.first()).toEqual({ v: expected });
       const column = session.range(1).select(() => ({ v: sparkExpr(template([...parts, ")"]), ...values) }));

@@ -97,7 +97,8 @@ export class SortOrder {
     this.#key = key;
     this.#direction = direction;
     this.#nulls = nulls;
-    this.render = (builder) => `${key(builder)} ${direction} NULLS ${nulls ?? (direction === "ASC" ? "FIRST" : "LAST")}`;
+    this.render = (builder) =>
+      `${key(builder)} ${direction} NULLS ${nulls ?? (direction === "ASC" ? "FIRST" : "LAST")}`;
   }
 
   /** Sorts in ascending order. */
@@ -477,7 +478,11 @@ export function compose<T>(
  *
  * @throws INVALID_ARGUMENT if no operand is a column: a string would be a constant, whereas users of Spark mean a name
  */
-export function sparkFunction<T>(name: SparkFunctionName, given: readonly unknown[], parts: ColumnParts = {}): Column<T> {
+export function sparkFunction<T>(
+  name: SparkFunctionName,
+  given: readonly unknown[],
+  parts: ColumnParts = {},
+): Column<T> {
   const { operands: range, sql, constant, finish, kind }: SparkFunction = SPARK_FUNCTIONS[name];
   const method = name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
   const operands = [...given];

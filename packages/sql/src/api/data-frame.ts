@@ -126,10 +126,7 @@ export class DataFrame<T = Row> {
    * @see Spark's `Dataset.withColumns`
    */
   withColumns<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Simplify<Omit<T, keyof S> & Selected<S>>> {
-    return this.#withColumns(
-      "withColumns",
-      ...this.#selection("withColumns", columns),
-    );
+    return this.#withColumns("withColumns", ...this.#selection("withColumns", columns));
   }
 
   /** Renames a column in place. */
@@ -727,11 +724,7 @@ export class DataFrame<T = Row> {
     return [columns, check];
   }
 
-  #withColumns<U>(
-    method: string,
-    columns: readonly (readonly [string, Column])[],
-    check: Check,
-  ): DataFrame<U> {
+  #withColumns<U>(method: string, columns: readonly (readonly [string, Column])[], check: Check): DataFrame<U> {
     const build: Build = async (input, builder) => {
       await check(input, builder);
       const items = new Map(

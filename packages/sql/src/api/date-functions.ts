@@ -3,11 +3,26 @@
 import { type Column, type Missing, type Numeric, type Result, sparkFunction, type TypeOf } from "./column.js";
 
 /** The units of `dateTrunc`. A week begins on Monday. */
-export type DateUnit = "year" | "yyyy" | "yy" | "quarter" | "month" | "mon" | "mm" | "week" | "day" | "dd" | "hour" | "minute" | "second" | "millisecond" | "microsecond";
+export type DateUnit =
+  | "year"
+  | "yyyy"
+  | "yy"
+  | "quarter"
+  | "month"
+  | "mon"
+  | "mm"
+  | "week"
+  | "day"
+  | "dd"
+  | "hour"
+  | "minute"
+  | "second"
+  | "millisecond"
+  | "microsecond";
 
 /**
  * Converts to a DATE. Without a pattern, text is in ISO 8601. Text that does not parse is `SQL_EXECUTION`; see `tryToDate`.
- * 
+ *
  * A pattern has the fields `yyyy yy MMMM MMM MM M dd d HH H hh h mm ss a E EEE EEEE`, runs of `S`, `Z` and `X`, and text in
  * single quotes. Any other letter throws `INVALID_ARGUMENT`. `yy` is 2000 to 2099, and a missing year is 1970.
  *
@@ -32,7 +47,10 @@ export function tryToDate(column: Column<string | Date | Missing>, pattern?: str
  *
  * @example toTimestamp(c.time, "dd/MMM/yyyy:HH:mm:ss Z")
  */
-export function toTimestamp<T extends string | number | bigint | Date | Missing>(column: Column<T>, pattern?: string): Result<Date, T> {
+export function toTimestamp<T extends string | number | bigint | Date | Missing>(
+  column: Column<T>,
+  pattern?: string,
+): Result<Date, T> {
   return sparkFunction("to_timestamp", [column, pattern]);
 }
 
@@ -41,7 +59,10 @@ export function toTimestamp<T extends string | number | bigint | Date | Missing>
  *
  * @example tryToTimestamp(c.time, "M/d/yyyy h:mm a")
  */
-export function tryToTimestamp(column: Column<string | number | bigint | Date | Missing>, pattern?: string): Column<Date | null> {
+export function tryToTimestamp(
+  column: Column<string | number | bigint | Date | Missing>,
+  pattern?: string,
+): Column<Date | null> {
   return sparkFunction("try_to_timestamp", [column, pattern]);
 }
 
@@ -51,7 +72,10 @@ export function tryToTimestamp(column: Column<string | number | bigint | Date | 
  *
  * @example unixTimestamp(c.end).minus(unixTimestamp(c.start))
  */
-export function unixTimestamp<T extends string | Date | Missing = Date>(column?: Column<T>, pattern?: string): Result<number, T> {
+export function unixTimestamp<T extends string | Date | Missing = Date>(
+  column?: Column<T>,
+  pattern?: string,
+): Result<number, T> {
   return sparkFunction("unix_timestamp", [column, pattern]);
 }
 
@@ -60,7 +84,10 @@ export function unixTimestamp<T extends string | Date | Missing = Date>(column?:
  *
  * @example fromUnixtime(c.millis.div(1000), "yyyy-MM-dd")
  */
-export function fromUnixtime<T extends number | bigint | Missing>(column: Column<T>, pattern?: string): Result<string, T> {
+export function fromUnixtime<T extends number | bigint | Missing>(
+  column: Column<T>,
+  pattern?: string,
+): Result<string, T> {
   return sparkFunction("from_unixtime", [column, pattern]);
 }
 
@@ -188,7 +215,10 @@ export function dateSub<T extends Date | Missing, O extends Numeric>(column: Col
  *
  * @example addMonths(c.day, -1)
  */
-export function addMonths<T extends Date | Missing, O extends Numeric>(column: Column<T>, months: O): Result<Date, T, O> {
+export function addMonths<T extends Date | Missing, O extends Numeric>(
+  column: Column<T>,
+  months: O,
+): Result<Date, T, O> {
   return sparkFunction("add_months", [column, months]);
 }
 
@@ -197,7 +227,10 @@ export function addMonths<T extends Date | Missing, O extends Numeric>(column: C
  *
  * @example dateDiff(c.shipped, c.ordered)
  */
-export function dateDiff<A extends Column<Date | Missing> | Date, B extends Column<Date | Missing> | Date>(end: A, start: B): Result<number, TypeOf<A>, B> {
+export function dateDiff<A extends Column<Date | Missing> | Date, B extends Column<Date | Missing> | Date>(
+  end: A,
+  start: B,
+): Result<number, TypeOf<A>, B> {
   return sparkFunction("datediff", [end, start]);
 }
 
@@ -206,7 +239,9 @@ export function dateDiff<A extends Column<Date | Missing> | Date, B extends Colu
  *
  * @example dateTrunc("month", c.time)
  */
-export function dateTrunc<T extends Date | Missing>(unit: DateUnit | Uppercase<DateUnit>, column: Column<T>): Result<Date, T> {
+export function dateTrunc<T extends Date | Missing>(
+  unit: DateUnit | Uppercase<DateUnit>,
+  column: Column<T>,
+): Result<Date, T> {
   return sparkFunction("date_trunc", [unit, column]);
 }
-

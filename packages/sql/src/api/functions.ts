@@ -87,7 +87,11 @@ export function sparkExpr<T = Row[string]>(strings: TemplateStringsArray, ...ope
   return fromTemplate(text.parts, text.values, text.generators > 0 ? "generator" : "expression");
 }
 
-function fromTemplate<T>(parts: readonly string[], operands: readonly unknown[], kind: ColumnKind = "expression"): Column<T> {
+function fromTemplate<T>(
+  parts: readonly string[],
+  operands: readonly unknown[],
+  kind: ColumnKind = "expression",
+): Column<T> {
   requireUnquotedValues(parts, "expr");
   requireInertNames(parts, operands, "expr");
   const checked = (value: string | null) => new Column((builder) => builder.checkedParameter(value));
@@ -116,7 +120,10 @@ export function count(column?: Column<unknown>): Column<number> {
  * @example countDistinct(c.country, c.city)
  */
 export function countDistinct(...columns: [Column<unknown>, ...Column<unknown>[]]): Column<number> {
-  return sparkFunction("count_distinct", columns.map((column) => requireColumn(column, "countDistinct")));
+  return sparkFunction(
+    "count_distinct",
+    columns.map((column) => requireColumn(column, "countDistinct")),
+  );
 }
 
 /** Returns the sum, or null if there are no values. A sum of integers has 128 bits, and is saved as a BIGINT. */
@@ -172,9 +179,15 @@ export function collectSet<T>(column: Column<T>): Column<NonNullable<T>[]> {
  *
  * @example first(c.price, { ignoreNulls: true }).over(Window.partitionBy(c.product).orderBy(c.day))
  */
-export function first<T>(column: Column<T>, options: { readonly ignoreNulls?: boolean | undefined } = {}): Column<T | null> {
+export function first<T>(
+  column: Column<T>,
+  options: { readonly ignoreNulls?: boolean | undefined } = {},
+): Column<T | null> {
   checkOptions(options, "first", ["ignoreNulls"]);
-  return ofValues("first", [requireColumn(column, "first"), flag(options.ignoreNulls ?? false, "first", "ignoreNulls")]);
+  return ofValues("first", [
+    requireColumn(column, "first"),
+    flag(options.ignoreNulls ?? false, "first", "ignoreNulls"),
+  ]);
 }
 
 /** `null` if all operands can be null. */
@@ -183,13 +196,12 @@ export type NullInAll<Operands> = Operands extends readonly [infer First, ...inf
   : null;
 
 /** The type of a function that returns one of its operands, and null only if all of them are null. */
-export type OneOf<T, Rest> = (NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>) | (NullIn<T> & NullInAll<Rest>);
+export type OneOf<T, Rest> =
+  | (NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>)
+  | (NullIn<T> & NullInAll<Rest>);
 
 /** Returns the first operand that is not null. */
-export function coalesce<T, Rest extends Comparable<T>[]>(
-  first: Column<T>,
-  ...rest: Rest
-): Column<OneOf<T, Rest>> {
+export function coalesce<T, Rest extends Comparable<T>[]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
   return ofValues("coalesce", [first, ...rest], required);
 }
 
@@ -198,7 +210,10 @@ export function coalesce<T, Rest extends Comparable<T>[]>(
  *
  * @example greatest(c.price, c.cost, 0)
  */
-export function greatest<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
+export function greatest<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
+  first: Column<T>,
+  ...rest: Rest
+): Column<OneOf<T, Rest>> {
   return ofValues("greatest", [first, ...rest], required);
 }
 
@@ -207,7 +222,10 @@ export function greatest<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(fi
  *
  * @example least(c.price, c.cost, 0)
  */
-export function least<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
+export function least<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
+  first: Column<T>,
+  ...rest: Rest
+): Column<OneOf<T, Rest>> {
   return ofValues("least", [first, ...rest], required);
 }
 

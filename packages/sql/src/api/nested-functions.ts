@@ -6,7 +6,20 @@ import { quoteName } from "../base/sql-text.js";
 import { structOf } from "../spark/function-table.js";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
-import { Column, type Comparable, compose, type Declared, type ItemOf, type KeyOf, type Missing, type NullIn, type Result, requireColumn, sparkFunction, type TypeOf } from "./column.js";
+import {
+  Column,
+  type Comparable,
+  compose,
+  type Declared,
+  type ItemOf,
+  type KeyOf,
+  type Missing,
+  type NullIn,
+  type Result,
+  requireColumn,
+  sparkFunction,
+  type TypeOf,
+} from "./column.js";
 import type { Selected, Selection } from "./data-frame.js";
 import { flag, listOf, ofValues } from "./functions.js";
 
@@ -27,7 +40,9 @@ export function struct<S extends Selection>(fields: S): Column<Selected<S>> {
     if (!types.some(Boolean)) return undefined;
     return { kind: "struct", fields: names.map((name, index) => ({ name, type: types[index] ?? UNKNOWN_TYPE })) };
   };
-  return compose(columns, (...sql) => structOf(sql.map((value, index) => [quoteName(names[index] as string), value])), { declared });
+  return compose(columns, (...sql) => structOf(sql.map((value, index) => [quoteName(names[index] as string), value])), {
+    declared,
+  });
 }
 
 /**
@@ -35,7 +50,10 @@ export function struct<S extends Selection>(fields: S): Column<Selected<S>> {
  *
  * @example array(c.home, c.work)
  */
-export function array<First, Rest extends Comparable<TypeOf<First>>[]>(first: First, ...rest: Rest): Column<(TypeOf<First> | NullIn<TypeOf<Rest[number]>>)[]> {
+export function array<First, Rest extends Comparable<TypeOf<First>>[]>(
+  first: First,
+  ...rest: Rest
+): Column<(TypeOf<First> | NullIn<TypeOf<Rest[number]>>)[]> {
   return ofValues("array", [first, ...rest], listOf);
 }
 
@@ -76,7 +94,9 @@ export function elementAt<T extends readonly unknown[] | ReadonlyMap<unknown, un
  *
  * @example size(c.tags)
  */
-export function size<T extends readonly unknown[] | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown> | Missing>(column: Column<T>): Result<number, T> {
+export function size<T extends readonly unknown[] | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown> | Missing>(
+  column: Column<T>,
+): Result<number, T> {
   return sparkFunction("size", [column]);
 }
 
@@ -85,7 +105,10 @@ export function size<T extends readonly unknown[] | ReadonlySet<unknown> | Reado
  *
  * @example arrayContains(c.tags, "sale")
  */
-export function arrayContains<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(column: Column<T>, value: O): Result<boolean, T | ItemOf<NonNullable<T>>, O> {
+export function arrayContains<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(
+  column: Column<T>,
+  value: O,
+): Result<boolean, T | ItemOf<NonNullable<T>>, O> {
   return sparkFunction("array_contains", [requireColumn(column, "arrayContains"), value], { kind: "condition" });
 }
 
@@ -106,4 +129,3 @@ export function arrayDistinct<T extends readonly unknown[] | Missing>(column: Co
 export function sortArray<T extends readonly unknown[] | Missing>(column: Column<T>, ascending = true): Column<T> {
   return ofValues("sort_array", [requireColumn(column, "sortArray"), flag(ascending, "sortArray", "ascending")]);
 }
-

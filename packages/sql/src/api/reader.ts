@@ -16,9 +16,9 @@ import { icebergTable } from "../sources/iceberg-table.js";
 import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
-import { lineToRow } from "../task/text-file.js";
 import type { Action, GivenSchema, Table } from "../sources/table.js";
 import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
+import { lineToRow } from "../task/text-file.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
@@ -274,7 +274,12 @@ export class DataFrameReader {
     return this.#frame(method, [location], schema, inSql);
   }
 
-  #fromRdd<T>(method: string, paths: readonly (string | URL)[], schema: GivenSchema | undefined, create: () => RDD<unknown>): DataFrame<T> {
+  #fromRdd<T>(
+    method: string,
+    paths: readonly (string | URL)[],
+    schema: GivenSchema | undefined,
+    create: () => RDD<unknown>,
+  ): DataFrame<T> {
     const site = new CallSite(method);
     // An RDD keeps its snapshot. Each action needs a new one, which both sides of a self-join share.
     const actionToRows = new WeakMap<Action, RDD<object>>();
@@ -285,7 +290,12 @@ export class DataFrameReader {
     });
   }
 
-  #frame<T>(method: string, paths: readonly (string | URL)[], schema: GivenSchema | undefined, table: (action: Action) => Promise<Table>): DataFrame<T> {
+  #frame<T>(
+    method: string,
+    paths: readonly (string | URL)[],
+    schema: GivenSchema | undefined,
+    table: (action: Action) => Promise<Table>,
+  ): DataFrame<T> {
     return new DataFrame(this.#session, {
       site: new CallSite(method),
       names: namesInSchema(schema),
@@ -317,7 +327,8 @@ export class DataFrameReader {
 
 function pathList(paths: Paths, method: string): (string | URL)[] {
   const list = [paths].flat();
-  if (list.length > 0 && list.every((path) => path instanceof URL || (typeof path === "string" && path !== ""))) return list;
+  if (list.length > 0 && list.every((path) => path instanceof URL || (typeof path === "string" && path !== "")))
+    return list;
   throw invalidArgument(method, "a path or an array of paths", paths);
 }
 

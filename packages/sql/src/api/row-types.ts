@@ -19,7 +19,19 @@ type NumberType =
   | `${"" | "u"}${"tinyint" | "smallint" | "integer" | "bigint" | "hugeint"}`
   | `${"" | "u"}int${"" | 1 | 2 | 4 | 8 | 16 | 32 | 64 | 128}`
   | `${"decimal" | "numeric" | "dec" | "float"}${"" | `(${string})` | ` (${string})`}`
-  | ("byte" | "short" | "long" | "signed" | "bignum" | "varint" | "real" | "float4" | "float8" | "double" | "double precision");
+  | (
+      | "byte"
+      | "short"
+      | "long"
+      | "signed"
+      | "bignum"
+      | "varint"
+      | "real"
+      | "float4"
+      | "float8"
+      | "double"
+      | "double precision"
+    );
 
 type ScalarOf<Name extends string> = Name extends NumberType
   ? number

@@ -128,7 +128,10 @@ export class SqlSession {
   sql(source: string | TemplateStringsArray, ...values: unknown[]): DataFrame<unknown> {
     if (typeof source === "string" && values.slice(1).some((value) => value !== undefined))
       throw invalidArgument("sql", "the text and one object of named parameters", values);
-    const query = typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(templateParts(source, "sql", "a string or a template literal"), values);
+    const query =
+      typeof source === "string"
+        ? fromText(source, values[0])
+        : this.#fromTemplate(templateParts(source, "sql", "a string or a template literal"), values);
     return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
   }
 

@@ -1,7 +1,16 @@
 /** Spark's functions of text. Positions and lengths count code points. */
 
 import { regexText } from "../spark/regex.js";
-import { type Column, type Missing, type NullIn, type Operand, type Result, sparkFunction, type Textual, type TypeOf } from "./column.js";
+import {
+  type Column,
+  type Missing,
+  type NullIn,
+  type Operand,
+  type Result,
+  sparkFunction,
+  type Textual,
+  type TypeOf,
+} from "./column.js";
 
 /** A value that can be joined as text. */
 export type Scalar = string | number | bigint | boolean | Date;
@@ -39,7 +48,11 @@ export function length<T extends string | readonly unknown[] | Missing>(column: 
  *
  * @example substring(c.zip, 1, 2)
  */
-export function substring<T extends string | Missing>(column: Column<T>, start: Operand<number>, size?: Operand<number>): Result<string, T> {
+export function substring<T extends string | Missing>(
+  column: Column<T>,
+  start: Operand<number>,
+  size?: Operand<number>,
+): Result<string, T> {
   return sparkFunction("substring", [column, start, size]);
 }
 
@@ -48,7 +61,9 @@ export function substring<T extends string | Missing>(column: Column<T>, start: 
  *
  * @example concat(c.first, " ", c.last)
  */
-export function concat<Operands extends (Column<Scalar | Missing> | Scalar | null)[]>(...operands: Operands): Column<string | NullIn<TypeOf<Operands[number]>>> {
+export function concat<Operands extends (Column<Scalar | Missing> | Scalar | null)[]>(
+  ...operands: Operands
+): Column<string | NullIn<TypeOf<Operands[number]>>> {
   return sparkFunction("concat", operands);
 }
 
@@ -57,7 +72,10 @@ export function concat<Operands extends (Column<Scalar | Missing> | Scalar | nul
  *
  * @example concatWs(", ", c.city, c.country)
  */
-export function concatWs(separator: string, ...operands: (Column<Scalar | readonly (Scalar | Missing)[] | Missing> | Scalar | null)[]): Column<string> {
+export function concatWs(
+  separator: string,
+  ...operands: (Column<Scalar | readonly (Scalar | Missing)[] | Missing> | Scalar | null)[]
+): Column<string> {
   return sparkFunction("concat_ws", [separator, ...operands]);
 }
 
@@ -75,7 +93,11 @@ export function trim<T extends string | Missing>(column: Column<T>): Result<stri
  *
  * @example lpad(c.zip, 5, "0")
  */
-export function lpad<T extends string | number | bigint | Missing>(column: Column<T>, size: Operand<number>, pad: Operand<string>): Result<string, T> {
+export function lpad<T extends string | number | bigint | Missing>(
+  column: Column<T>,
+  size: Operand<number>,
+  pad: Operand<string>,
+): Result<string, T> {
   return sparkFunction("lpad", [column, size, pad]);
 }
 
@@ -104,7 +126,11 @@ export function split<T extends string | Missing>(column: Column<T>, regex: stri
  *
  * @example regexpReplace(c.name, /(\w+), (\w+)/, "$2 $1")
  */
-export function regexpReplace<T extends string | Missing, O extends Textual>(column: Column<T>, regex: string | RegExp, replacement: O): Result<string, T, O> {
+export function regexpReplace<T extends string | Missing, O extends Textual>(
+  column: Column<T>,
+  regex: string | RegExp,
+  replacement: O,
+): Result<string, T, O> {
   return sparkFunction("regexp_replace", [column, regexText(regex), replacement]);
 }
 
@@ -114,7 +140,10 @@ export function regexpReplace<T extends string | Missing, O extends Textual>(col
  *
  * @example regexpExtract(c.title, /\((\d{4})\)/, 1)
  */
-export function regexpExtract<T extends string | Missing>(column: Column<T>, regex: string | RegExp, group: number): Result<string, T> {
+export function regexpExtract<T extends string | Missing>(
+  column: Column<T>,
+  regex: string | RegExp,
+  group: number,
+): Result<string, T> {
   return sparkFunction("regexp_extract", [column, regexText(regex), group]);
 }
-

@@ -130,11 +130,18 @@ export async function unnest(input: Resolved, name: string, builder: QueryBuilde
   const position = positionOf(name, input);
   const { type } = (await builder.describe(input.sql))[position] as Field;
   if (type.id !== "STRUCT")
-    throw new VolleyError("SQL_ANALYSIS", `unnest takes a struct, but "${name}" is a ${type.sql}. For a list, use explode`);
+    throw new VolleyError(
+      "SQL_ANALYSIS",
+      `unnest takes a struct, but "${name}" is a ${type.sql}. For a list, use explode`,
+    );
   const items = itemsOf(input).flatMap((item, index): Item[] => {
     if (index !== position) return [item];
     const [, struct, declared] = item;
-    return type.children.map((field) => [field.name, `struct_extract(${struct}, ${quoteString(field.name)})`, declaredField(declared, field.name)]);
+    return type.children.map((field) => [
+      field.name,
+      `struct_extract(${struct}, ${quoteString(field.name)})`,
+      declaredField(declared, field.name),
+    ]);
   });
   return selectFrom(items, `(${input.sql})`, "Rename or drop the other column first");
 }

@@ -35,7 +35,9 @@ const definitions = new WeakMap<object, FunctionDefinition>();
  * orders.withColumn("gross", (c) => withTax(c.total));
  */
 export function udf<const Args extends readonly string[], Returns extends string, PassNulls extends boolean = false>(
-  f: (...values: NoInfer<{ -readonly [K in keyof Args]: ValueOf<Args[K]> | (true extends PassNulls ? null : never) }>) => NoInfer<UdfResult<Returns>>,
+  f: (
+    ...values: NoInfer<{ -readonly [K in keyof Args]: ValueOf<Args[K]> | (true extends PassNulls ? null : never) }>
+  ) => NoInfer<UdfResult<Returns>>,
   types: { readonly args: Args; readonly returns: Returns; readonly passNulls?: PassNulls | undefined },
 ): Udf<Args, Returns> {
   if (typeof f !== "function") throw invalidArgument("udf", "a function", f);

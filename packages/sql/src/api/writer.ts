@@ -94,7 +94,12 @@ export class DataFrameWriter<T> {
       throw invalidArgument(name, "options without the character NUL", { sep, nullValue });
     const action = { site: new CallSite(name), signal };
     await this.#session.run(this.#node, action, (query) =>
-      (format === "parquet" ? query.withBigintSums() : query).save({ ...settings, format }, directory, mode, singleFile),
+      (format === "parquet" ? query.withBigintSums() : query).save(
+        { ...settings, format },
+        directory,
+        mode,
+        singleFile,
+      ),
     );
   }
 }

@@ -90,7 +90,11 @@ export class BoundQuery {
       return `${saved.type.sql === column.type.sql ? name : exactCast(name, column, saved, problem)} AS ${quoteName(column.name)}`;
     });
     const names = columns.map((_, index) => `c${index}`);
-    return new BoundQuery(this.#builder, `SELECT ${items.join(", ")} FROM (${this.#sql}) AS sums(${names.join(", ")})`, columns);
+    return new BoundQuery(
+      this.#builder,
+      `SELECT ${items.join(", ")} FROM (${this.#sql}) AS sums(${names.join(", ")})`,
+      columns,
+    );
   }
 
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */

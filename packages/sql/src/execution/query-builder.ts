@@ -206,7 +206,9 @@ export class QueryBuilder {
 
   /** Whether a query neither reads nor names a 128-bit integer, so that it has one only as a sum of smaller integers. */
   hasOnlySums(query: string): boolean {
-    const columns = [...this.#tables.values()].flatMap((table) => table.columns.filter((column) => !column.hasOnlySums));
+    const columns = [...this.#tables.values()].flatMap((table) =>
+      table.columns.filter((column) => !column.hasOnlySums),
+    );
     const types = [...columns, ...this.#parameters.values()].map(({ type }) => type.sql);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
     // DuckDB prints the name of a type in quotes.

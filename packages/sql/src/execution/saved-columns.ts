@@ -64,7 +64,10 @@ export function savedColumns(
     const { name, type } = columns[index]!;
     const key = file === undefined ? undefined : keys.find((each) => isSameName(each.name, name));
     const isFloatKey = isFloat(type) && partitionBy.some((each) => isSameName(each, name));
-    const saved = format === "parquet" && !isFloatKey ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})` : asText(index);
+    const saved =
+      format === "parquet" && !isFloatKey
+        ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})`
+        : asText(index);
     // Another type of the same family would give the same value a second directory.
     const keyType = key?.type && KEY_TYPES[key.type];
     const value = keyType?.respelled.test(type.id)

@@ -53,7 +53,9 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
     const paths = fileList(samples.map(({ path }) => path));
     const table = (extra = "") => `read_json(${paths}, ${options}, hive_partitioning = false${extra})`;
     // DuckDB takes an object with over 200 fields of one type for a map, which a record cannot be.
-    const guessed = await inspector.columnsOf(table()).catch(() => inspector.columnsOf(table(", map_inference_threshold = -1")));
+    const guessed = await inspector
+      .columnsOf(table())
+      .catch(() => inspector.columnsOf(table(", map_inference_threshold = -1")));
     const sampleOf = (columns: readonly Field[]) => {
       const types = columns.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
       return firstRows(table(`, columns = {${types.join(", ")}}, ignore_errors = true`));

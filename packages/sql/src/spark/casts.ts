@@ -27,7 +27,10 @@ const isNumber = (x: string) => `typeof(${x}) SIMILAR TO '[A-Z]*INT|U?INTEGER|FL
 
 /** Returns a cast to a type that the user wrote. Spark's `timestamp` is an instant, which DuckDB calls TIMESTAMPTZ. */
 export function sparkCast(value: string, written: string, onError: OnError): string {
-  const name = written.toLowerCase().replace(/\s+not\s+null\s*$/, "").trim();
+  const name = written
+    .toLowerCase()
+    .replace(/\s+not\s+null\s*$/, "")
+    .trim();
   const type = Object.hasOwn(TYPE_NAMES, name) ? (TYPE_NAMES[name] as string) : name;
   const cast = (sql: string, to = type) => `${onError === "null" ? "TRY_" : ""}${castTo(sql, to)}`;
   if (/^timestamp(tz|_ltz)?$/.test(name)) return asInstant(value, onError);

@@ -107,5 +107,9 @@ export function parsingSteps(pattern: string): [regex: string, rewrite: string, 
   if (isPlain && has("y")) return [regex, "", printingFormat(pattern)];
   if (!has("y")) captured.push({ value: "1970", format: "%Y" });
   if (has("h") && !has("a")) captured.push({ value: "AM", format: "%p" });
-  return [regex, captured.map(({ value }) => `|${value}`).join(""), captured.map(({ format }) => `|${format}`).join("")];
+  return [
+    regex,
+    captured.map(({ value }) => `|${value}`).join(""),
+    captured.map(({ format }) => `|${format}`).join(""),
+  ];
 }

@@ -42,13 +42,24 @@ export interface SparkFunction {
 const MANY = Number.POSITIVE_INFINITY;
 const DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
 const UNITS = "year quarter month week day hour minute second millisecond microsecond".split(" ");
-const UNIT_ALIASES: Readonly<Record<string, string>> = { yyyy: "year", yy: "year", mon: "month", mm: "month", dd: "day" };
+const UNIT_ALIASES: Readonly<Record<string, string>> = {
+  yyyy: "year",
+  yy: "year",
+  mon: "month",
+  mm: "month",
+  dd: "day",
+};
 
 const REGEX = { index: 1, convert: (regex: string) => [toRe2(regex)] };
 const PRINTING = { index: 1, convert: (pattern: string) => [printingFormat(pattern)] };
 const PARSING = { index: 1, convert: parsingSteps };
 
-function entry(least: number, most: number, sql: SparkFunction["sql"], more: Partial<SparkFunction> = {}): SparkFunction {
+function entry(
+  least: number,
+  most: number,
+  sql: SparkFunction["sql"],
+  more: Partial<SparkFunction> = {},
+): SparkFunction {
   return { operands: [least, most], sql, ...more };
 }
 
@@ -72,7 +83,8 @@ function isTrue(flag: string): boolean {
 
 /** DuckDB would round a BIGINT to a DOUBLE first. */
 function rounding(name: string): SparkFunction {
-  const write = (x: string) => `CASE WHEN typeof(${x}) = 'BIGINT' THEN CAST(${x} AS BIGINT) ELSE CAST(${name}(${x}) AS BIGINT) END`;
+  const write = (x: string) =>
+    `CASE WHEN typeof(${x}) = 'BIGINT' THEN CAST(${x} AS BIGINT) ELSE CAST(${name}(${x}) AS BIGINT) END`;
   return entry(1, 1, (x) => choose(x, write));
 }
 
@@ -143,7 +155,8 @@ function concatWs(separator: string, ...values: string[]): string {
 function split(value: string, regex: string, plain: string): string {
   return choose(
     value,
-    (text) => `CASE WHEN ${plain} = '' THEN string_split_regex(${text}, ${regex}) ELSE string_split(${text}, ${plain}) END`,
+    (text) =>
+      `CASE WHEN ${plain} = '' THEN string_split_regex(${text}, ${regex}) ELSE string_split(${text}, ${plain}) END`,
   );
 }
 
@@ -169,10 +182,7 @@ export function structOf(fields: readonly (readonly [name: string, value: string
 
 /** Returns `value[key]` for a number: the element of a list, counted from 0, or the value of a map. */
 export function itemAt(value: string, key: string): string {
-  return choose(
-    value,
-    (x) => `(${x})[CASE WHEN NOT ${isList(x)} THEN ${key} WHEN ${key} >= 0 THEN ${key} + 1 END]`,
-  );
+  return choose(value, (x) => `(${x})[CASE WHEN NOT ${isList(x)} THEN ${key} WHEN ${key} >= 0 THEN ${key} + 1 END]`);
 }
 
 /** The functions by Spark's SQL name. The name of a typed function is the same in camel case. */
@@ -245,7 +255,15 @@ export const SPARK_FUNCTIONS = {
   floor: rounding("floor"),
   isnan: entry(1, 1, (x) => `coalesce(isnan(${x}), FALSE)`),
   ln: entry(1, 1, (x) => `ln(${positive(x)})`),
-  log: entry(1, 2, (...values) => `(${values.map((x) => `ln(${positive(x)})`).reverse().join(" / ")})`),
+  log: entry(
+    1,
+    2,
+    (...values) =>
+      `(${values
+        .map((x) => `ln(${positive(x)})`)
+        .reverse()
+        .join(" / ")})`,
+  ),
   log10: entry(1, 1, (x) => `log10(${positive(x)})`),
   pow: native("pow", 2),
   power: native("pow", 2),
@@ -271,9 +289,14 @@ export const SPARK_FUNCTIONS = {
   ),
   element_at: entry(2, 2, (x, key) => `(${x})[${key}]`),
   explode: native("unnest", 1, 1, { kind: "generator" }),
-  explode_outer: entry(1, 1, (list) => `unnest(${once([list], (x) => `CASE WHEN len(${x}) > 0 THEN ${x} ELSE [NULL] END`)})`, {
-    kind: "generator",
-  }),
+  explode_outer: entry(
+    1,
+    1,
+    (list) => `unnest(${once([list], (x) => `CASE WHEN len(${x}) > 0 THEN ${x} ELSE [NULL] END`)})`,
+    {
+      kind: "generator",
+    },
+  ),
   size: entry(1, 1, (x) => integer(`cardinality(${x})`)),
   sort_array: entry(1, 2, (list, isAscending = "true") =>
     isTrue(isAscending) ? `list_sort(${list}, 'ASC', 'NULLS FIRST')` : `list_sort(${list}, 'DESC', 'NULLS LAST')`,

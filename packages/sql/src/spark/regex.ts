@@ -38,7 +38,10 @@ export function regexText(regex: unknown): unknown {
   if (!(regex instanceof RegExp)) return regex;
   const flags = regex.flags.replace(/[gu]/g, "");
   if (/[^ims]/.test(flags))
-    throw new VolleyError("INVALID_ARGUMENT", `the regular expression ${regex} may only have the flags g, i, m, s and u`);
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `the regular expression ${regex} may only have the flags g, i, m, s and u`,
+    );
   return flags === "" ? regex.source : `(?${flags})${regex.source}`;
 }
 

@@ -29,18 +29,32 @@ const TOKEN = new RegExp(
 );
 const ESCAPE = /\\(?:u([\da-fA-F]{4})|U([\da-fA-F]{8})|([01][0-7]{2})|([\s\S]))|''|""/g;
 /** The backslash stays before `%` and `_`, for LIKE. Before any other character it is dropped. */
-const ESCAPED: Readonly<Record<string, string>> = { 0: "\0", b: "\b", n: "\n", r: "\r", t: "\t", Z: "\x1a", "%": "\\%", _: "\\_" };
+const ESCAPED: Readonly<Record<string, string>> = {
+  0: "\0",
+  b: "\b",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  Z: "\x1a",
+  "%": "\\%",
+  _: "\\_",
+};
 
 /** `parts` is the text around the interpolated values. Throws SQL_PARSE, or INVALID_ARGUMENT for a value inside quotes. */
 export function tokenize(parts: readonly string[]): Token[] {
   if (parts.some((part) => part.includes(VALUE_MARK))) throw syntaxError("a NUL character; use a parameter");
-  const source = parts.map((part, index) => (index === 0 ? part : `${VALUE_MARK}${index - 1}${VALUE_MARK}${part}`)).join("");
+  const source = parts
+    .map((part, index) => (index === 0 ? part : `${VALUE_MARK}${index - 1}${VALUE_MARK}${part}`))
+    .join("");
   const root: Token = { kind: "(", text: "", children: [] };
   const open = [root];
   for (let position = 0; position < source.length; ) {
     TOKEN.lastIndex = position;
     const match = TOKEN.exec(source) as RegExpExecArray;
-    const [kind, text] = Object.entries(match.groups ?? {}).find(([, found]) => found !== undefined) as [string, string];
+    const [kind, text] = Object.entries(match.groups ?? {}).find(([, found]) => found !== undefined) as [
+      string,
+      string,
+    ];
     position = text === "/*" ? endOfComment(source, position) : TOKEN.lastIndex;
     if (kind === "space" || text === "/*") continue;
     const parent = open.at(-1) as Token;
@@ -73,13 +87,15 @@ function decode(kind: string, text: string): Pick<Token, "kind" | "text"> {
   if (kind === "name") return { kind, text: text.slice(1, -1).replaceAll("``", "`") };
   if (kind !== "string") return { kind: kind as Token["kind"], text };
   const quote = text.charAt(0);
-  const decoded = text.slice(1, -1).replace(ESCAPE, (all, short?: string, long?: string, octal?: string, other?: string) => {
-    const hex = short ?? long;
-    if (hex !== undefined) return String.fromCodePoint(Number.parseInt(hex, 16));
-    if (octal !== undefined) return String.fromCodePoint(Number.parseInt(octal, 8));
-    if (other !== undefined) return ESCAPED[other] ?? other;
-    return all.startsWith(quote) ? quote : all;
-  });
+  const decoded = text
+    .slice(1, -1)
+    .replace(ESCAPE, (all, short?: string, long?: string, octal?: string, other?: string) => {
+      const hex = short ?? long;
+      if (hex !== undefined) return String.fromCodePoint(Number.parseInt(hex, 16));
+      if (octal !== undefined) return String.fromCodePoint(Number.parseInt(octal, 8));
+      if (other !== undefined) return ESCAPED[other] ?? other;
+      return all.startsWith(quote) ? quote : all;
+    });
   return { kind, text: decoded };
 }
 

@@ -47,9 +47,19 @@ const KEYWORDS = words(`select from where and or not in on using as by having wh
   all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
 const SYMBOLS = words(", . ; + - * % = == <> != < <= > >= ||");
 /** DuckDB would divide a FLOAT in single precision. */
-const REPLACED_SYMBOLS: Readonly<Record<string, string>> = { "/": "* 1e0 /", "<=>": "IS NOT DISTINCT FROM", "!": "NOT" };
+const REPLACED_SYMBOLS: Readonly<Record<string, string>> = {
+  "/": "* 1e0 /",
+  "<=>": "IS NOT DISTINCT FROM",
+  "!": "NOT",
+};
 const ENDS_ORDER = words("limit offset rows range union intersect except window ;");
-const NUMBER_SUFFIXES: Readonly<Record<string, string>> = { y: "TINYINT", s: "SMALLINT", l: "BIGINT", f: "FLOAT", d: "DOUBLE" };
+const NUMBER_SUFFIXES: Readonly<Record<string, string>> = {
+  y: "TINYINT",
+  s: "SMALLINT",
+  l: "BIGINT",
+  f: "FLOAT",
+  d: "DOUBLE",
+};
 const CAST_TYPE =
   /^(boolean|byte|tinyint|short|smallint|int|integer|long|bigint|float|real|double|string|binary|date|timestamp(_[ln]tz)?|(dec|decimal|numeric)(\(\d+(,\d+)?\))?|varchar\(\d+\))$/;
 
@@ -119,10 +129,16 @@ class Translator {
     if (token.kind !== "word" || previous?.keyword === ".") return this.#operand(rest, previous);
     if (is(next, "by") && !is(token, "group", "order", "partition")) throw unsupported(`${word.toUpperCase()} BY`);
     if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
-    if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to"))) throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
+    if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to")))
+      throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
     if (word === "lateral" && is(next, "view")) return this.#lateralView(rest);
     if (word === "left" && is(next, "semi", "anti")) return { sql: rest.splice(0, 2)[1]?.text ?? "", keyword: word };
-    if (is(token, "rlike", "regexp") && previous !== undefined && /^(not)?$/.test(previous.keyword ?? "") && next?.kind !== "(")
+    if (
+      is(token, "rlike", "regexp") &&
+      previous !== undefined &&
+      /^(not)?$/.test(previous.keyword ?? "") &&
+      next?.kind !== "("
+    )
       return this.#regexMatch(rest, previous);
     if (!KEYWORDS.has(word) || (word === "rlike" && next?.kind === "(")) return this.#operand(rest, previous);
     if (word === "regexp") throw unsupported("the function regexp");
@@ -156,8 +172,10 @@ class Translator {
     if (token.kind === "number") return { sql: numberLiteral(token.text) };
     if (next?.kind === "(") {
       const isNames = next.children.every((child) => child.kind === "word" || child.kind === "name" || is(child, ","));
-      const followsTable = previous?.keyword === "as" || (previous?.keyword === undefined && previous?.sql.endsWith(")"));
-      const startsCommonTable = is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with");
+      const followsTable =
+        previous?.keyword === "as" || (previous?.keyword === undefined && previous?.sql.endsWith(")"));
+      const startsCommonTable =
+        is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with");
       if (!isNames || !(followsTable || startsCommonTable)) return this.#call(token, rest);
       rest.shift();
       this.#seen.add("column list");
@@ -252,8 +270,10 @@ class Translator {
     if (isDistinct && name !== "count" && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
     if (entry.kind === "generator" && ++this.#generators > 1) throw unsupported("a second generator in one SELECT");
     const clauses = [isDistinct && name !== "count" ? call.replace("(", "(DISTINCT ") : call];
-    if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls")) throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
-    if (is(rest[0], "filter") && rest[1]?.kind === "(") clauses.push("FILTER", this.#sequence(rest.splice(0, 2).slice(1)));
+    if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls"))
+      throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
+    if (is(rest[0], "filter") && rest[1]?.kind === "(")
+      clauses.push("FILTER", this.#sequence(rest.splice(0, 2).slice(1)));
     if (is(rest[0], "over")) clauses.push("OVER", this.#sequence(rest.splice(0, 2).slice(1)));
     const sql = entry.finish?.(clauses.join(" ")) ?? clauses.join(" ");
     if (entry.kind === "generator") return { sql, columnName: "col" };
@@ -293,7 +313,8 @@ class Translator {
   #lateralView(rest: Token[]): Term {
     const isOuter = is(rest[2], "outer");
     const [generator, list] = rest.splice(0, isOuter ? 5 : 4).slice(-2);
-    if (!is(generator, "explode", "explode_outer") || list?.kind !== "(") throw unsupported(`LATERAL VIEW ${generator?.text}`);
+    if (!is(generator, "explode", "explode_outer") || list?.kind !== "(")
+      throw unsupported(`LATERAL VIEW ${generator?.text}`);
     const name = isOuter || is(generator, "explode_outer") ? "explode_outer" : "explode";
     const { call } = this.#function(name, splitAtCommas(list.children));
     const takeName = () => {

@@ -22,7 +22,8 @@ export async function requireHeader(
   connection: KernelConnection,
 ): Promise<void> {
   const names = columns.map(({ name }) => normalize(name));
-  if (fields.some((field) => names.includes(normalize(field))) || columns.every(({ type }) => type.id === "VARCHAR")) return;
+  if (fields.some((field) => names.includes(normalize(field))) || columns.every(({ type }) => type.id === "VARCHAR"))
+    return;
   const tests = columns.map(({ type }, index) => {
     const [field = "", format] = [fields[index], formats[type.id]];
     if (field === "" || field === nullValue) return "TRUE";
