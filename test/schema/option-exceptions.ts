@@ -25,6 +25,12 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   },
   {
     direction: "read",
+    options: ["inferSchema"],
+    notIn: ["RDDs", "streams"],
+    why: "Without a schema, their fields are always text.",
+  },
+  {
+    direction: "read",
     options: ["mergeSchema"],
     notIn: ["RDDs", "streams"],
     why: "Use a schema with optional fields.",

@@ -26,7 +26,7 @@ const countries = session.createDataFrame([
 const ids = async (frame: f.DataFrame<{ id: number }>) => (await frame.collect()).map(({ id }) => id);
 
 describe("transformations", () => {
-  it("filters, groups and sorts, with nulls last in both directions", async () => {
+  it("filters, groups and sorts", async () => {
     const revenue = orders
       .where((c) => c.id.ne(2))
       .groupBy("country")
@@ -66,7 +66,11 @@ describe("transformations", () => {
   });
 
   it("joins by name, with the key first and once", async () => {
-    const full = await orders.select("id", "country").join(countries, "country", "full").orderBy("id").collect();
+    const full = await orders
+      .select("id", "country")
+      .join(countries, "country", "full")
+      .orderBy((c) => c.id.nullsLast())
+      .collect();
     expect(full.map((row) => Object.values(row))).toEqual([
       ["FR", 1, "France"],
       ["DE", 2, null],
@@ -110,7 +114,7 @@ describe("transformations", () => {
       .select((c) => ({
         arithmetic: c.n.plus(1).minus(0.75).div(2).mod(2),
         rounded: f.round(f.abs(c.n), 1),
-        text: f.concat(f.upper(f.substring(c.s, 2, 3)), "-", f.length(c.s), null),
+        text: f.concat(f.upper(f.substring(c.s, 2, 3)), "-", f.length(c.s)),
         tests: c.s.like("H%").and(c.n.between(-8, 0)).and(c.s.isin("a", "b").not()).or(false),
         size: f.when(c.n.gt(0), "positive").when(c.n.lt(0), "negative").otherwise("zero"),
         fallback: f.coalesce(f.when(c.n.eqNullSafe(null), 1), 2),
@@ -206,7 +210,7 @@ describe("values", () => {
   it("converts each SQL type to JavaScript", async () => {
     const row =
       await sql`select 5::hugeint a, 0.1::decimal(38, 20) b, date '1960-01-02' c, timestamp '1969-12-31 23:59:59.9995' d,
-      '\\xFF'::blob e, [1, null]::bigint[2] f, {x: interval 1 day} g, map {'k': 1.5} h, time '01:02:03' i, 'nan'::double j, 1 "__proto__"`.first();
+      '\xFF'::blob e, [1, null]::bigint[2] f, {x: interval 1 day} g, map {'k': 1.5} h, time '01:02:03' i, 'nan'::double j, 1 "__proto__"`.first();
     expect(Object.values(row)).toEqual([
       5,
       0.1,
@@ -388,7 +392,7 @@ describe("errors", () => {
     ["SQL_UNSUPPORTED", "query", () => sql`from query('select 1')`.collect()],
     [
       "SQL_EXECUTION",
-      "'FR'",
+      '"FR"',
       () =>
         orders
           .where((c) => c.id.eq(1))

@@ -57,9 +57,9 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
   it("pivots with listed and with found values", async () => {
     const pivoted = staff.groupBy("boss").pivot("city").count();
     expect(await pivoted.orderBy("boss").collect()).toEqual([
+      { boss: null, Lyon: 1, Oslo: null, null: 1 },
       { boss: 1, Lyon: null, Oslo: 1, null: 1 },
       { boss: 3, Lyon: 1, Oslo: null, null: null },
-      { boss: null, Lyon: 1, Oslo: null, null: 1 },
     ]);
     const listed = staff
       .groupBy()
@@ -74,7 +74,11 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
 
   it("groups by every subset of the keys in a cube", async () => {
     const known = staff.where((c) => c.id.isin(2, 5));
-    const rows = await known.cube("boss", "city").count().orderBy("boss", "city").collect();
+    const rows = await known
+      .cube("boss", "city")
+      .count()
+      .orderBy((c) => [c.boss.nullsLast(), c.city.nullsLast()])
+      .collect();
     expect(rows.map(Object.values)).toEqual([
       [1, "Oslo", 1],
       [1, null, 1],
@@ -92,7 +96,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
       { city: "varchar" },
     );
     const rows = await staff.select("city").intersectAll(others).orderBy("city").collect();
-    expect(rows.map(({ city }) => city)).toEqual(["Lyon", null, null]);
+    expect(rows.map(({ city }) => city)).toEqual([null, null, "Lyon"]);
   });
 
   it("ranks ties with and without gaps, and sorts nulls first", async () => {
@@ -105,7 +109,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
       .orderBy("id")
       .collect();
     expect(rows.map((row) => row.rank)).toEqual([1, 3, 3, 1, 5]);
-    expect(rows.map((row) => row.dense)).toEqual([3, 1, 1, 3, 2]);
+    expect(rows.map((row) => row.dense)).toEqual([1, 2, 2, 1, 3]);
   });
 
   it("computes the minimum and the sample standard deviation of the rows with a null", async () => {

@@ -206,7 +206,7 @@ it("reads the elements of a JSON array that is longer than the sample and than a
 
 it("writes strict JSON with bytes in base64, at any depth, and reads it back", async () => {
   const path = join(directory, "strict");
-  const frame = session.sql`select {r: ['nan'::double, '-inf', 1.5, null], b: '\\xFF'::blob} as s, map {'k': 'inf'::float} as m`;
+  const frame = session.sql`select {r: ['nan'::double, '-inf', 1.5, null], b: '\xFF'::blob} as s, map {'k': 'inf'::float} as m`;
   await frame.write.json(path);
   const [part = ""] = readdirSync(path).filter((name) => name.startsWith("part-"));
   const written = { s: { r: ["NaN", "-Infinity", 1.5, null], b: "/w==" }, m: { k: "Infinity" } };

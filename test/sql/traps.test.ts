@@ -35,7 +35,7 @@ describe("a value inside quotes", () => {
     () => session.sql`from visits where city like '%${term}%'`,
     () => session.sql`select "${term}" from visits`,
     () => session.sql`select $$${term}$$`,
-    () => session.sql`select e'it\\'s ${term}'`,
+    () => session.sql`select e'it\'s ${term}'`,
     () => session.sql`select '${visits}'`,
     () => session.sql("from visits where city like '%$term%'", { term }),
     () => visits.where((c) => expr<boolean>`${c.city} like '%${term}%'`),

@@ -23,7 +23,7 @@ it("has a case for every entry of the table of functions, and for every typed fu
   const source = readFileSync(new URL("expressions.ts", import.meta.url), "utf8");
   const names = new Set(Object.keys(SPARK_FUNCTIONS).map((name) => name.replaceAll("_", "")));
   const typed = Object.keys(F).filter((name) => names.has(name.toLowerCase()));
-  expect(typed.filter((name) => !new RegExp(`F\\.${name}\\b|"${name}"`).test(source))).toEqual([]);
+  expect(typed.filter((name) => !new RegExp(`F\\.${name}\\b`).test(source))).toEqual([]);
 });
 
 describe("the guide for users of Spark", async () => {

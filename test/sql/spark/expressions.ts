@@ -195,9 +195,17 @@ export const SCALARS: Expression[] = [
   ],
 
   ...each(["x", "m", "i"], (column) =>
-    each(["abs", "ceil", "floor", "log", "log10", "round"] as const, (name) => [
-      [`${name}(${column})`, (c) => F[name](c[column])],
-    ]),
+    each(
+      Object.entries({
+        abs: F.abs,
+        ceil: F.ceil,
+        floor: F.floor,
+        log: (x: F.Column<number>) => F.log(x),
+        log10: F.log10,
+        round: F.round,
+      }),
+      ([name, typed]) => [[`${name}(${column})`, (c) => typed(c[column])]],
+    ),
   ),
   ["floor(big + 9007199254740993) % 10"],
   ["round(m, 1)", (c) => F.round(c.m, 1)],
@@ -267,8 +275,17 @@ export const SCALARS: Expression[] = [
 
 /** These have one value for each `k`. */
 export const AGGREGATES: Expression[] = [
-  ...each(["avg", "count", "max", "min", "median", "stddev", "sum"] as const, (name) =>
-    each(["i", "x"], (column) => [[`${name}(${column})`, (c) => F[name](c[column])]]),
+  ...each(
+    Object.entries<Typed>({
+      avg: F.avg,
+      count: F.count,
+      max: F.max,
+      min: F.min,
+      median: F.median,
+      stddev: F.stddev,
+      sum: F.sum,
+    }),
+    ([name, typed]) => each(["i", "x"], (column) => [[`${name}(${column})`, (c) => typed(c[column])]]),
   ),
   ["median(m)", (c) => F.median(c.m)],
   ["count(*)", () => F.count()],

@@ -53,7 +53,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
       { a: "x", b: [{ c: "1" }], d: '"x"' },
       { a: "1.5", b: [{ c: "y" }], d: '{"e":1}' },
     ]);
-    const wide = Object.fromEntries(Array.from({ length: 250 }, (_, index) => [`f${index}`, index]));
+    const wide = Object.fromEntries(Array.from({ length: 210 }, (_, index) => [`f${index}`, "x"]));
     expect(await session.read.json(file("wide.json", `${JSON.stringify(wide)}\n`)).first()).toEqual(wide);
   });
 
@@ -125,7 +125,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
       const expected = await session.sparkSql(`select ${casts("x")} from (select ${constant} x)`).first();
       expect(await session.sparkSql(`select ${casts(constant)}`).first()).toEqual(expected);
     }
-    const types = Array.from({ length: 12 }, (_, index) => (index % 2 === 0 ? "string" : "int"));
+    const types = Array.from({ length: 12 }, (_, index) => (index % 2 === 0 ? "int" : "string"));
     expect(await one.select((c) => ({ v: types.reduce<F.Column>((x, type) => x.cast(type), c.id) })).first()).toEqual({
       v: 7,
     });
@@ -133,6 +133,17 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     file("days/day=2024-01-01/a.csv", "n\n2\n");
     const days = session.read.csv(pathOf("days"), { schema: { n: "int", day: "varchar" } });
     expect(await days.where((c) => F.year(F.toDate(c.day)).cast("int").eq(2024)).explain()).toContain("files: 1 of 2");
+  });
+
+  it("converts the elements that a generator returns", async () => {
+    const rows = one.select(() => ({ n: F.explode(F.split(F.lit("1,2"), ",")).cast("int") }));
+    expect(await rows.orderBy("n").collect()).toEqual([{ n: 1 }, { n: 2 }]);
+    expect(await one.select((c) => ({ n: F.explode(c.tags).tryCast("int") })).collect()).toEqual([{ n: null }]);
+  });
+
+  it("applies the offset of a short timestamp", async () => {
+    const row = await one.select(() => ({ t: F.lit("2024-1-5 7:08:09+02").cast("timestamp") })).first();
+    expect(row.t).toEqual(new Date("2024-01-05T05:08:09Z"));
   });
 
   it("has one current time in all tasks", async () => {

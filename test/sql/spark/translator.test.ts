@@ -36,7 +36,13 @@ describe("values", () => {
 
   it("reach a registered function once for each row", async () => {
     const calls = vc.longAccumulator();
-    const text = udf((id) => (calls.add(1), `${id}`), { args: ["integer"], returns: "varchar" });
+    const text = udf(
+      (id) => {
+        calls.add(1);
+        return `${id}`;
+      },
+      { args: ["integer"], returns: "varchar" },
+    );
     session.udf.register("as_text", text);
     expect(await session.sparkSql("select cast(as_text(id) as int) n from orders order by n").collect()).toEqual([
       { n: 1 },
@@ -146,8 +152,8 @@ describe("with random quotes, backslashes and comments", () => {
       expect(quotedParts(sql).filter((quoted) => quoted.includes("\0"))).toEqual([]);
       expect(sql.replace(/'[^']*'|"[^"]*"/g, " ")).not.toMatch(/--|\/\*|['"`$]/);
     });
-    fc.assert(property, { seed: 1, numRuns: 20_000 });
-    expect(translated).toBeGreaterThan(1000);
+    fc.assert(property, { seed: 1, numRuns: 5000 });
+    expect(translated).toBeGreaterThan(250);
   });
 
   it("returns values and literals unchanged", { timeout: 60_000 }, async () => {

@@ -58,8 +58,10 @@ export interface JsonOptions extends TextOptions {
 
 /** The dialect of CSV files. */
 export interface CsvOptions extends TextOptions {
-  /** Whether each file starts with the names of the columns. The default is true. If that is not stated and a schema is, a
-   * first line that looks like a row is `INVALID_DATA`. */
+  /**
+   * Whether each file starts with the names of the columns. The default is true, but with a schema and without this option,
+   * a first line that looks like a row is `INVALID_DATA`.
+   */
   readonly header?: boolean | undefined;
   /** With false, every column of the files is text. The default is true, unless there is a schema. */
   readonly inferSchema?: boolean | undefined;

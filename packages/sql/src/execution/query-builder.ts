@@ -211,7 +211,6 @@ export class QueryBuilder {
     );
     const types = [...columns, ...this.#parameters.values()].map(({ type }) => type.sql);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
-    // DuckDB prints the name of a type in quotes.
     return ![this.withShared(query), ...types, ...named].some((text) => /\bu?(hugeint|int128)\b/i.test(text));
   }
 

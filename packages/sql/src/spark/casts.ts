@@ -53,7 +53,7 @@ export function sparkCast(value: string, written: string, onError: OnError): str
     // Java's floating-point numbers may end in a letter for their type.
     const suffix = type.includes("(") ? "" : "[dDfF]?";
     const parse = (text: string) =>
-      String.raw`coalesce(CASE WHEN NOT contains(${text}, '_') THEN TRY_${castTo(text, type)} END,
+      `coalesce(CASE WHEN NOT contains(${text}, '_') THEN TRY_${castTo(text, type)} END,
         TRY_${castTo(String.raw`regexp_extract(${text}, '^\s*([\d.eE+-]+)${suffix}\s*$', 1)`, type)})`;
     return choose(
       value,
@@ -142,7 +142,7 @@ export function asLocalTime(value: string): string {
 }
 
 function parseInstant(text: string): string {
-  const hasZone = String.raw`strlen(${text}) > 19 AND regexp_matches(${text}, ':\d\d(\.\d*)?\s*[^\d\s:.]')`;
+  const hasZone = String.raw`${text} NOT LIKE '____-__-__ __:__:__' AND regexp_matches(${text}, ':\d\d(\.\d*)?\s*[^\d\s:.]')`;
   // DuckDB would also take 01-02-03 for a day of the year 1.
   return `CASE WHEN ltrim(${text}, ' ') NOT LIKE '____-%' THEN NULL WHEN ${hasZone} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
     ELSE ${instantAt(`TRY_CAST(${text} AS TIMESTAMP)`)} END`;

@@ -80,7 +80,7 @@ class Translator {
   readonly #bound: { name: string; value: unknown }[] = [];
   /** The number of generators in the current SELECT. */
   #generators = 0;
-  /** Whether the text has VALUES without names for its columns, and whether it uses Spark's default names. */
+  /** What tells whether the text refers to a column of VALUES by its default name. */
   readonly #seen = new Set<"values" | "column list" | "default name">();
 
   constructor(text: SparkText) {

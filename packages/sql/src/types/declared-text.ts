@@ -17,7 +17,9 @@ export function declaredText(sql: string, { name, type, declared }: Field, isJso
     if (scalar.id === "BLOB") return `to_base64(${value})`;
     // JavaScript's numbers are DOUBLEs, so an id of 7 would otherwise be written as 7.0.
     const number = `regexp_replace(CAST(${value} AS VARCHAR), '[.]0$', '')`;
-    if (!isJson) return isFloat(scalar) ? number : value;
+    if (!isJson && isFloat(scalar))
+      return `CASE WHEN ${value} = trunc(${value}) THEN ${number} ELSE CAST(${value} AS VARCHAR) END`;
+    if (!isJson) return value;
     if (isFloat(scalar)) {
       const word = `CASE WHEN isnan(${value}) THEN '"NaN"' WHEN ${value} > 0 THEN '"Infinity"' ELSE '"-Infinity"' END`;
       return `CASE WHEN NOT isfinite(${value}) THEN CAST(${word} AS JSON) WHEN ${value} = trunc(${value}) THEN CAST(${number} AS JSON) ELSE to_json(${value}) END`;
