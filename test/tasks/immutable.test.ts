@@ -193,8 +193,8 @@ describe("rows that are graphs", () => {
     const customer = { orders: [] as object[] };
     customer.orders = Array.from({ length: 5000 }, (_, amount) => ({ amount, customer }));
     let chain: object = { end: true };
-    for (let level = 0; level < 6; level++) chain = { next: Array(20).fill(chain) };
-    const square = Array(6000).fill(Array(6000).fill(0));
+    for (let level = 0; level < 6; level++) chain = { next: [...Array(20).fill(chain)] };
+    const square = [...Array(6000).fill([...Array(6000).fill(0)])];
 
     for (const row of [treeOf(), withParents(treeOf()), customer, chain, square]) {
       const cached = vc
