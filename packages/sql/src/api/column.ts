@@ -61,10 +61,10 @@ export type Textual = Column<string | Missing> | string | null;
 /** The keys of a map, the fields of a struct, or the indexes of a list. */
 export type KeyOf<T> = unknown extends T
   ? string | number
-  : T extends readonly unknown[] | ReadonlySet<unknown>
-    ? number
-    : T extends ReadonlyMap<infer K, unknown>
-      ? K
+  : T extends ReadonlyMap<infer K, unknown>
+    ? K
+    : T extends readonly unknown[] | ReadonlySet<unknown>
+      ? number
       : T extends Date | Uint8Array | string | number | bigint | boolean
         ? never
         : keyof T & string;

@@ -168,7 +168,7 @@ export class DataFrame<T = Row> {
    *
    * @example people.unnest("address").select("name", "city")
    */
-  unnest<K extends ColumnName<T>>(name: K): DataFrame<Unnested<T, K>> {
+  unnest<U, K extends ColumnName<U>>(this: DataFrame<U>, name: K): DataFrame<Unnested<U, K>> {
     requireNames([name], "unnest");
     return this.#derive("unnest", (input, builder) => sql.unnest(input, name, builder), null);
   }
@@ -435,7 +435,11 @@ export class DataFrame<T = Row> {
    * @example january.unionByName(february, { allowMissingColumns: true })
    * @see Spark's `Dataset.unionByName`
    */
-  unionByName<R>(other: DataFrame<R>, options: { readonly allowMissingColumns: true }): DataFrame<UnitedByName<T, R>>;
+  unionByName<L, R>(
+    this: DataFrame<L>,
+    other: DataFrame<R>,
+    options: { readonly allowMissingColumns: true },
+  ): DataFrame<UnitedByName<L, R>>;
   /** The same as `union`: both sides must have the same columns. */
   unionByName<R extends SameColumns<T, R>>(
     other: DataFrame<R>,
