@@ -127,7 +127,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     }
     const types = Array.from({ length: 12 }, (_, index) => (index % 2 === 0 ? "int" : "string"));
     expect(await one.select((c) => ({ v: types.reduce<F.Column>((x, type) => x.cast(type), c.id) })).first()).toEqual({
-      v: 7,
+      v: "7",
     });
     file("days/day=2023-12-31/a.csv", "n\n1\n");
     file("days/day=2024-01-01/a.csv", "n\n2\n");
