@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { OPTIONS } from "@volley/driver/config/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/lib/errors.js";
-import * as sql from "volley/sql";
+import * as sql from "../packages/sql/src/index.ts";
 import { z } from "zod";
 import { SPARK_FUNCTIONS } from "../packages/sql/src/spark/function-table.ts";
 import { OPTION_EXCEPTIONS } from "../test/schema/option-exceptions.ts";

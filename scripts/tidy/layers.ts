@@ -13,7 +13,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow".split(
     " ",
   ),
-  sql: "base types logical planner task analysis sources execution api".split(" "),
+  sql: "base types logical planner task analysis spark sources execution api".split(" "),
 };
 
 /** Checks that imports between the directories of a package, including type imports, run in one direction. */

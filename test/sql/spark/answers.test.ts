@@ -18,8 +18,8 @@ describe("as one query, with daylight saving time", () => compareWithSpark(vc, "
 
 it("has a case for every entry of the table of functions, and for every typed function of one", () => {
   const cases = [...SCALARS, ...AGGREGATES, ...QUERIES];
-  const texts = cases.map(([text]) => text.replace(/count\(distinct /, "count_distinct(")).join(" ");
-  expect(Object.keys(SPARK_FUNCTIONS).filter((name) => !new RegExp(`\\b${name}\\(`).test(texts))).toEqual([]);
+  const strings = cases.map(([text]) => text.replace(/count\(distinct /, "count_distinct(")).join(" ");
+  expect(Object.keys(SPARK_FUNCTIONS).filter((name) => !new RegExp(`\\b${name}\\(`).test(strings))).toEqual([]);
   const source = readFileSync(new URL("expressions.ts", import.meta.url), "utf8");
   const names = new Set(Object.keys(SPARK_FUNCTIONS).map((name) => name.replaceAll("_", "")));
   const typed = Object.keys(F).filter((name) => names.has(name.toLowerCase()));

@@ -102,7 +102,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   });
 
   it("names the try form and the user's line when a value does not parse", async () => {
-    const texts = session.createDataFrame([{ s: "1.5" }]);
+    const strings = session.createDataFrame([{ s: "1.5" }]);
     const cases: [(c: { s: F.Column<string> }) => F.Column, string][] = [
       [(c) => c.s.cast("int"), "tryCast"],
       [(c) => c.s.cast("timestamp"), "tryCast"],
@@ -111,7 +111,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
       [(c) => F.unixTimestamp(c.s), "tryToTimestamp"],
     ];
     for (const [column, instead] of cases) {
-      const error = await errorOf(texts.withColumn("v", column).collect());
+      const error = await errorOf(strings.withColumn("v", column).collect());
       expect(error).toMatchObject({ code: "SQL_EXECUTION", message: expect.stringMatching(`"1.5" .*use ${instead}`) });
       expect(error.message).toContain("habits.test.ts");
     }

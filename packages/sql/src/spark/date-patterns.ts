@@ -83,7 +83,7 @@ export function parsingSteps(pattern: string): [regex: string, rewrite: string, 
     captured.push({ value: `${prefix}\\${captured.length + 1}`, format });
     return `(${text})`;
   };
-  const texts = parts.map((part) => {
+  const strings = parts.map((part) => {
     if ("text" in part) return part.text.replace(/[\\^$.|?*+()[\]{}]/g, "\\$&");
     const { field } = part;
     if (field.startsWith("S")) {
@@ -97,7 +97,7 @@ export function parsingSteps(pattern: string): [regex: string, rewrite: string, 
     if (field.startsWith("E") || (field === "a" && !has("h"))) return text;
     return field === "yy" ? capture(text, "%Y", "20") : capture(text, format);
   });
-  const regex = `(?i)^${texts.join("")}$`;
+  const regex = `(?i)^${strings.join("")}$`;
 
   // In "Hmm", `strptime` would give the hour two digits even if the text has only three.
   const isPlain = parts.every((part, index) => {

@@ -114,8 +114,8 @@ function syntaxError(problem: string): VolleyError {
 }
 
 /** Whether a token is one of these keywords or symbols, which are in lower case. */
-export function is(token: Token | undefined, ...texts: string[]): boolean {
-  return (token?.kind === "word" || token?.kind === "symbol") && texts.includes(token.text.toLowerCase());
+export function is(token: Token | undefined, ...strings: string[]): boolean {
+  return (token?.kind === "word" || token?.kind === "symbol") && strings.includes(token.text.toLowerCase());
 }
 
 export function splitAtCommas(tokens: readonly Token[]): Token[][] {

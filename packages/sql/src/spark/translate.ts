@@ -414,11 +414,11 @@ function columnIn(tokens: readonly Token[]): string | undefined {
 
 /** Returns tokens as people read them, for names and errors. */
 function sourceOf(tokens: readonly Token[]): string {
-  const texts = tokens.map(({ kind, text, children }) => {
+  const strings = tokens.map(({ kind, text, children }) => {
     if (kind === "(" || kind === "[") return `${kind}${sourceOf(children)}${kind === "(" ? ")" : "]"}`;
     return kind === "value" ? "?" : text;
   });
-  return texts.join(" ").replace(/ (?=[,.([])|(?<=\.) /g, "");
+  return strings.join(" ").replace(/ (?=[,.([])|(?<=\.) /g, "");
 }
 
 function withoutNul(name: string): string {
