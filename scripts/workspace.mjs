@@ -15,8 +15,8 @@ export const LIBRARIES = readdirSync(join(ROOT, "packages"))
   .filter((name) => readJson(`packages/${name}/package.json`).volleyLibrary === true)
   .sort();
 
-/** The libraries that users can import. `formats` serves only the core and the other libraries. */
-export const PUBLIC_LIBRARIES = LIBRARIES.filter((name) => name !== "formats");
+/** The libraries that users can import. `formats` and `schema` serve only the core and the other libraries. */
+export const PUBLIC_LIBRARIES = LIBRARIES.filter((name) => name !== "formats" && name !== "schema");
 
 /** The source entry point of each library, by its name. */
 export const LIBRARY_ENTRIES = Object.fromEntries(LIBRARIES.map((name) => [name, `packages/${name}/src/index.ts`]));

@@ -8,7 +8,7 @@ import { parseSync } from "vite";
 import { LIBRARY_ENTRIES, ROOT } from "../workspace.mjs";
 
 /** The exports of these are building blocks for other libraries, which call many of them for each row. */
-const UNCHECKED = ["extend", "formats"];
+const UNCHECKED = ["extend", "formats", "schema"];
 
 let fileToExports;
 

@@ -48,8 +48,10 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** Libraries import `volley` and `volley/extend`. This lists the other libraries that some of them may import. */
 const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = {
   "packages/cluster": ["volley/consensus"],
-  "packages/sql": ["volley/formats"],
-  "packages/streaming": ["volley/formats", "volley/sql"],
+  "packages/formats": ["volley/schema"],
+  "packages/postgres": ["volley/schema"],
+  "packages/sql": ["volley/formats", "volley/schema"],
+  "packages/streaming": ["volley/formats", "volley/schema", "volley/sql"],
 };
 
 export interface Manifest {

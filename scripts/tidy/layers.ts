@@ -7,7 +7,7 @@ import type { SourceFile } from "./source-file.ts";
  * Files directly in `src` are entry points, which may import from every directory.
  */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
-  engine: "lib schema wire columnar kernels closure lineage runtime analysis compiler operators plan rdd".split(" "),
+  engine: "lib wire columnar kernels closure lineage runtime analysis compiler operators plan rdd".split(" "),
   driver: "config core observe capture errors net ui runtime job cluster context".split(" "),
   executor: "core shared io blocks net shuffle calls slot pool".split(" "),
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow".split(

@@ -67,18 +67,6 @@ export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } 
 /** @internal */
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
 /** @internal */
-export type { ZodSchema } from "@volley/engine/schema/from-zod.js";
-/** @internal */
-export type { InferenceOptions } from "@volley/engine/schema/infer.js";
-/** @internal */
-export type { FieldChecks } from "@volley/engine/schema/simple-checks.js";
-/** @internal */
-export type { Destination } from "@volley/engine/schema/storable.js";
-/** @internal */
-export type { StoredType } from "@volley/engine/schema/stored-type.js";
-/** @internal */
-export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "@volley/engine/schema/type.js";
-/** @internal */
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 /** @internal */
 export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
@@ -107,74 +95,40 @@ export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
 export { releaseRdd, retainRdd } from "./retain.js";
 /** @internal */
-export { commonType, declareRowType, rowTypeOf } from "./row-types.js";
+export { nodeOf } from "./services-of.js";
 /** @internal */
 export type { ShuffleSlice } from "./shuffle-blocks.js";
 /** @internal */
 export {
   addTaskMetrics,
-  bytesOf,
   CsvQuotes,
   canonicalEncoding,
   checkedPayload,
-  childPath,
-  combineTypes,
   compiledSchema,
-  completeType,
-  containsKind,
-  converterTo,
-  decimalColumnType,
-  decimalText,
   deferTermination,
-  describeIssue,
-  describeKind,
+  describeRecord,
   describeValueAt,
   discardAccumulatorUpdates,
-  entriesOf,
   estimateSize,
-  fieldOf,
-  fieldSchema,
   formatRow,
-  formatScalar,
   INT32_MAX,
-  isNumeric,
-  isRecord,
+  isDate,
   isRemote,
-  isTemporal,
-  isUnicode,
-  isValidDate,
-  isZodSchema,
   joinPath,
-  kindOf,
   nullValueHint,
-  onlyStatesTypes,
   parseDuration,
   parseIsoDate,
-  parseJson,
   pathOfFileUrl,
-  reorderedKeys,
   replaceThread,
-  requireStorable,
   requireText,
   retryOutages,
   separatorHint,
   showValue,
-  simpleChecks,
   singleByteDecoder,
-  TypeInference,
-  textParser,
-  tickOf,
-  ticksOfTime,
-  timeReader,
-  toJsonText,
   typeOfKey,
-  typeOfPart,
-  typeOfSchema,
-  typeOfStored,
-  UNKNOWN_TYPE,
-  unscaledDecimal,
   warnOnce,
   withArgumentCheck,
   withChecksum,
+  withExactIntegers,
   withRetries,
 } from "./task/api.js";

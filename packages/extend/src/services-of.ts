@@ -1,5 +1,8 @@
 import { showValue } from "@volley/engine/lib/show-value.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
+import type { RDD } from "@volley/engine/rdd/rdd.js";
+import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 import type { ContextOfRdds, RddServices } from "@volley/engine/rdd/rdd-context.js";
 
 /** Returns the services behind a VolleyContext, which its published type does not show. */
@@ -8,4 +11,9 @@ export function servicesOf(context: ContextOfRdds, method: string): RddServices 
   if (services?.context !== context || services === undefined)
     throwInvalid(`${method} takes a VolleyContext, not ${showValue(context)}`);
   return services;
+}
+
+/** Returns the last node of the lineage of an RDD. */
+export function nodeOf(rdd: RDD<unknown>): RddNode {
+  return baseOf(rdd).node;
 }

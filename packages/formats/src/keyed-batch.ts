@@ -1,7 +1,7 @@
 /** Prepares a batch of a streaming query for an upsert into a Delta table. */
 
 import type { RDD, SaveDeltaOptions } from "volley";
-import { declareRowType, rowTypeOf, typeOfSchema, type ZodSchema } from "volley/extend";
+import { declareRowType, rowTypeOf, typeOfSchema, type ZodSchema } from "volley/schema";
 import { CHANGE_FIELD, type ChangeFormat, storedRows, upsertRow } from "./delta/change-rows.js";
 import type { DeltaCall } from "./delta/transaction-types.js";
 import { deltaFieldsOfRows, trialDeltaSave } from "./save-delta.js";

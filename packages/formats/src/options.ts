@@ -17,7 +17,8 @@ import {
   type SaveRecordsOptions,
   VolleyError,
 } from "volley";
-import { canonicalEncoding, checkOptions, isRecord, isZodSchema, type OptionRule, ticksOfTime } from "volley/extend";
+import { canonicalEncoding, checkOptions, type OptionRule } from "volley/extend";
+import { isRecord, isZodSchema, ticksOfTime } from "volley/schema";
 
 type Rules<Options> = Record<keyof Options, OptionRule>;
 

@@ -16,22 +16,24 @@ import {
   canonicalEncoding,
   createSource,
   declareListings,
-  declareRowType,
   type FileRange,
   fileSystem,
   type InputFile,
   type InputListing,
   isOptimized,
-  onlyStatesTypes,
   type Planner,
   packRanges,
-  reorderedKeys,
   singleByteDecoder,
   splitFiles,
+} from "volley/extend";
+import {
+  declareRowType,
+  onlyStatesTypes,
+  reorderedKeys,
   typeOfSchema,
   type ValueType,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
 import { csvCharacters } from "./csv/csv-characters.js";
 import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";

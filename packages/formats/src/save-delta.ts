@@ -4,23 +4,25 @@ import type { DeltaCommit, RDD, SaveDeltaOptions } from "volley";
 import {
   type Batch,
   CallSite,
-  completeType,
-  type Field,
-  fieldOf,
-  isRecord,
   keepableRows,
   mapBatchesAsync,
   mergeSmallPartitions,
   type Planner,
+  withCallSite,
+} from "volley/extend";
+import {
+  completeType,
+  type Field,
+  fieldOf,
+  isRecord,
   requireStorable,
   rowTypeOf,
   type StructType,
   TypeInference,
   typeOfSchema,
   type ValueType,
-  withCallSite,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
 import { CHANGE_FIELD } from "./delta/change-rows.js";
 import { explainingUnknownFields, rowField, withJsonColumns, writeDataFiles } from "./delta/data-files.js";
 import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";

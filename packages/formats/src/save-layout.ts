@@ -1,7 +1,8 @@
 /** Derives the columns and the partition keys of a save from the type of its rows and from the existing table. */
 
 import { VolleyError } from "volley";
-import { type Field, type InputFile, type StructType, typeOfPart, type ValueType } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { type Field, type StructType, typeOfPart, type ValueType } from "volley/schema";
 import { withoutEmptyStructs } from "./json/json-columns.js";
 import type { ReferenceColumns } from "./read/format-reader.js";
 import { isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";

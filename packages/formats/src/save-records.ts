@@ -2,23 +2,25 @@
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
 import {
-  completeType,
-  containsKind,
   createSource,
-  type Destination,
-  type Field,
   keepableRows,
   mapBatchesAsync,
   mergeSmallPartitions,
   type Planner,
+  saveFiles,
+} from "volley/extend";
+import {
+  completeType,
+  containsKind,
+  type Destination,
+  type Field,
   requireStorable,
   rowTypeOf,
   type StructType,
-  saveFiles,
   typeOfSchema,
   type ValueType,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
 import { ARROW } from "./arrow/arrow-types.js";
 import { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 import { findExistingTable } from "./existing-table.js";

@@ -1,6 +1,7 @@
 /** The task of a save that has one partition and no complete type. It infers the type itself, so the rows are computed once. */
 
-import type { Batch, StructType, TaskOutput } from "volley/extend";
+import type { Batch, TaskOutput } from "volley/extend";
+import type { StructType } from "volley/schema";
 import { type SaveTarget, saveLayout } from "./save-layout.js";
 import { type SaveLayout, type SaveSettings, sampleType, writePartition } from "./save-task.js";
 import { HeldBatches } from "./write/held-batches.js";

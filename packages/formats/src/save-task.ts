@@ -1,24 +1,20 @@
 /** The part of `saveRecords` that runs in tasks. */
 
 import type { FileFormat } from "volley";
+import { type Batch, discardAccumulatorUpdates, partitionDirectory, type TaskOutput, warnOnce } from "volley/extend";
 import {
-  type Batch,
   childPath,
   completeType,
   containsKind,
   describeIssue,
-  discardAccumulatorUpdates,
   type Field,
   fieldOf,
-  partitionDirectory,
   type StructType,
-  type TaskOutput,
   TypeInference,
   typeOfPart,
   type ValueType,
-  warnOnce,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
 import { arrowWriter } from "./arrow/arrow-writer.js";
 import { csvWriter } from "./csv/csv-writer.js";
 import { withoutJsonValues } from "./json/json-columns.js";

@@ -1,7 +1,8 @@
 /** Finds the column types of a file source, so that a copy of its rows can keep them. */
 
 import { type FileFormat, type VolleyContext, VolleyError } from "volley";
-import { commonType, createSource, type InputFile, type Planner, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import { createSource, type InputFile, type Planner } from "volley/extend";
+import { commonType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { type ReadSettings, readerOf } from "./read-task.js";
 import { isTyped } from "./save-task.js";
 

@@ -1,15 +1,8 @@
 /** Makes the files of an append agree with those that the table already has. */
 
 import { type VolleyContext, VolleyError } from "volley";
-import {
-  combineTypes,
-  createSource,
-  type Field,
-  type InputFile,
-  type Planner,
-  type StructType,
-  UNKNOWN_TYPE,
-} from "volley/extend";
+import { createSource, type InputFile, type Planner } from "volley/extend";
+import { combineTypes, type Field, type StructType, UNKNOWN_TYPE } from "volley/schema";
 import { isJsonColumn } from "./json/json-columns.js";
 import type { ReferenceColumns } from "./read/format-reader.js";
 import { findReference } from "./read-task.js";

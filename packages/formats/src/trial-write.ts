@@ -1,17 +1,8 @@
 /** Writes rows as a save would, but to nowhere. A streaming sink finds its bad rows in this way. */
 
 import { type RDD, VolleyError } from "volley";
-import {
-  type Batch,
-  completeType,
-  createSource,
-  mapBatchesAsync,
-  type Planner,
-  rowTypeOf,
-  type StructType,
-  type TaskOutput,
-  typeOfSchema,
-} from "volley/extend";
+import { type Batch, createSource, mapBatchesAsync, type Planner, type TaskOutput } from "volley/extend";
+import { completeType, rowTypeOf, type StructType, typeOfSchema } from "volley/schema";
 import { type SaveSettings, sampleType } from "./save-task.js";
 import { requireRecord, unsavableRow } from "./write/row-mismatch.js";
 

@@ -1,6 +1,6 @@
 /** The types with which the file writers store the columns of a table. */
 
-import { decimalColumnType, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import { decimalColumnType, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 
 /** A `real` is read from its shortest text, which is not exactly a 32-bit float. */
 const TYPES: Readonly<Record<string, ValueType>> = {

@@ -3,7 +3,7 @@
  * a time zone. These formatters apply the rules of the Parquet writer instead: a value is stored exactly, or is rejected.
  */
 
-import { isValidDate, tickOf, ticksOfTime, unscaledDecimal } from "volley/extend";
+import { isValidDate, tickOf, ticksOfTime, unscaledDecimal } from "volley/schema";
 
 /** Takes a value and its text, and returns the text to store. Throws TypeError if the column would change the value. */
 export type ExactFormatter = (value: unknown, text: string) => string;

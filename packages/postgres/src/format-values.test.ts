@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { typeOfSchema, type ZodSchema } from "volley/extend";
+import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { z } from "zod";
 import { copyFormatter, queryParameter, requireStorableField } from "./format-values.js";
 

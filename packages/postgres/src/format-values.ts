@@ -1,7 +1,7 @@
 /** Converts values to PostgreSQL's text format. The functions throw TypeError for a value that does not fit. */
 
 import { types } from "node:util";
-import { bytesOf, formatScalar, isUnicode, kindOf, requireStorable, toJsonText, type ValueType } from "volley/extend";
+import { bytesOf, formatScalar, isUnicode, kindOf, requireStorable, toJsonText, type ValueType } from "volley/schema";
 import { exactFormatter, formatDate } from "./exact-values.js";
 
 const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };

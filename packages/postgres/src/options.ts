@@ -1,7 +1,8 @@
 /** The options of the public functions, and their validation. */
 
 import { type RowSchema, VolleyError } from "volley";
-import { checkOptions, isZodSchema, type OptionRule } from "volley/extend";
+import { checkOptions, type OptionRule } from "volley/extend";
+import { isZodSchema } from "volley/schema";
 
 /** A row without a schema: the values by column name. docs/libraries/postgres.md lists their types. */
 export type PostgresRow = Record<string, unknown>;

@@ -1,6 +1,6 @@
 /** Converts PostgreSQL's text format to the values that Parquet files also produce. */
 
-import { parseJson, tickOf, timeReader, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import { parseJson, tickOf, timeReader, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { loadPeer } from "./connection.js";
 
 /** Throws RangeError if JavaScript cannot represent the value. */

@@ -9,7 +9,7 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
 import { Connection, loadPeer } from "./connection.js";
 import { invalidRow, invalidValue } from "./invalid-value.js";
 import { invalid, type PostgresRow } from "./options.js";

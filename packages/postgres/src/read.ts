@@ -1,16 +1,8 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import {
-  createSourceAsync,
-  declareRowType,
-  type Field,
-  loadScope,
-  type Planner,
-  type Splits,
-  typeOfSchema,
-  type ZodSchema,
-} from "volley/extend";
+import { createSourceAsync, loadScope, type Planner, type Splits } from "volley/extend";
+import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { typeOfColumn } from "./column-types.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";

@@ -4,7 +4,8 @@
  */
 
 import { type RDD, VolleyError } from "volley";
-import { formatRow, type ZodSchema } from "volley/extend";
+import { formatRow } from "volley/extend";
+import type { ZodSchema } from "volley/schema";
 import type { Table } from "./catalog.js";
 import { type BeforeInsert, commitRows, moveRows } from "./commit.js";
 import type { Connection } from "./connection.js";

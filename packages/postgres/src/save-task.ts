@@ -2,7 +2,8 @@
 
 import { randomBytes } from "node:crypto";
 import { pipeline } from "node:stream/promises";
-import { type Batch, describeIssue, fieldOf, isRecord, keysEqual, showValue, type ZodSchema } from "volley/extend";
+import { type Batch, keysEqual, showValue } from "volley/extend";
+import { describeIssue, fieldOf, isRecord, type ZodSchema } from "volley/schema";
 import { missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer } from "./connection.js";
 import { copyFormatter } from "./format-values.js";

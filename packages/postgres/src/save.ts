@@ -1,13 +1,6 @@
 import { type RDD, VolleyError } from "volley";
-import {
-  createSource,
-  mapBatchesAsync,
-  type Planner,
-  type RddLike,
-  typeOfSchema,
-  withRdd,
-  type ZodSchema,
-} from "volley/extend";
+import { createSource, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
+import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { type BeforeInsert, commitRows, moveRows, rejectCascades } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";

@@ -74,3 +74,8 @@ function nameInstance(value: object): string {
   const name: unknown = value.constructor?.name;
   return typeof name === "string" && name !== "" ? `an instance of ${name}` : "an object";
 }
+
+/** Names a value in a message, such as `field "age" has the value "x"`. */
+export function describeValueAt(path: string, value: unknown): string {
+  return `${path === "" ? "the row is" : `field ${JSON.stringify(path)} has the value`} ${describeRecord(value)}`;
+}

@@ -1,5 +1,6 @@
 import type { RecordBatch, Schema } from "apache-arrow";
-import { converterTo, type FileRange, type ValueType } from "volley/extend";
+import type { FileRange } from "volley/extend";
+import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import {

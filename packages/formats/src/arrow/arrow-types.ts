@@ -9,7 +9,7 @@ import {
   typeOfStored,
   UNKNOWN_TYPE,
   type ValueType,
-} from "volley/extend";
+} from "volley/schema";
 import type { LeafType } from "../write/column-values.js";
 import { type Arrow, loadArrow } from "./load-arrow.js";
 

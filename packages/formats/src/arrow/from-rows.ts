@@ -2,8 +2,8 @@
 
 import type { Field, Schema, Table } from "apache-arrow";
 import { type RDD, VolleyError } from "volley";
+import type { CallSite } from "volley/extend";
 import {
-  type CallSite,
   type Field as Column,
   combineTypes,
   completeType,
@@ -18,7 +18,7 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
 import { isJsonColumn } from "../json/json-columns.js";
 import { ARROW, arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { batchBuilder } from "./build-batch.js";

@@ -1,7 +1,7 @@
 /** Checks rows against the column types of a Parquet or Arrow file, and appends their values straight to Arrow's buffers. */
 
 import type { Data, DataType, RecordBatch, Schema, Struct } from "apache-arrow";
-import { childPath, entriesOf, type Field, fieldOf, kindOf, type StructType, type ValueType } from "volley/extend";
+import { childPath, entriesOf, type Field, fieldOf, kindOf, type StructType, type ValueType } from "volley/schema";
 import { compileCached } from "../generated-code.js";
 import {
   BytesBuffer,

@@ -4,7 +4,7 @@
  */
 
 import type { DataType } from "apache-arrow";
-import { bytesOf, isUnicode, ticksOfTime, unscaledDecimal } from "volley/extend";
+import { bytesOf, isUnicode, ticksOfTime, unscaledDecimal } from "volley/schema";
 import type { Arrow } from "./load-arrow.js";
 import { nanosecondsPerTick } from "./time-units.js";
 

@@ -8,24 +8,23 @@
 import { isUtf8 } from "node:buffer";
 import type * as Avsc from "avsc";
 import { VolleyError } from "volley";
+import { describeValueAt, requirePeer } from "volley/extend";
 import {
   bytesOf,
   childPath,
   decimalText,
-  describeValueAt,
   entriesOf,
   fieldOf,
   isRecord,
   isUnicode,
   kindOf,
-  requirePeer,
   tickOf,
   ticksOfTime,
   timeReader,
   typeOfPart,
   unscaledDecimal,
   type ValueType,
-} from "volley/extend";
+} from "volley/schema";
 import type { AvroType } from "./avro-schema.js";
 
 type Convert = (value: never) => unknown;

@@ -3,14 +3,12 @@ import {
   describeValueAt,
   type FileRange,
   type InputFile,
-  isNumeric,
   nullValueHint,
   separatorHint,
   showValue,
-  textParser,
-  type ValueType,
   warnOnce,
 } from "volley/extend";
+import { isNumeric, textParser, type ValueType } from "volley/schema";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, InlineReader, ReadContext } from "../read/format-reader.js";
 import { type RowBuilder, rowBuilder } from "../read/row-builder.js";

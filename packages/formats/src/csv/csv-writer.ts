@@ -1,4 +1,4 @@
-import { type Field, fieldOf, isUnicode } from "volley/extend";
+import { type Field, fieldOf, isUnicode } from "volley/schema";
 import { formatColumnValue } from "../write/column-text.js";
 import {
   type FormatWriter,

@@ -1,6 +1,7 @@
 /** Turns the rows of a streaming batch, or the changes of a streaming table, into the rows of an upsert. Runs in tasks. */
 
-import { fieldOf, isRecord, keysEqual, showValue, type ZodSchema } from "volley/extend";
+import { keysEqual, showValue } from "volley/extend";
+import { fieldOf, isRecord, type ZodSchema } from "volley/schema";
 import { validated } from "../save-task.js";
 import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 

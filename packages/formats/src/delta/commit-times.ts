@@ -2,7 +2,8 @@
 
 import { basename } from "node:path/posix";
 import { VolleyError } from "volley";
-import { type FileSystem, ticksOfTime } from "volley/extend";
+import type { FileSystem } from "volley/extend";
+import { ticksOfTime } from "volley/schema";
 import { COMMIT } from "./log-segment.js";
 
 /** A commit that has its own time starts with it, in a `commitInfo` action, which may have a long predicate too. */

@@ -5,7 +5,8 @@
 
 import { realpath } from "node:fs/promises";
 import { VolleyError } from "volley";
-import { type DeltaRead, type InputListing, isRecord } from "volley/extend";
+import type { DeltaRead, InputListing } from "volley/extend";
+import { isRecord } from "volley/schema";
 import { decoding } from "../read/random-access.js";
 import type { TableField } from "../table/table-snapshot.js";
 import type { Action, FileAction } from "./log-actions.js";

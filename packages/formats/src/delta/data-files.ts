@@ -1,8 +1,8 @@
 /** Writes the rows of an RDD as the data files of a Delta table, in tasks. */
 
 import { VolleyError } from "volley";
+import type { Batch, TaskOutput } from "volley/extend";
 import {
-  type Batch,
   childPath,
   combineTypes,
   entriesOf,
@@ -10,9 +10,8 @@ import {
   fieldOf,
   isRecord,
   type StructType,
-  type TaskOutput,
   type ValueType,
-} from "volley/extend";
+} from "volley/schema";
 import { isJsonColumn } from "../json/json-columns.js";
 import { parquetWriter } from "../parquet/parquet-writer.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";

@@ -4,7 +4,7 @@
  */
 
 import type { FileMetaData, Statistics } from "hyparquet";
-import { ticksOfTime } from "volley/extend";
+import { ticksOfTime } from "volley/schema";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { typeName } from "../table/table-types.js";
 import { textOfStored } from "./partition-values.js";

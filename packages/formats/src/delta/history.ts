@@ -1,7 +1,8 @@
 /** Lists the commits that a table's log still has. See "Commit Provenance Information" in Delta's PROTOCOL.md. */
 
 import type { DeltaHistoryEntry } from "volley";
-import { fileSystem, type InputFile, isRecord } from "volley/extend";
+import { fileSystem, type InputFile } from "volley/extend";
+import { isRecord } from "volley/schema";
 import { type Action, readLines } from "./log-actions.js";
 import { COMMIT, findLogSegment } from "./log-segment.js";
 import { accessOf, describeTableFiles, LOG_DIRECTORY, listLog, readLogFiles, type TableAccess } from "./table-log.js";

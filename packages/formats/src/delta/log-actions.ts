@@ -1,6 +1,7 @@
 /** Reads the actions of commits and checkpoints in tasks. See "Actions" in Delta's PROTOCOL.md. */
 
-import { entriesOf, type Field, type InputFile, isRecord, type ValueType } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { entriesOf, type Field, isRecord, type ValueType } from "volley/schema";
 import { jsonReader } from "../json/json-reader.js";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";

@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { VolleyError } from "volley";
-import { childPath, type ScalarKind, type ValueType } from "volley/extend";
+import { childPath, type ScalarKind, type ValueType } from "volley/schema";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { typeName } from "../table/table-types.js";
 import type { Metadata } from "./log-actions.js";

@@ -4,7 +4,8 @@
  */
 
 import { type ErrorCode, type PartitionSelection, VolleyError } from "volley";
-import { decimalText, formatScalar, partitionDirectory, showValue, tickOf, timeReader } from "volley/extend";
+import { partitionDirectory, showValue } from "volley/extend";
+import { decimalText, formatScalar, tickOf, timeReader } from "volley/schema";
 import { damagedFile } from "../read/random-access.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf, typeName } from "../table/table-types.js";

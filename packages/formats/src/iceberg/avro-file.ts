@@ -3,7 +3,7 @@
 import { crc32, inflateRawSync } from "node:zlib";
 import { snappyUncompress } from "hyparquet";
 import { decompressZstd } from "hyparquet-compressors";
-import { UNKNOWN_TYPE } from "volley/extend";
+import { UNKNOWN_TYPE } from "volley/schema";
 import { avroDecoder } from "../avro/avro.js";
 import { type AvroType, parseAvro } from "../avro/avro-schema.js";
 import { hasMagic } from "../read/random-access.js";

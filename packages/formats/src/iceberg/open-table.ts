@@ -15,11 +15,11 @@ import {
   type InputFile,
   isCloudUrl,
   joinPath,
-  parseJson,
   pathOfFileUrl,
   type VendedAccess,
   withoutSecrets,
 } from "volley/extend";
+import { parseJson } from "volley/schema";
 import { decoding, unsupportedFile } from "../read/random-access.js";
 import { type LoadedTable, RestCatalog } from "./rest-catalog.js";
 import { locationOf } from "./table-metadata.js";

@@ -1,7 +1,8 @@
 /** Checks the catalog of an Iceberg table, after `checkFormatOptions` has checked the other options. */
 
 import { type IcebergCatalog, type IcebergOptions, VolleyError } from "volley";
-import { checkOptions, isRecord, type OptionRule } from "volley/extend";
+import { checkOptions, type OptionRule } from "volley/extend";
+import { isRecord } from "volley/schema";
 
 const isHeaderValue = (value: unknown) => typeof value === "string" && /^[ -~]+$/.test(value);
 

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import murmurhash from "murmurhash";
-import { decimalText, tickOf, ticksOfTime, timeReader, unscaledDecimal } from "volley/extend";
+import { decimalText, tickOf, ticksOfTime, timeReader, unscaledDecimal } from "volley/schema";
 import { signedInteger } from "../avro/avro.js";
 import type { TableType } from "../table/table-snapshot.js";
 import { describeType, storedTimeOf, typeName } from "../table/table-types.js";

@@ -1,7 +1,7 @@
 /** Parses a table's metadata file. See "Table Metadata" and "JSON serialization" in the Iceberg Table Spec. */
 
 import { VolleyError } from "volley";
-import { isRecord, parseJson } from "volley/extend";
+import { isRecord, parseJson } from "volley/schema";
 import type { TableField, TableType, TableValue } from "../table/table-snapshot.js";
 import { rowValue } from "../table/table-values.js";
 

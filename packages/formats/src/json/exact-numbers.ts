@@ -1,6 +1,7 @@
 /** Decides what becomes of the JSON numbers that a double does not keep. */
 
-import { childPath, isNumeric, parseJson, typeOfPart, type ValueType, warnOnce } from "volley/extend";
+import { warnOnce } from "volley/extend";
+import { childPath, isNumeric, parseJson, typeOfPart, type ValueType } from "volley/schema";
 import { DOUBLE_DIGITS, isChanged, quoteLongNumbers, significantDigits } from "./long-numbers.js";
 
 const ADVICE = "Pass a schema with z.coerce.string() to keep all digits, or with z.number() for the nearest number";

@@ -1,7 +1,8 @@
 /** Columns whose values are free-form JSON. Files hold them as text, and rows as parsed values. */
 
 import { VolleyError } from "volley";
-import { isRecord, parseJson, type StructType, toJsonText, typeOfPart, type ValueType, warnOnce } from "volley/extend";
+import { warnOnce } from "volley/extend";
+import { isRecord, parseJson, type StructType, toJsonText, typeOfPart, type ValueType } from "volley/schema";
 import { isChanged } from "./long-numbers.js";
 
 export const JSON_TYPE: ValueType = { kind: "unknown", isJson: true, isNullable: true };

@@ -1,19 +1,7 @@
 /** Reads JSON Lines: one value per line. Blank lines are skipped. */
 
-import {
-  converterTo,
-  describeValueAt,
-  fieldOf,
-  type InputFile,
-  isRecord,
-  parseJson,
-  readFile,
-  showValue,
-  simpleChecks,
-  UNKNOWN_TYPE,
-  type ValueType,
-  warnOnce,
-} from "volley/extend";
+import { describeValueAt, type InputFile, readFile, showValue, warnOnce } from "volley/extend";
+import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";

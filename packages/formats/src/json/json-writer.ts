@@ -1,4 +1,4 @@
-import { toJsonText } from "volley/extend";
+import { toJsonText } from "volley/schema";
 import {
   type FormatWriter,
   lineBuffer,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isRecord, parseJson } from "volley/extend";
+import { isRecord, parseJson } from "volley/schema";
 import { PrunedLineParser } from "./pruned-lines.js";
 
 const WANTED = ["id", "tags", "absent"];

@@ -6,7 +6,7 @@
  * Gain: 1.5x in CPU time on a job that reads two of eight fields.
  */
 
-import { isRecord, parseJson } from "volley/extend";
+import { isRecord, parseJson } from "volley/schema";
 
 const CHARACTERS = String.raw`[^"\\\x00-\x1f]*`;
 const STRING = String.raw`"${CHARACTERS}(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})${CHARACTERS})*"`;

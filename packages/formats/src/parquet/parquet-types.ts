@@ -16,7 +16,7 @@ import {
   UNKNOWN_TYPE,
   unscaledDecimal,
   type ValueType,
-} from "volley/extend";
+} from "volley/schema";
 import { isJsonColumn, JSON_TYPE, parseDeclaredJson, parseJsonColumn } from "../json/json-columns.js";
 import { decodingError, unsupportedFile } from "../read/random-access.js";
 import type { CalendarCheck } from "./legacy-calendar.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { wasmMemory } from "parquet-wasm/node";
 import { afterAll, describe, expect, it } from "vitest";
-import { type Field, typeOfStored, type ValueType } from "volley/extend";
+import { type Field, typeOfStored, type ValueType } from "volley/schema";
 import { parquetWriter } from "./parquet-writer.js";
 
 const directory = mkdtempSync(join(tmpdir(), "volley-parquet-"));

@@ -2,7 +2,7 @@
 
 import type { SchemaElement } from "hyparquet";
 import { VolleyError } from "volley";
-import type { DecimalType, Field, ScalarKind } from "volley/extend";
+import type { DecimalType, Field, ScalarKind } from "volley/schema";
 import type { LeafType } from "../write/column-values.js";
 import { type Element, STORED_ELEMENTS } from "./stored-elements.js";
 

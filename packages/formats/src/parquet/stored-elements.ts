@@ -1,7 +1,7 @@
 /** The Parquet types and annotations of Volley's scalar types, for both reading and writing. */
 
 import type { SchemaElement } from "hyparquet";
-import { type StoredType, typeOfStored, type ValueType } from "volley/extend";
+import { type StoredType, typeOfStored, type ValueType } from "volley/schema";
 
 export type Element = Omit<SchemaElement, "name">;
 

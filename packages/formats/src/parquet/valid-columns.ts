@@ -1,7 +1,7 @@
 /** Decides from the footer whether a column that a job does not read could make a bad record. */
 
 import type { RowGroup, SchemaElement, Statistics } from "hyparquet";
-import { isValidDate, type ValueType } from "volley/extend";
+import { isValidDate, type ValueType } from "volley/schema";
 import type { ValueDecoder } from "./parquet-types.js";
 
 /** Whether all values of a flat column convert to valid ones of `type`. Statistics do not tell whether a float is NaN. */

@@ -3,7 +3,7 @@
  * VariantEncoding.md and VariantShredding.md in apache/parquet-format. The functions throw an Error for invalid data.
  */
 
-import { decimalText, isRecord, tickOf, timeReader, UNKNOWN_TYPE } from "volley/extend";
+import { decimalText, isRecord, tickOf, timeReader, UNKNOWN_TYPE } from "volley/schema";
 
 /** A value, or an item or field of one. Parts of it may be "shredded" into columns, which have already been converted. */
 interface Shredded {

@@ -1,6 +1,7 @@
 /** The contract between the readers of the formats and the code that they share. */
 
-import type { FileRange, InputFile, ValueType, ZodSchema } from "volley/extend";
+import type { FileRange, InputFile } from "volley/extend";
+import type { ValueType, ZodSchema } from "volley/schema";
 import type { BadRecords } from "./bad-records.js";
 
 export interface ColumnInfo {

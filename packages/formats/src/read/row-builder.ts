@@ -6,15 +6,8 @@
  * Any other value is converted and checked as it is without the optimization, so the bad records are the same.
  */
 
-import {
-  describeIssue,
-  describeKind,
-  describeValueAt,
-  type InputFile,
-  isValidDate,
-  type ValueType,
-  type ZodSchema,
-} from "volley/extend";
+import { describeValueAt, type InputFile } from "volley/extend";
+import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema } from "volley/schema";
 import { compileCached, keyCode } from "../generated-code.js";
 import { Rejection } from "./bad-records.js";
 import type { Column, InlineReader, ReadContext } from "./format-reader.js";

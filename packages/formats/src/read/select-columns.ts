@@ -1,7 +1,8 @@
 /** Decides which columns of a file become fields, and rejects files that lack columns or differ from the first file. */
 
 import { VolleyError } from "volley";
-import { converterTo, type InputFile, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { converterTo, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";
 
 const LISTED_NAMES_MAX = 20;

@@ -3,7 +3,7 @@
  * restores the variant before zod sees the row, which would otherwise accept the first one that allows those nulls.
  */
 
-import { fieldOf, isRecord, type StructType, typeOfPart, type ValueType } from "volley/extend";
+import { fieldOf, isRecord, type StructType, typeOfPart, type ValueType } from "volley/schema";
 
 export function hasVariants(type: ValueType): boolean {
   if (type.kind === "list") return hasVariants(type.item);

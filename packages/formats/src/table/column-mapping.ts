@@ -5,7 +5,7 @@
  */
 
 import { type FileMetaData, parquetSchema, type SchemaTree } from "hyparquet";
-import type { ValueType } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import type { TableElement } from "../parquet/parquet-types.js";
 import type { TableField, TableType } from "./table-snapshot.js";
 import { rowValue } from "./table-values.js";

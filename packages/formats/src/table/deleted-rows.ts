@@ -3,7 +3,8 @@
  * Iceberg Table Spec.
  */
 
-import { type InputFile, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import { damagedFile } from "../read/random-access.js";

@@ -1,6 +1,6 @@
 /** How the column types of Delta and Iceberg tables appear in rows. */
 
-import { type ScalarKind, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import { type ScalarKind, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import type { TableType } from "./table-snapshot.js";
 
 /** The primitive types, with the types that the Parquet reader reports for them (see `ColumnInfo.type`). */

@@ -1,6 +1,6 @@
 /** Converts the constants in a table's metadata, which are partition values and defaults, to the values of rows. */
 
-import { converterTo, tickOf, ticksOfTime, timeReader, typeOfPart, type ValueType } from "volley/extend";
+import { converterTo, tickOf, ticksOfTime, timeReader, typeOfPart, type ValueType } from "volley/schema";
 import type { TableType, TableValue } from "./table-snapshot.js";
 import { describeType, storedTimeOf, typeName } from "./table-types.js";
 

@@ -1,7 +1,7 @@
 /** Presents a Parquet file with the columns of its table. */
 
 import { parquetSchema } from "hyparquet";
-import { converterTo, type ValueType } from "volley/extend";
+import { converterTo, type ValueType } from "volley/schema";
 import type { ParquetView } from "../parquet/parquet-reader.js";
 import type { Column } from "../read/format-reader.js";
 import { damagedFile, decoding } from "../read/random-access.js";

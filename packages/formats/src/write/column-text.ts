@@ -1,6 +1,7 @@
 /** The text of values in CSV files and in the names of partition directories. */
 
-import { formatScalar, type InputFile, kindOf, type ValueType } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { formatScalar, kindOf, type ValueType } from "volley/schema";
 import { isJsonColumn, jsonTextOf } from "../json/json-columns.js";
 
 /** Like `formatScalar`, but a Date in a DATE column has no time, and a JSON column has its text. */

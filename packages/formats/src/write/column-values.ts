@@ -13,7 +13,7 @@ import {
   ticksOfTime,
   unscaledDecimal,
   type ValueType,
-} from "volley/extend";
+} from "volley/schema";
 import { isJsonColumn, jsonTextOf } from "../json/json-columns.js";
 import { LONE_SURROGATE, rowMismatch } from "./row-mismatch.js";
 

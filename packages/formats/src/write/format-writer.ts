@@ -1,6 +1,7 @@
 /** The contract between the writers of the formats and the code that they share. */
 
-import type { Field, OutputWriter } from "volley/extend";
+import type { OutputWriter } from "volley/extend";
+import type { Field } from "volley/schema";
 
 /** Holds rows in the form in which a format writes them. `Rows` is plain data, because it may be spilled to disk. */
 export interface RowBuffer<Rows> {

@@ -1,7 +1,8 @@
 /** Checks of the arguments that TypeScript cannot check in JavaScript programs. */
 
 import { VolleyError } from "volley";
-import { isRecord, isZodSchema, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
+import { isRecord, isZodSchema } from "volley/schema";
 import { quotedParts, withoutQuotedParts } from "../base/sql-text.js";
 import type { GivenSchema } from "../sources/table.js";
 import { zodColumns } from "../types/zod-columns.js";

@@ -1,7 +1,7 @@
 /** Typed SQL expressions. A column only holds the recipe for its text; DuckDB binds it when an action runs. */
 
 import { VolleyError } from "volley";
-import type { ValueType } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import { castTo } from "../analysis/schema.js";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";

@@ -1,15 +1,7 @@
 import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
-import {
-  CallSite,
-  checkOptions,
-  declareRowType,
-  formatTable,
-  isRecord,
-  requireInteger,
-  requirePeer,
-  withCallSite,
-} from "volley/extend";
+import { CallSite, checkOptions, formatTable, requireInteger, requirePeer, withCallSite } from "volley/extend";
+import { declareRowType, isRecord } from "volley/schema";
 import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";

@@ -1,5 +1,5 @@
 import { type ActionOptions, type DeltaCommit, type DeltaHistoryEntry, RDD } from "volley";
-import { CallSite, checkOptions, isRecord } from "volley/extend";
+import { CallSite, checkOptions } from "volley/extend";
 import {
   checkFormatOptions,
   type DataFile,
@@ -12,6 +12,7 @@ import {
   setDeltaProperties,
   vacuumDelta,
 } from "volley/formats";
+import { isRecord } from "volley/schema";
 import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta-changes.js";
 import { type Upsert, upsertRows } from "../execution/delta-upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";

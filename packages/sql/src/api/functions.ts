@@ -1,6 +1,6 @@
 /** Functions of columns. Each is the DuckDB function of the same name, unless its comment names another. */
 
-import type { ValueType } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireUnquotedValues } from "./arguments.js";
 import {

@@ -1,7 +1,8 @@
 /** The SQL of `fillna` and `dropna`. As in Spark, NaN counts as missing, like null. */
 
 import { VolleyError } from "volley";
-import { isValidDate, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
+import { isValidDate } from "volley/schema";
 import { quoteName } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { isFloat, isInteger, type SqlType } from "../types/sql-type.js";

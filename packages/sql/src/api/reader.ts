@@ -7,8 +7,9 @@ import {
   type RowSchema,
   VolleyError,
 } from "volley";
-import { CallSite, canonicalEncoding, isZodSchema, type OptionRule, withoutSecrets } from "volley/extend";
+import { CallSite, canonicalEncoding, type OptionRule, withoutSecrets } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
+import { isZodSchema } from "volley/schema";
 import { deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";

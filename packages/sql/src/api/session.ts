@@ -1,5 +1,6 @@
 import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, isRecord, requireInteger, withArgumentCheck } from "volley/extend";
+import { CallSite, checkOptions, requireInteger, withArgumentCheck } from "volley/extend";
+import { isRecord } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";

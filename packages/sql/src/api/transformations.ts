@@ -1,7 +1,7 @@
 /** The SQL of those DataFrame methods that have to know the columns of their inputs. */
 
 import { VolleyError } from "volley";
-import type { ValueType } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
 import {

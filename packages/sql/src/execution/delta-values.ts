@@ -1,7 +1,7 @@
 /** Writes the SQL that converts the values of a query to those of a Delta table. No value is rounded or dropped. */
 
-import { childPath } from "volley/extend";
 import type { DeltaFileLayout, TableField, TableType } from "volley/formats";
+import { childPath } from "volley/schema";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "../types/changed-values.js";

@@ -1,16 +1,8 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import {
-  type CallSite,
-  containsKind,
-  type InputListing,
-  postEvent,
-  separatorHint,
-  TypeInference,
-  type ValueType,
-  withCallSite,
-} from "volley/extend";
+import { type CallSite, type InputListing, postEvent, separatorHint, withCallSite } from "volley/extend";
+import { containsKind, TypeInference, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";

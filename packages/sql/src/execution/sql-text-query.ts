@@ -1,7 +1,7 @@
 /** Resolves the views, parameters and registered functions in the text of `session.sql`. */
 
 import { VolleyError } from "volley";
-import { isValidDate, type ValueType } from "volley/extend";
+import { isValidDate, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { quoteName, withTables } from "../base/sql-text.js";

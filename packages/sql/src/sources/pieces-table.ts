@@ -2,21 +2,18 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
+import { type CallSite, keepableRows, listingsOfRdd, mapBatchesAsync } from "volley/extend";
+import { withoutJsonValues } from "volley/formats";
 import {
-  type CallSite,
   combineTypes,
   completeType,
   isRecord,
-  keepableRows,
-  listingsOfRdd,
-  mapBatchesAsync,
   rowTypeOf,
   TypeInference,
   typeOfPart,
   UNKNOWN_TYPE,
   type ValueType,
-} from "volley/extend";
-import { withoutJsonValues } from "volley/formats";
+} from "volley/schema";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";

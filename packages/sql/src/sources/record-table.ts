@@ -5,18 +5,9 @@
  */
 
 import type { ReadCsvOptions } from "volley";
-import {
-  converterTo,
-  fieldSchema,
-  formatScalar,
-  type InputFile,
-  isOptimized,
-  mapBatchesAsync,
-  simpleChecks,
-  typeOfSchema,
-  type ZodSchema,
-} from "volley/extend";
+import { type InputFile, isOptimized, mapBatchesAsync } from "volley/extend";
 import { readRecordFiles } from "volley/formats";
+import { converterTo, fieldSchema, formatScalar, simpleChecks, typeOfSchema, type ZodSchema } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { Expression } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";

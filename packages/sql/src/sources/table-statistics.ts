@@ -1,7 +1,8 @@
 /** Skips the files of a Delta or Iceberg table by their statistics. See "Per-file Statistics" in Delta's PROTOCOL.md. */
 
-import { fieldOf, type InputFile, isRecord, isUnicode } from "volley/extend";
+import type { InputFile } from "volley/extend";
 import type { FileBlock, TableField, TableSnapshot, TableType } from "volley/formats";
+import { fieldOf, isRecord, isUnicode } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { FieldReference, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";

@@ -7,7 +7,8 @@
  */
 
 import { VolleyError } from "volley";
-import { type FieldChecks, INT32_MAX, type ValueType } from "volley/extend";
+import { INT32_MAX } from "volley/extend";
+import type { FieldChecks, ValueType } from "volley/schema";
 import { fileList, MAY_HAVE_NAN, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { isFloat, isInteger, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { type SplitPart, type StagedFile, stageParts } from "./file-scan.js";

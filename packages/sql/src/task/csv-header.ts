@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { reorderedKeys } from "volley/extend";
+import { reorderedKeys } from "volley/schema";
 
 const BY_NAME = "To match columns by name, pass a zod schema";
 

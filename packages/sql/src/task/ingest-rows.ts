@@ -2,7 +2,8 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { type Batch, describeIssue, fieldOf, isRecord, showValue, type ZodSchema } from "volley/extend";
+import { type Batch, showValue } from "volley/extend";
+import { describeIssue, fieldOf, isRecord, type ZodSchema } from "volley/schema";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";

@@ -1,6 +1,7 @@
 /** Reads the Parquet files of a table whose columns are missing or have other types in some of them. */
 
-import { childPath, warnOnce } from "volley/extend";
+import { warnOnce } from "volley/extend";
+import { childPath } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, isRounded } from "../types/changed-values.js";
 import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";

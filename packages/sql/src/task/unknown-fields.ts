@@ -1,8 +1,9 @@
 /** Finds the fields that inferred types lack, because they first appear after the sample. They would be lost unnoticed. */
 
 import { VolleyError } from "volley";
-import { childPath, entriesOf, type InputFile, isRecord, kindOf, showValue } from "volley/extend";
+import { type InputFile, showValue } from "volley/extend";
 import { mayHaveLongNumber } from "volley/formats";
+import { childPath, entriesOf, isRecord, kindOf } from "volley/schema";
 import { childType, type SqlType } from "../types/sql-type.js";
 import { readChunks } from "./pieces.js";
 import { wholeLines } from "./text-file.js";

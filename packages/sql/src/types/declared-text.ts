@@ -1,6 +1,6 @@
 /** Converts columns to and from the forms in which CSV and JSON files have them, on every route. */
 
-import type { ValueType } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { childType, type Field, isFloat, type SqlType } from "./sql-type.js";

@@ -2,6 +2,8 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
+import { showValue } from "volley/extend";
+import { jsonTextOf } from "volley/formats";
 import {
   bytesOf,
   decimalText,
@@ -11,11 +13,9 @@ import {
   isUnicode,
   isValidDate,
   kindOf,
-  showValue,
   unscaledDecimal,
   type ValueType,
-} from "volley/extend";
-import { jsonTextOf } from "volley/formats";
+} from "volley/schema";
 import { duckdb } from "../base/duckdb.js";
 import { childType, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";

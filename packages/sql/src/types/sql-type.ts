@@ -1,7 +1,7 @@
 /** A description of DuckDB's types as plain data, which can be sent to tasks. */
 
 import type { DuckDBType, DuckDBTypeId } from "@duckdb/node-api";
-import type { ValueType } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import { duckdb } from "../base/duckdb.js";
 import { quoteName } from "../base/sql-text.js";
 

@@ -9,7 +9,7 @@ import {
   typeOfStored,
   UNKNOWN_TYPE,
   type ValueType,
-} from "volley/extend";
+} from "volley/schema";
 import { childType, decimalDigits, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
 
 /** A field that is always null is a VARCHAR. */

@@ -1,7 +1,7 @@
 /** Derives the columns of a table from a zod schema. */
 
 import { VolleyError } from "volley";
-import { childPath, requireStorable, typeOfSchema, type ValueType, type ZodSchema } from "volley/extend";
+import { childPath, requireStorable, typeOfSchema, type ValueType, type ZodSchema } from "volley/schema";
 import type { TableColumn } from "./sql-type.js";
 import { sqlTypeOf } from "./value-types.js";
 

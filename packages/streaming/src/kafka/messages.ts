@@ -1,7 +1,8 @@
 /** Turns the rows of `kafkaSink` into messages of bytes. */
 
 import { VolleyError } from "volley";
-import { isRecord, isUnicode, isValidDate, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
+import { isRecord, isUnicode, isValidDate } from "volley/schema";
 import { createEncoder, type OutputFormat } from "../records/formats.js";
 import type { BadStreamRecord } from "../sources/bad-records.js";
 import { loadKafka } from "./client.js";

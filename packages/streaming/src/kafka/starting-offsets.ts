@@ -1,6 +1,7 @@
 /** Resolves the option `startingOffsets` of a new query. */
 
-import { isRecord, isValidDate, showValue } from "volley/extend";
+import { showValue } from "volley/extend";
+import { isRecord, isValidDate } from "volley/schema";
 import { invalidArgument } from "../core/arguments.js";
 import type { KafkaClient } from "./client.js";
 import type { TopicOffsets } from "./offset-ranges.js";

@@ -1,5 +1,5 @@
 import type { Partitioner, RDD } from "volley";
-import { isRecord } from "volley/extend";
+import { isRecord } from "volley/schema";
 import { copyOf } from "./copy-of.js";
 
 type Combine = (a: unknown, b: unknown) => unknown;

@@ -1,4 +1,5 @@
-import { deserialize, isRecord, serialize } from "volley/extend";
+import { deserialize, serialize } from "volley/extend";
+import { isRecord } from "volley/schema";
 
 /** Deeper data may be circular, which only serialization handles. */
 const DEPTH_MAX = 8;

@@ -4,7 +4,8 @@
  */
 
 import type { RDD } from "volley";
-import { isRecord, KeyMap, keysEqual } from "volley/extend";
+import { KeyMap, keysEqual } from "volley/extend";
+import { isRecord } from "volley/schema";
 import { ABSENT, createEntry, type Entry, NEVER } from "../state/entry.js";
 import type { StateReader } from "../state/state-reader.js";
 import type { Changes, StateUpdater } from "../state/state-tasks.js";

@@ -2,7 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Partitioner, type RDD, VolleyError } from "volley";
-import { isRecord, showValue, warnOnce } from "volley/extend";
+import { showValue, warnOnce } from "volley/extend";
+import { isRecord } from "volley/schema";
 
 /** Totals have no order, and are ranked instead: by the time of their window, or all alike if they have none. */
 export type TableRow = [key: unknown, value: unknown, rank?: number];

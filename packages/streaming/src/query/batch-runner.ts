@@ -8,7 +8,8 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { type CallSite, declareRowType, listingsOfRdd, rowTypeOf, withCallSite, withoutSecrets } from "volley/extend";
+import { type CallSite, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
+import { declareRowType, rowTypeOf } from "volley/schema";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";

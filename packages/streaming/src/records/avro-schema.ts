@@ -4,7 +4,7 @@
  * @see https://avro.apache.org/docs/1.12.0/specification/
  */
 
-import { childPath, describeKind, type ValueType } from "volley/extend";
+import { childPath, describeKind, type ValueType } from "volley/schema";
 import { invalidArgument } from "../core/arguments.js";
 
 const LOGICAL_TYPES: Readonly<Record<string, object>> = {

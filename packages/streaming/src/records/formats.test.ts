@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { typeOfSchema } from "volley/extend";
+import { typeOfSchema } from "volley/schema";
 import { z } from "zod";
 import { deriveAvro } from "./avro-schema.js";
 import { createEncoder } from "./formats.js";

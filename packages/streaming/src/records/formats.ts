@@ -2,22 +2,20 @@
 
 import { isUtf8 } from "node:buffer";
 import { type RowSchema, VolleyError } from "volley";
+import { checkOptions, describeValueAt, showValue } from "volley/extend";
+import { avroDecoder, avroEncoder, mayHaveLongNumber, parseAvro, withExactNumbers } from "volley/formats";
 import {
-  checkOptions,
   converterTo,
   describeIssue,
-  describeValueAt,
   isUnicode,
   isZodSchema,
   parseJson,
-  showValue,
   toJsonText,
   typeOfSchema,
   UNKNOWN_TYPE,
   type ValueType,
   type ZodSchema,
-} from "volley/extend";
-import { avroDecoder, avroEncoder, mayHaveLongNumber, parseAvro, withExactNumbers } from "volley/formats";
+} from "volley/schema";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import { deriveAvro } from "./avro-schema.js";
 import { protobufDecoder } from "./protobuf.js";

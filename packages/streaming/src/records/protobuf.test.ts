@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { UNKNOWN_TYPE } from "volley/extend";
+import { UNKNOWN_TYPE } from "volley/schema";
 import { protobufDecoder } from "./protobuf.js";
 
 it("reads a 64-bit key of a map as 0 if the writer has left it out", () => {

@@ -5,8 +5,9 @@
  */
 
 import type * as Protobuf from "protobufjs";
-import { decimalText, requirePeer, timeReader, typeOfPart, type ValueType } from "volley/extend";
+import { requirePeer } from "volley/extend";
 import { signedInteger } from "volley/formats";
+import { decimalText, timeReader, typeOfPart, type ValueType } from "volley/schema";
 import type { ResolvedSchema } from "./schema-registry.js";
 
 type Convert = (value: never) => unknown;

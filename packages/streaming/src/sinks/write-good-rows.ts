@@ -5,8 +5,9 @@
 
 import { inspect } from "node:util";
 import { type RDD, VolleyError } from "volley";
-import { type Batch, declareRowType, formatRow, mapBatchesAsync, withoutSecrets } from "volley/extend";
+import { type Batch, formatRow, mapBatchesAsync, withoutSecrets } from "volley/extend";
 import type { TrialWrite } from "volley/formats";
+import { declareRowType } from "volley/schema";
 import type { SinkContext } from "./sink.js";
 
 interface Writer {

@@ -1,7 +1,7 @@
 /** The records for `badRecordSink`, and the option `badRecords` of a source that returns them among its rows. */
 
 import { type BadRecordsOption, type CollectionAccumulator, type RDD, VolleyError } from "volley";
-import { declareRowType, type ValueType } from "volley/extend";
+import { declareRowType, type ValueType } from "volley/schema";
 import { type Meter, report } from "../state/meters.js";
 
 /** A record that a built-in source could not read, or a row that a built-in sink could not store. */

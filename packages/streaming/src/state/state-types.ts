@@ -4,7 +4,7 @@
  * can have values of several types, so a difference is only a reason to warn.
  */
 
-import { isRecord } from "volley/extend";
+import { isRecord } from "volley/schema";
 import type { StateRow } from "./state-rows.js";
 
 /** An object that is used as a map has any number of fields. */

@@ -1,15 +1,13 @@
 /** Lets the column types of a source follow its rows through the operators that do not replace them. */
 
-import type { CallSite } from "@volley/engine/lib/call-site.js";
-import type { RddNode } from "@volley/engine/lineage/node.js";
-import type { RDD } from "@volley/engine/rdd/rdd.js";
-import { baseOf } from "@volley/engine/rdd/rdd-base.js";
-import { PRECISION_MAX } from "@volley/engine/schema/decimal.js";
-import { typeOfSchema, type ZodSchema } from "@volley/engine/schema/from-zod.js";
-import { isTemporal } from "@volley/engine/schema/stored-type.js";
-import { combineTypes, isNumeric, type ScalarType, UNKNOWN_TYPE, type ValueType } from "@volley/engine/schema/type.js";
-import type { Planner } from "./planner.js";
+import type { RDD } from "volley";
+import { type CallSite, nodeOf, type Planner } from "volley/extend";
+import { PRECISION_MAX } from "./decimal.js";
+import { typeOfSchema, type ZodSchema } from "./from-zod.js";
+import { isTemporal } from "./stored-type.js";
+import { combineTypes, isNumeric, type ScalarType, UNKNOWN_TYPE, type ValueType } from "./type.js";
 
+type RddNode = ReturnType<typeof nodeOf>;
 type FindType = (planner: Planner) => ValueType | PromiseLike<ValueType>;
 
 interface Action {
@@ -44,7 +42,7 @@ const ROW_INDEX: Readonly<Record<string, string>> = {
  * @example declareRowType(rdd, () => ({ kind: "struct", fields: [{ name: "due", type: typeOfStored("date") }] }))
  */
 export function declareRowType<T>(rdd: RDD<T>, find: FindType, schema?: ZodSchema): RDD<T> {
-  nodeToFindType.set(baseOf(rdd).node, async (planner) => {
+  nodeToFindType.set(nodeOf(rdd), async (planner) => {
     const stored = await find(planner);
     return schema === undefined ? stored : combineTypes(typeOfSchema(schema, "out"), stored, refine);
   });
@@ -75,7 +73,7 @@ export async function rowTypeOf(rdd: RDD<unknown>, runner: Planner | Action): Pr
   const planner = "site" in runner ? plannerOfAction(runner) : runner;
   const sources = new Set<FindType>();
   const visited = new Set<string>();
-  const places: Place[] = [[baseOf(rdd).node, ""]];
+  const places: Place[] = [[nodeOf(rdd), ""]];
   for (const [node, path] of places) {
     if (visited.has(`${node.id} ${path}`)) continue;
     visited.add(`${node.id} ${path}`);

@@ -1,6 +1,6 @@
 /** Rejects a schema that a destination cannot store, so that a job fails before it starts. */
 
-import { VolleyError } from "../lib/errors.js";
+import { VolleyError } from "volley";
 import { describeKind, isNested, type ValueType } from "./type.js";
 import { childPath } from "./values.js";
 

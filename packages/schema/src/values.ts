@@ -1,7 +1,6 @@
 /** Classifies the values in rows. Every writer uses these rules, so that all of them accept the same values. */
 
-import { isBytes, isDate } from "../lib/plain-object.js";
-import { describeRecord } from "../lib/show-value.js";
+import { isDate } from "volley/extend";
 
 export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "bytes" | "list" | "struct" | "map";
 
@@ -21,8 +20,8 @@ export function kindOf(value: unknown): ValueKind | undefined {
   if (Array.isArray(value)) return "list";
   const tag = tagOf(value);
   if (tag === "[object Object]") return "struct";
-  if (isDate(value as object)) return "date";
-  if (isBytes(value as object) || tag === "[object ArrayBuffer]") return "bytes";
+  if (isDate(value)) return "date";
+  if (tag === "[object ArrayBuffer]" || (tag === "[object Uint8Array]" && ArrayBuffer.isView(value))) return "bytes";
   if (tag === "[object Set]" || (ArrayBuffer.isView(value) && "length" in value)) return "list";
   return tag === "[object Map]" ? "map" : undefined;
 }
@@ -64,11 +63,6 @@ export function fieldOf(row: Record<string, unknown>, name: string): unknown {
 /** Returns the path of a nested field in messages. The path of the row itself is the empty string. */
 export function childPath(parent: string, name: string): string {
   return parent === "" ? name : `${parent}.${name}`;
-}
-
-/** Names a value in a message, such as `field "age" has the value "x"`. */
-export function describeValueAt(path: string, value: unknown): string {
-  return `${path === "" ? "the row is" : `field ${JSON.stringify(path)} has the value`} ${describeRecord(value)}`;
 }
 
 /**

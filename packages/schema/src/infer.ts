@@ -5,10 +5,10 @@
  * a tuple otherwise, as `["a", 1]` does.
  */
 
-import { VolleyError } from "../lib/errors.js";
-import { describeRecord } from "../lib/show-value.js";
+import { VolleyError } from "volley";
+import { describeRecord, describeValueAt } from "volley/extend";
 import { tupleType, UNKNOWN_TYPE, type ValueType } from "./type.js";
-import { childPath, describeValueAt, kindOf } from "./values.js";
+import { childPath, kindOf } from "./values.js";
 
 /** Longer arrays are always lists. */
 const TUPLE_LENGTH_MAX = 16;

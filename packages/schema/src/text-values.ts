@@ -1,7 +1,7 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
+import { parseIsoDate } from "volley/extend";
 import { normalizeDecimal } from "./decimal.js";
-import { parseIsoDate } from "./iso-date.js";
 import { warnOfDroppedDigits } from "./stored-times.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";

@@ -1,7 +1,6 @@
 /** Converts between the integers in which columns store dates and timestamps, and Dates or ISO 8601 text. */
 
-import { warnOnce } from "../lib/task-warnings.js";
-import { parseIsoDate } from "./iso-date.js";
+import { parseIsoDate, warnOnce } from "volley/extend";
 import type { StoredType } from "./stored-type.js";
 import type { ScalarType, ValueType } from "./type.js";
 import { isValidDate } from "./values.js";

@@ -3,6 +3,7 @@
  * Volley's own copy of zod is not involved.
  */
 
+import { describeValueAt } from "volley/extend";
 import { decimalType, InvalidDecimal } from "./decimal.js";
 import { declaredStoredType } from "./stored-type.js";
 import {
@@ -17,7 +18,7 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
 } from "./type.js";
-import { describeValueAt, kindOf } from "./values.js";
+import { kindOf } from "./values.js";
 
 /** The members of a zod 4 schema that Volley uses. */
 export interface ZodSchema {

@@ -1,0 +1,47 @@
+/** The one model of column types, for the libraries that read and write rows. It is not published as an entry point. */
+
+export { converterTo } from "./convert.js";
+export { decimalColumnType, decimalText, unscaledDecimal } from "./decimal.js";
+export type { ZodSchema } from "./from-zod.js";
+export {
+  describeIssue,
+  fieldSchema,
+  isZodSchema,
+  onlyStatesTypes,
+  typeOfSchema,
+} from "./from-zod.js";
+export type { InferenceOptions } from "./infer.js";
+export { TypeInference } from "./infer.js";
+export { toJsonText } from "./json-values.js";
+export { parseJson } from "./parse-json.js";
+export { commonType, declareRowType, rowTypeOf } from "./row-types.js";
+export type { FieldChecks } from "./simple-checks.js";
+export { simpleChecks } from "./simple-checks.js";
+export type { Destination } from "./storable.js";
+export { requireStorable } from "./storable.js";
+export { tickOf, ticksOfTime, timeReader } from "./stored-times.js";
+export type { StoredType } from "./stored-type.js";
+export { isTemporal } from "./stored-type.js";
+export { formatScalar, textParser } from "./text-values.js";
+export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "./type.js";
+export {
+  combineTypes,
+  completeType,
+  containsKind,
+  describeKind,
+  isNumeric,
+  typeOfPart,
+  typeOfStored,
+  UNKNOWN_TYPE,
+} from "./type.js";
+export {
+  bytesOf,
+  childPath,
+  entriesOf,
+  fieldOf,
+  isRecord,
+  isUnicode,
+  isValidDate,
+  kindOf,
+  reorderedKeys,
+} from "./values.js";
