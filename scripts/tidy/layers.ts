@@ -10,10 +10,12 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   engine: "lib wire columnar kernels closure lineage runtime analysis compiler operators plan rdd".split(" "),
   driver: "config core observe capture errors net ui runtime job cluster context".split(" "),
   executor: "core shared io blocks net shuffle calls slot pool".split(" "),
+  formats: "base read write avro csv json arrow parquet scan table iceberg delta save".split(" "),
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow".split(
     " ",
   ),
   sql: "base types logical planner task analysis sources execution api".split(" "),
+  streaming: "core checkpoint state operators sources sinks records kafka query".split(" "),
 };
 
 /** Checks that imports between the directories of a package, including type imports, run in one direction. */

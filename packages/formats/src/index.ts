@@ -12,6 +12,11 @@ export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 /** @internal */
 export { parseAvro } from "./avro/avro-schema.js";
 /** @internal */
+export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./base/json-columns.js";
+export { mayHaveLongNumber, quoteLongNumbers } from "./base/long-numbers.js";
+/** @internal */
+export { checkFormatOptions, type RouteOptions } from "./base/options.js";
+/** @internal */
 export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
 export { deltaHistory } from "./delta/history.js";
@@ -36,8 +41,6 @@ export type {
 /** @internal */
 export { vacuumDelta } from "./delta/vacuum.js";
 /** @internal */
-export { type ExistingTable, findExistingTable } from "./existing-table.js";
-/** @internal */
 export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
@@ -46,16 +49,13 @@ export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
 /** @internal */
 export { withExactNumbers } from "./json/exact-numbers.js";
 /** @internal */
-export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
-export { mayHaveLongNumber, quoteLongNumbers } from "./json/long-numbers.js";
-/** @internal */
-export { keyedBatch } from "./keyed-batch.js";
-/** @internal */
-export { checkFormatOptions, type RouteOptions } from "./options.js";
-/** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
 export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
+/** @internal */
+export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
+/** @internal */
+export { keyedBatch } from "./save/keyed-batch.js";
 /** @internal */
 export {
   checkDeltaSave,
@@ -64,11 +64,13 @@ export {
   saveAsDeltaTable,
   saveDelta,
   trialDeltaSave,
-} from "./save-delta.js";
+} from "./save/save-delta.js";
 /** @internal */
-export { saveRecords, saveSettings, trialSave } from "./save-records.js";
+export { saveRecords, saveSettings, trialSave } from "./save/save-records.js";
 /** @internal */
-export type { SaveSettings } from "./save-task.js";
+export type { SaveSettings } from "./save/save-task.js";
+/** @internal */
+export type { TrialWrite } from "./save/trial-write.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */
@@ -83,7 +85,5 @@ export {
   type TableValue,
   unpackFiles,
 } from "./table/table-snapshot.js";
-/** @internal */
-export type { TrialWrite } from "./trial-write.js";
 /** @internal */
 export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";

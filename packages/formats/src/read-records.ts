@@ -34,20 +34,20 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/schema";
+import { checkFormatOptions, invalidOptions } from "./base/options.js";
+import { warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
 import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
-import { checkFormatOptions, invalidOptions } from "./options.js";
 import {
   findReference,
   type InputPartition,
   type ReadSettings,
   readPartition,
   readPartitionWithBadRecords,
-} from "./read-task.js";
-import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
+} from "./scan/read-task.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
 import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";

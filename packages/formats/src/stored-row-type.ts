@@ -3,8 +3,8 @@
 import { type FileFormat, type VolleyContext, VolleyError } from "volley";
 import { createSource, type InputFile, type Planner } from "volley/extend";
 import { commonType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
-import { type ReadSettings, readerOf } from "./read-task.js";
-import { isTyped } from "./save-task.js";
+import { isTyped } from "./save/save-task.js";
+import { type ReadSettings, readerOf } from "./scan/read-task.js";
 
 const FILES_PER_TASK = 128;
 

@@ -19,7 +19,7 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/schema";
-import { isJsonColumn } from "../json/json-columns.js";
+import { isJsonColumn } from "../base/json-columns.js";
 import { ARROW, arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { batchBuilder } from "./build-batch.js";
 import { type Arrow, applicationArrow, type ImportArrow } from "./load-arrow.js";

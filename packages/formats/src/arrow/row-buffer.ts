@@ -2,7 +2,7 @@
 
 import type { Data, DataType, RecordBatch, Schema, Struct } from "apache-arrow";
 import { childPath, entriesOf, type Field, fieldOf, kindOf, type StructType, type ValueType } from "volley/schema";
-import { compileCached } from "../generated-code.js";
+import { compileCached } from "../base/generated-code.js";
 import {
   BytesBuffer,
   type ColumnBuffer,

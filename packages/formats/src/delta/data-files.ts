@@ -12,7 +12,7 @@ import {
   type StructType,
   type ValueType,
 } from "volley/schema";
-import { isJsonColumn } from "../json/json-columns.js";
+import { isJsonColumn } from "../base/json-columns.js";
 import { parquetWriter } from "../parquet/parquet-writer.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";

@@ -2,7 +2,7 @@
 
 import { warnOnce } from "volley/extend";
 import { childPath, isNumeric, parseJson, typeOfPart, type ValueType } from "volley/schema";
-import { DOUBLE_DIGITS, isChanged, quoteLongNumbers, significantDigits } from "./long-numbers.js";
+import { DOUBLE_DIGITS, isChanged, quoteLongNumbers, significantDigits } from "../base/long-numbers.js";
 
 const ADVICE = "Pass a schema with z.coerce.string() to keep all digits, or with z.number() for the nearest number";
 

@@ -2,6 +2,7 @@
 
 import { describeValueAt, type InputFile, readFile, showValue, warnOnce } from "volley/extend";
 import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
+import { isChanged, isRounded, mayHaveLongNumber } from "../base/long-numbers.js";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
@@ -9,7 +10,6 @@ import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
 import { withExactNumbers } from "./exact-numbers.js";
 import { LineScanner } from "./line-scanner.js";
-import { isChanged, isRounded, mayHaveLongNumber } from "./long-numbers.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
 const BOM_BYTES = 3;

@@ -6,7 +6,7 @@
  */
 
 import type { SchemaTree } from "hyparquet";
-import { compileCached, keyCode } from "../generated-code.js";
+import { compileCached, keyCode } from "../base/generated-code.js";
 import type { LeafCursor } from "./leaf-cursor.js";
 
 /** Takes the cursors of the leaves in the order of the schema, and returns the function that reads the next row's value. */

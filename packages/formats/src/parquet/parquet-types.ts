@@ -17,7 +17,7 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/schema";
-import { isJsonColumn, JSON_TYPE, parseDeclaredJson, parseJsonColumn } from "../json/json-columns.js";
+import { isJsonColumn, JSON_TYPE, parseDeclaredJson, parseJsonColumn } from "../base/json-columns.js";
 import { decodingError, unsupportedFile } from "../read/random-access.js";
 import type { CalendarCheck } from "./legacy-calendar.js";
 import { plainTypeOf } from "./stored-elements.js";

@@ -8,7 +8,7 @@
 
 import { describeValueAt, type InputFile } from "volley/extend";
 import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema } from "volley/schema";
-import { compileCached, keyCode } from "../generated-code.js";
+import { compileCached, keyCode } from "../base/generated-code.js";
 import { Rejection } from "./bad-records.js";
 import type { Column, InlineReader, ReadContext } from "./format-reader.js";
 import { type SelectedColumn, selectColumns } from "./select-columns.js";

@@ -2,7 +2,7 @@
 
 import type { FileRange } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
-import { type ReadSettings, readContext } from "../read-task.js";
+import { type ReadSettings, readContext } from "../scan/read-task.js";
 import { deletedRows } from "./deleted-rows.js";
 import type { DataFile, RowRange, TableField } from "./table-snapshot.js";
 import { tableView } from "./table-view.js";

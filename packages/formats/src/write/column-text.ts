@@ -2,7 +2,7 @@
 
 import type { InputFile } from "volley/extend";
 import { formatScalar, kindOf, type ValueType } from "volley/schema";
-import { isJsonColumn, jsonTextOf } from "../json/json-columns.js";
+import { isJsonColumn, jsonTextOf } from "../base/json-columns.js";
 
 /** Like `formatScalar`, but a Date in a DATE column has no time, and a JSON column has its text. */
 export function formatColumnValue(value: unknown, type: ValueType): string | undefined {

@@ -14,7 +14,7 @@ import {
   unscaledDecimal,
   type ValueType,
 } from "volley/schema";
-import { isJsonColumn, jsonTextOf } from "../json/json-columns.js";
+import { isJsonColumn, jsonTextOf } from "../base/json-columns.js";
 import { LONE_SURROGATE, rowMismatch } from "./row-mismatch.js";
 
 type Encoder = (value: unknown) => unknown;

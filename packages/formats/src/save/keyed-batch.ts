@@ -2,10 +2,10 @@
 
 import type { RDD, SaveDeltaOptions } from "volley";
 import { declareRowType, rowTypeOf, typeOfSchema, type ZodSchema } from "volley/schema";
-import { CHANGE_FIELD, type ChangeFormat, storedRows, upsertRow } from "./delta/change-rows.js";
-import type { DeltaCall } from "./delta/transaction-types.js";
+import type { DeltaCall } from "../delta/transaction-types.js";
+import type { TableField } from "../table/table-snapshot.js";
+import { CHANGE_FIELD, type ChangeFormat, storedRows, upsertRow } from "./change-rows.js";
 import { deltaFieldsOfRows, trialDeltaSave } from "./save-delta.js";
-import type { TableField } from "./table/table-snapshot.js";
 import type { TrialWrite } from "./trial-write.js";
 
 /** With `isTable`, the rows of a batch are the changes of a table. */

@@ -15,16 +15,16 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/schema";
-import { arrowWriter } from "./arrow/arrow-writer.js";
-import { csvWriter } from "./csv/csv-writer.js";
-import { withoutJsonValues } from "./json/json-columns.js";
-import { jsonWriter } from "./json/json-writer.js";
-import { parquetWriter } from "./parquet/parquet-writer.js";
-import { type DateStyle, formatPartitionValue } from "./write/column-text.js";
-import type { FormatWriter, WriteSettings } from "./write/format-writer.js";
-import { PartFile, PartitionedFiles } from "./write/part-files.js";
-import { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";
-import { requireRecord, rowMismatch, unsavableRow } from "./write/row-mismatch.js";
+import { arrowWriter } from "../arrow/arrow-writer.js";
+import { withoutJsonValues } from "../base/json-columns.js";
+import { csvWriter } from "../csv/csv-writer.js";
+import { jsonWriter } from "../json/json-writer.js";
+import { parquetWriter } from "../parquet/parquet-writer.js";
+import { type DateStyle, formatPartitionValue } from "../write/column-text.js";
+import type { FormatWriter, WriteSettings } from "../write/format-writer.js";
+import { PartFile, PartitionedFiles } from "../write/part-files.js";
+import { checkPartitionValue, type PartitionKey } from "../write/partition-keys.js";
+import { requireRecord, rowMismatch, unsavableRow } from "../write/row-mismatch.js";
 
 export interface SaveSettings extends Omit<WriteSettings, "columns"> {
   readonly format: FileFormat;

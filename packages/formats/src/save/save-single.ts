@@ -2,9 +2,9 @@
 
 import type { Batch, TaskOutput } from "volley/extend";
 import type { StructType } from "volley/schema";
+import { HeldBatches } from "../write/held-batches.js";
 import { type SaveTarget, saveLayout } from "./save-layout.js";
 import { type SaveLayout, type SaveSettings, sampleType, writePartition } from "./save-task.js";
-import { HeldBatches } from "./write/held-batches.js";
 
 /** Takes the place of the layout. `known` is what the schema or the source tells of the rows. */
 export interface PendingLayout {

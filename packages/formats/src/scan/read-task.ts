@@ -2,12 +2,12 @@
 
 import type { BadRecord, BadRecordsOption, FileFormat } from "volley";
 import { compiledSchema, type FileRange, type InputFile } from "volley/extend";
-import { arrowReader } from "./arrow/arrow-reader.js";
-import { type CsvReadSettings, csvReader } from "./csv/csv-reader.js";
-import { jsonReader } from "./json/json-reader.js";
-import { parquetReader } from "./parquet/parquet-reader.js";
-import { BadRecords } from "./read/bad-records.js";
-import type { FormatReader, ReferenceColumns, RowOptions } from "./read/format-reader.js";
+import { arrowReader } from "../arrow/arrow-reader.js";
+import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
+import { jsonReader } from "../json/json-reader.js";
+import { parquetReader } from "../parquet/parquet-reader.js";
+import { BadRecords } from "../read/bad-records.js";
+import type { FormatReader, ReferenceColumns, RowOptions } from "../read/format-reader.js";
 
 export interface FormatSettings {
   readonly format: FileFormat;

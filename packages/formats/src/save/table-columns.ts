@@ -3,9 +3,9 @@
 import { type VolleyContext, VolleyError } from "volley";
 import { createSource, type InputFile, type Planner } from "volley/extend";
 import { combineTypes, type Field, type StructType, UNKNOWN_TYPE } from "volley/schema";
-import { isJsonColumn } from "./json/json-columns.js";
-import type { ReferenceColumns } from "./read/format-reader.js";
-import { findReference } from "./read-task.js";
+import { isJsonColumn } from "../base/json-columns.js";
+import type { ReferenceColumns } from "../read/format-reader.js";
+import { findReference } from "../scan/read-task.js";
 import type { SaveSettings } from "./save-task.js";
 
 /** Returns the columns of the first of the files that has any. JSON has none. */

@@ -2,8 +2,8 @@
 
 import { keysEqual, showValue } from "volley/extend";
 import { fieldOf, isRecord, type ZodSchema } from "volley/schema";
-import { validated } from "../save-task.js";
 import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
+import { validated } from "./save-task.js";
 
 /** It is "delete", "update", or "replace" if the columns that the row lacks become null. */
 export const CHANGE_FIELD = "_volley_change";

@@ -3,8 +3,8 @@
 import { type RDD, VolleyError } from "volley";
 import { type Batch, createSource, mapBatchesAsync, type Planner, type TaskOutput } from "volley/extend";
 import { completeType, rowTypeOf, type StructType, typeOfSchema } from "volley/schema";
+import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { type SaveSettings, sampleType } from "./save-task.js";
-import { requireRecord, unsavableRow } from "./write/row-mismatch.js";
 
 export interface TrialWrite {
   /** Runs in a task. It throws INVALID_DATA if one of the rows cannot be stored. */

@@ -21,17 +21,17 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/schema";
-import { ARROW } from "./arrow/arrow-types.js";
-import { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
+import { ARROW } from "../arrow/arrow-types.js";
+import { checkFormatOptions, invalidOptions } from "../base/options.js";
+import { warnOfRepeatedTransforms } from "../base/repeated-transforms.js";
+import { csvCharacters, isTabSeparated } from "../csv/csv-characters.js";
+import { showsDateStyle } from "../write/column-text.js";
 import { findExistingTable } from "./existing-table.js";
-import { checkFormatOptions, invalidOptions } from "./options.js";
-import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
 import { saveLayout, storedColumns } from "./save-layout.js";
 import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
 import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";
 import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
-import { showsDateStyle } from "./write/column-text.js";
 
 /** The options of any writer of files. */
 type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & SaveParquetOptions;

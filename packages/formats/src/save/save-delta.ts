@@ -23,21 +23,21 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/schema";
-import { CHANGE_FIELD } from "./delta/change-rows.js";
-import { explainingUnknownFields, rowField, withJsonColumns, writeDataFiles } from "./delta/data-files.js";
-import { deltaTypeOf, fieldsJson } from "./delta/new-columns.js";
-import { DeltaTransaction } from "./delta/transaction.js";
-import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "./delta/transaction-types.js";
-import { withoutEmptyStructs } from "./json/json-columns.js";
-import { checkFormatOptions } from "./options.js";
-import { parquetWriter } from "./parquet/parquet-writer.js";
-import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
+import { withoutEmptyStructs } from "../base/json-columns.js";
+import { checkFormatOptions } from "../base/options.js";
+import { warnOfRepeatedTransforms } from "../base/repeated-transforms.js";
+import { explainingUnknownFields, rowField, withJsonColumns, writeDataFiles } from "../delta/data-files.js";
+import { deltaTypeOf, fieldsJson } from "../delta/new-columns.js";
+import { DeltaTransaction } from "../delta/transaction.js";
+import type { DeltaBatch, DeltaCall, EncodedDeltaRows } from "../delta/transaction-types.js";
+import { parquetWriter } from "../parquet/parquet-writer.js";
+import type { TableField } from "../table/table-snapshot.js";
+import { encodeInMemory } from "../write/part-files.js";
+import { requireFields } from "../write/row-mismatch.js";
+import { CHANGE_FIELD } from "./change-rows.js";
 import { isWholeType, rowTypeFinder } from "./save-records.js";
 import { validated } from "./save-task.js";
-import type { TableField } from "./table/table-snapshot.js";
 import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
-import { encodeInMemory } from "./write/part-files.js";
-import { requireFields } from "./write/row-mismatch.js";
 
 const NO_FIELDS: StructType = { kind: "struct", fields: [] };
 

@@ -3,12 +3,12 @@
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
 import { type Field, type StructType, typeOfPart, type ValueType } from "volley/schema";
-import { withoutEmptyStructs } from "./json/json-columns.js";
-import type { ReferenceColumns } from "./read/format-reader.js";
+import { withoutEmptyStructs } from "../base/json-columns.js";
+import type { ReferenceColumns } from "../read/format-reader.js";
+import { dateStyleOf } from "../write/column-text.js";
+import type { PartitionKey } from "../write/partition-keys.js";
 import { isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
 import { adoptColumns } from "./table-columns.js";
-import { dateStyleOf } from "./write/column-text.js";
-import type { PartitionKey } from "./write/partition-keys.js";
 
 /** What a save has found at its target. */
 export interface SaveTarget {
