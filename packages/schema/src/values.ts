@@ -20,7 +20,7 @@ export function kindOf(value: unknown): ValueKind | undefined {
   if (Array.isArray(value)) return "list";
   const tag = tagOf(value);
   if (tag === "[object Object]") return "struct";
-  if (isDate(value)) return "date";
+  if (isDate(value as object)) return "date";
   if (tag === "[object ArrayBuffer]" || (tag === "[object Uint8Array]" && ArrayBuffer.isView(value))) return "bytes";
   if (tag === "[object Set]" || (ArrayBuffer.isView(value) && "length" in value)) return "list";
   return tag === "[object Map]" ? "map" : undefined;
