@@ -1,3 +1,4 @@
+import { describe } from "vitest";
 import { startMemoryS3 } from "../kit/memory-s3.ts";
 import { testCommits } from "./interrupt.ts";
 import { inCloud } from "./places.ts";
@@ -6,3 +7,10 @@ import { inCloud } from "./places.ts";
 const POINTS = /^PUT .*\/(journal|_SUCCESS)\b/;
 
 testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite, then append"], POINTS);
+
+describe("before the commit file of a Delta table", () =>
+  testCommits(
+    async (gate) => inCloud(await startMemoryS3(), gate),
+    ["Delta overwrite"],
+    /^PUT .*\/_delta_log\/\d+\.json/,
+  ));

@@ -146,7 +146,7 @@ it("deltaSink replaces complete totals, and needs a key for updates and tables",
   }
 });
 
-it("deltaSink with a key stores free-form JSON as its text", async () => {
+it("deltaSink with a key stores free-form JSON", async () => {
   const schema = z.object({ id: z.int(), payload: z.json() });
   const [path, source] = [newPath(), memorySource<z.infer<typeof schema>>()];
   await using query = await readStream(vc, source).writeStream({ sink: deltaSink(path, { key: "id", schema }) });
@@ -154,7 +154,7 @@ it("deltaSink with a key stores free-form JSON as its text", async () => {
     source.addData([{ id, payload }]);
     await query.processAllAvailable();
   }
-  await expectRows(path, { id: 0, payload: '{"a":1}' }, { id: 1, payload: '"12"' });
+  await expectRows(path, { id: 0, payload: { a: 1 } }, { id: 1, payload: "12" });
 });
 
 it("deltaSink mirrors a changing table, and sets bad changes aside", async () => {

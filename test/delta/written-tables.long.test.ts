@@ -114,6 +114,18 @@ beforeAll(async () => {
   );
   ask({ table: numbers, where: "x > 1000" }, [{ id: 1 }, { id: 3 }]);
   ask({ table: numbers, where: "`a time` > timestamp '2026-01-05T10:00:00.000400Z'" }, [{ id: 3 }, { id: 4 }]);
+
+  const late = newPath();
+  const days = [
+    { id: 1, metadata: {}, discount: null, address: { city: "Oslo", zip: null } },
+    { id: 2, metadata: { a: [1] }, discount: 5, address: { city: "Lima", zip: 7 } },
+  ];
+  for (const row of days) await vc.parallelize([row], 1).saveAsDeltaTable(late, { mode: "append", mergeSchema: true });
+  ask(
+    { table: late },
+    days.map((row) => ({ ...row, metadata: JSON.stringify(row.metadata) })),
+  );
+  ask({ table: late, where: "discount is null" }, [{ id: 1 }]);
 }, INSTALL_TIMEOUT_MS);
 
 it("deltalake reads the tables", { timeout: INSTALL_TIMEOUT_MS }, async () => {

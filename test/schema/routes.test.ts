@@ -27,7 +27,8 @@ import { startRoutes } from "./routes.ts";
 
 const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-25").split("-").map(Number);
 const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
-const ROWS = 5;
+/** The values of a column repeat after this many rows. */
+const DISTINCT_ROWS = 5;
 
 const { vc, newPath } = await startFixture();
 const routes = await startRoutes(vc);
@@ -83,7 +84,8 @@ function drawProgram(seed: number) {
     };
     if (routes.exists(hop) && !(to === "csv" && isNested)) hops.push(hop);
   }
-  return { columns, hops };
+  // The larger tables have several bytes of validity bits, and more rows than a sample.
+  return { columns, hops, rowCount: pick([DISTINCT_ROWS, 70, 3000]) };
 }
 
 async function query(sql: string): Promise<unknown[][]> {
@@ -105,14 +107,15 @@ async function tableOf(path: string, { to, options }: Hop, names: readonly strin
   return `read_csv(${files}, ${columns}, ${dialect}, allow_quoted_nulls = false, auto_detect = false)`;
 }
 
-async function writeFirstFile(columns: readonly RouteColumn[]): Promise<string> {
-  const rows = Array.from({ length: ROWS }, (_, id) => {
+async function writeFirstFile(columns: readonly RouteColumn[], rowCount: number): Promise<string> {
+  const rows = Array.from({ length: DISTINCT_ROWS }, (_, id) => {
     const values = columns.map(({ type, values }, at) => `CAST(${values[id] ?? "NULL"} AS ${type}) AS c${at}`);
     return `SELECT ${id} AS id, ${values.join(", ")}`;
   });
   const path = newPath();
   mkdirSync(path);
-  await duckdb.run(`CREATE OR REPLACE TABLE original AS ${rows.join(" UNION ALL ")}`);
+  await duckdb.run(`CREATE OR REPLACE TABLE original AS SELECT range::INTEGER AS id, first.* EXCLUDE (id)
+    FROM range(${rowCount}) JOIN (${rows.join(" UNION ALL ")}) AS first ON first.id = range % ${DISTINCT_ROWS} ORDER BY range`);
   await duckdb.run(`COPY original TO '${path}/rows.parquet'`);
   return path;
 }
@@ -145,13 +148,19 @@ function linesIn(directory: string): string[] {
 }
 
 /** Python's readers and our own must accept the text files of a hop. DuckDB is more lenient, for example about NaN. */
-async function expectReadable(path: string, { to, options }: Hop, width: number, program: string): Promise<void> {
+async function expectReadable(
+  path: string,
+  { to, options }: Hop,
+  width: number,
+  rowCount: number,
+  program: string,
+): Promise<void> {
   const script = fileURLToPath(new URL("read-strictly.py", import.meta.url));
   const ids = execFileSync("python3", ["-IS", script, path, to, JSON.stringify({ ...options, width })]);
-  expect(JSON.parse(String(ids)), program).toEqual(Array.from({ length: ROWS }, (_, id) => id));
+  expect(JSON.parse(String(ids)), program).toEqual(Array.from({ length: rowCount }, (_, id) => id));
   const dialect = { sep: String(options["sep"] ?? ","), header: options["header"] !== false };
   const rows = to === "csv" ? vc.csvFile(path, dialect) : vc.jsonFile(path, { schema: z.object({ id: z.unknown() }) });
-  expect(await rows.collect(), program).toHaveLength(ROWS);
+  expect(await rows.collect(), program).toHaveLength(rowCount);
 }
 
 /** A value that a route cannot hold may fail the action. */
@@ -159,13 +168,13 @@ const REFUSALS = /^(INVALID_DATA|SQL_UNSAFE_INTEGER|INVALID_ARGUMENT .*cannot st
 const refused: string[] = [];
 
 it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
-  const { columns, hops } = drawProgram(seed);
-  const program = `ROUTES_SEEDS=${seed}: ${JSON.stringify(hops)}`;
+  const { columns, hops, rowCount } = drawProgram(seed);
+  const program = `ROUTES_SEEDS=${seed}, ${rowCount} rows: ${JSON.stringify(hops)}`;
   const names = columns.map((_, at) => `c${at}`);
   const fields = columns.map((column, at) => [names[at], column.schema.nullable()]);
   const schema = z.object({ id: z.int32(), ...Object.fromEntries(fields) });
   const changes = columns.map(() => new Set<string>());
-  let path = await writeFirstFile(columns);
+  let path = await writeFirstFile(columns, rowCount);
   for (const [index, hop] of hops.entries()) {
     const { sep, header, nullValue } = hops[index - 1]?.options ?? {};
     const readOptions = { ...(hop.from === "csv" && { sep, header, nullValue }), ...(hop.hasSchema && { schema }) };
@@ -179,9 +188,9 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       return;
     }
     path = target;
-    if (isText(hop.to)) await expectReadable(path, hop, names.length + 1, program);
+    if (isText(hop.to)) await expectReadable(path, hop, names.length + 1, rowCount, program);
     const table = await tableOf(path, hop, ["id", ...names]);
-    expect(await query(`SELECT count(*)::INTEGER FROM ${table}`), program).toEqual([[ROWS]]);
+    expect(await query(`SELECT count(*)::INTEGER FROM ${table}`), program).toEqual([[rowCount]]);
     for (const [at, { type, warning }] of columns.entries()) {
       const changed = changes[at]!;
       for (const difference of DIFFERENCES) if (difference.applies(type, hop)) changed.add(difference.changes);

@@ -38,7 +38,7 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
   const { outputMode, effect, rounds } = program;
   const [steps, ending] = [program.steps.map((name) => STEPS[name]!), ENDINGS[program.ending]!];
   const [directory, random] = [newDirectory(), Prng.fromParts(seed, 1)];
-  const data = perInput(() => randomRounds(random, rounds.length));
+  const data = perInput(() => randomRounds(random, rounds.length, program.hasLargeState));
   const fixed = randomRounds(random, 1).flat();
   const logs = perInput((input) =>
     LOGS[program.logs[input].kind]!(join(directory, input), program.logs[input].numPartitions),

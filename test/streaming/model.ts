@@ -367,18 +367,25 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
 };
 
 /** Returns the rows of each round. Some repeat the id and the time of a recent row, with another value. */
-export function randomRounds(random: Prng, rounds: number): Row[][] {
+export function randomRounds(random: Prng, rounds: number, hasLargeState = false): Row[][] {
   const all: Row[] = [];
   let now = 20;
+  const largeRow = (key: unknown): Row => {
+    const value = Array.from({ length: 200 }, () => random.nextInt(1e6).toString(36)).join("");
+    all.push({ id: all.length, time: now * 1000, key, value, round: 0 });
+    return all.at(-1)!;
+  };
   return Array.from({ length: rounds }, (_, round) =>
-    Array.from({ length: 2 + random.nextInt(12) }, () => {
-      now += random.nextInt(2);
-      const repeated = random.nextInt(5) === 0 ? all.at(-1 - random.nextInt(3)) : undefined;
-      const { id, time } = repeated ?? { id: all.length, time: (now - random.nextInt(7)) * 1000 };
-      const value = random.nextInt(8) === 0 ? null : `v${all.length}`;
-      all.push({ id, time, key: KEYS[random.nextInt(KEYS.length)], value, round });
-      return all.at(-1)!;
-    }),
+    hasLargeState && round === 0
+      ? KEYS.map(largeRow)
+      : Array.from({ length: 2 + random.nextInt(12) }, () => {
+          now += random.nextInt(2);
+          const repeated = random.nextInt(5) === 0 ? all.at(-1 - random.nextInt(3)) : undefined;
+          const { id, time } = repeated ?? { id: all.length, time: (now - random.nextInt(7)) * 1000 };
+          const value = random.nextInt(hasLargeState ? 3 : 8) === 0 ? null : `v${all.length}`;
+          all.push({ id, time, key: KEYS[random.nextInt(KEYS.length)], value, round });
+          return all.at(-1)!;
+        }),
   );
 }
 
@@ -407,5 +414,11 @@ export function drawProgram(seed: number) {
     ...(random.nextInt(2) === 0 ? [run(pick(["computing", "beforeSink", "afterSink"] as const))] : []),
     run(),
   ]);
-  return { seed, steps, ending, outputMode, effect, sink, logs, rounds };
+  // Later batches keep a segment above 4 KiB, so their removals must hide its entries. Smaller segments are always rewritten.
+  const hasLargeState = random.nextInt(2) === 0;
+  if (hasLargeState) {
+    const { numPartitions } = rounds[0]![0]!;
+    rounds.unshift([{ ...run(), numPartitions, limits: { rows: 3, changes: 3, right: 3 } }]);
+  }
+  return { seed, hasLargeState, steps, ending, outputMode, effect, sink, logs, rounds };
 }

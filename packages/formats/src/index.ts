@@ -19,7 +19,17 @@ export { checkFormatOptions, type RouteOptions } from "./base/options.js";
 /** @internal */
 export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
+export { commitDelta, type ReplacedFiles, writeDelta } from "./delta/commit.js";
+/** @internal */
+export { readsOfTable } from "./delta/conflicts.js";
+/** @internal */
 export { deltaHistory } from "./delta/history.js";
+/** @internal */
+export { currentVersion, type DeltaTarget, openDelta } from "./delta/open-delta.js";
+/** @internal */
+export { partitionOfStrings } from "./delta/partition-values.js";
+/** @internal */
+export { type DeltaPlan, plannedSnapshot, planTable } from "./delta/plan-table.js";
 /** @internal */
 export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
 /** @internal */
@@ -27,14 +37,11 @@ export { SmallFiles } from "./delta/small-files.js";
 /** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
-export { type DeltaTransaction, deltaTransaction } from "./delta/transaction.js";
-/** @internal */
 export type {
   DeltaBatch,
   DeltaCall,
   DeltaFileLayout,
   DeltaOperation,
-  EncodedDeltaRows,
   FieldStatistics,
   WrittenDeltaFile,
 } from "./delta/transaction-types.js";
@@ -55,22 +62,17 @@ export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad 
 /** @internal */
 export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
 /** @internal */
-export { keyedBatch } from "./save/keyed-batch.js";
+export { planKeyedBatch } from "./save/keyed-batch.js";
 /** @internal */
-export {
-  checkDeltaSave,
-  deltaFieldsOfRows,
-  encodeDeltaRows,
-  saveAsDeltaTable,
-  saveDelta,
-  trialDeltaSave,
-} from "./save/save-delta.js";
+export { checkDeltaSave, planDeltaBatch, saveAsDeltaTable } from "./save/save-delta.js";
 /** @internal */
 export { saveRecords, saveSettings, trialSave } from "./save/save-records.js";
 /** @internal */
 export type { SaveSettings } from "./save/save-task.js";
 /** @internal */
 export type { TrialWrite } from "./save/trial-write.js";
+/** @internal */
+export { type EncodedUpsert, encodeUpsert, upsertOperation } from "./save/upsert-rows.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */

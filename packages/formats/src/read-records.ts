@@ -34,6 +34,7 @@ import {
   type ValueType,
   type ZodSchema,
 } from "volley/schema";
+import { JSON_TYPE } from "./base/json-columns.js";
 import { checkFormatOptions, invalidOptions } from "./base/options.js";
 import { warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
@@ -195,7 +196,7 @@ function readTable(
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
-    type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);
+    type = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };

@@ -14,7 +14,7 @@ export type { InferenceOptions } from "./infer.js";
 export { TypeInference } from "./infer.js";
 export { toJsonText } from "./json-values.js";
 export { parseJson } from "./parse-json.js";
-export { commonType, declareRowType, rowTypeOf } from "./row-types.js";
+export { commonType, declareRowType, plannerOfAction, rowTypeOf } from "./row-types.js";
 export type { FieldChecks } from "./simple-checks.js";
 export { simpleChecks } from "./simple-checks.js";
 export type { Destination } from "./storable.js";

@@ -88,7 +88,8 @@ export async function rowTypeOf(rdd: RDD<unknown>, runner: Planner | Action): Pr
   return types.reduce(commonType);
 }
 
-function plannerOfAction({ site, signal }: Action): Planner {
+/** Lets code that takes a planner run jobs for an action. Its `collect` returns the rows of all partitions. */
+export function plannerOfAction({ site, signal }: Action): Planner {
   return {
     collect: (rdd) => site.attribute(() => rdd.collect({ signal })),
     numPartitions: (rdd) => site.attribute(() => rdd.getNumPartitions({ signal })),

@@ -18,6 +18,8 @@ export interface TableChange<K, V> {
   value: V | null;
   /** Only for a `TableSink`: the batch deleted the key before it gave it this value, so no older field remains. */
   wasDeleted?: true;
+  /** @internal The fields that were undefined in the last of several rows that had them. `value` has an earlier value, if any. */
+  undefinedFields?: string[];
 }
 
 /**

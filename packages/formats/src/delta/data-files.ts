@@ -25,12 +25,20 @@ import { lacksColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
 import type { DeltaFileLayout, DeltaPartitionOfFile, WrittenDeltaFile } from "./transaction-types.js";
 
-/** `validate` applies the user's schema to a row. `rowType` is what is known of the rows. */
+/** What tasks must know to write rows to a table. It is plain data. */
+export interface RowLayout {
+  readonly method: string;
+  readonly layout: DeltaFileLayout;
+  /** It tells which values are free-form JSON. */
+  readonly rowType: StructType;
+}
+
+/** `prepare` returns a row as it is stored. */
 export async function writeDataFiles(
-  validate: (row: unknown) => unknown,
+  prepare: (row: unknown) => unknown,
   batches: AsyncIterable<Batch<unknown>>,
   output: TaskOutput,
-  { layout, rowType }: { readonly layout: DeltaFileLayout; readonly rowType: StructType },
+  { method, layout, rowType }: RowLayout,
 ): Promise<WrittenDeltaFile[]> {
   const { stored, partitionColumns } = layout;
   const columns = withJsonColumns(stored.map(checkedField), rowType);
@@ -69,6 +77,7 @@ export async function writeDataFiles(
   };
   let files: PartFile<StoredColumn> | PartitionedFiles<StoredColumn> | undefined;
   const add = explainingUnknownFields(
+    method,
     (row) => {
       files ??=
         partitionColumns.length > 0 ? new PartitionedFiles(format, output, directoryOf) : new PartFile(format, output);
@@ -76,7 +85,7 @@ export async function writeDataFiles(
     },
     [...stored, ...partitionColumns],
   );
-  for await (const batch of batches) for (const row of batch.rows()) add(validate(row));
+  for await (const batch of batches) for (const row of batch.rows()) add(prepare(row));
   files?.finish();
   return written;
 }
@@ -119,7 +128,7 @@ function fileType(type: TableType): ValueType {
 }
 
 /** The writer's own advice for a field without a column is that for plain files. */
-export function explainingUnknownFields(add: (row: unknown) => void, fields: readonly TableField[]) {
+export function explainingUnknownFields(method: string, add: (row: unknown) => void, fields: readonly TableField[]) {
   return (row: unknown): void => {
     try {
       add(row);
@@ -127,7 +136,7 @@ export function explainingUnknownFields(add: (row: unknown) => void, fields: rea
       const name = VolleyError.is(error, "INVALID_DATA")
         ? unknownField(row, { kind: "struct", fields }, "")
         : undefined;
-      throw name === undefined ? error : unsavableRow(lacksColumn(name, fields));
+      throw name === undefined ? error : unsavableRow(lacksColumn(method, name, fields));
     }
   };
 }

@@ -9,7 +9,7 @@ import type { Metadata } from "./log-actions.js";
 import type { Protocol } from "./protocol.js";
 import { defineTable, mappingMode, type TableDefinition } from "./table-log.js";
 import { integerProperty } from "./table-properties.js";
-import { type FieldJson, isPrimitive, isSameName, type StructJson, type TypeJson } from "./table-schema.js";
+import { type FieldJson, isPrimitive, isSameName, JSON_MARK, type StructJson, type TypeJson } from "./table-schema.js";
 
 const MAX_ID_PROPERTY = "delta.columnMapping.maxColumnId";
 
@@ -32,7 +32,6 @@ const NAMES_OF_STORED: Readonly<Record<string, string>> = {
   int16: "short",
   float32: "float",
   uuid: "string",
-  json: "string",
   timestamp_ms: "timestamp",
   timestamp_us: "timestamp",
   local_timestamp_ms: "timestamp_ntz",
@@ -54,7 +53,7 @@ export function deltaTypeOf(type: ValueType): TableType {
     case "decimal":
       return { kind: "decimal", precision: type.precision, scale: type.scale };
     default: {
-      if (type.isJson === true) return { kind: "primitive", name: "string" };
+      if (type.isJson === true || type.stored === "json") return { kind: "primitive", name: "string", isJson: true };
       const stored = type.stored && (NAMES_OF_STORED[type.stored] ?? type.stored);
       return { kind: "primitive", name: type.opaque ?? stored ?? NAMES_OF_KINDS[type.kind] };
     }
@@ -83,7 +82,7 @@ export function fieldsJson(method: string, fields: readonly TableField[], path =
     throw invalid(
       at,
       `which has the type ${type.name}. It has no unsigned integers, times of day, intervals or nanoseconds. ` +
-        "Give the field another type, with a schema or a cast",
+        "Convert the field to another type first",
     );
   };
   const names = new Set<string>();
@@ -92,7 +91,7 @@ export function fieldsJson(method: string, fields: readonly TableField[], path =
     if (name === "" || names.has(name.toLowerCase()))
       throw invalid(at, "because its name is empty or differs from another only in case");
     names.add(name.toLowerCase());
-    const metadata = annotate();
+    const metadata = { ...annotate(), ...(holdsJson(type) && { [JSON_MARK]: "true" }) };
     return { name, type: typeJson(type, at), nullable: true, metadata };
   });
 }
@@ -105,10 +104,12 @@ export function createTable(
   partitionBy: readonly string[],
 ): TableDefinition {
   const invalid = (problem: string) => new VolleyError("INVALID_ARGUMENT", `${method}: ${problem}`);
-  const advice = method === "upsert" ? "Create it with a save that has a schema" : "Pass a schema";
   if (fields.length === 0)
-    throw new VolleyError("INVALID_DATA", `${method}: no row has fields from which to create ${path}. ${advice}`);
-  const schema: StructJson = { type: "struct", fields: fieldsJson(method, fields) };
+    throw new VolleyError(
+      "INVALID_DATA",
+      `${method}: no row has fields from which to create ${path}. ${schemaAdvice(method)}`,
+    );
+  const schema: StructJson = { type: "struct", fields: fieldsJson(method, withPlainPartitions(fields, partitionBy)) };
   const partitionColumns = partitionBy.map((name) => {
     const field = fields.find((each) => isSameName(each.name, name));
     if (field === undefined)
@@ -170,7 +171,7 @@ export function withNewFields(
     });
     for (const field of added) {
       const name = childPath(at, field.name);
-      if (!mergeSchema) throw new VolleyError("INVALID_DATA", `${method}: ${lacksColumn(name, table.columns)}`);
+      if (!mergeSchema) throw new VolleyError("INVALID_DATA", `${method}: ${lacksColumn(method, name, table.columns)}`);
       // The feature would raise the protocol, and lock out the table's older readers.
       if (hasLocalTimestamp(field.type) && table.protocol.readerFeatures?.includes("timestampNtz") !== true)
         throw new VolleyError(
@@ -202,19 +203,43 @@ export function withOtherColumns(
   const schemaString = JSON.stringify({ type: "struct", fields: [] });
   // The old columns stay in the definition, so that new ones get other ids.
   const emptied = { ...table, metadata: { ...table.metadata, schemaString, partitionColumns } };
-  return withNewFields(method, path, emptied, fields, true);
+  return withNewFields(method, path, emptied, withPlainPartitions(fields, partitionBy), true);
 }
 
-export function lacksColumn(name: string, columns: readonly TableField[]): string {
+/** An upsert has no option `schema`. */
+export function schemaAdvice(method: string): string {
+  return method === "upsert" ? "Create the table with a save that has a schema" : "Pass a schema";
+}
+
+export function lacksColumn(method: string, name: string, columns: readonly TableField[]): string {
+  // The other writers examine all rows.
+  const ofSample = method === "saveAsDeltaTable" ? ", and a schema if the first rows have no value for the field" : "";
   return (
     `the table has no column "${name}". Its columns are ${columns.map((column) => column.name).join(", ")}. ` +
-    "To add one, save with mergeSchema: true, and with a schema if the first rows lack the field"
+    `To add one, pass mergeSchema: true${ofSample}`
   );
+}
+
+function holdsJson(type: TableType): boolean {
+  if (type.kind === "array") return holdsJson(type.element);
+  return type.kind === "map" ? holdsJson(type.value) : type.kind === "primitive" && type.isJson === true;
+}
+
+/** The log has the values of a partition column, and readers take those for plain text. */
+function withPlainPartitions(fields: readonly TableField[], partitionBy: readonly string[]): TableField[] {
+  return fields.map((field) => {
+    const isPartition = field.type.kind === "primitive" && partitionBy.some((name) => isSameName(name, field.name));
+    return isPartition ? { ...field, type: { kind: "primitive", name: typeName(field.type) } } : field;
+  });
 }
 
 function partsOf(type: TableType): readonly TableType[] {
   if (type.kind === "struct") return type.fields.map((field) => field.type);
   return type.kind === "array" ? [type.element] : type.kind === "map" ? [type.key, type.value] : [];
+}
+
+export function hasJson(type: TableType): boolean {
+  return holdsJson(type) || partsOf(type).some(hasJson);
 }
 
 function hasLocalTimestamp(type: TableType): boolean {

@@ -2,22 +2,22 @@
 
 import { type DeltaCommit, type DeltaLogOptions, VolleyError } from "volley";
 import { unpackFiles } from "../table/table-snapshot.js";
+import { redefineDelta } from "./commit.js";
 import { listOfAdds } from "./file-list.js";
 import type { FileAction } from "./log-actions.js";
+import { openDelta } from "./open-delta.js";
 import { readStateAsOf, snapshotOf } from "./snapshot.js";
 import { accessOf, defineTable, mappingMode, vectorId } from "./table-log.js";
 import { withProperties } from "./table-properties.js";
 import type { TableState } from "./table-state.js";
-import { DeltaTransaction } from "./transaction.js";
 import type { DeltaCall } from "./transaction-types.js";
 
 /** Implements `DeltaTable.restore`. The table keeps its protocol, its properties and its record of streaming batches. */
 export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Promise<DeltaCommit> {
   const table = accessOf(call);
   const old = await readStateAsOf(table, asOf, "statistics");
-  const transaction = new DeltaTransaction(call, { name: "RESTORE", parameters: { version: String(old.version) } });
-  await transaction.begin();
-  const current = transaction.state!;
+  const target = await openDelta(call, { name: "RESTORE", parameters: { version: String(old.version) } });
+  const current = target.state!;
   if (mappingMode(old) !== mappingMode(current))
     throw new VolleyError(
       "FILE_UNSUPPORTED",
@@ -30,7 +30,8 @@ export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Prom
   // This fails if a vacuum has deleted a file. With its size, one in a cloud store would not be looked up.
   await open(unpackFiles(files).map((file) => ({ ...file, size: 0 })));
   const { schemaString, partitionColumns } = old.metadata;
-  return transaction.redefine(
+  return redefineDelta(
+    target,
     defineTable(table.path, current.protocol, { ...current.metadata, schemaString, partitionColumns }),
     Array.from(added.values(), ({ numRecords: _, ...add }) => add),
     [...filesOnlyIn(current, old).values()],
@@ -52,7 +53,6 @@ export async function setDeltaProperties(
   properties: Readonly<Record<string, string>>,
 ): Promise<DeltaCommit> {
   const parameters = { properties: JSON.stringify(properties) };
-  const transaction = new DeltaTransaction(call, { name: "SET TBLPROPERTIES", parameters });
-  await transaction.begin();
-  return transaction.redefine(withProperties(transaction.state!, properties));
+  const target = await openDelta(call, { name: "SET TBLPROPERTIES", parameters });
+  return redefineDelta(target, withProperties(target.state!, properties));
 }

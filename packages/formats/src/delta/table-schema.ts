@@ -26,6 +26,12 @@ interface TypeChange {
   readonly toType: string;
 }
 
+/**
+ * The metadata of a field whose strings are JSON text. In an array or a map, it concerns the elements or the values. Its value
+ * is "true", because `deltalake` turns a boolean into text.
+ */
+export const JSON_MARK = "volley.json";
+
 /** See "Type Widening". An integer can also become a decimal, and a decimal can get more digits. */
 const WIDER_TYPES: Readonly<Record<string, readonly string[]>> = {
   byte: ["short", "integer", "long", "double"],
@@ -47,8 +53,9 @@ export function parseColumns(schemaString: string, mappingMode: string): readonl
   return type.fields;
 }
 
-function parseType(json: TypeJson, mode: string): TableType {
+function parseType(json: TypeJson, mode: string, isJson = false): TableType {
   if (typeof json === "string") {
+    if (isJson && json === "string") return { kind: "primitive", name: json, isJson };
     const [, precision, scale] = /^decimal\((\d+), *(\d+)\)$/.exec(json) ?? [];
     if (precision !== undefined) return { kind: "decimal", precision: Number(precision), scale: Number(scale) };
     if (isPrimitive(json)) return { kind: "primitive", name: json };
@@ -56,12 +63,12 @@ function parseType(json: TypeJson, mode: string): TableType {
   }
   switch (json.type) {
     case "array":
-      return { kind: "array", element: parseType(json.elementType, mode), ...constraint(json.containsNull) };
+      return { kind: "array", element: parseType(json.elementType, mode, isJson), ...constraint(json.containsNull) };
     case "map":
       return {
         kind: "map",
         key: parseType(json.keyType, mode),
-        value: parseType(json.valueType, mode),
+        value: parseType(json.valueType, mode, isJson),
         ...constraint(json.valueContainsNull),
       };
     // Spark's user-defined types, such as ML vectors, are stored as their underlying type, whose fields are not mapped.
@@ -84,7 +91,7 @@ function parseType(json: TypeJson, mode: string): TableType {
           physicalName,
           id: id as number | undefined,
           fieldId,
-          type: parseType(type, mode),
+          type: parseType(type, mode, metadata?.[JSON_MARK] === "true"),
           ...constraint(nullable),
         };
         return unused === undefined ? field : { ...field, unusedPhysicalName: unused };

@@ -1,6 +1,6 @@
 /** The plain data that a change to a Delta table passes between the driver, its tasks and `volley/sql`. */
 
-import type { RDD, SaveDeltaOptions, VolleyContext } from "volley";
+import type { SaveDeltaOptions, VolleyContext } from "volley";
 import type { CallSite } from "volley/extend";
 import type { TableField } from "../table/table-snapshot.js";
 import type { FileAction } from "./log-actions.js";
@@ -66,16 +66,4 @@ export interface WrittenDeltaFile {
   readonly partitionValues: DeltaPartitionOfFile["values"];
   /** One entry for each field of `DeltaFileLayout.indexed`. */
   readonly statistics: readonly FieldStatistics[];
-}
-
-/** The rows of an RDD as Parquet files, whose columns are `c0`, `c1` and so on. */
-export interface EncodedDeltaRows {
-  readonly files: RDD<{ first: boolean; rows: number; bytes: Uint8Array }>;
-  /**
-   * The columns after those of the table. They are followed by a string with one character for each of the table's columns,
-   * which is "1" if the row has that field.
-   */
-  readonly others: readonly TableField[];
-  /** The names that were asked for, if there are no rows that could have them. */
-  readonly absent: readonly string[];
 }

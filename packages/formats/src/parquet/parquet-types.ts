@@ -36,6 +36,8 @@ export interface ValueDecoder {
 /** A field of a file whose table may have a wider type for it. The kind "date" stands for a timestamp. */
 export interface TableElement extends SchemaElement {
   readonly widensTo?: ValueType;
+  /** Whether the table marks the text as JSON. */
+  readonly isJson?: true;
   /** The fields of a struct that the file lacks, and that have a default. */
   readonly defaults?: readonly { readonly name: string; create(requested: ValueType): unknown }[];
 }
@@ -190,8 +192,9 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   const annotation = annotationOf(element);
   if (annotation === "JSON" && !file.isTable)
     return { type: "json", stored: JSON_TYPE, convert: requested.kind === "string" ? undefined : parseJsonColumn };
-  // Table formats have no JSON type, so only the user's schema says that a column is free-form.
-  const parsesText = file.isTable && isJsonColumn(requested);
+  // Table formats have no JSON type, so only a mark or the user's schema says that a column is free-form.
+  const isMarked = (element as TableElement).isJson === true && requested.kind !== "string";
+  const parsesText = isMarked || (file.isTable && isJsonColumn(requested));
   if (TEXT_ANNOTATIONS.has(annotation))
     return { type: "string", stored: { kind: "string" }, convert: parsesText ? parseDeclaredJson : undefined };
   if (annotation === "NULL") return { type: "null", stored: UNKNOWN_TYPE };

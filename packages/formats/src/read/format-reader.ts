@@ -70,3 +70,6 @@ export interface FormatReader<O> {
   /** Returns the columns of a file, or undefined if it is empty. Formats without columns do not have this method. */
   describe?(file: InputFile, options: O): readonly ColumnInfo[] | undefined;
 }
+
+/** The indexes of consecutive rows of a file, without the end. */
+export type RowRange = readonly [start: number, end: number];

@@ -1,7 +1,7 @@
 /** Turns the rows of a streaming batch, or the changes of a streaming table, into the rows of an upsert. Runs in tasks. */
 
 import { keysEqual, showValue } from "volley/extend";
-import { fieldOf, isRecord, type ZodSchema } from "volley/schema";
+import { describeIssue, fieldOf, fieldSchema, isRecord, type ZodSchema } from "volley/schema";
 import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { validated } from "./save-task.js";
 
@@ -19,23 +19,18 @@ interface TableChange {
   readonly key: unknown;
   readonly value: unknown;
   readonly wasDeleted?: true;
-}
-
-/** Returns the row that a change stores, unchecked, or nothing if it deletes its key. */
-export function storedRows({ key, isTable }: ChangeFormat, row: unknown): unknown[] {
-  if (!isTable) return [row];
-  const change = row as TableChange;
-  if (change.value === null) return [];
-  return [isRecord(change.value) ? { ...keyColumns(key, change.key), ...change.value } : change.value];
+  readonly undefinedFields?: readonly string[];
 }
 
 /** Throws INVALID_DATA if the row does not pass the schema, or has no key. */
-export function upsertRow(format: ChangeFormat, given: unknown): Record<string, unknown> {
-  const { key, schema, isTable } = format;
+export function upsertRow({ key, schema, isTable }: ChangeFormat, given: unknown): Record<string, unknown> {
   const change = given as TableChange;
-  const stored = storedRows(format, given);
-  const columns = isTable ? keyColumns(key, change.key) : {};
-  const row = stored.length === 0 ? columns : { ...columns, ...requireRecord(validated(schema, stored[0]), "") };
+  const isDeletion = isTable && change.value === null;
+  const parts = isTable ? keyColumns(key, change.key) : {};
+  const columns = Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, parseKey(schema, name, part)]));
+  let stored = isTable ? change.value : given;
+  if (isTable && isRecord(stored)) stored = { ...parts, ...stored };
+  const row = isDeletion ? columns : { ...columns, ...requireRecord(validated(schema, stored), "") };
   for (const name of key) {
     const [value, part] = [fieldOf(row, name) ?? null, fieldOf(columns, name) ?? null];
     if (isTable && part === null)
@@ -50,7 +45,17 @@ export function upsertRow(format: ChangeFormat, given: unknown): Record<string, 
   }
   if (!isTable) return row;
   const ofValue = change.wasDeleted ? "replace" : "update";
-  return { ...row, [CHANGE_FIELD]: stored.length === 0 ? "delete" : ofValue };
+  for (const name of change.undefinedFields ?? [])
+    if (schema !== undefined && fieldSchema(schema, name) !== undefined) row[name] = undefined;
+  return { ...row, [CHANGE_FIELD]: isDeletion ? "delete" : ofValue };
+}
+
+/** A deletion has only its key, which must become the same value as in the row that it deletes. */
+function parseKey(schema: ZodSchema | undefined, name: string, part: unknown): unknown {
+  const result = part === null || part === undefined ? undefined : schema && fieldSchema(schema, name)?.safeParse(part);
+  if (result === undefined) return part;
+  if (result.success) return result.data;
+  throw unsavableRow(`its key "${name}" does not pass the schema: ${describeIssue(result.error.issues, part)}`);
 }
 
 function keyColumns(key: readonly string[], given: unknown): Record<string, unknown> {

@@ -7,6 +7,7 @@ import { withoutEmptyStructs } from "../base/json-columns.js";
 import type { ReferenceColumns } from "../read/format-reader.js";
 import { dateStyleOf } from "../write/column-text.js";
 import type { PartitionKey } from "../write/partition-keys.js";
+import type { ColumnPlan } from "./plan-columns.js";
 import { isTyped, type SaveLayout, type SaveSettings } from "./save-task.js";
 import { adoptColumns } from "./table-columns.js";
 
@@ -20,14 +21,8 @@ export interface SaveTarget {
   readonly reference: ReferenceColumns | undefined;
 }
 
-/** The type is not complete if it needs rows and there are none. */
-export interface RowType {
-  readonly type: StructType;
-  readonly isComplete: boolean;
-}
-
 export function saveLayout(
-  { type: given, isComplete }: RowType,
+  { type: given, isComplete }: Pick<ColumnPlan, "type" | "isComplete">,
   target: SaveTarget,
   settings: SaveSettings,
 ): SaveLayout {

@@ -2,21 +2,19 @@
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
 import {
-  createSource,
+  type Batch,
+  CallSite,
   keepableRows,
-  mapBatchesAsync,
   mergeSmallPartitions,
   type Planner,
   saveFiles,
+  type TaskOutput,
 } from "volley/extend";
 import {
-  completeType,
-  containsKind,
   type Destination,
   type Field,
+  plannerOfAction,
   requireStorable,
-  rowTypeOf,
-  type StructType,
   typeOfSchema,
   type ValueType,
   type ZodSchema,
@@ -26,12 +24,13 @@ import { checkFormatOptions, invalidOptions } from "../base/options.js";
 import { warnOfRepeatedTransforms } from "../base/repeated-transforms.js";
 import { csvCharacters, isTabSeparated } from "../csv/csv-characters.js";
 import { showsDateStyle } from "../write/column-text.js";
+import { HeldBatches } from "../write/held-batches.js";
 import { findExistingTable } from "./existing-table.js";
-import { saveLayout, storedColumns } from "./save-layout.js";
-import { inferAndWritePartition, type PendingLayout } from "./save-single.js";
-import { inferPartitionType, isTyped, type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
+import { columnPlanner, examineRows, type KnownColumns } from "./plan-columns.js";
+import { type SaveTarget, saveLayout, storedColumns } from "./save-layout.js";
+import { type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";
-import { attemptWith, attemptWithoutColumns, commonRowType, type TrialWrite } from "./trial-write.js";
+import { attemptWith, attemptWithoutColumns, type TrialWrite } from "./trial-write.js";
 
 /** The options of any writer of files. */
 type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & SaveParquetOptions;
@@ -51,10 +50,11 @@ const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
 };
 const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
 
-const NO_FIELDS: StructType = { kind: "struct", fields: [] };
-
-/** Each round of inference reads this many times more partitions than the one before, as `take` does. */
-const SCALE_UP_FACTOR = 4;
+/** Takes the place of the layout, if the task must find that. */
+interface PendingLayout {
+  readonly known: KnownColumns;
+  readonly target: SaveTarget;
+}
 
 /** Implements `RDD.saveAsCsvFile` and its siblings. Call those methods instead. */
 export async function saveRecords(
@@ -72,7 +72,7 @@ export async function saveRecords(
     singleFile ? rows.coalesce(1, true) : mergeSmallPartitions(rows, method),
     method,
   );
-  await saveFiles(rdd, path, inferAndWritePartition.bind(undefined, settings), {
+  await saveFiles(rdd, path, writeRecords.bind(undefined, settings), {
     name: method,
     mode: options.mode,
     signal: options.signal,
@@ -108,17 +108,14 @@ export async function trialSave(
   const settings = { ...saveSettings(format, method, options, ""), compression: undefined };
   const keys = settings.partitionBy.map((name) => ({ name, type: undefined }));
   const needsColumns = format !== "json" || keys.length > 0;
-  const rowType = needsColumns ? await commonRowType(rdd, settings, isWholeType) : NO_FIELDS;
+  const planner = plannerOfAction({ site: new CallSite(method), signal: undefined });
+  const planColumns = columnPlanner(rdd, { ...settings, examine: "all" }, method);
+  const { type: rowType } = await planColumns(planner, { readsRows: needsColumns });
   if (needsColumns && rowType.fields.length === 0) return { attempt: attemptWithoutColumns };
   const target = { method, keys, files: [], isTargetEmpty: false, reference: undefined };
   const layout = saveLayout({ type: rowType, isComplete: true }, target, settings);
   const attempt = attemptWith.bind(undefined, (batches, output) => writePartition(settings, batches, output, layout));
   return needsColumns ? { attempt, rowType } : { attempt };
-}
-
-/** Whether no row can add a field or a type to this one. */
-export function isWholeType(type: StructType): boolean {
-  return !keepsOtherFields(type) && !containsKind(type, "unknown");
 }
 
 /** Readers tell a compressed text file by its name, so the name decides the compression. */
@@ -148,7 +145,7 @@ function layoutFinder(
 ) {
   const context = rdd.context as VolleyContext;
   const { format } = settings;
-  const findRowType = rowTypeFinder(source, settings, method, beforeInference);
+  const planColumns = columnPlanner(source, { ...settings, examine: "first" }, method, beforeInference);
   return async (planner: Planner): Promise<SaveLayout | PendingLayout> => {
     const request = { method, format, mode, partitionBy: settings.partitionBy };
     const table = await findExistingTable(context, path, request, (found) =>
@@ -169,44 +166,9 @@ function layoutFinder(
       reference,
     };
     const isSingle = (await planner.numPartitions(rdd)) === 1;
-    const rowType = await findRowType(planner, !isSingle);
-    return isSingle && !rowType.isComplete ? { known: rowType.type, target } : saveLayout(rowType, target, settings);
+    const plan = await planColumns(planner, { readsRows: !isSingle });
+    return isSingle && !plan.isComplete ? { known: plan, target } : saveLayout(plan, target, settings);
   };
-}
-
-/**
- * Returns the function that determines the type of the rows: from the schema, else from their source, and else from the
- * first rows. The type is not complete if it needs rows and there are none.
- */
-export function rowTypeFinder(
-  rdd: RDD<unknown>,
-  settings: Pick<SaveSettings, "format" | "schema">,
-  method: string,
-  beforeInference: () => void,
-) {
-  const { format, schema } = settings;
-  const hasTypes = (type: StructType) => !isTyped(format) || !containsKind(type, "unknown");
-  // The RDD is created now, so that it has the user's call site. It is told what is known when its job is planned.
-  let known = NO_FIELDS;
-  const knownForEach = async (planner: Planner) => new Array<StructType>(await planner.numPartitions(rdd)).fill(known);
-  const knowns = createSource(rdd.context, knownForEach, (type) => [type], { name: method });
-  const types = mapBatchesAsync([rdd, knowns], inferPartitionType.bind(undefined, settings), { name: method });
-  return async (planner: Planner, readsRows = true) => {
-    const declared = schema === undefined ? await rowTypeOf(rdd, planner) : typeOfSchema(schema, "out");
-    known = declared.kind === "struct" && declared.isTuple !== true ? declared : NO_FIELDS;
-    const lacksFields = isTyped(format) ? keepsOtherFields(known) : known.otherFields === "kept";
-    if (known === declared && !lacksFields && hasTypes(known)) return { type: known, isComplete: true };
-    if (readsRows) beforeInference();
-    const inferred = readsRows ? await inferType(planner, types, hasTypes) : undefined;
-    return { type: inferred ?? known, isComplete: inferred !== undefined };
-  };
-}
-
-/** Whether an object at any depth may have fields that the schema does not list. */
-function keepsOtherFields(type: ValueType): boolean {
-  if (type.kind === "struct")
-    return type.otherFields === "kept" || type.fields.some((field) => keepsOtherFields(field.type));
-  return type.kind === "list" ? keepsOtherFields(type.item) : type.kind === "map" && keepsOtherFields(type.value);
 }
 
 function requireStorableRows(type: ValueType, settings: SaveSettings, method: string): void {
@@ -219,14 +181,19 @@ function requireStorableRows(type: ValueType, settings: SaveSettings, method: st
   if (type.kind === "struct" && type.otherFields !== "kept") storedColumns(type, settings, method);
 }
 
-/** Merges the types of the first partitions. Returns undefined if the RDD is empty. */
-async function inferType(planner: Planner, types: RDD<StructType>, isComplete: (type: StructType) => boolean) {
-  const count = await planner.numPartitions(types);
-  let merged: StructType | undefined;
-  for (let start = 0, end = 1; start < count; start = end, end *= SCALE_UP_FACTOR) {
-    const partitions = Array.from({ length: Math.min(end, count) - start }, (_, index) => start + index);
-    for (const type of await planner.collect(types, partitions)) merged = completeType(merged ?? NO_FIELDS, type);
-    if (merged !== undefined && isComplete(merged)) break;
-  }
-  return merged;
+/** With one partition and no complete type, the task examines the rows itself, so that they are computed once. */
+async function writeRecords(
+  settings: SaveSettings,
+  batches: AsyncIterable<Batch<unknown>>,
+  output: TaskOutput,
+  layout: SaveLayout | PendingLayout,
+): Promise<void> {
+  if (!("known" in layout)) return writePartition(settings, batches, output, layout);
+  const iterator = batches[Symbol.asyncIterator]();
+  // Without `return`, leaving a loop does not close the input.
+  const rest = { [Symbol.asyncIterator]: () => ({ next: () => iterator.next() }) };
+  const held = new HeldBatches();
+  const type = await examineRows({ ...settings, examine: "first" }, layout.known, rest, (rows) => held.add(rows));
+  const plan = { type: type ?? layout.known.declared, isComplete: type !== undefined };
+  return writePartition(settings, rest, output, saveLayout(plan, layout.target, settings), held.take());
 }

@@ -60,6 +60,7 @@ function readingAs(type: TableType | undefined, { element, children }: SchemaTre
   }
   if (type?.kind === "decimal") return { widensTo: type };
   if (type?.kind !== "primitive") return {};
+  if (type.isJson === true) return { converted_type: "UTF8", isJson: true };
   // Older versions of Spark store a variant as a plain struct.
   if (type.name === "variant") return { logical_type: { type: "VARIANT" } };
   if (type.name.startsWith("timestamp_ntz")) return { widensTo: { kind: "date" } };

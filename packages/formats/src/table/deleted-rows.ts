@@ -7,9 +7,10 @@ import type { InputFile } from "volley/extend";
 import { UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
+import type { RowRange } from "../read/format-reader.js";
 import { damagedFile } from "../read/random-access.js";
 import { vectorRows } from "./deletion-vector.js";
-import type { DataFile, EqualityDeletes, RowRange, TableField, TableType } from "./table-snapshot.js";
+import type { DataFile, EqualityDeletes, TableField, TableType } from "./table-snapshot.js";
 import { describeType } from "./table-types.js";
 import { tableView } from "./table-view.js";
 

@@ -2,9 +2,10 @@
 
 import type { FileRange } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
+import type { RowRange } from "../read/format-reader.js";
 import { type ReadSettings, readContext } from "../scan/read-task.js";
 import { deletedRows } from "./deleted-rows.js";
-import type { DataFile, RowRange, TableField } from "./table-snapshot.js";
+import type { DataFile, TableField } from "./table-snapshot.js";
 import { tableView } from "./table-view.js";
 
 export interface TablePartition {

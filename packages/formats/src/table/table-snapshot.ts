@@ -1,13 +1,14 @@
 /** One version of a Delta Lake or Iceberg table, as plain data. The scans of RDDs and of `volley/sql` read it. */
 
 import type { InputFile, InputListing } from "volley/extend";
+import type { RowRange } from "../read/format-reader.js";
 
 /**
  * The type of a column. A primitive type has its name in Delta's protocol, such as "long" or "timestamp_ntz". Only Iceberg
- * has "time", "uuid", "timestamp_ns" and "timestamp_ntz_ns".
+ * has "time", "uuid", "timestamp_ns" and "timestamp_ntz_ns". A string with `isJson` holds the text of free-form values.
  */
 export type TableType =
-  | { readonly kind: "primitive"; readonly name: string }
+  | { readonly kind: "primitive"; readonly name: string; readonly isJson?: true }
   | { readonly kind: "decimal"; readonly precision: number; readonly scale: number }
   | { readonly kind: "array"; readonly element: TableType; readonly forbidsNull?: boolean }
   | { readonly kind: "map"; readonly key: TableType; readonly value: TableType; readonly forbidsNull?: boolean }
@@ -148,9 +149,6 @@ export interface TableSnapshot {
    */
   readonly deletedRows: (file: DataFile, rows?: RowRange) => Iterable<RowRange>;
 }
-
-/** The indexes of consecutive rows of a file, without the end. */
-export type RowRange = readonly [start: number, end: number];
 
 /** One version of a Delta table. */
 export interface DeltaSnapshot extends TableSnapshot {

@@ -71,19 +71,23 @@ export function describeType(type: TableType): string {
   }
 }
 
-/** Returns the type with which a writer reproduces a column. */
-export function storedTypeOf(type: TableType): ValueType {
+/** Returns the type with which a writer reproduces a column. `json` is the type that its JSON text gets. */
+export function storedTypeOf(type: TableType, json: ValueType = { kind: "string" }): ValueType {
   switch (type.kind) {
     case "primitive":
+      if (type.isJson === true) return json;
       return STORED_TYPES[type.name] ?? { kind: PRIMITIVE_TYPES[type.name] as ScalarKind };
     case "decimal":
       return type;
     case "array":
-      return { kind: "list", item: storedTypeOf(type.element) };
+      return { kind: "list", item: storedTypeOf(type.element, json) };
     case "map":
-      return { kind: "map", key: storedTypeOf(type.key), value: storedTypeOf(type.value) };
+      return { kind: "map", key: storedTypeOf(type.key), value: storedTypeOf(type.value, json) };
     case "struct":
-      return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: storedTypeOf(type) })) };
+      return {
+        kind: "struct",
+        fields: type.fields.map(({ name, type }) => ({ name, type: storedTypeOf(type, json) })),
+      };
   }
 }
 

@@ -96,7 +96,7 @@ function problemOf(type: ValueType, value: unknown): string {
   }
   if (type.kind === "string" && typeof value === "string") return LONE_SURROGATE;
   if (type.kind === "string" && (isRecord(value) || Array.isArray(value)))
-    return "expected a string, the type of its column. To store it as JSON text, declare it as z.json() in a schema";
+    return "expected a string, the type of its column. To store it as JSON text, convert it with JSON.stringify first";
   if (type.kind === "struct" && type.isTuple === true) return `expected an array of ${type.fields.length} elements`;
   return PROBLEMS[type.kind] ?? `expected ${describeKind(type.kind)}, the type of its column`;
 }

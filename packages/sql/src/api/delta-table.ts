@@ -3,18 +3,21 @@ import { CallSite, checkOptions } from "volley/extend";
 import {
   checkFormatOptions,
   type DataFile,
-  type DeltaBatch,
   type DeltaCall,
   type DeltaOperation,
   deltaHistory,
-  deltaTransaction,
+  type EncodedUpsert,
+  openDelta,
+  plannedSnapshot,
+  planTable,
   restoreDelta,
   setDeltaProperties,
+  upsertOperation,
   vacuumDelta,
 } from "volley/formats";
 import { isRecord } from "volley/schema";
 import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta-changes.js";
-import { type Upsert, upsertRows } from "../execution/delta-upsert.js";
+import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta-upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
 import { fromText, SqlSession, textNode } from "./session.js";
@@ -26,12 +29,12 @@ export interface UpsertOptions extends ActionOptions {
   readonly key: string | readonly string[];
   /**
    * A SQL condition on the given rows, such as `"op = 'D'"`. A row that passes it deletes its key from the table. The
-   * fields that it uses need not be columns of the table, and do not become columns. Each must be in some given row.
+   * fields that it uses need not be columns of the table, and do not become columns. Each must be declared, or in some given row.
    */
   readonly deleteWhere?: string | undefined;
   /**
-   * A column that orders the changes of a key, such as a time. The greatest value wins among the given rows and the stored
-   * one, and a given row wins a tie with that. A deleted key leaves no trace, so a later upsert of an older row inserts it.
+   * A column that orders the changes of a key, such as a time. The given rows are applied in that order, except those that
+   * are older than the stored row. A deleted key leaves no trace, so a later upsert of an older row inserts it.
    */
   readonly sequenceBy?: string | undefined;
   /** Whether fields that the table lacks become new nullable columns, or fields of its structs. The default is false. */
@@ -50,15 +53,6 @@ export interface RestoreOptions extends ActionOptions {
 export interface HistoryOptions extends ActionOptions {
   /** Returns only this many of the latest commits. The default is all that the log has. */
   readonly limit?: number | undefined;
-}
-
-/** What `deltaSink` passes for a batch. */
-interface BatchUpsert extends Pick<Upsert, "rows" | "key" | "deleteWhere" | "fieldsOfBatch"> {
-  readonly options: {
-    readonly mergeSchema?: boolean | undefined;
-    readonly partitionBy?: string | readonly string[] | undefined;
-  };
-  readonly batch: DeltaBatch;
 }
 
 /** The options of `DeltaTable.vacuum`. */
@@ -120,37 +114,25 @@ export class DeltaTable {
     if (!(rows instanceof RDD || rows instanceof DataFrame))
       throw invalidArgument(method, "an RDD or a DataFrame", rows);
     const given = rows instanceof DataFrame ? nodeOf(rows, this.#session, method) : (rows as RDD<unknown>);
-    return this.#upsert(this.#call(method, options), { rows: given, key, deleteWhere, sequenceBy }, { mergeSchema });
+    const call = this.#call(method, options);
+    const upsert = { key, deleteWhere, sequenceBy, queryOf: this.#queryOf(call, {}) };
+    return this.#perform(call, async (action) =>
+      upsertRows(action, upsert, await openDelta(call, upsertOperation(upsert, { mergeSchema })), given),
+    );
   }
 
-  /** @internal Upserts a batch of a streaming query, unless the table has it already. */
-  static upsertBatch(table: DeltaTable, call: DeltaCall, { options, batch, ...upsert }: BatchUpsert) {
-    return table.#upsert(call, upsert, options, batch);
+  /** @internal Upserts a batch of a streaming query. */
+  static upsertBatch(table: DeltaTable, upsert: Omit<Upsert, "queryOf">, rows: EncodedUpsert): Promise<DeltaCommit> {
+    const { call } = rows.plan.target;
+    return table.#perform(call, (action) =>
+      upsertEncoded(action, { ...upsert, queryOf: table.#queryOf(call, {}) }, rows),
+    );
   }
 
   /** @internal Like `optimize`, for some of the files. */
   static compact(table: DeltaTable, call: DeltaCall, isChosen: (file: DataFile) => boolean): Promise<DeltaCommit> {
     const operation = { name: "OPTIMIZE", parameters: { auto: "true" } } as const;
     return table.#change(call, operation, (change) => compactFiles(change, isChosen));
-  }
-
-  #upsert(
-    call: DeltaCall,
-    upsert: Omit<Upsert, "call" | "mergeSchema" | "queryOf" | "newTransaction">,
-    options: BatchUpsert["options"],
-    batch?: DeltaBatch,
-  ): Promise<DeltaCommit> {
-    const { key, deleteWhere, sequenceBy } = upsert;
-    const parameters = {
-      key: JSON.stringify(key),
-      ...(deleteWhere && { deleteWhere }),
-      ...(sequenceBy && { sequenceBy }),
-    };
-    const newTransaction = () => deltaTransaction(call, { name: "MERGE", parameters, options, batch });
-    const [mergeSchema, queryOf] = [options.mergeSchema === true, this.#queryOf(call, {})];
-    return this.#perform(call, (action) =>
-      upsertRows(action, { ...upsert, call, mergeSchema, queryOf, newTransaction }),
-    );
   }
 
   /**
@@ -257,8 +239,8 @@ export class DeltaTable {
 
   #change(call: DeltaCall, operation: DeltaOperation, body: (change: Change) => Promise<DeltaCommit>) {
     return this.#perform(call, async (action) => {
-      const transaction = deltaTransaction(call, operation);
-      return body({ action, transaction, snapshot: await transaction.snapshot() });
+      const plan = planTable(await openDelta(call, operation), []);
+      return body({ action, plan, snapshot: plannedSnapshot(plan) });
     });
   }
 

@@ -1,6 +1,6 @@
 import type { DeltaCommit, SaveCsvOptions, SaveDeltaOptions, SaveParquetOptions, SaveRecordsOptions } from "volley";
 import { CallSite } from "volley/extend";
-import { checkFormatOptions, deltaTransaction, saveSettings } from "volley/formats";
+import { checkFormatOptions, openDelta, saveSettings } from "volley/formats";
 import { saveToDelta } from "../execution/delta-save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
@@ -75,11 +75,8 @@ export class DataFrameWriter<T> {
     requireNames(partitionBy, name);
     const { context } = this.#session;
     const call = { context, path: tablePath(table, name), site: new CallSite(name), signal: options.signal };
-    const transaction = deltaTransaction(call, {
-      name: "WRITE",
-      options: { ...options, partitionBy },
-    });
-    return this.#session.run(this.#node, call, (query) => saveToDelta(query, transaction));
+    const operation = { name: "WRITE", options: { ...options, partitionBy } } as const;
+    return this.#session.run(this.#node, call, async (query) => saveToDelta(query, await openDelta(call, operation)));
   }
 
   async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<void> {

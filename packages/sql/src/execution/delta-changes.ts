@@ -6,10 +6,11 @@
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
 import type { InputListing } from "volley/extend";
 import {
+  commitDelta,
   type DataFile,
-  type DeltaFileLayout,
+  type DeltaPlan,
   type DeltaSnapshot,
-  type DeltaTransaction,
+  type ReplacedFiles,
   type TableField,
   unpackFiles,
 } from "volley/formats";
@@ -37,7 +38,7 @@ const ATTEMPTS_MAX = 10;
 /** One change in progress. */
 export interface Change {
   readonly action: Action;
-  readonly transaction: DeltaTransaction;
+  readonly plan: DeltaPlan;
   readonly snapshot: DeltaSnapshot;
 }
 
@@ -73,7 +74,7 @@ export async function deleteRows(
   queryOf: QueryOf,
   onVarying: () => void,
 ): Promise<DeltaCommit> {
-  const { action, transaction, snapshot } = change;
+  const { action, plan, snapshot } = change;
   const numbered = numberedFiles(change);
   const matching = (select: string, rest = "") =>
     queryOf(`SELECT ${select} FROM ${ROWS} WHERE ${enclosed(condition)} ${rest}`, ROWS, numbered.node);
@@ -83,13 +84,14 @@ export async function deleteRows(
     onVarying();
     return deleteMarkedRows(change, condition, queryOf, { matches, listings });
   }
-  transaction.replace([...matches.keys()], listings);
+  const replaced = { files: [...matches.keys()], listings };
   // A file whose rows all match, as in a deleted partition, is only removed.
   const files = [...matches].flatMap(([file, count]) => (count === file.rowCount ? [] : file));
-  if (files.length === 0) return transaction.commit();
+  if (files.length === 0) return commitDelta(plan, replaced);
   const kept = `SELECT * FROM ${ROWS} WHERE CASE WHEN ${enclosed(condition)} THEN FALSE ELSE TRUE END`;
   return rewrite(
     change,
+    replaced,
     queryOf(
       kept,
       ROWS,
@@ -110,7 +112,7 @@ async function rejectColumnsExpression({ action }: Change, condition: string): P
  * could delete all rows of a key, so the rows are stored with one result, which decides both the files and the rows.
  */
 async function deleteMarkedRows(change: Change, condition: string, queryOf: QueryOf, search: FoundFiles) {
-  const { action, transaction, snapshot } = change;
+  const { action, plan, snapshot } = change;
   const mark = async (files: DeltaSnapshot["files"]) => {
     const numbered = numberedFiles({ ...change, snapshot: { ...snapshot, files } });
     const text = `SELECT *, CASE WHEN ${enclosed(condition)} THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS}`;
@@ -130,18 +132,19 @@ async function deleteMarkedRows(change: Change, condition: string, queryOf: Quer
   const { files, marked, matches, listings } = isSame
     ? { ...first, listings: search.listings }
     : await mark(snapshot.files);
-  transaction.replace([...matches.keys()], listings);
-  if (matches.size === 0) return transaction.commit();
+  const replaced = { files: [...matches.keys()], listings };
+  if (matches.size === 0) return commitDelta(plan, replaced);
   const numbers = files.flatMap((file, index) => (matches.has(file) ? index : []));
   const kept = `SELECT * EXCLUDE (${FILE}, ${DELETES}) FROM marked WHERE NOT ${DELETES} AND ${FILE} IN (${numbers.join(", ")})`;
   return rewrite(
     change,
+    replaced,
     queryNode(action, { marked }, () => kept),
   );
 }
 
 export async function compactFiles(change: Change, isChosen = (_: DataFile) => true): Promise<DeltaCommit> {
-  const { action, transaction, snapshot } = change;
+  const { action, plan, snapshot } = change;
   const partitionToGroups = new Map<string, { files: DataFile[]; bytes: number }[]>();
   for (const file of unpackFiles(snapshot.files, isChosen)) {
     if (file.size >= COMPACTED_BYTES && file.deletionVector === undefined) continue;
@@ -155,16 +158,15 @@ export async function compactFiles(change: Change, isChosen = (_: DataFile) => t
   const groups = [...partitionToGroups.values()]
     .flat()
     .flatMap(({ files }) => (files.length > 1 || files[0]!.deletionVector !== undefined ? [files] : []));
-  if (groups.length === 0) return transaction.commit();
+  if (groups.length === 0) return commitDelta(plan);
   const files = groups.flat();
-  transaction.replace(files, []);
   const opened = await snapshot.open(files);
   const fileToOpened = new Map(files.map((file, index) => [file, opened[index]!]));
   const openGroups = groups.map((group) => group.map((file) => fileToOpened.get(file)!));
   const node = tableNode(action, () =>
     snapshotTable({ ...snapshot, files: opened, open: async (some) => some }, action, openGroups),
   );
-  return rewrite(change, node, "each task merges one group of files");
+  return rewrite(change, { files, listings: [] }, node, "each task merges one group of files");
 }
 
 interface NumberedFiles {
@@ -208,11 +210,15 @@ async function findFiles(action: Action, { files }: NumberedFiles, search: Query
 }
 
 /** Writes a query that has the table's columns in order, and commits. */
-export async function rewrite({ action, transaction, snapshot }: Change, node: QueryNode, reason?: string) {
-  const layout: DeltaFileLayout = transaction.layoutFor([]);
+export async function rewrite(
+  { action, plan, snapshot }: Change,
+  replaced: ReplacedFiles,
+  node: QueryNode,
+  reason?: string,
+) {
   const valueOf = ({ name, type }: TableField) =>
     `CAST(fragment.c${snapshot.columns.findIndex((column) => column.name === name)} AS ${tableSqlType(type).sql})`;
-  return writeFiles(await BoundQuery.of(node, action), transaction, layout, valueOf, reason);
+  return writeFiles(await BoundQuery.of(node, action), plan, valueOf, reason, replaced);
 }
 
 export async function collect(

@@ -1,7 +1,16 @@
 /** Saves the result of a query to a Delta table. */
 
 import type { DeltaCommit, RDD } from "volley";
-import type { DeltaFileLayout, DeltaTransaction, TableField } from "volley/formats";
+import {
+  currentVersion,
+  type DeltaPlan,
+  type DeltaTarget,
+  partitionOfStrings,
+  planTable,
+  type ReplacedFiles,
+  type TableField,
+  writeDelta,
+} from "volley/formats";
 import { type DeltaPiece, saveDeltaPieces } from "../task/delta-output.js";
 import { deltaFieldsOf } from "../types/delta-types.js";
 import type { BoundQuery } from "./bound-query.js";
@@ -9,17 +18,11 @@ import { fileColumns, nullOf, partitionNames, tableValue } from "./delta-values.
 import { isSameName } from "./saved-columns.js";
 
 /** Implements `DataFrameWriter.delta`. */
-export async function saveToDelta(query: BoundQuery, transaction: DeltaTransaction): Promise<DeltaCommit> {
-  if (!(await transaction.begin())) return transaction.commit();
-  const layout = transaction.layoutFor(deltaFieldsOf(query.columns));
-  const reason = layout.partitionColumns.length > 0 ? query.reasonToKeepOrder() : undefined;
-  return writeFiles(
-    query,
-    transaction,
-    layout,
-    (column) => convertedColumn(query, column) ?? nullOf(column.type),
-    reason,
-  );
+export async function saveToDelta(query: BoundQuery, target: DeltaTarget): Promise<DeltaCommit> {
+  if (target.isDone) return currentVersion(target);
+  const plan = planTable(target, deltaFieldsOf(query.columns));
+  const reason = plan.layout.partitionColumns.length > 0 ? query.reasonToKeepOrder() : undefined;
+  return writeFiles(query, plan, (column) => convertedColumn(query, column) ?? nullOf(column.type), reason);
 }
 
 /** Returns the query's column of the same name in the table's type, or undefined if it has none. */
@@ -31,14 +34,15 @@ export function convertedColumn({ columns }: BoundQuery, { name, type }: TableFi
 /** Writes the rows and commits. `reason` is why the query must be distributed. */
 export function writeFiles(
   query: BoundQuery,
-  transaction: DeltaTransaction,
-  layout: DeltaFileLayout,
+  plan: DeltaPlan,
   valueOf: (column: TableField) => string,
   reason?: string,
+  replaced?: ReplacedFiles,
 ): Promise<DeltaCommit> {
+  const { layout } = plan;
   const output = { kind: "delta", layout, partitionBy: partitionNames(layout) } as const;
-  const write = saveDeltaPieces.bind(undefined, layout, transaction.partitionOf);
+  const write = saveDeltaPieces.bind(undefined, layout, partitionOfStrings);
   return query.run(output, fileColumns(layout, valueOf), reason, (rdd: RDD<DeltaPiece>) =>
-    transaction.write(rdd, write),
+    writeDelta(plan, rdd, write, replaced),
   );
 }

@@ -3,11 +3,16 @@
 import { type DeltaCommit, RDD, StorageLevel, VolleyError } from "volley";
 import { postEvent } from "volley/extend";
 import {
-  type DeltaCall,
-  type DeltaTransaction,
-  deltaFieldsOfRows,
-  type EncodedDeltaRows,
-  encodeDeltaRows,
+  commitDelta,
+  currentVersion,
+  type DeltaPlan,
+  type DeltaTarget,
+  type EncodedUpsert,
+  encodeUpsert,
+  openDelta,
+  plannedSnapshot,
+  planTable,
+  readsOfTable,
   type TableField,
 } from "volley/formats";
 import { quoteName } from "../base/sql-text.js";
@@ -35,25 +40,20 @@ import {
 } from "./delta-changes.js";
 import { convertedColumn } from "./delta-save.js";
 import { nullOf } from "./delta-values.js";
+import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./delta-versions.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
 import { isSameName } from "./saved-columns.js";
 
-/** One character for each column of the table, which is "1" if a row of an upsert has that column. */
-const GIVEN = "_volley_given";
 /** The planner only needs a rough size for rows that have not been computed. */
 const ASSUMED_ROWS_PER_PARTITION = 100_000;
 
 export interface Upsert {
-  readonly call: DeltaCall;
-  readonly rows: RDD<unknown> | QueryNode;
   readonly key: readonly string[];
   readonly deleteWhere: string | undefined;
-  readonly sequenceBy?: string | undefined;
-  readonly mergeSchema: boolean;
-  /** Only for the batch of a streaming query: returns the columns that its rows need. */
-  readonly fieldsOfBatch?: (() => Promise<TableField[]>) | undefined;
+  readonly sequenceBy: string | undefined;
+  /** Whether the rows of a key are applied in the order in which they are given, as in a stream. */
+  readonly isOrdered?: boolean | undefined;
   readonly queryOf: QueryOf;
-  newTransaction(): DeltaTransaction;
 }
 
 /** The given rows in the table's types, with the columns GIVEN and DELETES, and one row for each key. */
@@ -61,79 +61,76 @@ interface Source {
   readonly node: QueryNode;
   readonly keys: readonly TableField[];
   readonly sequence: TableField | undefined;
-  /** The result of `checkKeys`. */
+  /** Whether the rows also have the columns that `since` names. */
+  readonly hasSince: boolean;
+  /** See `summarizeKeys`. */
   readonly inRange: (builder: QueryBuilder) => string;
 }
 
-export async function upsertRows(action: Action, upsert: Upsert): Promise<DeltaCommit> {
-  const { call, rows, fieldsOfBatch } = upsert;
-  const transaction = upsert.newTransaction();
-  if (!(await transaction.begin())) return transaction.commit();
-  const otherNames = await findOtherNames(action, transaction, upsert);
-  if (!(rows instanceof RDD)) return upsertQuery(action, transaction, upsert, rows, otherNames);
-
-  const addsColumns = !transaction.exists || upsert.mergeSchema;
-  // Finding types takes a pass over the rows, which must not run the user's functions twice. A batch is cached already.
-  const isCached = fieldsOfBatch === undefined && (addsColumns || otherNames.length > 0);
+export async function upsertRows(
+  action: Action,
+  upsert: Upsert,
+  target: DeltaTarget,
+  rows: RDD<unknown> | QueryNode,
+): Promise<DeltaCommit> {
+  const { call, state, options } = target;
+  const otherNames = await findOtherNames(action, target, upsert);
+  if (state === undefined && otherNames.length > 0) {
+    const message = `upsert creates ${call.path} without a column for ${otherNames.join(", ")}, which deleteWhere uses. To store such a field, create the table with a save`;
+    postEvent(action.context, { kind: "log", level: "warn", message });
+  }
+  if (!(rows instanceof RDD)) {
+    const query = await bindRows(action, upsert, rows);
+    const fields = query.columns.filter(({ name }) => ![DELETES, ...otherNames].includes(name.toLowerCase()));
+    return upsertQuery(action, upsert, planTable(target, deltaFieldsOf(fields)), query);
+  }
+  // Finding types takes a pass over the rows, which must not run the user's functions twice.
+  const isCached = state === undefined || options.mergeSchema === true || otherNames.length > 0;
   const rdd = isCached
     ? call.site.attribute(() => rows.filter(() => true).persist(StorageLevel.MEMORY_AND_DISK))
     : rows;
   try {
-    const fields = addsColumns ? await (fieldsOfBatch?.() ?? deltaFieldsOfRows(rdd)) : [];
-    // A batch that only deletes does not tell the columns of a new table. If it has other rows, they are invalid.
-    if (fieldsOfBatch !== undefined && !transaction.exists && fields.length === 0) {
-      await rdd.count();
-      return await transaction.commit();
-    }
-    transaction.layoutFor(fields.filter(({ name }) => !otherNames.includes(name.toLowerCase())));
-    if (fieldsOfBatch !== undefined && (await rdd.isEmpty())) return await transaction.commit();
-    const { columns } = await transaction.snapshot();
-    const encoded = await encodeDeltaRows(call, { rdd, columns, otherNames });
-    return await upsertQuery(action, transaction, upsert, encodedRows(action, columns, encoded), otherNames);
+    const required = [...upsert.key, upsert.sequenceBy ?? []].flat();
+    return await upsertEncoded(action, upsert, await encodeUpsert(target, rdd, { required, otherNames }));
   } finally {
     // It fails only if the context has stopped, which has released the blocks.
     if (isCached) await Promise.allSettled([rdd.unpersist()]);
   }
 }
 
-async function upsertQuery(
-  action: Action,
-  first: DeltaTransaction,
-  upsert: Upsert,
-  rows: QueryNode,
-  otherNames: readonly string[],
-): Promise<DeltaCommit> {
-  const { deleteWhere, queryOf } = upsert;
+export async function upsertEncoded(action: Action, upsert: Upsert, rows: EncodedUpsert): Promise<DeltaCommit> {
+  return upsertQuery(action, upsert, rows.plan, await bindRows(action, upsert, encodedRows(action, rows)));
+}
+
+function bindRows(action: Action, { deleteWhere, queryOf }: Upsert, rows: QueryNode): Promise<BoundQuery> {
   const deletes = deleteWhere === undefined ? "FALSE" : `CASE WHEN ${enclosed(deleteWhere)} THEN TRUE ELSE FALSE END`;
-  const query = await BoundQuery.of(queryOf(`SELECT *, ${deletes} AS ${DELETES} FROM ${ROWS}`, ROWS, rows), action);
-  const isColumn = ({ name }: { name: string }) => ![DELETES, GIVEN, ...otherNames].includes(name.toLowerCase());
-  // This adds or rejects the fields that have no column.
-  first.layoutFor(deltaFieldsOf(query.columns.filter(isColumn)));
-  if (!first.exists && upsert.fieldsOfBatch === undefined && otherNames.length > 0) {
-    const message = `upsert creates ${upsert.call.path} without a column for ${otherNames.join(", ")}, which deleteWhere uses. To store such a field, create the table with a save`;
-    postEvent(action.context, { kind: "log", level: "warn", message });
-  }
-  const { columns } = await first.snapshot();
+  return BoundQuery.of(queryOf(`SELECT *, ${deletes} AS ${DELETES} FROM ${ROWS}`, ROWS, rows), action);
+}
+
+async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, query: BoundQuery): Promise<DeltaCommit> {
+  const { call, table, operation, options } = first.target;
+  const { columns } = first.definition;
   const source = await storeSource(action, query, columns, upsert);
-  if (source === undefined) return first.commit();
-  const readsTable = await first.isReadBy(query.listings());
+  if (source === undefined) return commitDelta(first);
+  const readsTable = (await readsOfTable(table.path, query.listings())).length > 0;
   const shapeOf = (some: readonly TableField[]) =>
-    JSON.stringify(some.map(({ name, type }) => [name, tableSqlType(type).sql]));
+    JSON.stringify(some, ["name", "type", "kind", "fields", "element", "key", "value", "precision", "scale", "isJson"]);
+  const merge = (plan: DeltaPlan) => mergeSource({ action, plan, snapshot: plannedSnapshot(plan) }, source);
   const attempt = async (conflict: VolleyError | undefined) => {
-    const transaction = conflict === undefined ? first : upsert.newTransaction();
-    if (!(await transaction.begin())) return transaction.commit();
-    if (!transaction.exists || upsert.mergeSchema) transaction.layoutFor(columns);
-    const snapshot = await transaction.snapshot();
+    if (conflict === undefined) return merge(first);
+    const target = await openDelta(call, operation);
+    if (target.isDone) return currentVersion(target);
+    const plan = planTable(target, target.state === undefined || options.mergeSchema === true ? columns : []);
     // The stored rows fit only the columns that they were converted to.
-    if (conflict !== undefined && shapeOf(snapshot.columns) !== shapeOf(columns)) throw conflict;
-    return mergeSource({ action, transaction, snapshot }, source);
+    if (shapeOf(plan.definition.columns) !== shapeOf(columns)) throw conflict;
+    return merge(plan);
   };
   // Rows that were computed from the table would undo the commit that they conflict with.
   return repeatOnConflict(attempt, () => !readsTable);
 }
 
 /** Returns the names, in lower case, that `deleteWhere` uses and that neither are nor must become columns. */
-async function findOtherNames({ analyzer }: Action, { state }: DeltaTransaction, upsert: Upsert): Promise<string[]> {
+async function findOtherNames({ analyzer }: Action, { state }: DeltaTarget, upsert: Upsert): Promise<string[]> {
   const { deleteWhere, key, sequenceBy = [] } = upsert;
   if (deleteWhere === undefined) return [];
   const tree = await analyzer.parse(`SELECT ${enclosed(deleteWhere)}`);
@@ -143,13 +140,13 @@ async function findOtherNames({ analyzer }: Action, { state }: DeltaTransaction,
 }
 
 /** Returns the rows of an RDD. */
-function encodedRows(
-  action: Action,
-  stored: readonly TableField[],
-  { files, others, absent }: EncodedDeltaRows,
-): QueryNode {
-  const fields = [...stored, ...others].map(({ name, type }) => ({ name, type: tableSqlType(type) }));
-  const columns = [...fields, { name: GIVEN, type: scalarType("VARCHAR") }];
+function encodedRows(action: Action, { plan, files, others, absent }: EncodedUpsert): QueryNode {
+  const fields = [...plan.definition.columns, ...others].map(({ name, type }) => ({ name, type: tableSqlType(type) }));
+  const columns = [
+    ...fields,
+    { name: GIVEN, type: scalarType("VARCHAR") },
+    { name: POSITION, type: scalarType("BIGINT") },
+  ];
   return {
     site: action.site,
     async build(builder) {
@@ -167,12 +164,16 @@ function encodedRows(
   };
 }
 
-async function mergeSource(change: Change, { node: given, keys, sequence, inRange }: Source): Promise<DeltaCommit> {
-  const { action, transaction, snapshot } = change;
+async function mergeSource(change: Change, source: Source): Promise<DeltaCommit> {
+  const { action, snapshot } = change;
+  const { node: given, keys, sequence, hasSince, inRange } = source;
   const isMatch = keys.map(({ name }) => `existing.${quoteName(name)} = given.${quoteName(name)}`).join(" AND ");
   const order = sequence && quoteName(sequence.name);
   const wins = order === undefined ? "TRUE" : `coalesce(given.${order} >= existing.${order}, TRUE)`;
-  const isGiven = (index: number) => `substring(given.${GIVEN}, ${index + 1}, 1) = '1'`;
+  const isGiven = (index: number) =>
+    hasSince
+      ? `${hasColumn(index, "given.")} AND coalesce(given.${since(index)} >= existing.${order}, TRUE)`
+      : hasColumn(index, "given.");
   const differences = snapshot.columns.map(({ name, type }, index) => {
     // Only their text tells -0 from 0.
     const cast = /\b(FLOAT|DOUBLE)\b/.test(tableSqlType(type).sql) ? "::VARCHAR" : "";
@@ -189,7 +190,6 @@ async function mergeSource(change: Change, { node: given, keys, sequence, inRang
   const found = (rows as [index: number, isChanged: boolean][]).sort(([a], [b]) => a - b);
   const matchedFiles = found.map(([index]) => files[index]!);
   const changedFiles = found.flatMap(([index, isChanged]) => (isChanged ? files[index]! : []));
-  transaction.replace(changedFiles, listings);
 
   const names = snapshot.columns.map(({ name }) => quoteName(name));
   const tableOf = (files: typeof matchedFiles) =>
@@ -212,6 +212,7 @@ async function mergeSource(change: Change, { node: given, keys, sequence, inRang
   }
   return rewrite(
     change,
+    { files: changedFiles, listings },
     queryNode(action, inputs, () => text),
   );
 }
@@ -221,7 +222,7 @@ async function storeSource(
   action: Action,
   query: BoundQuery,
   columns: readonly TableField[],
-  { key, sequenceBy, fieldsOfBatch }: Upsert,
+  { key, sequenceBy, isOrdered = false }: Upsert,
 ): Promise<Source | undefined> {
   const columnOf = (role: string, name: string) => {
     const column = columns.find((each) => isSameName(each.name, name));
@@ -242,19 +243,28 @@ async function storeSource(
   const stored = await query.store([
     ...columns.map(({ name, type }, index) => ({ name, type: tableSqlType(type), sql: values[index] ?? nullOf(type) })),
     { name: GIVEN, type: scalarType("VARCHAR"), sql: given },
+    ...(isOrdered ? [{ name: POSITION, type: scalarType("BIGINT"), sql: `fragment.c${givenAt + 1}` }] : []),
     { name: DELETES, type: scalarType("BOOLEAN"), sql: `fragment.c${query.columns.length - 1}` },
   ]);
   if (stored.estimatedRows === 0) return undefined;
   const all = tableNode(action, async () => stored);
-  const node = sequence === undefined ? all : await latestRows(action, all, keys, sequence);
-  const advice = fieldsOfBatch
-    ? "Call toTable before writeStream, which keeps the last row of each key"
-    : "Keep one row for each key, or name a column that orders them with sequenceBy";
-  return { node, keys, sequence, inRange: await checkKeys(action, node, keys, advice) };
+  if (sequence !== undefined) await requireSequence(action, all, sequence);
+  const { repeated, inRange } = await summarizeKeys(action, all, keys);
+  if (repeated === undefined) return { node: all, keys, sequence, hasSince: false, inRange };
+  const repetition = (value: string, advice: string) =>
+    new VolleyError(
+      "INVALID_DATA",
+      `upsert: the key (${keys.map(({ name }) => name).join(", ")}) is repeated: several rows have (${value.slice(0, 200)}). ${advice}`,
+    );
+  if (sequence === undefined && !isOrdered)
+    throw repetition(repeated, "Keep one row for each key, or name a column that orders them with sequenceBy");
+  const merged = await mergeVersions(action, all, { columns, keys, sequence, isOrdered });
+  const tied = isOrdered ? undefined : (await summarizeKeys(action, merged.node, keys)).repeated;
+  if (tied !== undefined) throw repetition(tied, "They differ, but have the same value for sequenceBy");
+  return { ...merged, keys, sequence, inRange };
 }
 
-/** Keeps the rows that have the greatest sequence value of their key. A change that was delivered twice counts once. */
-async function latestRows(action: Action, given: QueryNode, keys: readonly TableField[], sequence: TableField) {
+async function requireSequence(action: Action, given: QueryNode, sequence: TableField): Promise<void> {
   const order = quoteName(sequence.name);
   // NaN is greater than every number, so no later change of its key would count.
   const isNan = isFloat(tableSqlType(sequence.type)) ? `isnan(${order})` : "FALSE";
@@ -264,21 +274,13 @@ async function latestRows(action: Action, given: QueryNode, keys: readonly Table
       "INVALID_DATA",
       `upsert: a row has no value, or NaN, for "${sequence.name}", which sequenceBy names`,
     );
-  const partition = keys.map(({ name }) => quoteName(name)).join(", ");
-  const text = `SELECT DISTINCT * FROM given QUALIFY ${order} = max(${order}) OVER (PARTITION BY ${partition})`;
-  const query = await BoundQuery.of(
-    queryNode(action, { given }, () => text),
-    action,
-  );
-  const latest = await query.store(query.columns.map((column, index) => ({ ...column, sql: `fragment.c${index}` })));
-  return tableNode(action, async () => latest);
 }
 
 /**
- * Throws INVALID_DATA for a null or repeated key. Returns the function that writes a condition which the matching rows of
- * the table pass, and by which files can be skipped.
+ * Throws INVALID_DATA for a null key. Returns the text of a key that is repeated, if there is one. `inRange` writes a
+ * condition which the matching rows of the table pass, and by which files can be skipped.
  */
-async function checkKeys(action: Action, given: QueryNode, keys: readonly TableField[], advice: string) {
+async function summarizeKeys(action: Action, given: QueryNode, keys: readonly TableField[]) {
   const names = keys.map(({ name }) => quoteName(name));
   const aliases = names.map((_, index) => `k${index}`);
   const forms = keys.map(({ type }) => boundForm(tableSqlType(type)));
@@ -297,12 +299,7 @@ async function checkKeys(action: Action, given: QueryNode, keys: readonly TableF
   const key = keys.map(({ name }) => name).join(", ");
   if (hasNull)
     throw new VolleyError("INVALID_DATA", `upsert: a row has a null key (${key}), which matches no row of the table`);
-  if (repeated !== null)
-    throw new VolleyError(
-      "INVALID_DATA",
-      `upsert: the key (${key}) is repeated: several rows have (${String(repeated).slice(0, 200)}). ${advice}`,
-    );
-  return (builder: QueryBuilder) => {
+  const inRange = (builder: QueryBuilder) => {
     const tests = forms.flatMap((form, index) => {
       const range = strings.slice(2 * index, 2 * index + 2);
       if (form === undefined || !range.every((bound) => typeof bound === "string" && !bound.includes("\0"))) return [];
@@ -311,6 +308,7 @@ async function checkKeys(action: Action, given: QueryNode, keys: readonly TableF
     });
     return tests.join(" AND ") || "TRUE";
   };
+  return { repeated: repeated === null ? undefined : String(repeated), inRange };
 }
 
 /** How a bound of a key passes through the driver without changing. Undefined if statistics have no bounds of the type. */

@@ -4,8 +4,8 @@ import type { DuckDBMapValue, DuckDBValue } from "@duckdb/node-api";
 import type { Batch, OutputWriter, TaskOutput } from "volley/extend";
 import type {
   DeltaFileLayout,
-  DeltaTransaction,
   FieldStatistics,
+  partitionOfStrings,
   TableField,
   TableType,
   WrittenDeltaFile,
@@ -74,7 +74,7 @@ export async function hasByteOrderMarks(
 /** Copies the files of a task into the table. */
 export async function saveDeltaPieces(
   layout: DeltaFileLayout,
-  partitionOf: DeltaTransaction["partitionOf"],
+  partitionOf: typeof partitionOfStrings,
   batches: AsyncIterable<Batch<DeltaPiece>>,
   output: TaskOutput,
 ): Promise<WrittenDeltaFile[]> {

@@ -76,6 +76,7 @@ function deltaTypeOf(type: SqlType): TableType {
   if (id === "MAP")
     return { kind: "map", key: deltaTypeOf(childType(type, 0)), value: deltaTypeOf(childType(type, 1)) };
   if (id === "DECIMAL") return { kind: "decimal", ...decimalDigits(type) };
+  if (sql === "JSON") return { kind: "primitive", name: "string", isJson: true };
   return (
     STORED_AS[id] ?? { kind: "primitive", name: Object.keys(PRIMITIVES).find((name) => PRIMITIVES[name] === id) ?? sql }
   );

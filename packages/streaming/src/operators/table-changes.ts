@@ -28,13 +28,27 @@ export function mergedChanges(rows: Pairs, partitioner: Partitioner): RDD<unknow
 function mergeVersions([key, versions]: [unknown, Version[]]) {
   let value: unknown = null;
   let wasDeleted = false;
+  const undefinedFields = new Set<string>();
   for (const [, , next] of versions.toSorted(compare)) {
     if (next === null) wasDeleted = true;
-    if (isRecord(value) && isRecord(next))
-      value = { ...value, ...Object.fromEntries(Object.entries(next).filter(([, field]) => field !== undefined)) };
-    else value = next;
+    if (isRecord(value) && isRecord(next)) {
+      const entries = Object.entries(next);
+      value = { ...value, ...Object.fromEntries(entries.filter(([, field]) => field !== undefined)) };
+      for (const [name, field] of entries)
+        if (field === undefined) undefinedFields.add(name);
+        else undefinedFields.delete(name);
+    } else {
+      value = next;
+      undefinedFields.clear();
+    }
   }
-  return wasDeleted && value !== null ? { key, value, wasDeleted } : { key, value };
+  return {
+    key,
+    value,
+    ...(wasDeleted && value !== null && { wasDeleted }),
+    // A sink whose schema declares such a field empties it.
+    ...(undefinedFields.size > 0 && { undefinedFields: [...undefinedFields] }),
+  };
 }
 
 function* numberVersions(partition: number, rows: Iterable<TableRow>): Generator<[string, Version]> {

@@ -26,7 +26,7 @@ import { StateStore } from "../state/state-store.js";
 import { TypeCheck } from "../state/state-types.js";
 import { LoadedTable } from "./loaded-table.js";
 import type { RowCounts } from "./progress.js";
-import { nodesWhoseOrderMatters, requireOrder } from "./row-order.js";
+import { hasRowOrder, nodesWhoseOrderMatters, requireOrder } from "./row-order.js";
 import {
   hasWindowTime,
   parentsFirst,
@@ -56,6 +56,8 @@ export interface BatchRunnerParts {
 export interface BatchResult {
   /** The rows for the sink. They stay cached until `releaseBatch`. */
   readonly output: RDD<unknown>;
+  /** See `SinkContext.isOrdered`. */
+  readonly isOrdered: boolean;
   /** The rows for `lateRowSink`. It is empty if there is no such sink. */
   readonly lateRows: RDD<LateRow>;
   /** The records of the sources for `badRecordSink`. */
@@ -163,6 +165,7 @@ export class BatchRunner {
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
       output: withTypesOf(rows, output.map(identity)),
+      isOrdered: !this.#parts.settings.isTable && hasRowOrder(last, rdds),
       lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
       badRecords: badRecords.map(({ records }) => records),
       outcome: {

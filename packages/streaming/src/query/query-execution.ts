@@ -346,7 +346,10 @@ export class QueryExecution {
       rejected.push(...rejectedBySink);
     };
     await write("lateRowSink", settings.lateRowSink, batch.lateRows);
-    await write("the sink", settings.sink, batch.output, roleOfSink(this.#parts.stream, settings));
+    await write("the sink", settings.sink, batch.output, {
+      ...roleOfSink(this.#parts.stream, settings),
+      isOrdered: batch.isOrdered,
+    });
     if (settings.badRecordSink === undefined) return;
     // It comes last, because the other sinks may add to its records.
     const all = [...batch.badRecords, ...rejected];

@@ -1,6 +1,6 @@
 /** Which streams have an order, and which consumers depend on it. */
 
-import { RangePartitioner, type RDD } from "volley";
+import { RangePartitioner, type RDD, VolleyError } from "volley";
 import { invalidArgument } from "../core/arguments.js";
 import type { StreamNode } from "./stream-plan.js";
 
@@ -33,6 +33,16 @@ export function requireOrder(node: StreamNode, rdds?: ReadonlyMap<StreamNode, RD
   }
   if (order === "windows" && node.delayMs === undefined) throw noOrder("a window, once its event time is lost,");
   return order;
+}
+
+/** Whether the rows of a node are in the order of their arrival, or in one that a `transform` has sorted them into. */
+export function hasRowOrder(node: StreamNode, rdds: ReadonlyMap<StreamNode, RDD<unknown>>): boolean {
+  try {
+    return requireOrder(node, rdds) === "rows";
+  } catch (error) {
+    if (VolleyError.is(error, "INVALID_ARGUMENT")) return false;
+    throw error;
+  }
 }
 
 /** Returns the sources of a node's rows, without those of the tables that they have looked up. */

@@ -3,12 +3,10 @@ import { CallSite, postEvent } from "volley/extend";
 import {
   checkDeltaSave,
   checkFormatOptions,
-  type DeltaBatch,
   type DeltaCall,
-  keyedBatch,
+  planDeltaBatch,
+  planKeyedBatch,
   SmallFiles,
-  saveDelta,
-  trialDeltaSave,
 } from "volley/formats";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { invalidArgument, requirePath } from "../core/arguments.js";
@@ -33,6 +31,11 @@ export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "p
    * deleted. It needs the package that `volley/sql` needs.
    */
   readonly key?: string | readonly string[] | undefined;
+  /**
+   * With `key`, a column that orders the changes of a key, such as a time. A row that is older than the stored one is ignored.
+   * It cannot be used for the changes of a table.
+   */
+  readonly sequenceBy?: string | undefined;
   /** Whether the sink compacts a partition that has 100 small files, with `volley/sql`. The default is true. */
   readonly autoOptimize?: boolean | undefined;
 }
@@ -67,14 +70,21 @@ export function deltaSink<T = unknown>(
     without: ["mode", "signal", "replaceWhere", "overwriteSchema"],
     own: {
       key: [areNames, "the name of a column, or an array of them"],
+      sequenceBy: [(value) => typeof value === "string" && value !== "", "the name of a column"],
       autoOptimize: [(value) => typeof value === "boolean", "true or false"],
     },
   });
-  const { key, autoOptimize = true, ...shared } = options;
+  const { key, sequenceBy, autoOptimize = true, ...shared } = options;
+  if (sequenceBy !== undefined && key === undefined)
+    throw invalidArgument(`${METHOD}: sequenceBy needs the option key`);
   const append = { ...shared, mode: "append" } as SaveDeltaOptions;
   const site = new CallSite(METHOD);
   let smallFiles: SmallFiles | undefined;
   const requireKey = ({ isTable, totals }: SinkRole) => {
+    if (isTable && sequenceBy !== undefined)
+      throw invalidArgument(
+        `${METHOD}: sequenceBy cannot order the changes of a table, because a deletion has only its key`,
+      );
     if (key !== undefined || (!isTable && totals !== "changed")) return;
     const what = isTable ? "the changes of a table" : 'totals in outputMode "update"';
     throw invalidArgument(
@@ -102,13 +112,18 @@ export function deltaSink<T = unknown>(
       // Stopping the query cancels its jobs.
       const call = { context, path: String(path), site, signal: undefined };
       const counted: DeltaCall = { ...call, onCommit: (adds) => smallFiles?.add(adds) };
-      if (key !== undefined) await upsertBatch(counted, rdd, query, { options: append, key: [key].flat(), batch });
-      else
+      if (key === undefined) {
+        const prepareTrial = () =>
+          planDeltaBatch(counted, rdd, replaces ? { ...append, mode: "overwrite" } : append, batch);
         await writeGoodRows(rdd, query, {
           destination: call.path,
-          prepareTrial: () => trialDeltaSave(call, rdd, append),
-          write: (rows) => saveDelta(counted, rows, replaces ? { ...append, mode: "overwrite" } : append, batch),
+          prepareTrial,
+          write: async (rows, trial) => (trial ?? (await prepareTrial())).write(rows),
         });
+      } else {
+        const isTable = query?.isTable === true;
+        await upsertBatch(counted, rdd, query, { options: append, key: [key].flat(), sequenceBy, isTable, batch });
+      }
       if (smallFiles !== undefined) await compact(call, smallFiles, query?.signal);
     },
   };
@@ -123,17 +138,19 @@ async function upsertBatch(
   call: DeltaCall,
   rdd: RDD<unknown>,
   query: SinkContext | undefined,
-  { options, key, batch }: { options: SaveDeltaOptions; key: readonly string[]; batch: DeltaBatch },
+  keyed: Parameters<typeof planKeyedBatch>[2],
 ): Promise<void> {
   const table = await tableOf(call);
-  const { deleteWhere, rowsOf, fieldsOf, prepareTrial } = keyedBatch(call, options, key, query?.isTable === true);
-  const { mergeSchema, partitionBy } = options;
-  const upsert = { key, deleteWhere, options: { mergeSchema, partitionBy }, batch };
   await writeGoodRows(rdd, query, {
     destination: call.path,
-    prepareTrial: () => prepareTrial(rdd),
-    write: (rows) =>
-      DeltaTable.upsertBatch(table, call, { ...upsert, rows: rowsOf(rows), fieldsOfBatch: () => fieldsOf(rows) }),
+    prepareTrial: () => planKeyedBatch(call, rdd, keyed),
+    async write(rows, trial) {
+      // Bad rows must not add columns.
+      const { upsert, encode } = trial !== undefined && rows === rdd ? trial : await planKeyedBatch(call, rows, keyed);
+      const encoded = await encode();
+      if (encoded !== undefined)
+        await DeltaTable.upsertBatch(table, { ...upsert, isOrdered: query?.isOrdered }, encoded);
+    },
   });
 }
 

@@ -18,6 +18,8 @@ export interface SinkContext {
   readonly isTable?: boolean | undefined;
   /** @internal Set if the rows are totals: "all" of them, or the "changed" ones, which replace those of earlier batches. */
   readonly totals?: "all" | "changed" | undefined;
+  /** @internal Whether a later row of the batch has arrived later, which is not so after a join of streams or an aggregation. */
+  readonly isOrdered?: boolean | undefined;
   /** @internal Whether the sink is the query's `badRecordSink`. */
   readonly isForBadRecords?: boolean | undefined;
   /** @internal Passes records that the sink cannot write to `badRecordSink`. It is undefined without such a sink. */

@@ -10,11 +10,12 @@ import type { TrialWrite } from "volley/formats";
 import { declareRowType } from "volley/schema";
 import type { SinkContext } from "./sink.js";
 
-interface Writer {
+interface Writer<Trial extends TrialWrite> {
   /** The directory, the table or the topic. */
   readonly destination: string;
-  prepareTrial(): TrialWrite | Promise<TrialWrite>;
-  write(rows: RDD<unknown>): Promise<unknown>;
+  prepareTrial(): Trial | Promise<Trial>;
+  /** Without bad rows, `rows` is the batch itself, unless the trial has a `rowType`. */
+  write(rows: RDD<unknown>, trial?: Trial): Promise<unknown>;
 }
 
 type Attempt = TrialWrite["attempt"];
@@ -22,7 +23,11 @@ type Attempt = TrialWrite["attempt"];
 const SHOWN_ROW_LENGTH_MAX = 300;
 
 /** Writes a batch without its bad rows if the query has a `badRecordSink`. Otherwise the error names the first of them. */
-export async function writeGoodRows(rdd: RDD<unknown>, query: SinkContext | undefined, writer: Writer): Promise<void> {
+export async function writeGoodRows<Trial extends TrialWrite>(
+  rdd: RDD<unknown>,
+  query: SinkContext | undefined,
+  writer: Writer<Trial>,
+): Promise<void> {
   const badRowsOf = ({ attempt }: TrialWrite) =>
     mapBatchesAsync(rdd, badRows.bind(undefined, attempt), { name: "badRecords" });
   if (query?.rejectRows === undefined) {
@@ -42,11 +47,17 @@ export async function writeGoodRows(rdd: RDD<unknown>, query: SinkContext | unde
   const trial = await writer.prepareTrial();
   const bad = badRowsOf(trial);
   const hasBadRows = (await bad.count()) > 0;
-  const good = hasBadRows
-    ? mapBatchesAsync(rdd, goodRows.bind(undefined, trial.attempt), { name: "badRecords" })
-    : rdd.filter(() => true);
+  const good = hasBadRows ? mapBatchesAsync(rdd, goodRows.bind(undefined, trial.attempt), { name: "badRecords" }) : rdd;
   const { rowType } = trial;
-  await writer.write(rowType === undefined ? good : declareRowType(good, () => rowType));
+  await writer.write(
+    rowType === undefined
+      ? good
+      : declareRowType(
+          good.filter(() => true),
+          () => rowType,
+        ),
+    trial,
+  );
   if (hasBadRows) query.rejectRows(withoutSecrets(writer.destination), bad);
 }
 

@@ -1,0 +1,192 @@
+/** The last step of a change to a Delta table: tasks write the data files of a plan, and the driver commits them. */
+
+import { type DeltaCommit, type RDD, VolleyError } from "volley";
+import {
+  type Batch,
+  type InputListing,
+  listingsOfRdd,
+  type Planner,
+  postEvent,
+  saveFiles,
+  type TaskOutput,
+} from "volley/extend";
+import type { DataFile } from "../table/table-snapshot.js";
+import { checkpointIfDue } from "./checkpoint.js";
+import { addActions, hasOtherMetadata, type NewFile, removedFiles, replacedPartitions } from "./commit-actions.js";
+import { checkEarlierCommits, createCommit } from "./commit-loop.js";
+import { type Footprint, readsOfTable, recordOwnCommit } from "./conflicts.js";
+import type { FileAction } from "./log-actions.js";
+import { currentVersion, type DeltaTarget, openDelta, tableExists } from "./open-delta.js";
+import { loggedValues } from "./partition-values.js";
+import { type DeltaPlan, planOf } from "./plan-table.js";
+import { accessOf, resolveUri, type TableDefinition } from "./table-log.js";
+import { propertyOf } from "./table-properties.js";
+import type { DeltaCall, WrittenDeltaFile } from "./transaction-types.js";
+import { requireWritable } from "./writer-features.js";
+
+/** A warning stays short. */
+const NAMED_PARTITIONS_MAX = 5;
+
+/** The files of the planned snapshot that a commit removes, and the reads by which they were chosen. */
+export interface ReplacedFiles {
+  readonly files: readonly DataFile[];
+  readonly listings: readonly InputListing[];
+}
+
+/** A job that writes data files. It is submitted before `open` and `prepare` run, so captured variables are read at once. */
+interface DeltaWrite<T, Prepared> {
+  open(): Promise<DeltaTarget>;
+  prepare(target: DeltaTarget, planner: Planner): Promise<{ plan: DeltaPlan; prepared: Prepared }>;
+  write(batches: AsyncIterable<Batch<T>>, output: TaskOutput, prepared: Prepared): Promise<WrittenDeltaFile[]>;
+  /** Set for the rewrite of an upsert or a delete, which reads only what the search for its files has read. */
+  readonly replaced?: ReplacedFiles | undefined;
+}
+
+/** Saves an RDD, and commits the files that `write` returns. */
+export async function openAndWriteDelta<T, P>(
+  call: DeltaCall,
+  rdd: RDD<T>,
+  job: DeltaWrite<T, P>,
+): Promise<DeltaCommit> {
+  // saveFiles calls these three steps in order.
+  let target: DeltaTarget | undefined;
+  let plan!: DeltaPlan;
+  let version: number | undefined;
+  const begin = async () => {
+    target = await job.open();
+    if (target.isDone) throw tableExists(target.table.path);
+  };
+  const prepare = async (planner: Planner) => {
+    const result = await job.prepare(target!, planner);
+    plan = result.plan;
+    return result.prepared;
+  };
+  const commit = async (files: readonly { name: string; bytes: number }[], results: unknown[]) => {
+    const nameToFile = new Map((results as WrittenDeltaFile[][]).flat().map((file) => [file.name, file]));
+    const added = files.map(({ name, bytes }) => ({ ...nameToFile.get(name)!, name, bytes }));
+    version = await commitFiles(plan, added, job.replaced ?? { files: [], listings: listingsOfRdd(rdd) });
+  };
+  try {
+    const options = { name: call.site.operator, signal: call.signal, prepare, log: { begin, commit } };
+    await saveFiles(rdd, accessOf(call).path, job.write, options);
+  } catch (error) {
+    if (target?.options.mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
+    // The table may have been created while the tasks ran. A directory without a log is an error in every mode.
+    const latest = target.isDone ? target : await openDelta(call, target.operation);
+    if (!latest.isDone) throw error;
+    return currentVersion(latest);
+  }
+  return finish(plan, version);
+}
+
+/** Like `openAndWriteDelta`, for a table that is planned already. */
+export function writeDelta<T>(
+  plan: DeltaPlan,
+  rdd: RDD<T>,
+  write: DeltaWrite<T, undefined>["write"],
+  replaced?: ReplacedFiles,
+): Promise<DeltaCommit> {
+  const prepare = async () => ({ plan, prepared: undefined });
+  return openAndWriteDelta(plan.target.call, rdd, { open: async () => plan.target, prepare, write, replaced });
+}
+
+/** Commits without new files. If nothing changes, it returns the current version. */
+export async function commitDelta(
+  plan: DeltaPlan,
+  replaced: ReplacedFiles = { files: [], listings: [] },
+): Promise<DeltaCommit> {
+  if (replaced.files.length === 0 && plan.definition === plan.target.state) return currentVersion(plan.target);
+  return finish(plan, await commitFiles(plan, [], replaced));
+}
+
+/** Commits other metadata and, for a restore, adds and removes files that exist already. */
+export async function redefineDelta(
+  target: DeltaTarget,
+  definition: TableDefinition,
+  adds: readonly FileAction[] = [],
+  removed: readonly FileAction[] = [],
+): Promise<DeltaCommit> {
+  const { path } = target.table;
+  requireWritable(path, definition, target.change);
+  const plan = planOf(target, definition);
+  if (adds.length === 0 && removed.length === 0 && !hasOtherMetadata(plan, target.state)) return currentVersion(target);
+  // A restore decides all rows, so it cannot follow any change of them.
+  const replacesAll = target.change === "overwrite";
+  const footprint: Footprint = {
+    path,
+    partitionColumns: definition.partitionColumns,
+    reads: [],
+    removed: new Set(replacesAll ? target.state?.files.all().keys() : []),
+    replaces: () => replacesAll,
+    precedesBlindAppends: false,
+  };
+  return finish(plan, await createCommit(plan, footprint, { adds, removed, rowCount: 0, hasReadTable: false }));
+}
+
+async function finish({ target, definition }: DeltaPlan, version: number | undefined): Promise<DeltaCommit> {
+  if (version === undefined) return currentVersion(target);
+  await checkpointIfDue(target.table, definition, version);
+  return { version };
+}
+
+/** Returns the version of the commit, or undefined if it would change nothing. */
+async function commitFiles(plan: DeltaPlan, files: readonly NewFile[], replaced: ReplacedFiles) {
+  const { target, definition } = plan;
+  const { path } = target.table;
+  const replaces = replacedPartitions(plan, files);
+  const pathToRemoved = removedFiles(plan, replaces, replaced.files);
+  const reads = await readsOfTable(path, replaced.listings);
+  const footprint: Footprint = {
+    path,
+    partitionColumns: definition.partitionColumns,
+    // An append loses no rows, whatever it has read, and a compaction depends only on the files that it removes.
+    reads: target.change === "keep" ? [] : reads,
+    removed: new Set(pathToRemoved.keys()),
+    replaces,
+    precedesBlindAppends:
+      target.operation.name === "DELETE" &&
+      propertyOf(definition, "delta.isolationLevel")?.toLowerCase() !== "serializable",
+  };
+  await checkEarlierCommits(target, footprint);
+  if (target.options.mode === "overwritePartitions") warnOfKeptPartitions(target, files, footprint);
+  if (files.length === 0 && pathToRemoved.size === 0 && definition === target.state) return undefined;
+  if (target.operation.name === "OPTIMIZE") requireSameRowCount(target, replaced.files, files);
+
+  const removed = [...pathToRemoved.values()];
+  const adds = addActions(plan, files, removed, Date.now());
+  const rowCount = files.reduce((sum, file) => sum + file.rowCount, 0);
+  const version = await createCommit(plan, footprint, { adds, removed, rowCount, hasReadTable: reads.length > 0 });
+  recordOwnCommit(reads, version, adds);
+  target.call.onCommit?.(adds);
+  return version;
+}
+
+/** A partition whose rows a filter has all removed keeps them, which its user may not expect. */
+function warnOfKeptPartitions({ state, table }: DeltaTarget, files: readonly NewFile[], footprint: Footprint): void {
+  const { path, partitionColumns, reads, replaces } = footprint;
+  const wasRead = (add: FileAction) => reads.some((read) => read.scanned.has(resolveUri(read.path, add.path)));
+  const nameOf = (add: FileAction) =>
+    loggedValues(partitionColumns, add)
+      .map((text, index) => `${partitionColumns[index]!.name}=${text}`)
+      .join("/");
+  const current = [...(state?.files.all().values() ?? [])];
+  const kept = [...new Set(current.filter((add) => wasRead(add) && !replaces(add)).map(nameOf))].sort();
+  if (kept.length === 0 && files.length > 0) return;
+  const more = kept.length > NAMED_PARTITIONS_MAX ? ` and ${kept.length - NAMED_PARTITIONS_MAX} more` : "";
+  const what = kept.length === 0 ? "all partitions" : kept.slice(0, NAMED_PARTITIONS_MAX).join(", ") + more;
+  const message = `overwritePartitions kept the old rows of ${what} in ${path}, because it saved no rows to them. To empty a partition, use replaceWhere`;
+  postEvent(table.context, { kind: "log", level: "warn", message });
+}
+
+function requireSameRowCount(
+  { call, table }: DeltaTarget,
+  replaced: readonly DataFile[],
+  files: readonly NewFile[],
+): void {
+  const sum = (counted: readonly { rowCount?: number | undefined }[]) =>
+    counted.reduce((total, { rowCount = Number.NaN }) => total + rowCount, 0);
+  const [before, after] = [sum(replaced), sum(files)];
+  if (Number.isNaN(before) || before === after) return;
+  const problem = `the files to compact have ${after} rows, but the log of ${table.path} says ${before}`;
+  throw new VolleyError("INVALID_DATA", `${call.site.operator}: ${problem}. Nothing was changed`);
+}

@@ -1,0 +1,101 @@
+/**
+ * The first step of a change to a Delta table: it reads the log, and checks that the operation is allowed. The later steps
+ * are `planTable` and `commitDelta`. Each takes the immutable result of the one before it.
+ */
+
+import { type DeltaCommit, type SaveDeltaOptions, VolleyError } from "volley";
+import { accessOf, type TableAccess } from "./table-log.js";
+import { isSameName } from "./table-schema.js";
+import { readLatestState, type TableState } from "./table-state.js";
+import { listLogOfTarget } from "./target-directory.js";
+import type { DeltaBatch, DeltaCall, DeltaOperation } from "./transaction-types.js";
+import { type Change, requireWritable } from "./writer-features.js";
+
+const CHANGES: Readonly<Record<Exclude<DeltaOperation["name"], "WRITE">, Change>> = {
+  MERGE: "rewrite",
+  DELETE: "rewrite",
+  OPTIMIZE: "keep",
+  RESTORE: "overwrite",
+  "SET TBLPROPERTIES": "keep",
+};
+
+/** A table as one operation has found it. */
+export interface DeltaTarget {
+  readonly call: DeltaCall;
+  readonly table: TableAccess;
+  readonly operation: DeltaOperation;
+  readonly options: SaveDeltaOptions & { readonly partitionBy: readonly string[] };
+  readonly change: Change;
+  /** Whether the commit sets the metadata as a whole, so that it cannot follow another change of it. */
+  readonly setsMetadata: boolean;
+  readonly mustBeNew: boolean;
+  /** Undefined if the table does not exist. */
+  readonly state: TableState | undefined;
+  /** Whether the operation has nothing to do, because of its mode or because the table has its batch. */
+  readonly isDone: boolean;
+}
+
+export async function openDelta(call: DeltaCall, operation: DeltaOperation): Promise<DeltaTarget> {
+  const { name, batch } = operation;
+  const given: SaveDeltaOptions = operation.options ?? {};
+  const options = { ...given, partitionBy: [given.partitionBy ?? []].flat() };
+  const { mode = "errorIfExists", replaceWhere, overwriteSchema = false, partitionBy } = options;
+  if (replaceWhere !== undefined && mode !== "overwrite")
+    throw invalidOperation(call, 'replaceWhere needs the mode "overwrite"');
+  if (overwriteSchema && (mode !== "overwrite" || replaceWhere !== undefined))
+    throw invalidOperation(
+      call,
+      'overwriteSchema needs the mode "overwrite" without replaceWhere, because it replaces all rows',
+    );
+  const ofSave = mode === "overwrite" || mode === "overwritePartitions" ? "overwrite" : "keep";
+  const change = name === "WRITE" ? ofSave : CHANGES[name];
+  const setsMetadata = overwriteSchema || name === "RESTORE" || name === "SET TBLPROPERTIES";
+  const mustBeNew = name === "WRITE" && (mode === "errorIfExists" || mode === "ignore");
+  const table = accessOf(call);
+  const target = { call, table, operation, options, change, setsMetadata, mustBeNew };
+
+  const detailOfSave = change === "keep" ? "metadata" : "files";
+  const detail = name === "WRITE" || name === "SET TBLPROPERTIES" ? detailOfSave : "statistics";
+  const listed = await listLogOfTarget(table, detail, name === "WRITE" || name === "MERGE");
+  if (listed === undefined) return { ...target, state: undefined, isDone: false };
+  if (mustBeNew && mode !== "ignore") throw tableExists(table.path);
+  const state = await readLatestState(table, detail, listed);
+  if (mustBeNew) return { ...target, state, isDone: true };
+  requireWritable(table.path, state, change);
+  const names = state.partitionColumns.map(({ name }) => name);
+  const isSame = partitionBy.length === names.length && partitionBy.every((name, at) => isSameName(name, names[at]!));
+  if (partitionBy.length > 0 && !setsMetadata && !isSame)
+    throw invalidOperation(
+      call,
+      `partitionBy is ${JSON.stringify(partitionBy)}, but ${table.path} is ` +
+        `${names.length === 0 ? "not partitioned" : `partitioned by ${JSON.stringify(names)}`}. ` +
+        "Leave out partitionBy to keep the table's partitioning",
+    );
+  return { ...target, state, isDone: batch !== undefined && hasBatch(table.path, state, batch) };
+}
+
+/** The result of an operation that makes no commit. */
+export function currentVersion({ state }: DeltaTarget): DeltaCommit {
+  return { version: state?.version ?? -1 };
+}
+
+/** A restored checkpoint divides the input into other batches, so skipping those in the log would lose or repeat rows. */
+function hasBatch(path: string, { txns }: TableState, batch: DeltaBatch): boolean {
+  const last = txns.get(batch.queryId);
+  if (last === undefined || last.version < batch.batchId) return false;
+  if (last.version === batch.batchId && (last.lastUpdated ?? batch.batchTimeMs) === batch.batchTimeMs) return true;
+  throw new VolleyError(
+    "OUTPUT_EXISTS",
+    `${path} has batches of this query, up to ${last.version}, that its checkpoint does not record, as after ` +
+      "a restore from a backup. Continue with the newer checkpoint, or write to another table",
+  );
+}
+
+export function tableExists(path: string): VolleyError {
+  const message = `the Delta table ${path} already exists. Pass the mode "append" or "overwrite" to change it`;
+  return new VolleyError("OUTPUT_EXISTS", message, { details: { path } });
+}
+
+export function invalidOperation({ site }: DeltaCall, problem: string): VolleyError {
+  return new VolleyError("INVALID_ARGUMENT", `${site.operator}: ${problem}`);
+}
