@@ -27,7 +27,8 @@ const READERS: Readonly<Record<string, string>> = {
   "storage/src/cloud/connection.ts": "credentials are valid until a date",
   "storage/src/claim-directory.ts": "the start time recorded with an epoch",
   "formats/src/delta/new-columns.ts": "the creation time of a table",
-  "formats/src/delta/transaction.ts": "the times in a commit",
+  "formats/src/delta/commit.ts": "the modification time of added files",
+  "formats/src/delta/commit-loop.ts": "the time of a commit",
   "streaming/src/kafka/record-batch.ts": "the timestamp of a record that has none",
   // These do decide by the wall clock, because they compare times across processes or hosts.
   "cluster/src/kubernetes/cleanup.ts": "the age of an abandoned application's resources",

@@ -112,7 +112,7 @@ export function selectsLogged(
   return selection.every((values, at) => values?.includes(canonicalLogged(table, columns[at]!, strings[at]!)) ?? true);
 }
 
-/** Implements `DeltaTransaction.partitionOf`. */
+/** Call it in a task, with the text of a row's partition values. Throws INVALID_DATA if the save cannot store them. */
 export function partitionOfStrings(layout: DeltaFileLayout, strings: readonly (string | null)[]): DeltaPartitionOfFile {
   return partitionOf(layout, strings, canonicalText);
 }

@@ -43,7 +43,6 @@ export async function writeGoodRows<Trial extends TrialWrite>(
     }
     return;
   }
-  if (await rdd.isEmpty()) return void (await writer.write(rdd));
   const trial = await writer.prepareTrial();
   const bad = badRowsOf(trial);
   const hasBadRows = (await bad.count()) > 0;
