@@ -138,6 +138,19 @@ it("an undefined field that nothing declares keeps its value, with a warning", a
   expect(warnings).toContainEqual(expect.stringMatching(/"reason" is undefined/));
 });
 
+it("a keyed sink sets a row without a value for sequenceBy aside", async () => {
+  const [path, source, badRecordSink] = [newPath(), memorySource<object>(), memorySink<unknown>()];
+  source.addData([
+    { id: 1, seq: 1 },
+    { id: 2, seq: null, other: 1 },
+  ]);
+  const sink = deltaSink(path, { key: "id", sequenceBy: "seq" });
+  await using query = await readStream(vc, source).writeStream({ sink, badRecordSink });
+  await query.processAllAvailable();
+  expect(await read(path)).toEqual([{ id: 1, seq: 1 }]);
+  expect(badRecordSink.batches.flatMap(({ rows }) => rows)).toHaveLength(1);
+});
+
 it("a keyed sink refuses a repeated key if the rows have no order", async () => {
   const source = memorySource<{ id: number; v: number }>();
   source.addData([1, 2].map((v) => ({ id: 1, v })));

@@ -145,7 +145,8 @@ describe("a JSON column of Parquet", () => {
     const expected = strings.map((v) => ({ v }));
     expect(await query(`select v from '${copy}/*.parquet'`)).toEqual(expected);
     expect(await vc.csvFile(csv).collect()).toEqual(expected);
-    expect(await vc.deltaTable(table).collect()).toEqual([...expected, ...expected]);
+    const values = strings.map((text) => ({ v: JSON.parse(text) }));
+    expect(await vc.deltaTable(table).collect()).toEqual([...values, ...values]);
     const schema = z.object({ v: z.json() });
     const [keyed, numbered] = [newPath(), newPath()];
     const Keyed = schema.extend({ id: z.int() });

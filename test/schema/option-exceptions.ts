@@ -38,7 +38,7 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   },
   {
     direction: "save",
-    options: ["key", "autoOptimize"],
+    options: ["key", "sequenceBy", "autoOptimize"],
     notIn: ["RDDs", "DataFrames"],
     why: "Use `upsert` and `optimize` of `DeltaTable`.",
   },

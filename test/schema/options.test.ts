@@ -198,6 +198,7 @@ const SAVE_CASES: Readonly<Record<Format, readonly SaveCase[]>> = {
     { options: { mergeSchema: true }, shows: /"add"/ },
     { options: { overwriteSchema: true, mode: "overwrite" }, exists: true, shows: /"remove"/ },
     { options: { key: "city" }, shows: /"MERGE"/ },
+    { options: { sequenceBy: "city", key: "city" }, shows: /"sequenceBy"/ },
     { options: { autoOptimize: false }, shows: /"add"/ },
     {
       options: { replaceWhere: { city: "Oslo" }, mode: "overwrite", partitionBy: "city" },

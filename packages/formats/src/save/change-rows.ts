@@ -10,6 +10,7 @@ export const CHANGE_FIELD = "_volley_change";
 
 export interface ChangeFormat {
   readonly key: readonly string[];
+  readonly sequenceBy: string | undefined;
   readonly schema: ZodSchema | undefined;
   /** Whether the rows are `TableChange`s. */
   readonly isTable: boolean;
@@ -23,7 +24,7 @@ interface TableChange {
 }
 
 /** Throws INVALID_DATA if the row does not pass the schema, or has no key. */
-export function upsertRow({ key, schema, isTable }: ChangeFormat, given: unknown): Record<string, unknown> {
+export function upsertRow({ key, sequenceBy, schema, isTable }: ChangeFormat, given: unknown): Record<string, unknown> {
   const change = given as TableChange;
   const isDeletion = isTable && change.value === null;
   const parts = isTable ? keyColumns(key, change.key) : {};
@@ -43,6 +44,8 @@ export function upsertRow({ key, schema, isTable }: ChangeFormat, given: unknown
     if (isTable && !keysEqual(value, part) && (typeof part === "object" || String(value) !== String(part)))
       throw unsavableRow(`its "${name}" is ${showValue(value)}, but its key in the table is ${showValue(change.key)}`);
   }
+  if (sequenceBy !== undefined && Number.isNaN(fieldOf(row, sequenceBy) ?? Number.NaN))
+    throw unsavableRow(`it has no value, or NaN, for "${sequenceBy}", which sequenceBy names`);
   if (!isTable) return row;
   const ofValue = change.wasDeleted ? "replace" : "update";
   for (const name of change.undefinedFields ?? [])

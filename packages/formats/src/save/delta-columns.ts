@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { type Planner, postEvent } from "volley/extend";
-import type { StructType } from "volley/schema";
+import type { Field, StructType } from "volley/schema";
 import { JSON_TYPE, withoutEmptyStructs } from "../base/json-columns.js";
 import type { RowLayout } from "../delta/data-files.js";
 import { deltaTypeOf, schemaAdvice } from "../delta/new-columns.js";
@@ -12,7 +12,7 @@ import { isSameName } from "../delta/table-schema.js";
 import type { TableField } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";
 import { type ColumnSettings, columnPlanner, withTableColumns } from "./plan-columns.js";
-import { untypedPaths, withoutUntypedFields } from "./untyped-fields.js";
+import { isUntyped, untypedPaths, withoutUntypedFields } from "./untyped-fields.js";
 
 export interface DeltaColumns {
   /** The fields that need columns, for `planTable`. */
@@ -58,26 +58,23 @@ export function deltaPlanner(
     const plan = await planColumns(planner, { table, required, readsRows: addsColumns || otherNames.length > 0 });
     const rowType = withTableColumns(table, withoutEmptyStructs(plan.type));
     const isOther = ({ name }: { name: string }) => otherNames.includes(name.toLowerCase());
-    const all = { ...rowType, fields: rowType.fields.filter((field) => !isOther(field)) };
 
-    const isIn = (names: readonly string[], { name }: { name: string }) => names.some((one) => isSameName(one, name));
-    const optional = { ...all, fields: all.fields.filter((field) => !isIn([...partitionBy, ...required], field)) };
-    const typed = withoutUntypedFields(optional).fields;
-    // A table needs a column in its files.
-    const defers = mergeSchema && (typed.length > 0 || required.length > 0);
-    const kept = all.fields.flatMap((field) =>
-      defers && optional.fields.includes(field) ? typed.filter(({ name }) => name === field.name) : field,
-    );
-    const columns = { ...all, fields: kept };
-    if (table.length === 0 && plan.hasRows && !mergeSchema) warnOfUntypedFields(target, untypedPaths(optional));
+    // A key or a partition column cannot wait for its first value, and neither can the only column of the files.
+    const isNeeded = ({ name }: Field) => [...partitionBy, ...required].some((other) => isSameName(other, name));
+    const withText = (field: Field): Field =>
+      isNeeded(field) && isUntyped(field.type) ? { ...field, type: { kind: "string" } } : field;
+    const wanted = { ...rowType, fields: rowType.fields.filter((field) => !isOther(field)).map(withText) };
+    const typed = withoutUntypedFields(wanted);
+    const defers = mergeSchema && typed.fields.length > partitionBy.length;
+    if (addsColumns && plan.hasRows && !mergeSchema) warnOfUntypedFields(target, untypedPaths(wanted));
     // A schema that does not fit the table is not the fault of a row, so its fields are always checked.
     const isChecked = addsColumns || settings.schema !== undefined;
     return {
-      fields: isChecked ? deltaFields(columns) : [],
+      fields: isChecked ? deltaFields(defers ? typed : wanted) : [],
       others: deltaFields({ ...rowType, fields: rowType.fields.filter(isOther) }),
       declaredNames: plan.declared.fields.map(({ name }) => name),
       rowType,
-      deferred: defers ? optional : undefined,
+      deferred: defers ? wanted : undefined,
       isComplete: plan.isComplete,
       hasRows: plan.hasRows,
     };

@@ -42,7 +42,7 @@ export async function planKeyedBatch(
   { options, key, sequenceBy, isTable, batch }: KeyedBatch,
 ) {
   const schema = options.schema as ZodSchema | undefined;
-  const format: ChangeFormat = { key, schema, isTable };
+  const format: ChangeFormat = { key, sequenceBy, schema, isTable };
   const upsert = { key, sequenceBy, deleteWhere: isTable ? `${CHANGE_FIELD} = 'delete'` : undefined };
   const target = await openDelta(call, upsertOperation(upsert, options, batch));
   const settings = { schema, examine: "all", storedRow: storedRow.bind(undefined, format) } as const;

@@ -15,7 +15,7 @@ import {
 type Convert = (value: unknown) => unknown;
 
 /** Whether no value has told a type to any part of this one. */
-function isUntyped(type: ValueType): boolean {
+export function isUntyped(type: ValueType): boolean {
   if (type.kind === "list") return isUntyped(type.item);
   if (type.kind === "map") return isUntyped(type.value);
   if (type.kind === "struct") return type.fields.every((field) => isUntyped(field.type));
