@@ -160,7 +160,7 @@ export async function examineRows(
     isTyped(format) ? withoutJsonValues(row, known) : Object.fromEntries(Object.keys(row).map((name) => [name, null]));
   const newInference = () => new TypeInference({ subject: "cannot save a row", isRow: true });
   let inference = newInference();
-  // The type before `inference` began. It starts anew after each row that has no type in common with the others.
+  // The type before `inference` began. It starts again after each row that has no type in common with the others.
   let settled = declared;
   let type = declared;
   let count = 0;
