@@ -207,7 +207,7 @@ it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
       const bytes = `CASE WHEN typeof(c${at}) = 'BLOB' THEN c${at}::BLOB ELSE from_base64(c${at}::VARCHAR) END`;
       const values = (from: string, cast = "") =>
         query(
-          `SELECT CAST(TRY_CAST(${type === "BLOB" ? bytes : `c${at}${cast}`} AS ${type}) AS VARCHAR) FROM ${from} ORDER BY id`,
+          `SELECT CAST(TRY_CAST(${type === "BLOB" ? bytes : `c${at}${cast}`} AS ${type}) AS VARCHAR) FROM ${from} ORDER BY id::INTEGER`,
         );
       expect.soft(await values(table, isJson ? "::JSON" : ""), subject).toEqual(await values("original"));
       if (hop.to === "json" && /^U?BIGINT$/.test(type) && !changed.has("type")) {
