@@ -117,8 +117,8 @@ beforeAll(async () => {
 
   const late = newPath();
   const days = [
-    { id: 1, metadata: {}, discount: null, address: { city: "Oslo", zip: null } },
-    { id: 2, metadata: { a: [1] }, discount: 5, address: { city: "Lima", zip: 7 } },
+    { id: 1, metadata: {}, address: { city: "Oslo", zip: null }, discount: null },
+    { id: 2, metadata: { a: [1] }, address: { city: "Lima", zip: 7 }, discount: 5 },
   ];
   for (const row of days) await vc.parallelize([row], 1).saveAsDeltaTable(late, { mode: "append", mergeSchema: true });
   ask(
