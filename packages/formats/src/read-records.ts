@@ -16,36 +16,39 @@ import {
   canonicalEncoding,
   createSource,
   declareListings,
-  declareRowType,
   type FileRange,
   fileSystem,
   type InputFile,
   type InputListing,
   isOptimized,
-  onlyStatesTypes,
   type Planner,
   packRanges,
-  reorderedKeys,
   singleByteDecoder,
   splitFiles,
+} from "volley/extend";
+import {
+  declareRowType,
+  onlyStatesTypes,
+  reorderedKeys,
   typeOfSchema,
   type ValueType,
   type ZodSchema,
-} from "volley/extend";
+} from "volley/schema";
+import { JSON_TYPE } from "./base/json-columns.js";
+import { checkFormatOptions, invalidOptions } from "./base/options.js";
+import { warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
 import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
-import { checkFormatOptions, invalidOptions } from "./options.js";
 import {
   findReference,
   type InputPartition,
   type ReadSettings,
   readPartition,
   readPartitionWithBadRecords,
-} from "./read-task.js";
-import { warnOfRepeatedTransforms } from "./repeated-transforms.js";
+} from "./scan/read-task.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
 import { readTablePartition } from "./table/table-reader.js";
 import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
@@ -193,7 +196,7 @@ function readTable(
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
-    type = withColumns(storedTypeOf({ kind: "struct", fields: columns }), settings.columns);
+    type = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
     const packedMin = Math.max(minPartitions, context.defaultParallelism);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };

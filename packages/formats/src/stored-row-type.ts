@@ -1,9 +1,10 @@
 /** Finds the column types of a file source, so that a copy of its rows can keep them. */
 
 import { type FileFormat, type VolleyContext, VolleyError } from "volley";
-import { commonType, createSource, type InputFile, type Planner, UNKNOWN_TYPE, type ValueType } from "volley/extend";
-import { type ReadSettings, readerOf } from "./read-task.js";
-import { isTyped } from "./save-task.js";
+import { createSource, type InputFile, type Planner } from "volley/extend";
+import { commonType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
+import { isTyped } from "./save/save-task.js";
+import { type ReadSettings, readerOf } from "./scan/read-task.js";
 
 const FILES_PER_TASK = 128;
 

@@ -1,6 +1,7 @@
 /** The contract between the readers of the formats and the code that they share. */
 
-import type { FileRange, InputFile, ValueType, ZodSchema } from "volley/extend";
+import type { FileRange, InputFile } from "volley/extend";
+import type { ValueType, ZodSchema } from "volley/schema";
 import type { BadRecords } from "./bad-records.js";
 
 export interface ColumnInfo {
@@ -69,3 +70,6 @@ export interface FormatReader<O> {
   /** Returns the columns of a file, or undefined if it is empty. Formats without columns do not have this method. */
   describe?(file: InputFile, options: O): readonly ColumnInfo[] | undefined;
 }
+
+/** The indexes of consecutive rows of a file, without the end. */
+export type RowRange = readonly [start: number, end: number];

@@ -1,6 +1,7 @@
 /** Functions of columns. Each returns what Spark's function of the same name returns, or fails. */
 
-import { checkOptions, type ValueType } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import type { ValueType } from "volley/schema";
 import type { SparkFunctionName } from "../spark/function-table.js";
 import { translate } from "../spark/translate.js";
 import { invalidArgument, requireUnquotedValues, templateParts } from "./arguments.js";

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { reorderedKeys } from "volley/extend";
+import { reorderedKeys } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { Field } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";

@@ -1,0 +1,88 @@
+/** The part of `saveRecords` that runs in tasks. */
+
+import type { FileFormat } from "volley";
+import { type Batch, partitionDirectory, type TaskOutput } from "volley/extend";
+import { describeIssue, type Field, fieldOf, type ZodSchema } from "volley/schema";
+import { arrowWriter } from "../arrow/arrow-writer.js";
+import { csvWriter } from "../csv/csv-writer.js";
+import { jsonWriter } from "../json/json-writer.js";
+import { parquetWriter } from "../parquet/parquet-writer.js";
+import { type DateStyle, formatPartitionValue } from "../write/column-text.js";
+import type { FormatWriter, WriteSettings } from "../write/format-writer.js";
+import { PartFile, PartitionedFiles } from "../write/part-files.js";
+import { checkPartitionValue, type PartitionKey } from "../write/partition-keys.js";
+import { requireRecord, rowMismatch, unsavableRow } from "../write/row-mismatch.js";
+
+export interface SaveSettings extends Omit<WriteSettings, "columns"> {
+  readonly format: FileFormat;
+  readonly schema: ZodSchema | undefined;
+}
+
+/** What the driver determines before the tasks start. */
+export interface SaveLayout {
+  /** The stored columns, without the partition keys. */
+  readonly columns: readonly Field[];
+  readonly keys: readonly (PartitionKey & { readonly dateStyle: DateStyle })[];
+  /** Whether the first partition gets a file even without rows, from which readers learn the columns. */
+  readonly writesEmptyFiles: boolean;
+}
+
+type CreateWriter = (settings: WriteSettings) => FormatWriter<unknown> | Promise<FormatWriter<unknown>>;
+
+const WRITERS: Readonly<Record<FileFormat, CreateWriter>> = {
+  csv: csvWriter,
+  json: jsonWriter,
+  parquet: parquetWriter,
+  arrow: arrowWriter,
+};
+
+/** Whether the format stores the types of its columns. */
+export function isTyped(format: FileFormat): boolean {
+  return format === "parquet" || format === "arrow";
+}
+
+/** `first` are batches that precede `batches`, and that have already been validated. */
+export async function writePartition(
+  settings: SaveSettings,
+  batches: AsyncIterable<Batch<unknown>>,
+  output: TaskOutput,
+  { columns, keys, writesEmptyFiles }: SaveLayout,
+  first: Iterable<readonly unknown[]> = [],
+): Promise<void> {
+  const partitionBy = keys.map(({ name }) => name);
+  const format = await WRITERS[settings.format]({ ...settings, columns, partitionBy });
+  const open = () =>
+    keys.length > 0
+      ? new PartitionedFiles(format, output, (row) => directoryOf(row, keys))
+      : new PartFile(format, output);
+  let files = writesEmptyFiles && output.partition === 0 ? open() : undefined;
+  const add = (row: unknown) => {
+    files ??= open();
+    files.add(row);
+  };
+  for (const rows of first) for (const row of rows) add(row);
+  for await (const batch of batches) for (const row of batch.rows()) add(validated(settings.schema, row));
+  files?.finish();
+}
+
+export function validated(schema: ZodSchema | undefined, row: unknown): unknown {
+  if (schema === undefined) return row;
+  const result = schema.safeParse(row);
+  if (result.success) return result.data;
+  throw unsavableRow(describeIssue(result.error.issues, row));
+}
+
+function directoryOf(row: unknown, keys: SaveLayout["keys"]): string {
+  const record = requireRecord(row, "");
+  return partitionDirectory(
+    keys.map((key) => {
+      const { name, dateStyle } = key;
+      const value = fieldOf(record, name);
+      const text = value === null || value === undefined ? null : formatPartitionValue(value, dateStyle);
+      if (text === undefined)
+        throw rowMismatch(name, value, "partitionBy needs a scalar, such as a string or a number");
+      if (text !== null) checkPartitionValue(key, text, typeof value === "string");
+      return [name, text];
+    }),
+  );
+}

@@ -1,0 +1,72 @@
+/** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
+
+import { parseIsoDate } from "volley/extend";
+import { normalizeDecimal } from "./decimal.js";
+import { warnOfDroppedDigits } from "./stored-times.js";
+import type { ValueType } from "./type.js";
+import { bytesOf, isValidDate, kindOf } from "./values.js";
+
+const NUMBER = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
+const INTEGER = /^[+-]?\d+$/;
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+/** pandas writes `True`, and R and spreadsheets write `TRUE`. */
+const BOOLEANS = new Map(["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]));
+
+const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
+  number: parseNumber,
+  int32: parseNumber,
+  safeint: parseNumber,
+  bigint: (text) => (INTEGER.test(text) ? BigInt(text) : text),
+  boolean: (text) => BOOLEANS.get(text) ?? text,
+  date: parseDate,
+  bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
+};
+
+/** Returns the function that parses the text of a type, or undefined if the text is used as it is. */
+export function textParser(type: ValueType): ((text: string) => unknown) | undefined {
+  return type.kind === "decimal" ? (text) => normalizeDecimal(text, type) : TEXT_PARSERS[type.kind];
+}
+
+function parseDate(text: string): Date | string {
+  const date = parseIsoDate(text);
+  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text)) warnOfDroppedDigits();
+  return date ?? text;
+}
+
+/** `Number` alone would also accept an empty string, spaces and hexadecimal. */
+function parseNumber(text: string): number | bigint | string {
+  if (!NUMBER.test(text)) return text;
+  const number = Number(text);
+  return Math.abs(number) > Number.MAX_SAFE_INTEGER && INTEGER.test(text) ? numberOfDigits(BigInt(text)) : number;
+}
+
+/** Converts an integer to a number if that is exact, and otherwise returns it unchanged. */
+export function exactNumber(value: bigint): number | bigint {
+  const number = Number(value);
+  if (Math.abs(number) <= Number.MAX_SAFE_INTEGER) return number;
+  return Number.isFinite(number) && BigInt(number) === value ? number : value;
+}
+
+/** Like `exactNumber`, for an integer from text. Writers print the shortest digits of a double, which are not exact. */
+export function numberOfDigits(value: bigint): number | bigint {
+  return String(Number(value)) === String(value) ? Number(value) : exactNumber(value);
+}
+
+/** Returns the text that CSV holds for a scalar that is not null, or undefined if the value has no text form. */
+export function formatScalar(value: unknown): string | undefined {
+  switch (kindOf(value)) {
+    case "string":
+      return value as string;
+    case "number":
+      return Object.is(value, -0) ? "-0" : String(value);
+    case "bigint":
+    case "boolean":
+      return String(value);
+    case "date":
+      return isValidDate(value) ? value.toISOString() : undefined;
+    case "bytes":
+      return Buffer.from(bytesOf(value)!).toString("base64");
+    default:
+      return undefined;
+  }
+}
