@@ -1,7 +1,6 @@
 /** Spark's functions of lists, maps and structs. */
 
-import { isRecord } from "volley/extend";
-import { UNKNOWN_TYPE } from "volley/schema";
+import { isRecord, UNKNOWN_TYPE } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
 import { structOf } from "../spark/function-table.js";

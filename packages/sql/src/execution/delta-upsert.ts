@@ -81,7 +81,9 @@ export async function upsertRows(
   }
   if (!(rows instanceof RDD)) {
     const query = await bindRows(action, upsert, rows);
-    const fields = query.columns.filter(({ name }) => ![DELETES, ...otherNames].includes(name.toLowerCase()));
+    const fields = query
+      .withBigintSums()
+      .columns.filter(({ name }) => ![DELETES, ...otherNames].includes(name.toLowerCase()));
     return upsertQuery(action, upsert, planTable(target, deltaFieldsOf(fields)), query);
   }
   // Finding types takes a pass over the rows, which must not run the user's functions twice.
