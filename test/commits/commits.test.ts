@@ -11,6 +11,6 @@ testCommits(async (gate) => inCloud(await startMemoryS3(), gate), ["overwrite, t
 describe("before the commit file of a Delta table", () =>
   testCommits(
     async (gate) => inCloud(await startMemoryS3(), gate),
-    ["Delta overwrite"],
+    ["Delta overwrite", "Delta refresh"],
     /^PUT .*\/_delta_log\/\d+\.json/,
   ));

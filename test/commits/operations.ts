@@ -103,6 +103,22 @@ function deltaRestore(): Operation {
   return { ...operation, prepare, retry: operation.next! };
 }
 
+/** The input has changed one of three days since the last refresh. */
+function deltaRefresh(): Operation {
+  let expected: readonly Row[] = [];
+  const refresh: Operation["run"] = (writer, target) =>
+    tableOf(writer, target).refresh(writer.session.read.delta(`${target}-input`), { by: "day" });
+  async function prepare(writer: Writer, target: string) {
+    await saveDelta("append")(writer, `${target}-input`);
+    await refresh(writer, target);
+    const late = { id: "late", day: "mon", writer: writer.name };
+    await saveDelta("append")({ ...writer, rows: [late] }, `${target}-input`);
+    expected = [...writer.rows, late];
+    return writer.rows;
+  }
+  return { ...delta(refresh, () => expected), prepare };
+}
+
 /** An earlier overwrite has left files to delete. */
 function deltaVacuum(): Operation {
   const vacuum = delta((writer, target) => tableOf(writer, target).vacuum({ retainHours: 0, force: true }), unchanged);
@@ -172,6 +188,7 @@ export const OPERATIONS = {
       rddOf(writer).saveAsDeltaTable(target, { mode: "overwrite", overwriteSchema: true, partitionBy: "day" }),
     MODELS.overwrite,
   ),
+  "Delta refresh": deltaRefresh(),
   "Delta restore": deltaRestore(),
   "Delta setProperties": {
     ...delta((writer, target) => tableOf(writer, target).setProperties({ owner: writer.name }), unchanged),

@@ -84,7 +84,7 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
   for (const [round, runs] of rounds.entries()) {
     for (const input of INPUTS) {
       const ends = input !== "changes" && round === rounds.length - 1;
-      logs[input].write([...data[input][round]!, ...(ends ? [END] : [])]);
+      await logs[input].write([...data[input][round]!, ...(ends ? [END] : [])], context());
     }
     for (const settings of runs) await run(settings);
   }

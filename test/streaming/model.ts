@@ -10,6 +10,7 @@ import type { VolleyContext } from "volley";
 import {
   type DataStream,
   deltaSink,
+  deltaSource,
   fileSink,
   fileSource,
   memorySource,
@@ -328,7 +329,7 @@ function savedBatches(path: string): Output[][] {
 
 /** A log of rows that every run of a query reads with another limit. */
 export interface Log {
-  write(rows: readonly Row[]): void;
+  write(rows: readonly Row[], context: VolleyContext): unknown;
   read(context: VolleyContext, limit: number): DataStream<Row>;
 }
 
@@ -362,6 +363,22 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
       },
       read: (context, limit) =>
         readStream(context, fileSource<Row>(path, { format: "json", maxFilesPerTrigger: limit })),
+    };
+  },
+  delta(path) {
+    const schema = z.object({ json: z.string() });
+    return {
+      async write(rows, context) {
+        // The first commit creates the table, even without rows.
+        for (let at = 0; at === 0 || at < rows.length; at += 10) {
+          const stored = rows.slice(at, at + 10).map((row) => ({ json: label(row) }));
+          await context.parallelize(stored, 1).saveAsDeltaTable(path, { schema, mode: "append" });
+        }
+      },
+      read: (context, limit) =>
+        readStream(context, deltaSource(path, { schema, startingVersion: 0, maxCommitsPerTrigger: limit })).map(
+          ({ json }) => JSON.parse(json) as Row,
+        ),
     };
   },
 };

@@ -19,6 +19,8 @@ export { checkFormatOptions, type RouteOptions } from "./base/options.js";
 /** @internal */
 export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
+export type { ChangedFiles } from "./delta/changed-files.js";
+/** @internal */
 export { commitDelta, type ReplacedFiles, writeDelta } from "./delta/commit.js";
 /** @internal */
 export { readsOfTable } from "./delta/conflicts.js";
@@ -31,11 +33,24 @@ export { partitionOfStrings } from "./delta/partition-values.js";
 /** @internal */
 export { type DeltaPlan, plannedSnapshot, planTable } from "./delta/plan-table.js";
 /** @internal */
+export {
+  changeOfInput,
+  hasDefinition,
+  type InputChange,
+  isModified,
+  planRefresh,
+  type RefreshInput,
+  type RefreshRecord,
+  wasRefreshed,
+} from "./delta/refresh-record.js";
+/** @internal */
 export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
 /** @internal */
 export { SmallFiles } from "./delta/small-files.js";
 /** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
+/** @internal */
+export { type DeltaOffset, latestDeltaOffset } from "./delta/stream-batch.js";
 /** @internal */
 export type {
   DeltaBatch,
@@ -58,7 +73,14 @@ export { withExactNumbers } from "./json/exact-numbers.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
-export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
+export {
+  readDelta,
+  readDeltaBatch,
+  readIceberg,
+  readRecordFiles,
+  readRecords,
+  readRecordsOrBad,
+} from "./read-records.js";
 /** @internal */
 export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
 /** @internal */

@@ -28,6 +28,7 @@ import {
 } from "volley/extend";
 import {
   declareRowType,
+  type Field,
   onlyStatesTypes,
   reorderedKeys,
   typeOfSchema,
@@ -40,6 +41,8 @@ import { warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
 import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
+import { type DeltaBatchRange, filesOfBatch } from "./delta/stream-batch.js";
+import type { DeltaCall } from "./delta/transaction-types.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
 import {
@@ -50,7 +53,8 @@ import {
   readPartitionWithBadRecords,
 } from "./scan/read-task.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
-import { readTablePartition } from "./table/table-reader.js";
+import { changedRows } from "./table/changed-rows.js";
+import { readTablePartition, type TablePartition } from "./table/table-reader.js";
 import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
@@ -61,6 +65,11 @@ type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown>;
 const PARTITION_BYTES_MAX = 32 << 20;
 /** Opening a file costs about as much as reading this many bytes. It limits a task to 128 files. */
 const OPEN_COST_BYTES = 256 << 10;
+
+const CHANGE_FIELDS: readonly Field[] = [
+  { name: "_change_type", type: { kind: "string" } },
+  { name: "_commit_version", type: { kind: "safeint" } },
+];
 
 /** Implements `VolleyContext.csvFile` and its siblings. Call those instead. */
 export function readRecords(
@@ -149,7 +158,9 @@ function recordSource(
     type ??= await storedRowType(context, planner, listed, settings);
     return type;
   };
-  return declareRowType(rows, findType, options.schema as ZodSchema | undefined);
+  const { pathColumn: name } = options;
+  const added: Field[] = name === undefined ? [] : [{ name, type: { kind: "string" } }];
+  return declareRowType(rows, findType, options.schema as ZodSchema | undefined, added);
 }
 
 /** Implements `VolleyContext.deltaTable`. Call that instead. */
@@ -165,6 +176,34 @@ export function readDelta(
   return readTable(context, "deltaTable", options, minPartitionsFor, (planner) =>
     readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd)),
   );
+}
+
+/** Returns one batch of `deltaSource`. Its partitions depend only on the arguments, so that a restart repeats them. */
+export async function readDeltaBatch(
+  call: DeltaCall,
+  range: DeltaBatchRange,
+  options: ReadDeltaOptions<unknown> & { readonly minPartitions: number },
+): Promise<RDD<unknown>> {
+  const { context, site } = call;
+  const { minPartitions } = options;
+  const settings = readSettings(context, "parquet", site.operator, options);
+  const { files, columns } = await filesOfBatch(call, range, options);
+  if (files.length === 0) return context.emptyRDD();
+  const partitions = pack(split(files, minPartitions), files, minPartitions).map((ranges) => ({ ranges, columns }));
+  const stored = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
+  const schema = options.schema as ZodSchema | undefined;
+  const name = site.operator;
+  if (!range.changes) {
+    const rows = createSource(context, partitions, readTablePartition.bind(undefined, settings), { name });
+    return declareRowType(rows, () => stored, schema);
+  }
+  const taken = columns.find((column) => CHANGE_FIELDS.some((field) => field.name === column.name));
+  if (taken !== undefined)
+    throw invalidOptions(name, `changes cannot be read from a table with a column ${taken.name}`);
+  const planned = createSource(context, partitions, (partition: TablePartition) => [partition], { name });
+  const isCompared = files.some(({ change }) => change.isCompared);
+  const rows = changedRows(planned, partitions.length, settings, isCompared);
+  return declareRowType(rows, () => stored, schema, CHANGE_FIELDS);
 }
 
 /** Implements `VolleyContext.icebergTable`. Call that instead. */
@@ -244,6 +283,7 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     isInlined: isOptimized(context, "inlineDecoding"),
     compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords,
+    pathColumn: options.pathColumn,
     isMultiLineJson: format === "json" && options.multiLine === true,
     csv:
       format === "csv"

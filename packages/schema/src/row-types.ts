@@ -5,7 +5,7 @@ import { type CallSite, nodeOf, type Planner } from "volley/extend";
 import { PRECISION_MAX } from "./decimal.js";
 import { typeOfSchema, type ZodSchema } from "./from-zod.js";
 import { isTemporal } from "./stored-type.js";
-import { combineTypes, isNumeric, type ScalarType, UNKNOWN_TYPE, type ValueType } from "./type.js";
+import { combineTypes, isNumeric, type ScalarType, type StructType, UNKNOWN_TYPE, type ValueType } from "./type.js";
 
 type RddNode = ReturnType<typeof nodeOf>;
 type FindType = (planner: Planner) => ValueType | PromiseLike<ValueType>;
@@ -38,13 +38,22 @@ const ROW_INDEX: Readonly<Record<string, string>> = {
 /**
  * Tells writers the stored types of a source's rows. `find` runs on the driver when the rows are saved without a schema.
  * The parts of its result that are `unknown` are inferred from the rows. If the source has a `schema`, the result refines it.
+ * `added` are the fields that the source sets after it has applied the schema.
  *
  * @example declareRowType(rdd, () => ({ kind: "struct", fields: [{ name: "due", type: typeOfStored("date") }] }))
  */
-export function declareRowType<T>(rdd: RDD<T>, find: FindType, schema?: ZodSchema): RDD<T> {
+export function declareRowType<T>(
+  rdd: RDD<T>,
+  find: FindType,
+  schema?: ZodSchema,
+  added: StructType["fields"] = [],
+): RDD<T> {
   nodeToFindType.set(nodeOf(rdd), async (planner) => {
     const stored = await find(planner);
-    return schema === undefined ? stored : combineTypes(typeOfSchema(schema, "out"), stored, refine);
+    const type = schema === undefined ? stored : combineTypes(typeOfSchema(schema, "out"), stored, refine);
+    if (type.kind !== "struct") return type;
+    const missing = added.filter(({ name }) => !type.fields.some((field) => field.name === name));
+    return missing.length === 0 ? type : { ...type, fields: [...type.fields, ...missing] };
   });
   return rdd;
 }

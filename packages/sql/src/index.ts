@@ -65,6 +65,7 @@ export {
 export {
   DeltaTable,
   type HistoryOptions,
+  type RefreshOptions,
   type RestoreOptions,
   type UpsertOptions,
   type VacuumOptions,
@@ -125,6 +126,7 @@ export {
   type CsvOptions,
   DataFrameReader,
   type JsonOptions,
+  PathOptions,
   type Paths,
   type TextOptions,
   type ZodReadOptions,
@@ -167,5 +169,6 @@ export {
   type WriteOptions,
   type WriteParquetOptions,
 } from "./api/writer.js";
+export type { RefreshReason, RefreshResult } from "./execution/delta-refresh.js";
 
 defineErrors(ERROR_CODES);

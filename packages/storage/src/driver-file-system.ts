@@ -63,9 +63,9 @@ export class DriverFileSystem implements FileSystem {
   }
 
   async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
-    const { subdirectories = "partitions", raw, isUnchecked } = options;
+    const { subdirectories = "partitions", raw, isUnchecked, onSkipped } = options;
     const files = await this.#list((cloud) =>
-      findFiles([paths].flat().map(pathText), { subdirectories, raw, isUnchecked }, localFileStore, cloud),
+      findFiles([paths].flat().map(pathText), { subdirectories, raw, isUnchecked, onSkipped }, localFileStore, cloud),
     );
     return files.map((file) => this.#signed("input", file));
   }

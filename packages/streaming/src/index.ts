@@ -35,6 +35,7 @@ export { type IterableSink, iterableSink } from "./sinks/iterable-sink.js";
 export { type MemorySink, memorySink } from "./sinks/memory-sink.js";
 export { type CollectedBatch, foreachBatch, type Sink, type SinkContext } from "./sinks/sink.js";
 export type { BadStreamRecord } from "./sources/bad-records.js";
+export { type DeltaChange, type DeltaSourceOptions, deltaSource } from "./sources/delta-source.js";
 export { type FileSourceOptions, fileSource, type RecordSourceOptions } from "./sources/file-source.js";
 export { type IterableSourceOptions, iterableSource } from "./sources/iterable-source.js";
 export { type MemorySource, memorySource } from "./sources/memory-source.js";

@@ -42,6 +42,8 @@ export interface ReadRecordsOptions<T> {
   readonly badRecords?: BadRecordsOption | undefined;
   /** The approximate minimum number of partitions. Compressed files are never split. */
   readonly minPartitions?: number | undefined;
+  /** Adds a field of this name with the absolute path or the URL of each row's file. Name it in `schema` to give it a type. */
+  readonly pathColumn?: string | undefined;
 }
 
 /** The options of `jsonFile`, which `csvFile` also has. */
@@ -99,10 +101,10 @@ export interface DeltaLogOptions {
 }
 
 /** The options of `deltaTable`. */
-export interface ReadDeltaOptions<T> extends ReadColumnsOptions<T>, DeltaLogOptions {}
+export interface ReadDeltaOptions<T> extends Omit<ReadColumnsOptions<T>, "pathColumn">, DeltaLogOptions {}
 
 /** The options of `icebergTable`. */
-export interface ReadIcebergOptions<T> extends ReadColumnsOptions<T>, IcebergOptions {}
+export interface ReadIcebergOptions<T> extends Omit<ReadColumnsOptions<T>, "pathColumn">, IcebergOptions {}
 
 /** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
 export interface SaveRecordsOptions<Compression = "gzip"> extends SaveOptions {

@@ -77,10 +77,14 @@ const READ = {
   minPartitions: [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"],
 } satisfies Record<string, OptionRule>;
 
+const PATH_COLUMN: OptionRule = [(value) => typeof value === "string" && value !== "", "the name of a new column"];
+
 const READ_COLUMNS = {
   ...READ,
   columns: [areNames, "an array of distinct names"],
-} satisfies Rules<ReadColumnsOptions<unknown>>;
+} satisfies Record<string, OptionRule>;
+
+const READ_COLUMN_FILES = { ...READ_COLUMNS, pathColumn: PATH_COLUMN } satisfies Rules<ReadColumnsOptions<unknown>>;
 
 const SAVE = {
   schema: SCHEMA,
@@ -99,14 +103,17 @@ const RULES = {
     csv: {
       ...READ,
       ...CSV,
+      pathColumn: PATH_COLUMN,
       encoding: ENCODING,
       quote: textOf(1, 'one ASCII character, or "" for no quoting'),
       escape: textOf(1, "one ASCII character other than the separator"),
       multiLine: FLAG,
     } satisfies Rules<ReadCsvOptions<unknown>>,
-    json: { ...READ, encoding: ENCODING, multiLine: FLAG } satisfies Rules<ReadTextRecordsOptions<unknown>>,
-    parquet: READ_COLUMNS,
-    arrow: READ_COLUMNS,
+    json: { ...READ, pathColumn: PATH_COLUMN, encoding: ENCODING, multiLine: FLAG } satisfies Rules<
+      ReadTextRecordsOptions<unknown>
+    >,
+    parquet: READ_COLUMN_FILES,
+    arrow: READ_COLUMN_FILES,
     delta: {
       ...READ_COLUMNS,
       partitions: [isSelection, SELECTION],

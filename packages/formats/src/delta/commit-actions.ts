@@ -33,7 +33,9 @@ interface Attempt {
 }
 
 /** The `txn` actions of the commit. It conflicts with any commit that has one of their `appId`s. */
-export function txnsOf({ batch }: DeltaOperation): NonNullable<Action["txn"]>[] {
+export function txnsOf(operation: DeltaOperation): NonNullable<Action["txn"]>[] {
+  if (operation.name === "REFRESH") return [...operation.txns];
+  const { batch } = operation;
   return batch === undefined ? [] : [{ appId: batch.queryId, version: batch.batchId, lastUpdated: batch.batchTimeMs }];
 }
 

@@ -89,6 +89,8 @@ function definitionAfter(
   const { path } = target.table;
   const conflict = (problem: string) => conflictError(path, version, winner, problem);
   if (target.mustBeNew) throw tableExists(path);
+  // A refresh records its own version.
+  if (target.operation.name === "REFRESH") throw conflict("was committed during the refresh");
   if (txnsOf(target.operation).some(({ appId }) => winner.some(({ txn }) => txn?.appId === appId)))
     throw conflict("has a batch of this streaming query, which must be running twice");
   const protocol = winner.findLast((action) => action.protocol)?.protocol;

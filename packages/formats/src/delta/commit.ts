@@ -95,7 +95,7 @@ export async function commitDelta(
   plan: DeltaPlan,
   replaced: ReplacedFiles = { files: [], listings: [] },
 ): Promise<DeltaCommit> {
-  if (replaced.files.length === 0 && plan.definition === plan.target.state) return currentVersion(plan.target);
+  if (replaced.files.length === 0 && changesOnlyFiles(plan)) return currentVersion(plan.target);
   return finish(plan, await commitFiles(plan, [], replaced));
 }
 
@@ -121,6 +121,11 @@ export async function redefineDelta(
     precedesBlindAppends: false,
   };
   return finish(plan, await createCommit(plan, footprint, { adds, removed, rowCount: 0, hasReadTable: false }));
+}
+
+/** A refresh records the versions of its inputs even if no row changes. */
+function changesOnlyFiles({ target, definition }: DeltaPlan): boolean {
+  return definition === target.state && target.operation.name !== "REFRESH";
 }
 
 async function finish({ target, definition }: DeltaPlan, version: number | undefined): Promise<DeltaCommit> {
@@ -149,7 +154,7 @@ async function commitFiles(plan: DeltaPlan, files: readonly NewFile[], replaced:
   };
   await checkEarlierCommits(target, footprint);
   if (target.options.mode === "overwritePartitions") warnOfKeptPartitions(target, files, footprint);
-  if (files.length === 0 && pathToRemoved.size === 0 && definition === target.state) return undefined;
+  if (files.length === 0 && pathToRemoved.size === 0 && changesOnlyFiles(plan)) return undefined;
   if (target.operation.name === "OPTIMIZE") requireSameRowCount(target, replaced.files, files);
 
   const removed = [...pathToRemoved.values()];

@@ -16,6 +16,7 @@ const CHANGES: Readonly<Record<Exclude<DeltaOperation["name"], "WRITE">, Change>
   DELETE: "rewrite",
   OPTIMIZE: "keep",
   RESTORE: "overwrite",
+  REFRESH: "overwrite",
   "SET TBLPROPERTIES": "keep",
 };
 
@@ -56,12 +57,14 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
 
   const detailOfSave = change === "keep" ? "metadata" : "files";
   const detail = name === "WRITE" || name === "SET TBLPROPERTIES" ? detailOfSave : "statistics";
-  const listed = await listLogOfTarget(table, detail, name === "WRITE" || name === "MERGE");
+  const listed = await listLogOfTarget(table, detail, ["WRITE", "MERGE", "REFRESH"].includes(name));
+  if (listed === undefined) batch?.checkLastBatch?.(-1);
   if (listed === undefined) return { ...target, state: undefined, isDone: false };
   if (mustBeNew && mode !== "ignore") throw tableExists(table.path);
   const state = await readLatestState(table, detail, listed);
   if (mustBeNew) return { ...target, state, isDone: true };
   requireWritable(table.path, state, change);
+  batch?.checkLastBatch?.(Number(state.txns.get(batch.queryId)?.version ?? -1));
   const names = state.partitionColumns.map(({ name }) => name);
   const isSame = partitionBy.length === names.length && partitionBy.every((name, at) => isSameName(name, names[at]!));
   if (partitionBy.length > 0 && !setsMetadata && !isSame)

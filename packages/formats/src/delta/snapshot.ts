@@ -82,6 +82,7 @@ export function snapshotOf(
     path,
     label: `Delta version ${version}`,
     version,
+    log: { table, definition: { protocol: state.protocol, metadata, columns, partitionColumns } },
     columns,
     partitionColumns: partitionColumns.map(({ name }) => name),
     files,

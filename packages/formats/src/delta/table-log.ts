@@ -57,10 +57,13 @@ export interface TableLog extends TableDefinition {
   readonly sources: readonly InputFile[];
 }
 
-export function accessOf({ context, path: location, site, signal }: DeltaCall): TableAccess {
+export function accessOf(
+  { context, path: location, site, signal }: DeltaCall,
+  allowedRoots: readonly (string | URL)[] = [],
+): TableAccess {
   const { path } = fileSystem(context).directory(location);
   const collect = <T>(create: () => RDD<T>) => site.attribute(() => create().collect({ signal }));
-  return { context: context as VolleyContext, path, roots: [path], collect };
+  return { context: context as VolleyContext, path, roots: [path, ...allowedRoots.map(String)], collect };
 }
 
 /** Returns the sorted names in the log. */

@@ -3,7 +3,7 @@
 import type { SaveDeltaOptions, VolleyContext } from "volley";
 import type { CallSite } from "volley/extend";
 import type { TableField } from "../table/table-snapshot.js";
-import type { FileAction } from "./log-actions.js";
+import type { FileAction, Txn } from "./log-actions.js";
 
 /** One call of the user's on one table. */
 export interface DeltaCall {
@@ -20,6 +20,8 @@ export interface DeltaBatch {
   readonly queryId: string;
   readonly batchId: number;
   readonly batchTimeMs: number;
+  /** Receives the query's last batch in the table, or -1, and throws if the table has lost a later one. */
+  readonly checkLastBatch?: ((batchId: number) => void) | undefined;
 }
 
 /** What a transaction does. The names are those that the table's history shows. */
@@ -31,6 +33,14 @@ export type DeltaOperation =
       /** Only for "MERGE", like `batch`. */
       readonly options?: Pick<SaveDeltaOptions, "mergeSchema" | "partitionBy"> | undefined;
       readonly batch?: DeltaBatch | undefined;
+    }
+  | {
+      readonly name: "REFRESH";
+      readonly parameters: Readonly<Record<string, string>>;
+      /** See refresh-record.ts. */
+      readonly txns: readonly Txn[];
+      readonly options?: SaveDeltaOptions | undefined;
+      readonly batch?: undefined;
     };
 
 /** What tasks must know to write data files. It is plain data. */

@@ -1,7 +1,8 @@
 /** The part of `readRecords` that runs in tasks. */
 
-import type { BadRecord, BadRecordsOption, FileFormat } from "volley";
-import { compiledSchema, type FileRange, type InputFile } from "volley/extend";
+import { type BadRecord, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
+import { compiledSchema, type FileRange, type InputFile, withoutSecrets } from "volley/extend";
+import { isRecord } from "volley/schema";
 import { arrowReader } from "../arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
 import { jsonReader } from "../json/json-reader.js";
@@ -16,6 +17,7 @@ export interface FormatSettings {
 
 export interface ReadSettings extends FormatSettings, RowOptions {
   readonly badRecords: BadRecordsOption;
+  readonly pathColumn: string | undefined;
   /** The optimization `zodCompiler`. */
   readonly compilesSchema: boolean;
   /** The encoding of a text format, if it has one byte per character. */
@@ -70,12 +72,38 @@ function readRanges(
   usedFields?: readonly string[],
 ): Iterable<unknown> {
   const context = { ...readContext(settings, usedFields), reference, badRecords };
-  const read = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
+  const readPlain = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
+  const { pathColumn } = settings;
+  const read = pathColumn === undefined ? readPlain : readWithPath.bind(undefined, readPlain, pathColumn, settings);
   function* readAll() {
     for (const range of ranges) yield* read(range);
   }
   // Every row passes through each generator, and large files have one range per partition.
   return ranges.length === 1 ? read(ranges[0]!) : readAll();
+}
+
+/** A schema that names the column reads it like a `key=value` directory. Otherwise it is added to the finished row. */
+function* readWithPath(
+  read: (range: FileRange) => Iterable<unknown>,
+  name: string,
+  { type }: ReadSettings,
+  range: FileRange,
+): Generator<unknown> {
+  const { file } = range;
+  const path = withoutSecrets(file.path);
+  if (type?.kind === "struct" && type.fields.some((field) => field.name === name))
+    return yield* read({
+      ...range,
+      file: { ...file, partitionValues: [...(file.partitionValues ?? []), [name, path]] },
+    });
+  for (const row of read(range)) {
+    if (!isRecord(row) || Object.hasOwn(row, name)) {
+      const problem = isRecord(row) ? "has that field already. Choose another name" : "is not an object";
+      const message = `pathColumn cannot add "${name}" to a row of ${path}, which ${problem}`;
+      throw new VolleyError("INVALID_DATA", message, { details: { path } });
+    }
+    yield { ...row, [name]: path };
+  }
 }
 
 /** Returns the columns of the first file that has any, as the task's only row. */

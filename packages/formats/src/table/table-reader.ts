@@ -36,7 +36,7 @@ export function* readTablePartition(
   }
 }
 
-function deletionTest(file: DataFile, rows: RowRange): ((row: number) => boolean) | undefined {
+export function deletionTest(file: DataFile, rows: RowRange): ((row: number) => boolean) | undefined {
   const runs = deletedRows(file, rows);
   let run = runs.next();
   if (run.done === true) return undefined;

@@ -580,6 +580,12 @@ export class DataFrame<T = Row> {
   /** Returns the number of rows. */
   async count(options: ActionOptions = {}): Promise<number> {
     checkOptions(options, "count", ["signal"]);
+    const { count: countAtOnce, cached, origin } = this.node;
+    if (countAtOnce !== undefined && cached === undefined) {
+      const call = { site: new CallSite("count"), signal: options.signal };
+      const known = await this.session.perform(String(origin), call, countAtOnce);
+      if (known !== undefined) return known;
+    }
     const [row] = await this.agg(() => ({ count: count() })).#collect<{ count: number }>("count", options);
     return (row as { count: number }).count;
   }

@@ -17,6 +17,7 @@ import {
 } from "volley/formats";
 import { isRecord } from "volley/schema";
 import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta-changes.js";
+import { type RefreshResult, refreshTable } from "../execution/delta-refresh.js";
 import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta-upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
@@ -39,6 +40,25 @@ export interface UpsertOptions extends ActionOptions {
   readonly sequenceBy?: string | undefined;
   /** Whether fields that the table lacks become new nullable columns, or fields of its structs. The default is false. */
   readonly mergeSchema?: boolean | undefined;
+}
+
+/**
+ * The options of `DeltaTable.refresh`.
+ *
+ * @experimental
+ */
+export interface RefreshOptions extends ActionOptions {
+  /**
+   * A column of the result, which need not be unique. Only the rows of those of its values that a change affects are
+   * computed again. It affects the cost, and never the rows. Without it, every change computes all rows.
+   */
+  readonly by?: string | undefined;
+  /** The partition columns of the table. */
+  readonly partitionBy?: string | readonly string[] | undefined;
+  /** Identifies the code of the query's JavaScript functions. Change it whenever they change. */
+  readonly revision?: string | undefined;
+  /** Computes all rows, and may replace a table that no refresh has written. The default is false. */
+  readonly full?: boolean | undefined;
 }
 
 /** The options of `DeltaTable.restore`. Exactly one of `version` and `timestamp` is required. */
@@ -119,6 +139,37 @@ export class DeltaTable {
     return this.#perform(call, async (action) =>
       upsertRows(action, upsert, await openDelta(call, upsertOperation(upsert, { mergeSchema })), given),
     );
+  }
+
+  /**
+   * Makes the table have exactly the rows of a query, over one version of each Delta table that it reads. If possible, it
+   * computes only the values of `by` that the new commits of those tables affect. Otherwise it replaces all rows and the
+   * schema, and returns the reason. A missing table is created.
+   *
+   * @throws INVALID_ARGUMENT if `by` is not a column, or the query reads this table
+   * @throws OUTPUT_EXISTS if no refresh has written the table, unless `full` is set
+   * @example await DeltaTable.forPath(session, "gold").refresh(silver.groupBy("day").count(), { by: "day" })
+   * @see docs/guide/delta-pipelines.md, and REFRESH MATERIALIZED VIEW
+   * @experimental
+   */
+  async refresh<T>(query: DataFrame<T>, options: RefreshOptions = {}): Promise<RefreshResult> {
+    const method = "refresh";
+    checkFormatOptions("save", "delta", options, method, {
+      without: ["schema", "mode", "replaceWhere", "mergeSchema", "overwriteSchema", "idempotencyKey"],
+      own: { by: [isText, "the name of one column"], revision: [isText, "a non-empty string"], full: FLAG },
+    });
+    const node = nodeOf(query, this.#session, method);
+    const { by, revision, full = false } = options;
+    const partitionBy = [options.partitionBy ?? []].flat();
+    requireNames(partitionBy, `${method}: partitionBy`);
+    const call = this.#call(method, options);
+    const overwrite = { mode: "overwrite", overwriteSchema: true, partitionBy } as const;
+    const operation = { name: "REFRESH", parameters: {}, txns: [], options: overwrite } as const;
+    const attempt = () =>
+      this.#perform(call, async (action) =>
+        refreshTable(action, await openDelta(call, operation), node, { by, partitionBy, revision, full }),
+      );
+    return repeatOnConflict(attempt, () => true);
   }
 
   /** @internal Upserts a batch of a streaming query. */

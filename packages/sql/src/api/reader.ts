@@ -10,7 +10,8 @@ import {
 import { CallSite, canonicalEncoding, type OptionRule, withoutSecrets } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { isZodSchema } from "volley/schema";
-import { deltaTable } from "../sources/delta-table.js";
+import type { QueryNode } from "../execution/query-builder.js";
+import { countInLog, deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { icebergTable } from "../sources/iceberg-table.js";
@@ -20,6 +21,7 @@ import { recordTable } from "../sources/record-table.js";
 import type { Action, GivenSchema, Table } from "../sources/table.js";
 import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
 import { lineToRow } from "../task/text-file.js";
+import { scalarType } from "../types/sql-type.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
@@ -45,8 +47,14 @@ const DUCKDB_SEP: OptionRule = [
 /** A file, a directory or a glob pattern, or several of them. Each may be local, in a cloud store, or one `http(s)://` file. */
 export type Paths = string | URL | readonly (string | URL)[];
 
+/** The option that all readers of files with columns have. */
+export interface PathOptions {
+  /** Adds a text column of this name with the absolute path or the URL of each row's file. */
+  readonly pathColumn?: string | undefined;
+}
+
 /** The options of CSV and JSON files. */
-export interface TextOptions {
+export interface TextOptions extends PathOptions {
   /** An encoding of `textFile`, such as "utf-16" or "windows-1252". The default is UTF-8; in others, files are not split. */
   readonly encoding?: string | undefined;
 }
@@ -123,7 +131,7 @@ export class DataFrameReader {
    *
    * @example session.read.parquet("orders/", { schema: z.object({ id: z.bigint(), total: z.number() }) })
    */
-  parquet<T>(paths: Paths, options: ZodReadOptions<T>): DataFrame<T>;
+  parquet<T>(paths: Paths, options: PathOptions & ZodReadOptions<T>): DataFrame<T>;
   /**
    * Reads Parquet files, with the columns of the first one. With `mergeSchema`, the footers of all files are read, and
    * their columns are merged by name: a column is null in the files that lack it, and has a type that holds the values of
@@ -133,7 +141,7 @@ export class DataFrameReader {
    */
   parquet<T = Row>(
     paths: Paths,
-    options?: { readonly schema?: undefined; readonly mergeSchema?: boolean | undefined },
+    options?: PathOptions & { readonly schema?: undefined; readonly mergeSchema?: boolean | undefined },
   ): DataFrame<T>;
   parquet(paths: Paths, options?: SchemaOptions & { readonly mergeSchema?: boolean | undefined }): DataFrame<unknown> {
     // Most scripts pass no options, and then need not load the formats.
@@ -238,6 +246,7 @@ export class DataFrameReader {
     return this.#readTable(method, location, options, {
       inSql: (action) => deltaTable(location, log, action),
       asRdd: () => this.#session.context.deltaTable(location, log),
+      count: (action) => countInLog(location, log, action),
     });
   }
 
@@ -269,12 +278,16 @@ export class DataFrameReader {
     method: string,
     location: string,
     options: TableSchemaOptions,
-    { inSql, asRdd }: { inSql(action: Action): Promise<Table>; asRdd(): RDD<unknown> },
+    {
+      inSql,
+      asRdd,
+      count,
+    }: { inSql(action: Action): Promise<Table>; asRdd(): RDD<unknown>; count?: QueryNode["count"] },
   ): DataFrame<unknown> {
     const schema = givenSchema(options.schema, method);
     if (schema !== undefined) return this.#fromRdd(method, [location], schema, asRdd);
     rejectBadRecords(options, method);
-    return this.#frame(method, [location], schema, inSql);
+    return this.#frame(method, [location], schema, inSql, count);
   }
 
   #fromRdd<T>(
@@ -298,12 +311,14 @@ export class DataFrameReader {
     paths: readonly (string | URL)[],
     schema: GivenSchema | undefined,
     table: (action: Action) => Promise<Table>,
+    count?: QueryNode["count"],
   ): DataFrame<T> {
     return new DataFrame(this.#session, {
       site: new CallSite(method),
       names: namesInSchema(schema),
       origin: describeRead(method, paths),
       readsStorage: true,
+      count,
       build: async (builder) => builder.table(await table(builder.action)),
     });
   }
@@ -311,7 +326,10 @@ export class DataFrameReader {
   #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions): DataFrame<T> {
     const method = `read.${format.name}`;
     const list = pathList(paths, method);
-    const schema = givenSchema(options.schema, method);
+    const { pathColumn } = options;
+    let schema = givenSchema(options.schema, method);
+    if (pathColumn !== undefined && schema?.kind === "zod" && !schema.columns.some(({ name }) => name === pathColumn))
+      schema = { ...schema, columns: [...schema.columns, { name: pathColumn, type: scalarType("VARCHAR") }] };
     let table: (action: Action) => Promise<Table>;
     if (schema?.kind === "zod") {
       const source = { ...schema, format, paths: list, options: { ...options } as ReadCsvOptions<unknown> };
@@ -321,10 +339,16 @@ export class DataFrameReader {
     } else {
       rejectBadRecords(options, method);
       const encoding = canonicalEncoding(options.encoding ?? "utf-8") ?? "utf-8";
-      const source = new FileSource(encoding === "utf-8" ? format : { ...format, encoding }, list, schema?.types);
+      const source = new FileSource(
+        encoding === "utf-8" ? format : { ...format, encoding },
+        list,
+        schema?.types,
+        pathColumn,
+      );
       table = (action) => source.table(action);
     }
-    return this.#frame(method, list, schema, table);
+    // The names are left to an action if the schema may lack one.
+    return this.#frame(method, list, pathColumn === undefined ? schema : undefined, table);
   }
 }
 

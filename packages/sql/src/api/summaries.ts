@@ -31,7 +31,7 @@ export async function findPivot(source: QueryNode, column: string, { action }: Q
       return { sql, names: ["text"] };
     },
   };
-  const query = await BoundQuery.of(node, { ...action, isDryRun: false });
+  const query = await BoundQuery.of(node, action.isDryRun ? { ...action, isDryRun: false } : action);
   const rows = await query.rows<{ text: string | null }, { text: string | null }[]>(false, (rdd) =>
     rdd.collect({ signal: action.signal }),
   );

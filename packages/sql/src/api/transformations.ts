@@ -180,6 +180,7 @@ export async function repartition(
   const table: Table = {
     columns,
     estimatedRows: builder.largestTableRows(),
+    label: "the result of repartition",
     mayVary: true,
     whole: "it calls repartition",
     scan: async () => ({

@@ -12,7 +12,8 @@ import {
 import { findExistingTable } from "volley/formats";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { quoteName } from "../base/sql-text.js";
-import { namesOf } from "../logical/nodes.js";
+import { type LogicalPlan, namesOf } from "../logical/nodes.js";
+import { findAll, type QueryTree } from "../logical/syntax-tree.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import { measuredTable } from "../sources/pieces-table.js";
@@ -27,12 +28,18 @@ import { valueTypeOf } from "../types/value-types.js";
 import { columnLabeler } from "./column-labels.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
-import { describeStored, exactCast, savedColumns, savedKeys } from "./saved-columns.js";
+import { describeStored, exactCast, isSameName, savedColumns, savedKeys } from "./saved-columns.js";
 import { StageRunner } from "./stage-runner.js";
 
 const NEEDS_PARTITIONS = "its result is read partition by partition";
+const OUT_OF_MEMORY = "one DuckDB query ran out of memory";
 
 let nextQueryId = 0;
+
+function partitionColumnsOf(output: Output): readonly string[] {
+  if (output.kind === "delta") return namesOf(output.layout.partitionColumns);
+  return output.kind === "files" ? output.partitionBy : [];
+}
 
 /** A query that DuckDB has bound. */
 export class BoundQuery {
@@ -152,21 +159,33 @@ export class BoundQuery {
     await this.run(
       output,
       savedColumns(this.columns, settings, table, action),
-      table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
+      table.keys.length > 0 ? await this.reasonToKeepOrder() : undefined,
       (rdd: RDD<OutputPiece>) =>
         saveFiles(rdd, directory, savePieces.bind(undefined, settings, savedKeys(this.columns, table)), options),
     );
   }
 
   /** Several threads do not keep the order of the rows that they write to partition directories. */
-  reasonToKeepOrder(): string | undefined {
-    const isOrdered = /\border\s+by\b/i.test(this.#builder.withShared(this.#sql));
+  async reasonToKeepOrder(): Promise<string | undefined> {
+    const tree = await this.#builder.action.analyzer.parse(this.#builder.withShared(this.#sql));
+    // The ORDER BY of a window or of an aggregate function is not a modifier of a query.
+    const queries = findAll(tree, (node): node is QueryTree => "modifiers" in node);
+    const isOrdered = queries.some(({ modifiers }) => modifiers.some(({ orders = [] }) => orders.length > 0));
     return isOrdered ? "it writes sorted rows to partition directories" : undefined;
   }
 
   /** Whether the query may have other rows when it runs again. */
   mayVary(): Promise<boolean> {
     return this.#builder.mayVary(this.#builder.withShared(this.#sql));
+  }
+
+  /** See `QueryBuilder.parts`. */
+  parts(): ReturnType<QueryBuilder["parts"]> {
+    return this.#builder.parts(this.#sql);
+  }
+
+  optimizedPlan(): Promise<LogicalPlan> {
+    return this.#builder.optimizedPlan(this.#sql, this.columns.length);
   }
 
   /** Returns what the query's tables have read, once it has run. */
@@ -220,6 +239,10 @@ export class BoundQuery {
     const distribution = this.#distribution(reason);
     const runner = await this.#runner(distribution);
     runner.gathersResult = output.kind === "files" && output.singleFile === true;
+    if (reason === undefined || reason === OUT_OF_MEMORY)
+      runner.groupsResultBy = partitionColumnsOf(output).map((key) =>
+        this.columns.findIndex(({ name }) => isSameName(name, key)),
+      );
     const id = String(nextQueryId++);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
     const { context, site } = this.#builder.action;
@@ -244,7 +267,7 @@ export class BoundQuery {
     } catch (error) {
       // Partitions bound the memory of the operators that DuckDB cannot spill.
       if (!VolleyError.is(error, MUST_DISTRIBUTE)) throw error;
-      return this.run(output, select, "one DuckDB query ran out of memory", use);
+      return this.run(output, select, OUT_OF_MEMORY, use);
     }
   }
 }

@@ -17,6 +17,7 @@ import {
 import { withTables } from "../base/sql-text.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { snapshotTable } from "../sources/delta-table.js";
+import type { NarrowedSnapshot } from "../sources/snapshot-table.js";
 import type { Action, Table } from "../sources/table.js";
 import { tableSqlType } from "../types/delta-types.js";
 import { BoundQuery } from "./bound-query.js";
@@ -32,14 +33,14 @@ export const ROWS = "_volley_rows";
 
 /** `optimize` merges files up to this size. */
 const COMPACTED_BYTES = 128 * 2 ** 20;
-/** An upsert or a delete searches at most this many times, so that it does not compete with another writer for ever. */
+/** An upsert, a delete or a refresh searches at most this many times, so that it does not compete with another writer for ever. */
 const ATTEMPTS_MAX = 10;
 
 /** One change in progress. */
 export interface Change {
   readonly action: Action;
   readonly plan: DeltaPlan;
-  readonly snapshot: DeltaSnapshot;
+  readonly snapshot: DeltaSnapshot & NarrowedSnapshot;
 }
 
 /** Returns the definition of SQL text that can read the session's views, and `rows` under the given name. */
@@ -51,10 +52,10 @@ export function enclosed(condition: string): string {
 }
 
 /** Makes further attempts after TABLE_CONFLICT, while `mayRepeat` allows them. */
-export async function repeatOnConflict(
-  attempt: (lastConflict: VolleyError | undefined) => Promise<DeltaCommit>,
+export async function repeatOnConflict<R extends DeltaCommit>(
+  attempt: (lastConflict: VolleyError | undefined) => Promise<R>,
   mayRepeat: () => boolean,
-): Promise<DeltaCommit> {
+): Promise<R> {
   let conflict: VolleyError | undefined;
   for (let count = 1; ; count++) {
     try {
@@ -203,7 +204,7 @@ interface FoundFiles {
 }
 
 /** Runs a query for FILE and the number of its matching rows. */
-async function findFiles(action: Action, { files }: NumberedFiles, search: QueryNode): Promise<FoundFiles> {
+export async function findFiles(action: Action, { files }: NumberedFiles, search: QueryNode): Promise<FoundFiles> {
   const { rows, listings } = await collect(action, search);
   const counts = (rows as [number, number][]).sort(([a], [b]) => a - b);
   return { matches: new Map(counts.map(([index, count]) => [files[index]!, count])), listings };

@@ -20,8 +20,12 @@ import { isSameName } from "./saved-columns.js";
 /** Implements `DataFrameWriter.delta`. */
 export async function saveToDelta(query: BoundQuery, target: DeltaTarget): Promise<DeltaCommit> {
   if (target.isDone) return currentVersion(target);
-  const plan = planTable(target, deltaFieldsOf(query.columns));
-  const reason = plan.layout.partitionColumns.length > 0 ? query.reasonToKeepOrder() : undefined;
+  return writeQuery(query, planTable(target, deltaFieldsOf(query.columns)));
+}
+
+/** Writes the columns of a query to those of the same names, and commits. */
+export async function writeQuery(query: BoundQuery, plan: DeltaPlan): Promise<DeltaCommit> {
+  const reason = plan.layout.partitionColumns.length > 0 ? await query.reasonToKeepOrder() : undefined;
   return writeFiles(query, plan, (column) => convertedColumn(query, column) ?? nullOf(column.type), reason);
 }
 

@@ -5,6 +5,7 @@ import { postEvent } from "volley/extend";
 import {
   commitDelta,
   currentVersion,
+  type DataFile,
   type DeltaPlan,
   type DeltaTarget,
   type EncodedUpsert,
@@ -41,6 +42,7 @@ import {
 import { convertedColumn } from "./delta-save.js";
 import { nullOf } from "./delta-values.js";
 import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./delta-versions.js";
+import { filesWithKeys, KEY, rowColumn } from "./files-with-keys.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
 import { isSameName } from "./saved-columns.js";
 
@@ -183,7 +185,16 @@ async function mergeSource(change: Change, source: Source): Promise<DeltaCommit>
   });
   const changes = `${wins} AND (given.${DELETES} OR ${differences.join(" OR ")})`;
 
-  const { node: existing, files } = numberedFiles(change);
+  // One late key widens the range to most files.
+  const narrow = async (inRange: readonly DataFile[]) => {
+    let passing = inRange;
+    for (const { name } of keys) {
+      const values = queryNode(action, { given }, () => `SELECT ${quoteName(name)} AS ${KEY} FROM given`);
+      passing = await filesWithKeys(action, snapshot, passing, rowColumn(name), values);
+    }
+    return passing;
+  };
+  const { node: existing, files } = numberedFiles({ ...change, snapshot: { ...snapshot, narrow } });
   const search = queryNode(action, { existing, given }, (builder) => {
     const candidates = `(SELECT * FROM existing WHERE ${inRange(builder)}) AS existing`;
     return `SELECT ${FILE}, bool_or(${changes}) FROM ${candidates} JOIN given ON ${isMatch} GROUP BY 1`;

@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { type CallSite, type InputListing, postEvent, separatorHint, withCallSite } from "volley/extend";
+import type { DeltaSnapshot } from "volley/formats";
 import { containsKind, TypeInference, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
@@ -62,6 +63,8 @@ export interface QueryNode {
   /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy, unless it can be stale. */
   copyOf?: QueryNode;
   build(builder: QueryBuilder): Promise<Resolved>;
+  /** Returns the number of rows, if it is known without a query. */
+  readonly count?: ((action: Action) => Promise<number | undefined>) | undefined;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
 }
@@ -71,6 +74,8 @@ const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`,
 
 export class QueryBuilder {
   readonly action: Action;
+  /** The queries that are read instead of these versions of Delta tables. */
+  replacedSnapshots: ReadonlyMap<DeltaSnapshot, QueryNode> | undefined;
   readonly #resolved = new Map<QueryNode, Resolved>();
   readonly #inProgress = new Set<QueryNode>();
   readonly #parameters = new Map<string, QueryParameter>();
@@ -178,6 +183,8 @@ export class QueryBuilder {
   }
 
   async table(table: Table): Promise<Resolved> {
+    const replacement = table.delta && this.replacedSnapshots?.get(table.delta.snapshot);
+    if (replacement !== undefined) return this.resolve(replacement);
     const id = await this.action.analyzer.declareTable(table.columns, table.estimatedRows);
     this.#tables.set(id, table);
     const { columns } = table;
@@ -204,6 +211,13 @@ export class QueryBuilder {
     const types = [...columns, ...this.#parameters.values()].map(({ type }) => type.sql);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
     return ![this.withShared(query), ...types, ...named].some((text) => /\bu?(hugeint|int128)\b/i.test(text));
+  }
+
+  /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
+  parts(query: string) {
+    const sql = this.withShared(query);
+    const parameters = this.#usedIn(sql).map(({ type, value }) => [type.sql, value]);
+    return { sql, parameters, tables: this.#tables as ReadonlyMap<number, Table> };
   }
 
   /** Returns the listings of the files that the tables read. */
@@ -271,6 +285,11 @@ export class QueryBuilder {
       this.#scans.set(node.id, { ...scan, source: { ...source, replaced } });
     }
     return plan;
+  }
+
+  /** Like `logicalPlan`, but prepares no scans. */
+  optimizedPlan(sql: string, width: number): Promise<LogicalPlan> {
+    return this.#optimize(this.withShared(sql), width);
   }
 
   async compile(sql: string, width: number): Promise<CompiledQuery> {

@@ -16,7 +16,7 @@ import {
 import { quoteName, selectList, withTables } from "../base/sql-text.js";
 import type { LogicalPlan } from "../logical/nodes.js";
 import { MIN_BYTES_PER_PARTITION, type PlannerInput } from "../planner/context.js";
-import { gather } from "../planner/exchanges.js";
+import { gather, groupForWrite } from "../planner/exchanges.js";
 import {
   type AggregateStates,
   type Fragment,
@@ -82,6 +82,8 @@ export class StageRunner {
   #slotMemory: number | undefined;
   /** Whether one task must produce the whole result. */
   gathersResult = false;
+  /** The positions of the columns by which the result is written to directories, or -1 for one that it lacks. */
+  groupsResultBy: readonly number[] = [];
 
   constructor(query: CompiledQuery, action: Action) {
     this.#query = query;
@@ -97,7 +99,7 @@ export class StageRunner {
   plan(): Relation {
     const input = this.#plannerInput();
     const result = planQuery(this.#query.plan, input);
-    return this.gathersResult ? gather(result, input) : result;
+    return this.gathersResult ? gather(result, input) : groupForWrite(result, this.groupsResultBy, input);
   }
 
   #plannerInput(): PlannerInput {

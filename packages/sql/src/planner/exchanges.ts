@@ -165,6 +165,19 @@ export function groupBy(relation: Relation, keys: readonly string[], context: Pl
   return shuffleToFit([{ relation, keys }], context)[0]!;
 }
 
+/**
+ * Brings the rows of each output directory together if a shuffle has spread them, because every task would otherwise write a
+ * file to every directory. `positions` are those of the partition columns. A user's `repartition` is kept.
+ */
+export function groupForWrite(result: Relation, positions: readonly number[], context: PlannerInput): Relation {
+  const keys = positions.flatMap((position) => result.columns[position] ?? []);
+  const inputs = result.fragments.flatMap((fragment) => fragment.inputs);
+  const isSpread = inputs.some((input) => input.kind === "exchange" && !input.all);
+  const isRepartitioned = inputs.some(({ name }) => context.sources.get(name)?.kind === "repartition");
+  if (keys.length === 0 || !isSpread || isRepartitioned) return result;
+  return splitSkewed(groupBy(result, keys, context), context);
+}
+
 /** Delays the stages that are built from a relation until the stages whose sizes chose their plan have finished. */
 export function afterStages(relation: Relation, stages: readonly Stage[]): Relation {
   return { ...relation, measuredStages: [...new Set([...relation.measuredStages, ...stages])] };

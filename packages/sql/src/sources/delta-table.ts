@@ -5,7 +5,7 @@ import type { DeltaRead } from "volley/extend";
 import { type DataFile, type DeltaSnapshot, readDeltaSnapshot, type TableType, unpackFiles } from "volley/formats";
 import { Analyzer } from "../analysis/analyzer.js";
 import { filesFor, type Listing } from "./file-table.js";
-import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
+import { type NarrowedSnapshot, scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
 import type { Action, Table } from "./table.js";
 import { skipByStatistics } from "./table-statistics.js";
 
@@ -17,12 +17,26 @@ export async function deltaTable(path: string, options: DeltaLogOptions, action:
     readDeltaSnapshot(context, path, { ...options, withStatistics: true }, (rdd) =>
       site.attribute(() => rdd.collect({ signal })),
     );
-  return snapshotTable(await snapshotOfAction(action, key, read), action);
+  const snapshot = await snapshotOfAction(action, key, read);
+  return { ...(await snapshotTable(snapshot, action)), delta: { snapshot, options } };
+}
+
+/**
+ * Returns the number of rows if the log has that of every file. An earlier version is scanned instead, which fails if a
+ * vacuum has deleted its files.
+ */
+export async function countInLog(path: string, options: DeltaLogOptions, { context, site, signal }: Action) {
+  if ((options.version ?? options.timestamp) !== undefined) return undefined;
+  const { files } = await readDeltaSnapshot(context, path, options, (rdd) =>
+    site.attribute(() => rdd.collect({ signal })),
+  );
+  const count = unpackFiles(files).reduce((sum, { rowCount = Number.NaN }) => sum + rowCount, 0);
+  return Number.isSafeInteger(count) ? count : undefined;
 }
 
 /** With `groups`, a scan of the whole table has one task for each group of files. */
 export async function snapshotTable(
-  snapshot: DeltaSnapshot,
+  snapshot: DeltaSnapshot & NarrowedSnapshot,
   action: Action,
   groups?: readonly (readonly DataFile[])[],
 ): Promise<Table> {

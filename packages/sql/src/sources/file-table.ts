@@ -44,17 +44,25 @@ export class FileSource {
   readonly #format: FileFormat;
   readonly #paths: readonly (string | URL)[];
   readonly #schema: Readonly<Record<string, string>> | undefined;
+  readonly #pathColumn: string | undefined;
   #listing: Listing | undefined;
 
-  constructor(format: FileFormat, paths: readonly (string | URL)[], schema?: Readonly<Record<string, string>>) {
+  constructor(
+    format: FileFormat,
+    paths: readonly (string | URL)[],
+    schema?: Readonly<Record<string, string>>,
+    pathColumn?: string,
+  ) {
     this.#format = format;
     this.#paths = paths;
     this.#schema = schema;
+    this.#pathColumn = pathColumn;
   }
 
   /** Every action lists the files again, so it sees the files that exist when it starts. */
   async table(action: Action): Promise<Table> {
-    const { files, input } = await listFiles(this.#format, this.#paths, action);
+    const { files: listed, input } = await listFiles(this.#format, this.#paths, action);
+    const files = listed.map((file) => withPathColumn(file, this.#pathColumn));
     const fingerprint = JSON.stringify(files);
     const isCurrent = this.#listing?.fingerprint === fingerprint && files.every(({ version }) => version !== undefined);
     const listing = isCurrent
@@ -78,6 +86,7 @@ export class FileSource {
     };
     return {
       columns: listing.columns,
+      label: withoutSecrets(this.#paths.join(", ")),
       estimatedRows: totalBytes(listing.files) / listing.description.bytesPerRow,
       scan: async (request) => this.#scan(listing, await open(await filesOf(request)), request, action),
       whole: reasonToDistribute(listing) ?? {
@@ -105,6 +114,11 @@ export class FileSource {
     }
     const declaredInFiles = declared?.filter(({ name }) => find(partitionColumns, name) === undefined);
     const description = await this.#format.describe(files, declaredInFiles, action);
+    if (this.#pathColumn !== undefined && find(description.columns, this.#pathColumn) !== undefined)
+      throw new VolleyError(
+        "INVALID_DATA",
+        `pathColumn: the files have a column "${this.#pathColumn}". Choose another name`,
+      );
     // As in DuckDB, a directory overrides a stored column of the same name.
     const first = (declared ?? description.columns).map((column) => find(partitionColumns, column.name) ?? column);
     return { description, partitionColumns, columns: [...new Set([...first, ...partitionColumns])] };
@@ -193,6 +207,12 @@ export async function splitInput(
   const isLimited = rowLimit !== undefined && rowLimit * description.bytesPerRow <= Math.max(bytes, MIN_SPLIT_BYTES);
   const parts = isLimited ? files.map(wholeFile) : await format.cut(files, bytes, description, action);
   return packRanges(parts, bytes, bytes / FILES_PER_SPLIT).map((packed) => ({ parts: packed }));
+}
+
+/** The path is read like the value of a `key=value` directory, so a filter on it skips files. */
+function withPathColumn(file: InputFile, name: string | undefined): InputFile {
+  if (name === undefined) return file;
+  return { ...file, partitionValues: [...(file.partitionValues ?? []), [name, withoutSecrets(file.path)]] };
 }
 
 function wholeFile(file: InputFile): SplitPart {

@@ -58,6 +58,7 @@ export function piecesTable({
   });
   return {
     columns,
+    label: label === "rows" ? "an array or an RDD" : "a cached or stored DataFrame",
     listings: () => listingsOfRdd(rdd),
     estimatedRows: rows,
     scan: ({ bindings }) => scan(bindings),

@@ -5,7 +5,7 @@
  */
 
 import type { ReadCsvOptions } from "volley";
-import { type InputFile, isOptimized, mapBatchesAsync } from "volley/extend";
+import { type InputFile, isOptimized, mapBatchesAsync, withoutSecrets } from "volley/extend";
 import { readRecordFiles } from "volley/formats";
 import { converterTo, fieldSchema, formatScalar, simpleChecks, typeOfSchema, type ZodSchema } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
@@ -38,6 +38,7 @@ export async function recordTable(source: RecordSource, action: Action): Promise
   const { files, input } = await listFiles(format, paths, action);
   return {
     columns,
+    label: withoutSecrets(paths.join(", ")),
     estimatedRows: totalBytes(files) / (columns.length * ASSUMED_BYTES_PER_VALUE[format.name]),
     scan: (request) => scanRecords(source, files, input.scanned, request, action),
     listings: () => [input],
@@ -98,7 +99,8 @@ async function scanIfValid(
   const { context, settings, isDryRun } = action;
   const { format, schema, columns } = source;
   // A limit should not wait for a check of all files.
-  const applies = format.name === "parquet" && rowLimit === undefined && !isDryRun && files.length > 0;
+  const isPlain = format.name === "parquet" && source.options.pathColumn === undefined;
+  const applies = isPlain && rowLimit === undefined && !isDryRun && files.length > 0;
   const fieldToChecks = applies && isOptimized(context, "sqlChecks") ? simpleChecks(schema) : undefined;
   if (fieldToChecks === undefined) return undefined;
   const keys = partitionKeys(files);

@@ -12,9 +12,18 @@ import { skipByStatistics, statisticsTest } from "./table-statistics.js";
 /** Each file with deleted rows is a scan of its own with a bitmap in the query's text, so one query must not have many. */
 const WHOLE_QUERY_VECTORS_MAX = 16;
 const ASSUMED_BYTES_PER_ROW = 100;
-const UNABRIDGED = { maxArrayLength: null, maxStringLength: null, depth: null };
 
 const snapshotsOfActions = new WeakMap<Action, Map<string, Promise<TableSnapshot>>>();
+
+/** Returns text that differs for different plain values. */
+export function unabridged(value: unknown): string {
+  return inspect(value, { maxArrayLength: null, maxStringLength: null, depth: null, customInspect: false });
+}
+
+/** A snapshot whose scans apply a further test to the files that their filters have not skipped. */
+export interface NarrowedSnapshot {
+  readonly narrow?: (files: readonly DataFile[]) => Promise<readonly DataFile[]>;
+}
 
 /** Reads a snapshot once per action and key, because both sides of a self-join must see the same version. */
 export function snapshotOfAction<S extends TableSnapshot>(
@@ -24,7 +33,7 @@ export function snapshotOfAction<S extends TableSnapshot>(
 ): Promise<S> {
   const snapshots = snapshotsOfActions.get(action) ?? new Map<string, Promise<TableSnapshot>>();
   snapshotsOfActions.set(action, snapshots);
-  const text = inspect(key, UNABRIDGED);
+  const text = unabridged(key);
   if (!snapshots.has(text)) snapshots.set(text, read());
   return snapshots.get(text) as Promise<S>;
 }
@@ -33,7 +42,11 @@ export function snapshotOfAction<S extends TableSnapshot>(
  * Returns the table, whose scans add to `requests` and to the paths in `scanned`. With `groups`, a scan of the whole table
  * has one task for each group of files, which must be open.
  */
-export async function scanSnapshot(snapshot: TableSnapshot, action: Action, groups?: readonly (readonly DataFile[])[]) {
+export async function scanSnapshot(
+  snapshot: TableSnapshot & NarrowedSnapshot,
+  action: Action,
+  groups?: readonly (readonly DataFile[])[],
+) {
   const { files: all, open = async (some) => some } = snapshot;
   const files = "blocks" in all ? sampleOf(all) : all;
   const columns = snapshot.columns.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
@@ -47,7 +60,8 @@ export async function scanSnapshot(snapshot: TableSnapshot, action: Action, grou
   const requests: ScanRequest[] = [];
   const skip: Listing["skip"] = async (some, request) => {
     requests.push(request);
-    return skipByStatistics(snapshot, some, request, action);
+    const passing = await skipByStatistics(snapshot, some, request, action);
+    return snapshot.narrow?.(passing) ?? passing;
   };
   const listing: Listing = { fingerprint: "", files, description, columns, partitionColumns, skip, open };
   if (groups !== undefined)

@@ -153,6 +153,19 @@ function filtersOf(
   };
 }
 
+/** Returns the bounds of a column as expressions over the list `statistics`, and the function that returns a file's list. */
+export function boundsOfColumn(snapshot: TableSnapshot, column: TableField) {
+  const used: Statistic[] = [];
+  const settings = { hashOf: () => undefined, isExact: false };
+  const bounds = boundsOf(column, [], settings, (statistic) => `statistics[${used.push(statistic)}]`);
+  if (bounds === undefined || boundForm(column.type, false) === undefined) return undefined;
+  const statisticsOf = ({ path }: InputFile) => {
+    const statistics = parseStatistics(snapshot.statistics.get(path) || "null");
+    return used.map((statistic) => statistic(statistics) ?? null);
+  };
+  return { bounds, statisticsOf };
+}
+
 type HashOf = (type: TableType, constant: string) => number | undefined;
 
 /** Evaluates the constants that a test compares for equality, if the table has buckets. */

@@ -2,6 +2,7 @@
 
 import type { RDD, VolleyContext } from "volley";
 import type { CallSite, InputListing } from "volley/extend";
+import type { RefreshInput } from "volley/formats";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
 import type { ColumnBinding } from "../logical/nodes.js";
@@ -38,6 +39,10 @@ export type GivenSchema =
 export interface Table {
   readonly columns: readonly TableColumn[];
   readonly estimatedRows: number;
+  /** Describes the source in messages. */
+  readonly label?: string;
+  /** Set for the table of `session.read.delta`. */
+  readonly delta?: RefreshInput;
   /** Whether two scans may return different rows. */
   readonly mayVary?: boolean;
   scan(request: ScanRequest): Promise<TableScan>;

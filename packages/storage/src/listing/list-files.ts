@@ -56,6 +56,7 @@ interface FindOptions {
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   readonly raw?: boolean | undefined;
   readonly isUnchecked?: boolean | undefined;
+  readonly onSkipped?: ((path: string) => void) | undefined;
 }
 
 /** Returns the files that the paths name. Rejects like `listFiles`. */
@@ -236,7 +237,10 @@ async function filesInEntry(
   const { subdirectories } = options;
   if (isBatch || subdirectories === "all" || (entersSubdirectories(options) && isPartitionDirectory(basename(path))))
     return filesAt(found, options, store);
-  if (subdirectories === "skip" || subdirectories === "onlyPartitions") return [];
+  if (subdirectories === "skip" || subdirectories === "onlyPartitions") {
+    options.onSkipped?.(path);
+    return [];
+  }
   throw new VolleyError(
     "FILE_UNREADABLE",
     `${path} is a directory: directories are read one level deep. Select its files with a pattern such as ${joinPath(path, "*")}, or use ** for any depth`,

@@ -8,6 +8,7 @@
  *     commits/<n>          written when the sink has batch n
  *     state/<n>-<e>        the segments of batch n: one object per stateful operator and partition
  *     sources/<i>/<k>-<e>  the logs of file and iterable sources
+ *     sinks/<hash>         the last batch that a Delta sink has committed to a table
  *
  * The records that a sink or a later batch depends on are created exclusively, and all other names contain the epoch. A fenced query that has not noticed yet
  * therefore cannot overwrite anything that its successor depends on.

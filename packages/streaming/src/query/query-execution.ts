@@ -10,6 +10,7 @@ import { type BatchCommit, type BatchPlan, type Offset, sameOffset } from "../co
 import { type QueryCommand, type QueryEvent, QueryMachine } from "../core/query-machine.js";
 import { setCurrentQuery } from "../sinks/current-query.js";
 import type { Sink, SinkContext } from "../sinks/sink.js";
+import { duringWrite } from "../sinks/written-batches.js";
 import { type BadStreamRecord, badText, storable } from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { Alarm } from "./alarm.js";
@@ -335,7 +336,9 @@ export class QueryExecution {
           },
         };
         try {
-          await sink.addBatch(rows, batchId, { ...query, signal: this.#sinkSignal, ...role, ...reject });
+          await duringWrite(checkpoint.directory, () =>
+            sink.addBatch(rows, batchId, { ...query, signal: this.#sinkSignal, ...role, ...reject }),
+          );
         } catch (error) {
           // The later batches that the sink has found may be those of a newer query, and not a sign of a restore.
           if (VolleyError.is(error) && error.code === "OUTPUT_EXISTS") await checkpoint.requireOwnership();

@@ -21,6 +21,7 @@ import {
   type SinkRole,
 } from "./sink.js";
 import { writeGoodRows } from "./write-good-rows.js";
+import { writeOnce } from "./written-batches.js";
 
 /** The options of `deltaSink`. `partitionBy` and `mergeSchema` mean the same as in `saveAsDeltaTable`. */
 export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "partitionBy" | "mergeSchema"> {
@@ -58,6 +59,7 @@ function areNames(value: unknown): boolean {
  *   totals in the output mode "update", and there is no `key`
  * @throws INVALID_DATA from the query, if a row does not fit the table and there is no `badRecordSink`
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
+ * @throws CHECKPOINT_MISMATCH from the query, if the table lacks batches that the query has written to it
  * @throws TABLE_CONFLICT from the query, if the table's schema changes during a batch. A restart continues
  * @example deltaSink("orders", { schema: Order, partitionBy: ["day"] })
  */
@@ -106,24 +108,30 @@ export function deltaSink<T = unknown>(
           `in outputMode "${outputMode}", ${METHOD} needs all three arguments of addBatch. Pass them on`,
         );
       requireKey(query ?? {});
-      const batch = { queryId, batchId, batchTimeMs };
       const replaces = key === undefined && query?.totals === "all";
       if (autoOptimize && !replaces) smallFiles ??= new SmallFiles();
       // Stopping the query cancels its jobs.
       const call = { context, path: String(path), site, signal: undefined };
-      const counted: DeltaCall = { ...call, onCommit: (adds) => smallFiles?.add(adds) };
-      if (key === undefined) {
-        const prepareTrial = () =>
-          planDeltaBatch(counted, rdd, replaces ? { ...append, mode: "overwrite" } : append, batch);
-        await writeGoodRows(rdd, query, {
-          destination: call.path,
-          prepareTrial,
-          write: async (rows, trial) => (trial ?? (await prepareTrial())).write(rows),
-        });
-      } else {
-        const isTable = query?.isTable === true;
-        await upsertBatch(counted, rdd, query, { options: append, key: [key].flat(), sequenceBy, isTable, batch });
-      }
+      await writeOnce(METHOD, destinationOfPath(path), batchId, async (checkLastBatch, onWritten) => {
+        const batch = { queryId, batchId, batchTimeMs, checkLastBatch: replaces ? undefined : checkLastBatch };
+        const onCommit: DeltaCall["onCommit"] = (adds) => {
+          smallFiles?.add(adds);
+          onWritten();
+        };
+        const counted = { ...call, onCommit };
+        if (key === undefined) {
+          const prepareTrial = () =>
+            planDeltaBatch(counted, rdd, replaces ? { ...append, mode: "overwrite" } : append, batch);
+          await writeGoodRows(rdd, query, {
+            destination: call.path,
+            prepareTrial,
+            write: async (rows, trial) => (trial ?? (await prepareTrial())).write(rows),
+          });
+        } else {
+          const isTable = query?.isTable === true;
+          await upsertBatch(counted, rdd, query, { options: append, key: [key].flat(), sequenceBy, isTable, batch });
+        }
+      });
       if (smallFiles !== undefined) await compact(call, smallFiles, query?.signal);
     },
   };

@@ -61,8 +61,8 @@ const OPEN_FILES_MAX = 32;
 
 /**
  * Creates a source of the lines of each new file in a directory, oldest file first. Each file is read once, so write it
- * under another name and rename it when it is complete. Subdirectories, empty files and names that start with `.` or `_`
- * are ignored. A file that replaces another is new, unless it has the same contents. Compressed files are decompressed as in `textFile`.
+ * under another name and rename it when it is complete. Subdirectories are ignored with a warning, as are, silently,
+ * empty files and names that start with `.` or `_`. A file that replaces another is new, unless it has the same contents. Compressed files are decompressed as in `textFile`.
  *
  * @param path a local directory, an `s3://` URL or a glob
  * @throws FILE_NOT_FOUND from `writeStream`, if a local directory does not exist
@@ -73,7 +73,7 @@ export function fileSource(path: string | URL, options?: FileSourceOptions): Bui
 /**
  * Creates a source of the records of each new CSV, JSON, Parquet or Arrow file in a directory, oldest file first. The
  * rows are those of `csvFile` and its siblings. `key=value` subdirectories add fields, and the committed batches of a
- * `fileSink` are read too. Other subdirectories, empty files and names that start with `.` or `_` are ignored.
+ * `fileSink` are read too. Other subdirectories cause a warning; a pattern such as `landing/**` reads them.
  *
  * @throws INVALID_ARGUMENT for an invalid option of the reader; from `writeStream`, if options do not fit together
  * @throws INVALID_DATA from the query, for a bad record, unless the query has a `badRecordSink`
@@ -140,6 +140,7 @@ class FileReader implements SourceReader<unknown> {
   #seen = new Map<string, ReadFile>();
   /** The files about whose modification this run has warned. */
   readonly #modified = new Set<string>();
+  #hasWarnedOfSubdirectory = false;
   #position: Offset = null;
   /** The listing that `limitToAvailable` has fixed. */
   #frozenListing: readonly InputFile[] | undefined;
@@ -152,7 +153,7 @@ class FileReader implements SourceReader<unknown> {
   }
 
   async limitToAvailable(): Promise<void> {
-    this.#frozenListing = await listDirectory(this.#query.context, this.#settings, true);
+    this.#frozenListing = await this.#listNew();
   }
 
   removeLimit(): void {
@@ -161,7 +162,7 @@ class FileReader implements SourceReader<unknown> {
 
   async poll(start: Offset): Promise<Offset> {
     await this.#seekTo(start);
-    const listing = this.#frozenListing ?? (await listDirectory(this.#query.context, this.#settings, true));
+    const listing = this.#frozenListing ?? (await this.#listNew());
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     const unread: InputFile[] = [];
     const copies: string[] = [];
@@ -231,6 +232,18 @@ class FileReader implements SourceReader<unknown> {
     const convert = ({ path, offset, text, reason }: BadRecord) =>
       badText({ topic: path, offset, timestamp }, text, reason);
     return records.map((record) => ("row" in record ? record : convert(record)));
+  }
+
+  /** A subdirectory may be an archive of files that were read, so entering it could repeat their rows. */
+  #listNew(): Promise<InputFile[]> {
+    return listDirectory(this.#query.context, this.#settings, true, (skipped) => {
+      if (this.#hasWarnedOfSubdirectory) return;
+      this.#hasWarnedOfSubdirectory = true;
+      this.#query.warn(
+        `does not read the subdirectory ${skipped}. To read files at any depth, give fileSource a pattern such as ` +
+          `${this.#settings.path.replace(/\/+$/, "")}/**/*. To hide a subdirectory, start its name with an underscore`,
+      );
+    });
   }
 
   async #inputsOf(end: Offset): Promise<InputFile[]> {
@@ -324,10 +337,12 @@ async function listDirectory(
   context: VolleyContext,
   { path, format }: Settings,
   mayBeMissing: boolean,
+  onSkipped?: (path: string) => void,
 ): Promise<InputFile[]> {
   try {
     return await fileSystem(context).listFiles(path, {
       subdirectories: format === undefined ? "skip" : "onlyPartitions",
+      onSkipped,
     });
   } catch (error) {
     if (mayBeMissing && VolleyError.is(error, "FILE_NOT_FOUND")) return [];

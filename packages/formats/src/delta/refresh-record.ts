@@ -1,0 +1,132 @@
+/**
+ * What a refresh records in the `txn` actions of its commit, and what has changed since. Checkpoints keep these actions, so
+ * the record outlives the commit. See "Transaction Identifiers" in Delta's PROTOCOL.md.
+ */
+
+import { createHash } from "node:crypto";
+import type { DeltaLogOptions } from "volley";
+import type { DeltaSnapshot, TableField } from "../table/table-snapshot.js";
+import { type ChangedFiles, changesRows, FileCounts, readCommits } from "./changed-files.js";
+import type { DeltaTarget } from "./open-delta.js";
+import { type DeltaPlan, planTable } from "./plan-table.js";
+import { readCommit, type TableDefinition } from "./table-log.js";
+import type { TableState } from "./table-state.js";
+import { requireWritable } from "./writer-features.js";
+
+const PREFIX = "volley.refresh.";
+/** A hash of this size is an exact number. */
+const HASH_BYTES = 6;
+
+/** A Delta table that a query reads, with the options of its reader. */
+export interface RefreshInput {
+  readonly snapshot: DeltaSnapshot;
+  readonly options: DeltaLogOptions;
+}
+
+export interface RefreshRecord {
+  /** Undefined if the query's rows can change without a commit, so that no later refresh may build on them. */
+  readonly definition: string | undefined;
+  readonly inputs: readonly RefreshInput[];
+}
+
+/** The commits of an input since the last refresh. */
+export interface InputChange {
+  readonly hasNewVersion: boolean;
+  readonly hasChangedFiles: boolean;
+  /** Whether a commit had other columns, which a later one has undone. */
+  readonly hadOtherSchema: boolean;
+  /** Throws FILE_NOT_FOUND if a vacuum has deleted one of the files. */
+  open(): Promise<ChangedFiles[]>;
+}
+
+export function wasRefreshed(state: TableState): boolean {
+  return recorded(state, "version") !== undefined;
+}
+
+export function hasDefinition(state: TableState, definition: string): boolean {
+  return recorded(state, "definition") === hashOf(definition);
+}
+
+/** Whether another writer has changed the rows or the schema. Throws FILE_NOT_FOUND if a commit has expired. */
+export async function isModified({ table }: DeltaTarget, state: TableState): Promise<boolean> {
+  if (recorded(state, "schema") !== schemaHash(state)) return true;
+  for await (const { actions } of readCommits(table, recorded(state, "version") ?? -1, state.version))
+    if (actions.some(changesRows)) return true;
+  return false;
+}
+
+/**
+ * Returns undefined if the input does not continue the recorded version, as after a restore from a backup. Throws
+ * FILE_NOT_FOUND if a commit has expired.
+ */
+export async function changeOfInput(
+  state: TableState,
+  { snapshot, options }: RefreshInput,
+  index: number,
+): Promise<InputChange | undefined> {
+  const { version } = snapshot;
+  const { table, definition } = snapshot.log;
+  const last = recorded(state, `input.${index}.version`);
+  if (last === undefined || last > version) return undefined;
+  const hashes = [recorded(state, `input.${index}.commit`), await commitHash(snapshot, last)];
+  if (!hashes.includes(0) && hashes[0] !== hashes[1]) return undefined;
+  const counts = new FileCounts(table);
+  let hadOtherSchema = false;
+  for await (const commit of readCommits(table, last, version)) {
+    counts.add(commit);
+    for (const { metaData: metadata } of commit.actions)
+      if (metadata !== undefined && schemaHash({ metadata }) !== schemaHash(definition)) hadOtherSchema = true;
+  }
+  const open = () => counts.open({ ...definition, version }, options);
+  return { hasNewVersion: version > last, hasChangedFiles: !counts.isEmpty, hadOtherSchema, open };
+}
+
+/**
+ * Plans the commit of a refresh. With `fields` it replaces the whole table, and otherwise some of its rows or none.
+ * `parameters` are shown in the table's history.
+ */
+export async function planRefresh(
+  opened: DeltaTarget,
+  change: { readonly fields: readonly TableField[] } | "rewrite" | "keep",
+  { definition, inputs }: RefreshRecord,
+  parameters: Readonly<Record<string, string>>,
+): Promise<DeltaPlan> {
+  const { table, state } = opened;
+  const plan =
+    typeof change === "object"
+      ? planTable(opened, change.fields)
+      : planTable({ ...opened, change, setsMetadata: false, options: { partitionBy: [] } }, []);
+  if (state !== undefined) requireWritable(table.path, state, plan.target.change);
+  const record: Record<string, number> = {
+    // A refresh conflicts with every other commit, so this is the version that it gets.
+    version: (state?.version ?? -1) + 1,
+    definition: definition === undefined ? 0 : hashOf(definition),
+    schema: schemaHash(plan.definition),
+  };
+  for (const [index, { snapshot }] of inputs.entries()) {
+    record[`input.${index}.version`] = snapshot.version;
+    record[`input.${index}.commit`] = await commitHash(snapshot, snapshot.version);
+  }
+  const txns = Object.entries(record).map(([name, version]) => ({ appId: PREFIX + name, version }));
+  return { ...plan, target: { ...plan.target, operation: { name: "REFRESH", parameters, txns } } };
+}
+
+function recorded({ txns }: TableState, name: string): number | undefined {
+  const txn = txns.get(PREFIX + name);
+  return txn && Number(txn.version);
+}
+
+/** Tells a commit from another one with the same version. Returns 0 if it has expired. */
+async function commitHash({ log }: DeltaSnapshot, version: number): Promise<number> {
+  const actions = await readCommit(log.table, version);
+  if (actions === undefined) return 0;
+  return hashOf(JSON.stringify(actions.flatMap(({ add, remove }) => (add ?? remove)?.path ?? [])));
+}
+
+function schemaHash({ metadata }: Pick<TableDefinition, "metadata">): number {
+  return hashOf(JSON.stringify([JSON.parse(metadata.schemaString), metadata.partitionColumns]));
+}
+
+function hashOf(text: string): number {
+  return createHash("sha256").update(text).digest().readUIntBE(0, HASH_BYTES);
+}

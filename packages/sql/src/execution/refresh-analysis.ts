@@ -1,0 +1,126 @@
+/** What `DeltaTable.refresh` must know of its query: its inputs, its definition, and the keys of the inputs' rows. */
+
+import { VolleyError } from "volley";
+import type { DeltaSnapshot, RefreshRecord } from "volley/formats";
+import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
+import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
+import { TABLE_FUNCTION } from "../logical/builder.js";
+import { type ExpressionTree, findAll, isExpression } from "../logical/syntax-tree.js";
+import { type Key, substitute, traceKey } from "../logical/trace-key.js";
+import { unabridged } from "../sources/snapshot-table.js";
+import type { Action } from "../sources/table.js";
+import { tableSqlType } from "../types/delta-types.js";
+import type { BoundQuery } from "./bound-query.js";
+import { ROWS } from "./delta-changes.js";
+import { rowColumn } from "./files-with-keys.js";
+
+/** DuckDB does not mark these as volatile, because they are constant during one query. */
+const CLOCK_FUNCTIONS =
+  /^(now|today|ago|(get_)?current_(date|(local)?time(stamp)?)|transaction_timestamp|txid_current|pg_\w+_time|pg_timezone_names)$/;
+const CLOCK_KEYWORDS = /^(current_(date|time|timestamp)|localtime(stamp)?)$/i;
+/** The types whose equal values can be told apart, like 0 and -0, or a month and 30 days. */
+const INEXACT_TYPES = /\b(FLOAT|DOUBLE|INTERVAL|VARIANT|TIME WITH TIME ZONE)\b/;
+const GENERATED_NAME = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)|${GENERATED_PREFIX}[a-z_]*\\d+`, "g");
+
+export interface QueryFacts extends RefreshRecord {
+  /** Why the rows can change without a commit to an input. */
+  readonly unversioned: string | undefined;
+  readonly callsFunction: boolean;
+}
+
+/** How the key reaches one input. */
+export interface InputTrace {
+  /** The keys of a row, one for each way in which the query reads it, in the stored type. See `rowColumn`. */
+  readonly keys: Set<string>;
+  /** The names of the columns that the query reads. */
+  readonly columns: Set<string>;
+  /** The operator that keeps the key from one of the scans. */
+  obstacle: string | undefined;
+}
+
+export async function describeQuery(
+  { analyzer, settings }: Action,
+  query: BoundQuery,
+  { partitionBy, revision }: { readonly partitionBy: readonly string[]; readonly revision: string | undefined },
+): Promise<QueryFacts> {
+  const { sql, tables, parameters } = query.parts();
+  const deltas = [...tables.values()].flatMap(({ delta }) => delta ?? []);
+  const inputs = [...new Map(deltas.map((input) => [input.snapshot, input])).values()];
+  const tree = await analyzer.parse(sql);
+  const expressions = findAll(tree, isExpression);
+  const callsFunction = expressions.some(({ function_name: name }) => name?.startsWith(FUNCTION_PREFIX));
+  const varying = expressions.find((node) => varies(node, analyzer.functions.volatile));
+  const other = [...tables.values()].find(({ delta }) => delta === undefined);
+  let unversioned: string | undefined;
+  if (other !== undefined) unversioned = `it reads ${other.label ?? "data"}, which has no versions like a Delta table`;
+  else if (varying !== undefined) unversioned = `it uses ${varying.function_name ?? varying.column_names?.[0]}`;
+  else if (findAll(tree, (node): node is object => "sample" in node && node.sample !== null).length > 0)
+    unversioned = "it takes a random sample";
+  else if (callsFunction && revision === undefined)
+    unversioned = "it calls a JavaScript function. Pass a revision, and change it whenever the function changes";
+  if (unversioned !== undefined) return { inputs, definition: undefined, unversioned, callsFunction };
+
+  const nameToNumber = new Map<string, number>();
+  const text = sql.replace(GENERATED_NAME, (name, id: string | undefined) => {
+    const snapshot = tables.get(Number(id))?.delta?.snapshot;
+    if (snapshot !== undefined) return `input ${inputs.findIndex((input) => input.snapshot === snapshot)}`;
+    if (!nameToNumber.has(name)) nameToNumber.set(name, nameToNumber.size);
+    return `name ${nameToNumber.get(name)}`;
+  });
+  const sources = inputs.map(({ snapshot: { log, columns, partitionColumns }, options }) => [
+    log.definition.metadata.id,
+    JSON.stringify([columns, partitionColumns]),
+    options.partitions,
+  ]);
+  const definition = unabridged([text, parameters, settings.timeZone, partitionBy, revision, sources]);
+  return { inputs, definition, unversioned, callsFunction };
+}
+
+function varies(
+  { function_name, column_names: path, arguments: given }: ExpressionTree,
+  volatile: ReadonlySet<string>,
+) {
+  if (path?.length === 1) return CLOCK_KEYWORDS.test(path.join());
+  const name = function_name?.toLowerCase() ?? "";
+  // With one argument, `age` measures from today.
+  if (name === "age") return given?.length !== 2;
+  return CLOCK_FUNCTIONS.test(name) || (volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX));
+}
+
+/** Traces the column at `index`, which the table stores as `type`. An input that the plan does not scan has no entry. */
+export async function traceInputs(action: Action, query: BoundQuery, index: number, type: string) {
+  const { sql, tables } = query.parts();
+  // Plans do not show the collation of a column, under which different strings are equal.
+  const hasCollation = /\bcollate\b/i.test(withoutQuotedParts(sql));
+  const snapshotToTrace = new Map<DeltaSnapshot, InputTrace>();
+  for (const [scan, found] of traceKey(await query.optimizedPlan(), index)) {
+    const snapshot = tables.get(scan.table)?.delta?.snapshot as DeltaSnapshot;
+    const trace = snapshotToTrace.get(snapshot) ?? { keys: new Set(), columns: new Set(), obstacle: undefined };
+    snapshotToTrace.set(snapshot, trace);
+    const aliasToName = new Map(scan.bindings.map(({ name, index }) => [name, snapshot.columns[index]!.name]));
+    for (const name of aliasToName.values()) trace.columns.add(name);
+    if (hasCollation || typeof found === "string") {
+      trace.obstacle ??= typeof found === "string" ? found : "a collation";
+      continue;
+    }
+    const key = substitute(found, (alias) => rowColumn(aliasToName.get(alias) ?? alias));
+    const [own, ...compared] = (await typesOf(action, snapshot, key)) ?? [];
+    if (own === undefined) trace.obstacle ??= "an expression that cannot be evaluated on its own";
+    else if (compared.some((each) => INEXACT_TYPES.test(withoutQuotedParts(each))))
+      trace.obstacle ??= "a comparison of floating-point numbers, intervals or variants";
+    else trace.keys.add(own === type ? key.sql : `CAST(${key.sql} AS ${type})`);
+  }
+  return snapshotToTrace;
+}
+
+/** Returns the type of the key and of each compared value, or undefined if they do not bind. */
+async function typesOf({ analyzer }: Action, { columns }: DeltaSnapshot, { sql, compared }: Key) {
+  const nulls = columns.map(({ name, type }) => `CAST(NULL AS ${tableSqlType(type).sql}) AS ${quoteName(name)}`);
+  try {
+    const text = `SELECT ${[`TRY(${sql})`, ...compared].join(", ")} FROM (SELECT ${nulls.join(", ")}) AS ${ROWS}`;
+    return (await analyzer.columnsOf(text)).map(({ type }) => type.sql);
+  } catch (error) {
+    if (VolleyError.is(error, "SQL_ANALYSIS") || VolleyError.is(error, "SQL_PARSE")) return undefined;
+    throw error;
+  }
+}

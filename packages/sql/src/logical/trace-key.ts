@@ -1,0 +1,136 @@
+/**
+ * Follows a column of a query's result down to its scans. If a scan has a key, then the result's rows with some values in that
+ * column depend only on those rows of the scan whose key has one of the same values.
+ *
+ * A wrong rule here gives a refreshed table wrong rows. Add a query to test/delta/refresh-queries.ts for each condition.
+ */
+
+import { replaceUnquoted } from "../base/sql-text.js";
+import {
+  columnsOf,
+  inputsOf,
+  type JoinNode,
+  type LogicalNode,
+  type LogicalPlan,
+  type ProjectNode,
+  type ScanNode,
+} from "./nodes.js";
+
+const COLUMN = /(?<![\w$])_\d+(?![\w$])/g;
+/** Each projection can multiply the length of a key's text. */
+const KEY_LENGTH_MAX = 20_000;
+
+/** SQL expressions over the generated columns of one operator. */
+export interface Key {
+  readonly sql: string;
+  /** The values that operators have compared. The key holds only if equal values of their types are identical. */
+  readonly compared: readonly string[];
+}
+
+/** A key, or a description of the operator that has stopped it. */
+type Trace = Key | string;
+
+/** Returns one entry for each path from the result to a scan. `index` is the position of the column. */
+export function traceKey(plan: LogicalPlan, index: number): [ScanNode, Trace][] {
+  const found: [ScanNode, Trace][] = [];
+  const visited = new Map<LogicalNode, Set<string>>();
+  const stack: [LogicalNode, Trace][] = [[plan.node, { sql: plan.outputs[index] as string, compared: [] }]];
+  for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
+    const [node, trace] = entry;
+    // The references to a common table share its operators.
+    const seen = visited.get(node) ?? new Set<string>();
+    if (seen.has(JSON.stringify(trace))) continue;
+    visited.set(node, seen.add(JSON.stringify(trace)));
+    if (node.kind === "scan") found.push([node, trace]);
+    const below = typeof trace === "string" ? trace : passKey(node, trace);
+    for (const [at, input] of inputsOf(node).entries())
+      stack.push([input, Array.isArray(below) ? (below[at] as Trace) : below]);
+  }
+  return found;
+}
+
+/** Replaces the columns of a key for which `sqlOf` returns an expression. */
+export function substitute({ sql, compared }: Key, sqlOf: (column: string) => string | undefined): Key {
+  const replace = (text: string) => replaceUnquoted(text, COLUMN, (column) => sqlOf(column) ?? column);
+  return { sql: replace(sql), compared: [...new Set(compared.map(replace))] };
+}
+
+/** Returns the trace of all inputs, or one for each. */
+function passKey(node: LogicalNode, key: Key): Trace | Trace[] {
+  switch (node.kind) {
+    case "filter":
+    case "sort":
+      return key;
+    case "commonTable":
+      return substitute(
+        key,
+        (column) => node.plan.outputs[node.bindings.find(({ name }) => name === column)?.index ?? -1],
+      );
+    case "setOperation": {
+      const above = node.operator === "UNION ALL" ? key : comparing(key);
+      return node.inputs.map(({ outputs }) => substitute(above, (column) => outputs[node.columns.indexOf(column)]));
+    }
+    case "project":
+      return passProjection(node, key);
+    case "aggregate":
+      return node.sets === undefined ? passGroups(node, key, "an aggregation by other columns") : "grouping sets";
+    case "window":
+      return passGroups(node, key, "a window that is partitioned by other columns");
+    case "distinct":
+      return passGroups(node, key, "a DISTINCT ON other columns");
+    case "join":
+      return passJoin(node, key);
+    case "opaque":
+      return node.reason;
+    default:
+      return `a ${node.kind}`;
+  }
+}
+
+function passProjection({ computed }: ProjectNode, key: Key): Trace {
+  const read = computed.filter(({ name }) => columnsIn(key).includes(name));
+  if (read.some(({ expression }) => expression.volatile)) return "a volatile or a JavaScript function";
+  if (read.some(({ expression }) => expression.unnests)) return "unnest";
+  const below = substitute(key, (column) => {
+    const sql = computed.find(({ name }) => name === column)?.expression.sql;
+    return sql && `(${sql})`;
+  });
+  return below.sql.length > KEY_LENGTH_MAX ? "a very long expression" : below;
+}
+
+/** All rows of a group have the same key if it reads only the columns that define the groups. */
+function passGroups(node: { keys: readonly string[]; input: LogicalNode }, key: Key, obstacle: string): Trace {
+  // An expression in both the select list and PARTITION BY is computed twice.
+  const computed = node.input.kind === "project" ? node.input.computed : [];
+  const copy = computed.find(({ name, expression }) => node.keys.includes(name) && key.sql === `(${expression.sql})`);
+  const own = copy === undefined ? key : { ...key, sql: copy.name };
+  return columnsIn(own).every((column) => node.keys.includes(column)) ? comparing(own) : obstacle;
+}
+
+function passJoin(node: JoinNode, key: Key): Trace | Trace[] {
+  const { type, keys } = node;
+  const read = columnsIn(key);
+  const isFrom = (side: LogicalNode) => read.every((column) => columnsOf(side).includes(column));
+  const across = (from: "left" | "right", to: "left" | "right"): Trace => {
+    const equalOf = (column: string) => keys.find((pair) => pair[from] === column)?.[to];
+    // One null on the right side of a mark join changes the result for all rows.
+    if (type === "mark" || !read.every(equalOf)) return "a join on other columns";
+    return substitute(comparing(key), equalOf);
+  };
+  if (isFrom(node.left) && type !== "right" && type !== "full") return [key, across("left", "right")];
+  if (isFrom(node.right) && (type === "inner" || type === "right") && !node.asOf) return [across("right", "left"), key];
+  return `${node.asOf ? "an as-of" : `a ${type}`} join`.replace("a inner", "an inner");
+}
+
+function comparing(key: Key): Key {
+  return { ...key, compared: [...new Set([...key.compared, ...columnsIn(key)])] };
+}
+
+function columnsIn({ sql }: Key): string[] {
+  const columns = new Set<string>();
+  replaceUnquoted(sql, COLUMN, (column) => {
+    columns.add(column);
+    return column;
+  });
+  return [...columns];
+}
