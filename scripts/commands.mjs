@@ -35,6 +35,7 @@ export const COMMANDS = {
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),
     delta: command("appends, upserts and lookups in Delta tables", "run bench/delta.ts"),
+    "delta-refresh": command("incremental refreshes of Delta tables, and a rebuild", "run bench/delta-refresh.ts"),
     "delta-age": command("queries and batches in a Delta table of many commits", "run bench/delta-age.ts"),
     graph: command("volley/graph next to GraphX", "run bench/graph.ts"),
     mapreduce: command("volley/mapreduce next to reduceByKey", "run bench/mapreduce.ts"),

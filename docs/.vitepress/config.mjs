@@ -31,9 +31,18 @@ const SECTIONS = {
   ].map((name) => `recipes/${name}`),
   "Write functions": ["closures", "tasks", "calls", "servers", "testing", "debugging"].map((name) => `guide/${name}`),
   "Read and write data": [
-    ...["files", "formats", "tables", "delta-lake", "delta-upkeep", "iceberg", "schemas", "storage", "arrow"].map(
-      (name) => `guide/${name}`,
-    ),
+    ...[
+      "files",
+      "formats",
+      "tables",
+      "delta-lake",
+      "delta-pipelines",
+      "delta-upkeep",
+      "iceberg",
+      "schemas",
+      "storage",
+      "arrow",
+    ].map((name) => `guide/${name}`),
     "libraries/postgres",
   ],
   Libraries: [

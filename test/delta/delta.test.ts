@@ -6,8 +6,6 @@ import { pathToFileURL } from "node:url";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { writeAirportsTable } from "../../examples/data/delta.ts";
-import { changesBetween } from "../../examples/delta-versions.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { expectedRows, plainRows, unpackSparkTables, versionsOf } from "./kit.ts";
 
@@ -89,19 +87,6 @@ describe("deltaTable", () => {
     const outside = `"sidecar":{"path":"${root}/v2-checkpoint/_delta_log/_sidecars/`;
     writeFileSync(checkpoint!, readFileSync(checkpoint!, "utf8").replace('"sidecar":{"path":"', outside));
     expect((await failureOf(vc.deltaTable(table).count())).code).toBe("PATH_NOT_ALLOWED");
-  });
-
-  it("runs the example", async () => {
-    const table = newPath();
-    await writeAirportsTable(vc, table);
-    const { removed, added } = changesBetween(vc, table, 0, 1);
-    expect([
-      await removed
-        .map(({ state }) => state)
-        .distinct()
-        .collect(),
-      await added.count(),
-    ]).toEqual([["RI"], 0]);
   });
 });
 

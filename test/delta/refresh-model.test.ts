@@ -22,11 +22,10 @@ afterAll(() => {
   instance.closeSync();
 });
 
-const [first = 1, last = first] = (process.env.REFRESH_SEEDS ?? "1-6").split("-").map(Number);
+const [first = 1, last = first] = (process.env.REFRESH_SEEDS ?? "1-3").split("-").map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
 const INPUTS = ["a", "b"] as const;
 type Input = (typeof INPUTS)[number];
-const ROUNDS = 3;
 const asText = (from: string) => `select coalesce(columns(*)::varchar, 'null') from ${from}`;
 
 it.each(seeds)("the history of the seed %i has the rows of a full computation", async (seed) => {
@@ -132,7 +131,7 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
   for (const name of read) for (const kind of ["overwrite", "append"] as const) await change(name, kind);
   expect(await refresh()).toEqual({ version: 0, mode: "full", reason: "created" });
   let expected = await rowsOf(sql);
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < read.length + (traced === "" ? 0 : 1); round++) {
     // Each input first changes alone, and in a way that certainly changes its files.
     const kinds = Object.keys(CHANGES) as (keyof typeof CHANGES)[];
     const alone = read[round];

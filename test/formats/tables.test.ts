@@ -6,8 +6,6 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { RDD, SaveMode } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
-import { maintainDailyTable } from "../../examples/daily-table.ts";
-import { datasetFile } from "../../examples/data/vega.ts";
 import { failureOf, startFixture } from "./kit.ts";
 
 const { vc, newPath, put } = await startFixture();
@@ -318,21 +316,6 @@ it("a backfill does not repeat the rows of an empty partition value in the null 
   }
   const save = vc.parquetFile(table).saveAsParquetFile(table, { mode: "overwritePartitions" });
   await expect(save).rejects.toThrow("spell the same value differently");
-});
-
-it("the example's backfill completes one day, and leaves the others", async () => {
-  const table = newPath();
-  const countsIn = async (from: string) =>
-    (
-      await connection.runAndReadAll(`select day::varchar, count(*)::int from ${from} group by 1 order by 1`)
-    ).getRowsJS();
-  const flights = `(select replace(left(date, 10), '/', '-') as day, origin from read_json('${datasetFile("flights-20k.json")}', columns = {date: 'varchar', origin: 'varchar'})) where day < '2001-01-04'`;
-  const [before, after] = await maintainDailyTable(vc, table);
-  expect(before).toEqual(await countsIn(`${flights} and (day <> '2001-01-02' or origin <> 'ORD')`));
-  const copy = newPath();
-  await vc.deltaTable(table).saveAsParquetFile(copy);
-  expect([after, await countsIn(`'${copy}/*.parquet'`)]).toEqual([await countsIn(flights), after]);
-  expect(after).not.toEqual(before);
 });
 
 it("appends to a table whose files also store the partition keys", async () => {

@@ -126,7 +126,7 @@ export {
   type CsvOptions,
   DataFrameReader,
   type JsonOptions,
-  PathOptions,
+  type PathOptions,
   type Paths,
   type TextOptions,
   type ZodReadOptions,

@@ -55,12 +55,6 @@ export function replaceQuotedNames(sql: string, replace: (name: string) => strin
   return sql.replace(COMMENT_OR_QUOTED, (part) => (part.startsWith('"') ? replace(part) : part));
 }
 
-/** Replaces the matches of a global pattern without groups, except in strings, quoted names and comments. */
-export function replaceUnquoted(sql: string, pattern: RegExp, replace: (match: string) => string): string {
-  const either = new RegExp(`${COMMENT_OR_QUOTED.source}|(${pattern.source})`, "g");
-  return sql.replace(either, (part, _tag, match: string | undefined) => (match === undefined ? part : replace(match)));
-}
-
 /** Returns SQL text without its strings, quoted names and comments. */
 export function withoutQuotedParts(sql: string): string {
   return sql.replace(COMMENT_OR_QUOTED, " ");

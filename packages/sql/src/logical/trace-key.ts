@@ -5,7 +5,7 @@
  * A wrong rule here gives a refreshed table wrong rows. Add a query to test/delta/refresh-queries.ts for each condition.
  */
 
-import { replaceUnquoted } from "../base/sql-text.js";
+import { quotedParts, quoteName, replaceQuotedNames } from "../base/sql-text.js";
 import {
   columnsOf,
   inputsOf,
@@ -16,7 +16,8 @@ import {
   type ScanNode,
 } from "./nodes.js";
 
-const COLUMN = /(?<![\w$])_\d+(?![\w$])/g;
+/** DuckDB prints the generated names in quotes. */
+const COLUMN = /^"(_\d+)"$/;
 /** Each projection can multiply the length of a key's text. */
 const KEY_LENGTH_MAX = 20_000;
 
@@ -34,7 +35,7 @@ type Trace = Key | string;
 export function traceKey(plan: LogicalPlan, index: number): [ScanNode, Trace][] {
   const found: [ScanNode, Trace][] = [];
   const visited = new Map<LogicalNode, Set<string>>();
-  const stack: [LogicalNode, Trace][] = [[plan.node, { sql: plan.outputs[index] as string, compared: [] }]];
+  const stack: [LogicalNode, Trace][] = [[plan.node, { sql: quoteName(plan.outputs[index] as string), compared: [] }]];
   for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
     const [node, trace] = entry;
     // The references to a common table share its operators.
@@ -51,7 +52,8 @@ export function traceKey(plan: LogicalPlan, index: number): [ScanNode, Trace][] 
 
 /** Replaces the columns of a key for which `sqlOf` returns an expression. */
 export function substitute({ sql, compared }: Key, sqlOf: (column: string) => string | undefined): Key {
-  const replace = (text: string) => replaceUnquoted(text, COLUMN, (column) => sqlOf(column) ?? column);
+  const replace = (text: string) =>
+    replaceQuotedNames(text, (name) => (COLUMN.test(name) ? (sqlOf(name.slice(1, -1)) ?? name) : name));
   return { sql: replace(sql), compared: [...new Set(compared.map(replace))] };
 }
 
@@ -62,13 +64,14 @@ function passKey(node: LogicalNode, key: Key): Trace | Trace[] {
     case "sort":
       return key;
     case "commonTable":
-      return substitute(
-        key,
-        (column) => node.plan.outputs[node.bindings.find(({ name }) => name === column)?.index ?? -1],
+      return substitute(key, (column) =>
+        reference(node.plan.outputs[node.bindings.find(({ name }) => name === column)?.index ?? -1]),
       );
     case "setOperation": {
       const above = node.operator === "UNION ALL" ? key : comparing(key);
-      return node.inputs.map(({ outputs }) => substitute(above, (column) => outputs[node.columns.indexOf(column)]));
+      return node.inputs.map(({ outputs }) =>
+        substitute(above, (column) => reference(outputs[node.columns.indexOf(column)])),
+      );
     }
     case "project":
       return passProjection(node, key);
@@ -103,7 +106,7 @@ function passGroups(node: { keys: readonly string[]; input: LogicalNode }, key: 
   // An expression in both the select list and PARTITION BY is computed twice.
   const computed = node.input.kind === "project" ? node.input.computed : [];
   const copy = computed.find(({ name, expression }) => node.keys.includes(name) && key.sql === `(${expression.sql})`);
-  const own = copy === undefined ? key : { ...key, sql: copy.name };
+  const own = copy === undefined ? key : { ...key, sql: quoteName(copy.name) };
   return columnsIn(own).every((column) => node.keys.includes(column)) ? comparing(own) : obstacle;
 }
 
@@ -115,22 +118,21 @@ function passJoin(node: JoinNode, key: Key): Trace | Trace[] {
     const equalOf = (column: string) => keys.find((pair) => pair[from] === column)?.[to];
     // One null on the right side of a mark join changes the result for all rows.
     if (type === "mark" || !read.every(equalOf)) return "a join on other columns";
-    return substitute(comparing(key), equalOf);
+    return substitute(comparing(key), (column) => reference(equalOf(column)));
   };
   if (isFrom(node.left) && type !== "right" && type !== "full") return [key, across("left", "right")];
   if (isFrom(node.right) && (type === "inner" || type === "right") && !node.asOf) return [across("right", "left"), key];
-  return `${node.asOf ? "an as-of" : `a ${type}`} join`.replace("a inner", "an inner");
+  return node.asOf ? "an as-of join" : `a join of the type ${type}`;
 }
 
 function comparing(key: Key): Key {
-  return { ...key, compared: [...new Set([...key.compared, ...columnsIn(key)])] };
+  return { ...key, compared: [...new Set([...key.compared, ...columnsIn(key).map(quoteName)])] };
 }
 
 function columnsIn({ sql }: Key): string[] {
-  const columns = new Set<string>();
-  replaceUnquoted(sql, COLUMN, (column) => {
-    columns.add(column);
-    return column;
-  });
-  return [...columns];
+  return quotedParts(sql).flatMap((part) => COLUMN.exec(part)?.[1] ?? []);
+}
+
+function reference(column: string | undefined): string | undefined {
+  return column && quoteName(column);
 }

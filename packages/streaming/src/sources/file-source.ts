@@ -73,7 +73,7 @@ export function fileSource(path: string | URL, options?: FileSourceOptions): Bui
 /**
  * Creates a source of the records of each new CSV, JSON, Parquet or Arrow file in a directory, oldest file first. The
  * rows are those of `csvFile` and its siblings. `key=value` subdirectories add fields, and the committed batches of a
- * `fileSink` are read too. Other subdirectories cause a warning; a pattern such as `landing/**` reads them.
+ * `fileSink` are read too. Other subdirectories cause a warning; a pattern for any depth reads them.
  *
  * @throws INVALID_ARGUMENT for an invalid option of the reader; from `writeStream`, if options do not fit together
  * @throws INVALID_DATA from the query, for a bad record, unless the query has a `badRecordSink`
