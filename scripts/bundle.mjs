@@ -30,6 +30,18 @@ const PROGRAMS = {
 /** The WebAssembly files of bundled packages, which read them from the directory of the bundle. */
 const WASM_FILES = ["@foxglove/wasm-bz2/wasm/module.wasm", "parquet-wasm/node/parquet_wasm_bg.wasm"];
 
+/** Every job needs these files. The main entry checks them, because an executor could not explain their absence. */
+const REQUIRED_FILES = ["entries/executor.cjs", "entries/slot.cjs", "code/executor.cjs", "code/slot.cjs"];
+
+/** Tracers miss these files of DuckDB: the manifest with its version, and the library that its addon links to. */
+const TRACED_PEER_FILES = [
+  "@duckdb/node-api/package.json",
+  ...["x64", "arm64"].flatMap((processor) => [
+    `@duckdb/node-bindings-linux-${processor}/libduckdb.so`,
+    `@duckdb/node-bindings-darwin-${processor}/libduckdb.dylib`,
+  ]),
+];
+
 /** Libraries do not bundle these modules. They use the main bundle's copy, so that each class and table exists once. */
 const CORE_MODULE = /^(volley|@volley\/(engine|driver)\/.+)$/;
 /** The hidden property of the main entry that holds the core modules that libraries import. */
@@ -79,7 +91,7 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
     bundles.push(await bundleProgram(out, "typescript-hooks", "packages/cli/src/typescript-hooks.ts", [], "."));
     bundles.push(await bundleProgram(out, "upload", "packages/driver/src/observe/upload-main.ts", [], "."));
     const coreModules = new Set(bundles.flatMap(({ imports }) => imports.filter((id) => CORE_MODULE.test(id))));
-    bundles.push(await bundleMain(out, [...coreModules]));
+    bundles.push(await bundleMain(out, [...coreModules], Object.keys(libraries), taskCode));
     for (const [name, source] of Object.entries(PROGRAMS))
       bundles.push(await bundleProgram(out, name, source, name === "slot" ? [esbuildTaskCode(taskCode)] : []));
     await writeEntry(join(out, "entries/import-meta.js"), "esm", ["export const { resolve } = import.meta;"]);
@@ -98,7 +110,33 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
   }
 }
 
-async function bundleMain(out, coreModules) {
+/** The files that the main entry loads or starts, relative to `dist`. Those of the `volley` command are not among them. */
+function runtimeFiles(libraries, taskCode) {
+  const inSlots = libraries.filter((name) => taskCode.has(name) && name !== "extend");
+  return [
+    ...["volley", "upload", ...Object.keys(PROGRAMS), ...libraries].map((name) => `code/${name}.cjs`),
+    ...["boot", ...Object.keys(PROGRAMS), ...inSlots.map((name) => `library-${name}`)].map(
+      (name) => `entries/${name}.cjs`,
+    ),
+    ...libraries.map((name) => `libraries/${name}.cjs`),
+    ...WASM_FILES.map((file) => `code/${basename(file)}`),
+    ...["upload.cjs", "entries/import-meta.js", "ui/ui.js", "ui/ui.css"],
+  ];
+}
+
+/**
+ * Returns a function that names files and packages for file tracers, such as those of Next.js and Vercel, which copy only
+ * what they see. It never runs. The paths are not imported, so that a bundler that inlines an entry does not follow them.
+ */
+function tracingHints(files, packages) {
+  const lines = [
+    ...files.map((file) => `  require("node:fs").readFileSync(require("node:path").join(__dirname, "${file}"));`),
+    ...packages.map((name) => `  try { require.resolve("${name}"); } catch {}`),
+  ];
+  return `\nfunction tracedFiles() {\n${lines.join("\n")}\n}`;
+}
+
+async function bundleMain(out, coreModules, libraries, taskCode) {
   const source = [
     `export * from "volley";`,
     ...coreModules.map((id, index) => `import * as module${index} from "${id}";`),
@@ -107,7 +145,8 @@ async function bundleMain(out, coreModules) {
   const code = await bundleCode(out, "volley", { stdin: { contents: source.join("\n"), resolveDir: ROOT } });
   const names = code.exports.filter((name) => name !== "__coreModules");
   const footer = `Object.defineProperty(module.exports, ${CORE_MODULES_KEY}, { value: code.__coreModules });`;
-  await writePublicEntries(out, "index", code, names, { footer });
+  const hints = tracingHints(runtimeFiles(libraries, taskCode), [...externalPackages(), ...TRACED_PEER_FILES]);
+  await writePublicEntries(out, "index", code, names, { footer: footer + hints, required: REQUIRED_FILES });
   return code;
 }
 
@@ -296,7 +335,7 @@ function exportedNames(source) {
  * Writes `<entry>.cjs`, which loads the bundle, and `<entry>.js`, an ES module that re-exports it. `import` and `require`
  * therefore share one copy, even in test runners that cannot `require` an ES module.
  */
-async function writePublicEntries(out, entry, code, names, { shared = "undefined", footer = "" }) {
+async function writePublicEntries(out, entry, code, names, { shared = "undefined", footer = "", required = [] }) {
   if (names.length === 0) throw new Error(`the bundle "${code.name}" exports nothing`);
   const path = `${entry.includes("/") ? ".." : "."}/code/${code.name}.cjs`;
   const exports = names.map((name) => `export const ${name} = code.${name};`);
@@ -307,7 +346,8 @@ async function writePublicEntries(out, entry, code, names, { shared = "undefined
       `import { pathToFileURL } from "node:url";`,
       `import { isolateZod } from "./scripts/loader/isolate-zod.ts";`,
       `import { lazyModule } from "./scripts/loader/lazy-module.ts";`,
-      `import { loadCode } from "./scripts/loader/load-code.ts";`,
+      `import { loadCode, requireFile } from "./scripts/loader/load-code.ts";`,
+      ...required.map((file) => `requireFile(pathToFileURL(__filename).href, "./${file}");`),
       `const shared = ${shared};`,
       `const code = isolateZod(() => loadCode({ url: pathToFileURL(__filename).href }, "${path}", "${code.hash}", shared));`,
       ...exports,
@@ -315,12 +355,17 @@ async function writePublicEntries(out, entry, code, names, { shared = "undefined
     footer,
   );
   // The wrapper has no static import, so a user's bundler cannot inline the entry, which needs the files next to it.
-  await writeEntry(join(out, `${entry}.js`), "esm", [
-    `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
-    `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
-    ...exports,
-    "export default code;",
-  ]);
+  await writeEntry(
+    join(out, `${entry}.js`),
+    "esm",
+    [
+      `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
+      `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
+      ...exports,
+      "export default code;",
+    ],
+    `function tracedFiles() {\n  new URL("./${basename(entry)}.cjs", import.meta.url);\n}`,
+  );
 }
 
 /** Bundles the lines of an entry with the loader modules that they import. */

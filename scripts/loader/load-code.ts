@@ -53,8 +53,9 @@ type Program = (
  * @param shared for a library, the modules that it imports from other bundles, by specifier
  */
 export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shared?: Record<string, object>): object {
-  const file = realpathSync(fileURLToPath(new URL(path, entryMeta.url)));
-  const source = readSource(file);
+  const file = requireFile(entryMeta.url, path);
+  // Bundles are ASCII, and latin1 is the fastest encoding to decode.
+  const source = readFileSync(file, "latin1");
   const main = new Script("globalThis").runInThisContext() as typeof globalThis;
   const run = (program: unknown): object => {
     const module = { exports: {} };
@@ -103,12 +104,12 @@ function runAtExit(write: () => void): void {
   (Reflect.get(process, key) as (() => void)[]).push(write);
 }
 
-/** Bundles are ASCII, and latin1 is the fastest encoding to decode. */
-function readSource(file: string): string {
+/** Returns the real path of one of the package's files, which is given relative to the URL of an entry. */
+export function requireFile(entryUrl: string, path: string): string {
   try {
-    return readFileSync(file, "latin1");
+    return realpathSync(fileURLToPath(new URL(path, entryUrl)));
   } catch (error) {
-    throw (error as NodeJS.ErrnoException).code === "ENOENT" ? bundledError(error) : error;
+    throw (error as NodeJS.ErrnoException).code === "ENOENT" ? bundledError(error, entryUrl) : error;
   }
 }
 

@@ -13,7 +13,7 @@ export function requireEntry(url: string | undefined, path: string): Record<stri
     return Object.defineProperty(entry, IMPORT_ARROW, { value: () => import("apache-arrow"), configurable: true });
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
-    if (code === "MODULE_NOT_FOUND" || code === "ERR_INVALID_ARG_VALUE") throw bundledError(error);
+    if (code === "MODULE_NOT_FOUND" || code === "ERR_INVALID_ARG_VALUE") throw bundledError(error, url);
     throw error;
   }
 }

@@ -4,19 +4,26 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { ROOT } from "../../scripts/workspace.mjs";
+import { installClients } from "../kit/applications.ts";
 import { temporaryDirectory } from "../kit/marker-files.ts";
 import { type CommandResult, type RunningCommand, startVolley } from "../kit/volley-command.ts";
 import { matchesStated, type Program } from "./guide.ts";
 
 /** A temporary directory with the built package and the input files that pages name. It lasts for the current test. */
 export class GuideProject {
-  readonly directory = temporaryDirectory();
+  readonly directory = join(temporaryDirectory(), "project");
 
   constructor() {
+    mkdirSync(this.directory);
     symlinkSync(join(ROOT, "node_modules"), join(this.directory, "node_modules"));
     mkdirSync(join(this.directory, "logs"));
     this.write("logs/today.log", "INFO started\nERROR disk full\nERROR disk still full\n");
     this.write("book.txt", "to be or not to be\n");
+  }
+
+  /** Makes the database clients and file readers that docs/guide/other-sources.md imports available too. */
+  addClients(): void {
+    symlinkSync(installClients(), join(this.directory, "../node_modules"));
   }
 
   write(name: string, text: string): void {

@@ -10,6 +10,7 @@ import { ROOT } from "../../scripts/workspace.mjs";
 import { unpackSparkTables } from "../delta/kit.ts";
 import { startCatalog, writeWithPyiceberg } from "../iceberg/catalog.ts";
 import { CLOUD_SERVERS } from "../kit/cloud-servers.ts";
+import { startMariaDb, startMongoDb } from "../kit/databases.ts";
 import { freePort } from "../kit/free-port.ts";
 import { startMinio } from "../kit/minio.ts";
 import { startPostgres } from "../kit/postgres.ts";
@@ -58,6 +59,14 @@ export const SETUPS: Readonly<Record<string, (program: Program, project: GuidePr
     onTestFinished(database.stop);
     for (const { text } of blocksIn(program, "sql")) await database.sql(text);
     expectStatedOutput(program, await project.run(program.source, { DATABASE_URL: database.url }).ended);
+  },
+
+  /** Starts the servers whose variables the program reads. */
+  async databases(program, project) {
+    project.addClients();
+    const MYSQL_URL = program.source.includes("MYSQL_URL") ? await startMariaDb() : undefined;
+    const MONGODB_URL = program.source.includes("MONGODB_URL") ? await startMongoDb() : undefined;
+    expectStatedOutput(program, await project.run(program.source, { MYSQL_URL, MONGODB_URL }).ended);
   },
 
   async kafka(program, project) {

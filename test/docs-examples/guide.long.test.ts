@@ -15,8 +15,9 @@ const programs = programsOf(guideBlocks());
 const readmeBlocks = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"));
 const readmeProgram = readmeBlocks[0]!.text;
 
-it("all programs compile against the published types", { timeout: 300_000 }, () => {
+it("all programs compile against the published types", { timeout: INSTALL_TIMEOUT_MS }, () => {
   const project = new GuideProject();
+  project.addClients();
   // The packaging test rewrites the package's own copy of the types, possibly at the same time.
   buildTypes(project.directory);
   const files = programs.map(({ name }) => `${name.replaceAll(/[/:]/g, "-")}.mts`);

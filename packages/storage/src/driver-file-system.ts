@@ -55,6 +55,11 @@ export class DriverFileSystem implements FileSystem {
   readonly #stores: Stores;
   readonly #grants: FileGrants | undefined;
   readonly #waits: Omit<WaitTools, "checkCancelled">;
+  readonly #warnedPatterns = new Set<string>();
+  readonly #warnOnce = (pattern: string, message: string): void => {
+    if (!this.#warnedPatterns.has(pattern)) this.#waits.warn?.(message);
+    this.#warnedPatterns.add(pattern);
+  };
 
   constructor(stores: Stores, grants?: FileGrants, waits: Omit<WaitTools, "checkCancelled"> = {}) {
     this.#waits = waits;
@@ -65,7 +70,12 @@ export class DriverFileSystem implements FileSystem {
   async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
     const { subdirectories = "partitions", raw, isUnchecked } = options;
     const files = await this.#list((cloud) =>
-      findFiles([paths].flat().map(pathText), { subdirectories, raw, isUnchecked }, localFileStore, cloud),
+      findFiles(
+        [paths].flat().map(pathText),
+        { subdirectories, raw, isUnchecked, warn: this.#warnOnce },
+        localFileStore,
+        cloud,
+      ),
     );
     return files.map((file) => this.#signed("input", file));
   }
@@ -119,7 +129,9 @@ export class DriverFileSystem implements FileSystem {
 
   /** Lists files for the core's own sources, and returns their splits grouped by partition. */
   async listSplits(paths: readonly string[], options: ListOptions): Promise<readonly (readonly FileSplit[])[]> {
-    const partitions = await this.#list((cloud) => listFiles(paths, options, localFileStore, cloud));
+    const partitions = await this.#list((cloud) =>
+      listFiles(paths, { ...options, warn: this.#warnOnce }, localFileStore, cloud),
+    );
     return partitions.map((splits) => splits.map((split) => this.#signed("input", split)));
   }
 

@@ -8,6 +8,7 @@ import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
 import { mapPosition } from "./inspector/source-position.js";
 import { isPackageFile } from "./modules/module-refs.js";
+import { isBundle } from "./modules/user-sources.js";
 import { descriptorOf } from "./values/partial-objects.js";
 
 export interface CaptureProblem {
@@ -33,7 +34,7 @@ export function captureError(node: GraphNode, problem: CaptureProblem, options: 
   const subject = trail.path === "" ? given : `\`${trail.path}\`${trail.owner === undefined ? ` of ${given}` : ""}`;
   const within = trail.within === undefined ? "which" : `whose ${trail.within}`;
   const at = where.file === "" ? "" : ` at ${where.file}:${where.line}:${where.column}`;
-  const hint = memberAccessHint(trail) ?? problem.hint;
+  const hint = bundleHint(node) ?? memberAccessHint(trail) ?? problem.hint;
   const message =
     trail.path === "" || trail.owner === undefined
       ? `${subject} is ${problem.what} and cannot be sent to an executor${at}. ${hint}`
@@ -47,6 +48,25 @@ export function captureError(node: GraphNode, problem: CaptureProblem, options: 
       ...(trail.path === "" ? {} : { path: trail.path }),
     },
   });
+}
+
+const KEEP_EXTERNAL =
+  "Keep the packages that tasks use out of the bundle (Next.js: serverExternalPackages; esbuild and webpack: external)";
+
+/** A package in a bundle is copied like the user's own code, which fails for most clients. */
+function bundleHint(failed: GraphNode): string | undefined {
+  let [name, functions]: [string | undefined, number] = [undefined, 0];
+  for (let node = failed.from; node !== undefined; node = node.from) {
+    const { fn } = node;
+    if (fn === undefined || isPackageFile(fn.definedAt.file) || !isBundle(fn.script?.source ?? "")) continue;
+    functions++;
+    // The last one is nearest to the user's function.
+    name = /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(locationOf(node)?.file ?? "")?.[1] ?? name;
+  }
+  if (name !== undefined) return `It belongs to ${name}, which is bundled. ${KEEP_EXTERNAL}.`;
+  return functions > 1
+    ? `It may belong to a bundled package, or to the bundler's own import(). ${KEEP_EXTERNAL}.`
+    : undefined;
 }
 
 interface CapturePath {

@@ -360,6 +360,12 @@ export const OPTIONS = {
     "VOLLEY_REPORT_FILE",
     "An HTML file, on disk or in an object store, to write when the application ends. It contains all pages of the web UI and opens without a server. An existing file is replaced.",
   ),
+  debug: row(
+    z.boolean(),
+    undefined,
+    "VOLLEY_DEBUG",
+    "Run local executors as threads of the driver's process, so that breakpoints in tasks stop. A crash in a task then ends that process. By default, it is on if Node was started with an `--inspect` flag or by the debugger of VS Code.",
+  ),
   profile: row(
     z.boolean(),
     false,

@@ -16,7 +16,9 @@ import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
+import { count } from "@volley/engine/operators/actions/count.js";
 import { cursor } from "@volley/engine/operators/sources/cursor.js";
+import { range } from "@volley/engine/operators/sources/range.js";
 import { debugString } from "@volley/engine/plan/debug-string.js";
 import { explainJob } from "@volley/engine/plan/explain.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
@@ -58,7 +60,7 @@ import { JobScope } from "../job/job-scope.js";
 import { LineageTruncator } from "../job/lineage-truncator.js";
 import { MetadataStore } from "../job/metadata-store.js";
 import { ResultDecoder } from "../job/result-decoder.js";
-import { Setups } from "../job/setups.js";
+import { type SetupCode, Setups } from "../job/setups.js";
 import { type BroadcastStore, SharedVariables } from "../job/shared-variables.js";
 import { SourceStore } from "../job/source-store.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
@@ -96,7 +98,7 @@ export class ContextServices implements RddServices {
   readonly sources: SourceStore;
   readonly scope = new JobScope();
   readonly #computations = new Computations((event) => this.#post(event));
-  readonly #setups = new Setups();
+  readonly #setups = new Setups((message) => this.#warnForTask(message));
   readonly addedCode = new AddedCode();
   readonly fileSystem: DriverFileSystem;
   readonly formats: LazyModules["formats"];
@@ -185,8 +187,10 @@ export class ContextServices implements RddServices {
       this.jobs.cancelInProgress(() => true, reason);
       for (const rows of this.#rddIdToCursor.values()) rows.deref()?.closeUnread();
     };
-    driver.onStopped = () =>
-      this.#setups.dispose((error) => this.#warnForTask(`disposing of the result of vc.setup failed: ${error}`));
+    driver.onStopped = () => {
+      this.sources.close();
+      return this.#setups.dispose();
+    };
     driver.isPersisted = (rddId) => this.#persisted.has(rddId);
     this.#checkpoints = new Checkpoints({
       directory: () =>
@@ -217,10 +221,15 @@ export class ContextServices implements RddServices {
 
   /** Implements `VolleyContext.setup`. The function is captured before it runs, so that slots start from the same state. */
   setup<T>(run: () => T, dispose: ((value: Awaited<T>) => unknown) | undefined, site: CallSite): Promise<Awaited<T>> {
-    const { bytes } = this.#capture([run, dispose, String(site)], () => site, undefined, undefined, true);
-    const broadcastId = this.shared.nextId();
-    this.driver.putBlock({ kind: "broadcast", broadcastId }, bytes);
-    return this.#setups.run(broadcastId, run, dispose);
+    const code = { sources: [], packages: new Set<string>() };
+    const { bytes } = this.#capture([run, dispose, String(site)], () => site, undefined, undefined, code);
+    const id = this.shared.nextId();
+    this.driver.putBlock({ kind: "broadcast", broadcastId: id }, bytes);
+    const runInSlot = (setups: readonly number[]) => {
+      const node = range(this.nodeFactoryAt(site), { start: 0, step: 1, count: 0, numSlices: 1 });
+      return this.jobs.runSetups({ node, sink: count(), site }, setups);
+    };
+    return this.#setups.add({ id, code, run, dispose, runInSlot });
   }
 
   /** Implements `VolleyContext.fromAsyncIterable`. */
@@ -287,9 +296,8 @@ export class ContextServices implements RddServices {
     siteOf: (root: number) => CallSite,
     storeAsBlock: (bytes: Uint8Array) => number | undefined = () => undefined,
     broadcasts: object[] = this.#pinnedBroadcasts,
-    isSetup = false,
+    ofSetup?: SetupCode,
   ): CapturedEnvelope {
-    const warn = (message: string) => this.#warnForTask(message);
     let usesSetup = false;
     const captured = captureEnvelope(roots, {
       describe: (root) => {
@@ -301,9 +309,12 @@ export class ContextServices implements RddServices {
         usesSetup ||= name !== undefined;
         return registeredNameOf(value) ?? name;
       },
-      warn,
-      setups: this.#setups,
-      isSetup,
+      warnOnce: (subject, message) => {
+        if (!this.#warned.has(subject)) this.#warnForTask(message());
+        this.#warned.add(subject);
+      },
+      setups: ofSetup ?? this.#setups.code(),
+      isSetup: ofSetup !== undefined,
       unconfiguredPackages: this.driver.config.unconfiguredPackages,
       handle: (value) => this.#handle(value, broadcasts),
       classId: (constructor) => this.#classes.idOfCaptured(constructor),
@@ -313,7 +324,7 @@ export class ContextServices implements RddServices {
     });
     for (const type of captured.classes) this.#classes.own.add(type);
     this.driver.config.cluster?.captured(captured.bytes);
-    if (usesSetup && !isSetup) this.#setups.warnOfChanges(warn);
+    if (usesSetup && ofSetup === undefined) this.#setups.warnOfChanges();
     for (const warning of captured.warnings) this.#warn(warning);
     return captured;
   }
@@ -410,9 +421,9 @@ export class ContextServices implements RddServices {
   }
 
   async runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]> {
-    const decode = (bytes: Uint8Array) => this.#decode(bytes, request);
+    const decode = (bytes: Uint8Array) => this.decodeResult(bytes, request.site);
     // An explicit list may name a partition twice, and each occurrence needs its own copy of the rows.
-    if (request.partitions !== undefined) return (await this.#runJobBlocks(request)).map(decode);
+    if (request.partitions !== undefined) return (await this.runJobBlocks(request)).map(decode);
     this.assertRunning();
     const results = new ResultDecoder(decode);
     const partitions = await this.jobs.run(request, (partition, bytes) => results.add(partition, bytes));
@@ -426,11 +437,15 @@ export class ContextServices implements RddServices {
   ): Promise<void> {
     this.assertRunning();
     const each = { ...request, isFinal: true };
-    await this.jobs.run(each, (partition, bytes) => onResult(partition, this.#decode(bytes, request)));
+    await this.jobs.run(each, (partition, bytes) => onResult(partition, this.decodeResult(bytes, request.site)));
     await this.#checkpoints.afterJob(request.node);
   }
 
-  #decode(bytes: Uint8Array, { site }: JobRequest): unknown[] {
+  slotCount(): number {
+    return this.driver.executors().reduce((sum, { slots }) => sum + slots, 0);
+  }
+
+  decodeResult(bytes: Uint8Array, site: CallSite): unknown[] {
     return checkedAt(site, () => decodeRows(bytes, this.#classes));
   }
 
@@ -438,15 +453,15 @@ export class ContextServices implements RddServices {
     // The job is submitted at once, because that captures its variables, but starts only if the schema is valid.
     const source = { rdd, site: request.site, signal: request.options?.signal };
     const builder = this.formats().tableBuilder(schema, this.importArrow, source);
-    const [build, blocks] = await Promise.all([builder, this.#runJobBlocks({ ...request, after: builder })]);
-    const decode = (bytes: Uint8Array) => this.#decode(bytes, request);
+    const [build, blocks] = await Promise.all([builder, this.runJobBlocks({ ...request, after: builder })]);
+    const decode = (bytes: Uint8Array) => this.decodeResult(bytes, request.site);
     function* partitions(): Generator<unknown[]> {
       for (const block of blocks) yield decode(block);
     }
     return checkedAt(request.site, () => build(partitions));
   }
 
-  async #runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {
+  async runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {
     this.assertRunning();
     const results = new Map<number, Uint8Array>();
     const partitions = await this.jobs.run(request, (partition, bytes) => results.set(partition, bytes));

@@ -53,6 +53,8 @@ interface Call {
   readonly labels: JobLabels;
   /** Aborted, with the error to reject with, when the call is cancelled. */
   readonly signal: AbortSignal;
+  /** Aborted, with the caller's reason, when one of the request's signals is. */
+  readonly jobSignal: AbortSignal;
 }
 
 /** How often a job continues after RDDs in its lineage have been recovered. */
@@ -152,17 +154,28 @@ export class JobRunner {
     );
   }
 
+  /** Runs a job whose tasks first run these functions of `vc.setup`, on which other jobs do not depend yet. */
+  runSetups(request: JobRequest, setupIds: readonly number[]): Promise<unknown> {
+    const environment = () => currentEnvironment(this.#dependencies.driver.config, setupIds);
+    const run = (call: Call) => this.#runCaptured(request, call, call.capture, () => undefined);
+    return this.#withCall(request, run, { ...this.#captureHost, environment });
+  }
+
   /** Captures the request's closures before it returns, and runs `body` with them. */
-  async #withCall<T>(request: JobRequest, body: (call: Call) => Promise<T>): Promise<T> {
+  async #withCall<T>(request: JobRequest, body: (call: Call) => Promise<T>, host = this.#captureHost): Promise<T> {
     const { node, sink, site, action } = request;
     const given = request.options?.signal;
     if (given?.aborted) throw cancelled(site, "by its signal before it started", given.reason);
     const known = action && this.#actions.get(action);
-    const capture = known ?? new JobCapture(site, this.#captureHost);
-    const controller = new AbortController();
-    const call = { capture, labels: this.#dependencies.labels(), signal: controller.signal };
-    const unlisten =
-      given && onceAborted(given, () => controller.abort(cancelled(site, "by its signal", given.reason)));
+    const capture = known ?? new JobCapture(site, host);
+    const [controller, ofJobs] = [new AbortController(), new AbortController()];
+    const call = { capture, labels: this.#dependencies.labels(), signal: controller.signal, jobSignal: ofJobs.signal };
+    const abortWith = (signal: AbortSignal) =>
+      onceAborted(signal, () => {
+        controller.abort(cancelled(site, "by its signal", signal.reason));
+        ofJobs.abort(signal.reason);
+      });
+    const unlisten = [given, request.abandoned].filter((signal) => signal !== undefined).map(abortWith);
     this.#inProgress.set(call, (reason) => controller.abort(cancelled(site, `because ${reason}`)));
     this.kept.begin(capture);
     try {
@@ -176,7 +189,7 @@ export class JobRunner {
       }
       return await body(call);
     } finally {
-      unlisten?.();
+      for (const each of unlisten) each();
       this.#inProgress.delete(call);
       this.kept.end(capture);
     }
@@ -262,7 +275,7 @@ export class JobRunner {
     job: PlannedJob,
     partitions: readonly number[],
     request: JobRequest,
-    { capture, labels, signal }: Call,
+    { capture, labels, signal, jobSignal }: Call,
     onResult: OnResult,
   ): Promise<void> {
     signal.throwIfAborted();
@@ -277,7 +290,7 @@ export class JobRunner {
       await this.#dependencies.driver.runJob(job, {
         ...labels,
         name: this.#descriptions.nameOf(job, capture, request.purpose, labels.description),
-        signal: request.options?.signal,
+        signal: jobSignal,
         onResult,
         onAccumulators: this.#dependencies.onAccumulators,
         onWarning: this.#dependencies.onWarning,

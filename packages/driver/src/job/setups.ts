@@ -8,41 +8,74 @@ import { type SetupState, setupChangeWarning, setupStateOf } from "../capture/se
 /** Large results are tables of data, whose inner objects can be copied. */
 const NAMES_MAX = 10_000;
 
+/** The source code of setup functions and of those that they call, and the directories of the packages that they use. */
+export interface SetupCode {
+  readonly sources: string[];
+  readonly packages: Set<string>;
+}
+
+interface Setup<T> {
+  /** The block that holds the functions. */
+  readonly id: number;
+  readonly code: SetupCode;
+  readonly run: () => T;
+  readonly dispose: ((value: Awaited<T>) => unknown) | undefined;
+  /** Runs the setups with these ids in one slot. */
+  runInSlot(ids: readonly number[]): Promise<unknown>;
+}
+
 export class Setups {
   /** The blocks of the functions, in the order in which slots run them. */
   ids: readonly number[] = [];
-  /** The source code of the functions and of those that they call. */
-  readonly sources: string[] = [];
-  /** The directories of the packages that the functions use. */
-  readonly packages = new Set<string>();
+  readonly #warn: (message: string) => void;
+  readonly #code: SetupCode[] = [];
   readonly #valueToName = new WeakMap<object, string>();
   readonly #disposers: (() => unknown)[] = [];
   /** The results, as they were when their functions returned, until a change has been reported. */
   readonly #resultToState = new Map<unknown, SetupState>();
   #last: Promise<unknown> = Promise.resolve();
 
-  /** Runs a function on the driver, after the earlier ones. */
-  run<T>(id: number, run: () => T, dispose?: (value: Awaited<T>) => unknown): Promise<Awaited<T>> {
-    this.ids = [...this.ids, id];
-    const running = this.#last.then(async () => {
-      const result = await run();
-      this.#name(id, result);
-      if (Object(result) === result) this.#resultToState.set(result, setupStateOf(result));
-      if (dispose !== undefined) this.#disposers.push(() => dispose(result));
-      return result;
-    });
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn;
+  }
+
+  /** Runs a function on the driver and in one slot, after the earlier ones. Other jobs depend on it only if both succeed. */
+  add<T>(setup: Setup<T>): Promise<Awaited<T>> {
+    const added = this.#last.then(() => this.#prove(setup));
     // The caller receives the error.
-    this.#last = running.catch(() => (this.ids = this.ids.filter((other) => other !== id)));
-    return running as Promise<Awaited<T>>;
+    this.#last = added.catch(() => undefined);
+    return added;
+  }
+
+  async #prove<T>({ id, code, run, dispose, runInSlot }: Setup<T>): Promise<Awaited<T>> {
+    const result = await run();
+    const disposeOfResult = () => dispose?.(result);
+    try {
+      await runInSlot([...this.ids, id]);
+    } catch (error) {
+      await this.#disposeSafely(disposeOfResult);
+      throw error;
+    }
+    this.ids = [...this.ids, id];
+    this.#code.push(code);
+    this.#name(id, result);
+    if (Object(result) === result) this.#resultToState.set(result, setupStateOf(result));
+    this.#disposers.push(disposeOfResult);
+    return result;
+  }
+
+  code(): SetupCode {
+    const packages = new Set(this.#code.flatMap((code) => [...code.packages]));
+    return { sources: this.#code.flatMap(({ sources }) => sources), packages };
   }
 
   /** Warns once of each result that the driver has changed. */
-  warnOfChanges(warn: (message: string) => void): void {
+  warnOfChanges(): void {
     for (const [result, state] of this.#resultToState) {
-      const warning = setupChangeWarning(state, result, this.sources);
+      const warning = setupChangeWarning(state, result, this.code().sources);
       if (warning === undefined) continue;
       this.#resultToState.delete(result);
-      warn(warning);
+      this.#warn(warning);
     }
   }
 
@@ -67,7 +100,15 @@ export class Setups {
   }
 
   /** Disposes of the driver's results, the newest first. */
-  async dispose(onError: (error: unknown) => void): Promise<void> {
-    for (const dispose of this.#disposers.splice(0).reverse()) await Promise.resolve().then(dispose).catch(onError);
+  async dispose(): Promise<void> {
+    for (const dispose of this.#disposers.splice(0).reverse()) await this.#disposeSafely(dispose);
+  }
+
+  async #disposeSafely(dispose: () => unknown): Promise<void> {
+    try {
+      await dispose();
+    } catch (error) {
+      this.#warn(`disposing of the result of vc.setup failed: ${error}`);
+    }
   }
 }

@@ -3,7 +3,7 @@
  * its first blocks in memory and the others in one file, until its RDD is garbage-collected.
  */
 
-import { closeSync, openSync, readSync, rmSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { types } from "node:util";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
@@ -17,8 +17,10 @@ import type { ClassTable } from "./class-table.js";
 import { SliceEncoder } from "./slice-encoder.js";
 
 const SOURCE_MEMORY_BYTES_MAX = 16 << 20;
-/** The limit for all sources together, because a loop can create any number of small ones. */
+/** The limit for all sources together, because a loop can create any number of them. */
 const MEMORY_BYTES_MAX = 128 << 20;
+/** A smaller source is not worth an open file. */
+const SOURCE_MEMORY_BYTES_MIN = 256 << 10;
 /** One read or write moves less than 2 GiB. */
 const TRANSFER_BYTES_MAX = 1 << 30;
 
@@ -37,7 +39,8 @@ export interface SourceStoreHost {
 interface StoredSource {
   memoryBytes: number;
   fileBytes: number;
-  path: string | undefined;
+  /** It stays open, because a cleaner of temporary files may delete it, and the rows have no other copy. */
+  file: { readonly path: string; readonly descriptor: number } | undefined;
 }
 
 export class SourceStore {
@@ -105,26 +108,29 @@ export class SourceStore {
 
   /** @throws OUTPUT_FAILED if the block needs the disk and cannot be written */
   add(rddId: number, bytes: Uint8Array): StoredBlock {
-    const source = this.#rddIdToSource.get(rddId) ?? { memoryBytes: 0, fileBytes: 0, path: undefined };
+    const source = this.#rddIdToSource.get(rddId) ?? { memoryBytes: 0, fileBytes: 0, file: undefined };
     this.#rddIdToSource.set(rddId, source);
     this.#host.onStored(rddId, bytes.length);
-    const room = Math.min(SOURCE_MEMORY_BYTES_MAX - source.memoryBytes, MEMORY_BYTES_MAX - this.#memoryBytes);
+    const room = Math.min(
+      SOURCE_MEMORY_BYTES_MAX - source.memoryBytes,
+      Math.max(SOURCE_MEMORY_BYTES_MIN - source.memoryBytes, MEMORY_BYTES_MAX - this.#memoryBytes),
+    );
     const directory = bytes.length > room ? this.#host.driver.config.localDirectory?.() : undefined;
     if (directory === undefined) {
       source.memoryBytes += bytes.length;
       this.#memoryBytes += bytes.length;
       return inMemory(bytes);
     }
-    source.path ??= join(directory, `source-${rddId}`);
     const position = source.fileBytes;
     try {
-      transfer(writeSync, source.path, position === 0 ? "w" : "r+", bytes, position);
+      source.file ??= createFile(directory, `source-${rddId}`);
+      transfer(writeSync, source.file.descriptor, bytes, position);
     } catch (cause) {
       const message = `cannot store the rows of a source in ${directory}: ${(cause as Error).message}. Free some space, or set localDir to another disk`;
       throw new VolleyError("OUTPUT_FAILED", message, { cause });
     }
     source.fileBytes += bytes.length;
-    return inFile(source.path, position, bytes.length);
+    return inFile(source.file.descriptor, position, bytes.length);
   }
 
   /** The rows of an array have fitted in memory before, so they need not fail for lack of a disk. */
@@ -143,7 +149,13 @@ export class SourceStore {
     const source = this.#rddIdToSource.get(rddId);
     this.#rddIdToSource.delete(rddId);
     this.#memoryBytes -= source?.memoryBytes ?? 0;
-    if (source?.path !== undefined) rmSync(source.path, { force: true });
+    if (source?.file === undefined) return;
+    closeSync(source.file.descriptor);
+    rmSync(source.file.path, { force: true });
+  }
+
+  close(): void {
+    for (const rddId of this.#rddIdToSource.keys()) this.discard(rddId);
   }
 
   /** Called when the source's node has been garbage-collected. */
@@ -160,8 +172,8 @@ function inMemory(bytes: Uint8Array): StoredBlock {
   return () => bytes;
 }
 
-function inFile(path: string, position: number, length: number): StoredBlock {
-  return () => transfer(readSync, path, "r", new Uint8Array(length), position);
+function inFile(descriptor: number, position: number, length: number): StoredBlock {
+  return () => transfer(readSync, descriptor, new Uint8Array(length), position);
 }
 
 function failing(error: unknown): StoredBlock {
@@ -174,16 +186,17 @@ function failing(error: unknown): StoredBlock {
 
 type Transfer = (descriptor: number, bytes: Uint8Array, offset: number, length: number, position: number) => number;
 
-function transfer(move: Transfer, path: string, flags: string, bytes: Uint8Array, position: number): Uint8Array {
-  const descriptor = openSync(path, flags, 0o600);
-  try {
-    for (let done = 0; done < bytes.length; ) {
-      const moved = move(descriptor, bytes, done, Math.min(bytes.length - done, TRANSFER_BYTES_MAX), position + done);
-      assert(moved > 0, `${path} has all blocks of its source`);
-      done += moved;
-    }
-    return bytes;
-  } finally {
-    closeSync(descriptor);
+function transfer(move: Transfer, descriptor: number, bytes: Uint8Array, position: number): Uint8Array {
+  for (let done = 0; done < bytes.length; ) {
+    const moved = move(descriptor, bytes, done, Math.min(bytes.length - done, TRANSFER_BYTES_MAX), position + done);
+    assert(moved > 0, "the file of a source has all its blocks");
+    done += moved;
   }
+  return bytes;
+}
+
+function createFile(directory: string, name: string): StoredSource["file"] & object {
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const path = join(directory, name);
+  return { path, descriptor: openSync(path, "wx+", 0o600) };
 }

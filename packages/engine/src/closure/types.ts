@@ -34,8 +34,8 @@ export interface CaptureOptions {
   /** The source code that `vc.setup` runs, and the packages that it uses. A capture with `isSetup` adds to both. */
   readonly setups?: { readonly sources: string[]; readonly packages: Set<string> };
   readonly isSetup?: boolean;
-  /** Logs a warning about configuration that executors may lack. */
-  readonly warn?: (message: string) => void;
+  /** Logs a warning about configuration that executors may lack, unless there has been one with this subject. */
+  readonly warnOnce?: (subject: string, message: () => string) => void;
   /** The option `unconfiguredPackages`. */
   readonly unconfiguredPackages?: readonly string[] | undefined;
   /** Whether the `spreadRewrite` optimization is applied to the source of functions. */

@@ -20,6 +20,7 @@ import {
   throwInvalidAt,
 } from "./arguments.js";
 import type { RowSchema } from "./file-formats.js";
+import { iterate } from "./iterate.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 
@@ -246,8 +247,10 @@ export abstract class Collecting<T> extends RddBase {
   }
 
   /**
-   * Returns an async iterator over the rows. Each partition is computed by its own job when its first row is requested,
-   * so the driver holds at most one partition at a time. `for await (const row of rdd)` is equivalent.
+   * Returns an async iterator over the rows, in order. `for await (const row of rdd)` is equivalent. Each partition is
+   * computed by its own job. After the first, up to one per slot is computed ahead of the reader, as long as less than 64 MiB
+   * are waiting, and unless a call has `maxCalls` or `rateLimit`. Leaving the loop cancels those jobs. A failure is thrown
+   * when the reader reaches its partition.
    *
    * @example for await (const row of rdd.toLocalIterator()) console.log(row)
    * @see Spark's RDD.toLocalIterator
@@ -287,41 +290,4 @@ export abstract class Collecting<T> extends RddBase {
     const request = { node: this.node, sink: collect(), site: new CallSite("toArrow"), options: { signal } };
     return this.services.runJobAsTable(request, schema, this);
   }
-}
-
-/** Buffered rows are returned without resuming the generator, which costs five times as much as a resolved promise. */
-function iterate<T>(
-  { services, node }: RddBase,
-  site: CallSite,
-  options: ActionOptions | undefined,
-): AsyncGenerator<T, void, undefined> {
-  let rows: readonly T[] = [];
-  let at = 0;
-  /** The number of pending `next()` calls on the generator. Later calls must queue behind them to keep the order. */
-  let waiting = 0;
-  async function* partitionByPartition(): AsyncGenerator<T, void, undefined> {
-    const action = {};
-    let total = Number.POSITIVE_INFINITY;
-    try {
-      for (let partition = 0; partition < total; partition++) {
-        const partitions = (numPartitions: number) => {
-          total = numPartitions;
-          return partition < numPartitions ? [partition] : [];
-        };
-        const parts = await services.runJob({ node, sink: collect(), partitions, site, options, action });
-        for (at = 0, rows = (parts[0] ?? []) as readonly T[]; at < rows.length; ) yield rows[at++] as T;
-        rows = [];
-      }
-    } finally {
-      rows = [];
-    }
-  }
-  const generator = partitionByPartition();
-  const originalNext = generator.next.bind(generator);
-  generator.next = () => {
-    if (waiting === 0 && at < rows.length) return Promise.resolve({ value: rows[at++] as T, done: false });
-    waiting++;
-    return originalNext().finally(() => waiting--);
-  };
-  return generator;
 }

@@ -42,6 +42,8 @@ export interface JobRequest {
   /** The action's call site. */
   readonly site: CallSite;
   readonly options?: ActionOptions | undefined;
+  /** Cancels the job, like the user's signal, when the action no longer needs its result. */
+  readonly abandoned?: AbortSignal | undefined;
   /** Why the job runs, if it does not compute the action's result. It is appended to the job's name in events. */
   readonly purpose?: string | undefined;
   /**
@@ -209,6 +211,11 @@ export interface RddServices {
   nextSeed(): number;
   /** Runs a job and resolves with the decoded result rows of each partition, in the requested partition order. */
   runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]>;
+  /** Like `runJob`, but resolves with blocks, which take less memory than their rows. */
+  runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]>;
+  decodeResult(block: Uint8Array, site: CallSite): readonly unknown[];
+  /** Returns the number of slots that the executors have now. */
+  slotCount(): number;
   /** Like `runJob`, but passes each partition's result to `onResult` as soon as it arrives. */
   runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void>;
   /** Runs a job and converts the rows of its results to an Arrow Table. Without a schema, one is inferred. */

@@ -64,7 +64,12 @@ function load(): typeof DuckDB {
   } catch (error) {
     // The scheduler moves the task to another executor.
     if (VolleyError.is(error) && error.details.isOtherPlatform === true) throw error;
-    throw missing("it cannot be loaded", (error as Error).cause);
+    const { cause } = error as Error;
+    if (!String(cause).includes("libduckdb")) throw missing("it cannot be loaded", cause);
+    const advice = 'In Next.js, set outputFileTracingIncludes: { "/*": ["./node_modules/@duckdb/node-bindings-*/**"] }';
+    throw new VolleyError("PACKAGE_UNAVAILABLE", `the deployment has left out DuckDB's library libduckdb. ${advice}`, {
+      cause,
+    });
   }
   throw missing(`version ${version} is installed`);
 }

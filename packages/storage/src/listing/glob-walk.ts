@@ -9,6 +9,10 @@ import { joinPath } from "./input-paths.js";
 import { isDirectoryMarker } from "./partition-directories.js";
 
 const ANY_DEPTH = "**";
+const HAS_EXTENSION = /\.\w+$/;
+
+/** Receives each file that a pattern with an extension matches, and that is skipped for its leading `_`. */
+export type OnSkipped = (path: string) => void;
 
 /** Hadoop's readers skip these names, which belong to metadata and unfinished output. */
 export function isHidden(name: string): boolean {
@@ -19,7 +23,12 @@ export function isHidden(name: string): boolean {
  * Returns the absolute paths that match, sorted by code units and without duplicates. Hidden files are skipped, and a
  * wildcard enters a hidden directory only when its own pattern begins with `_` or `.`.
  */
-export async function walkGlob(pattern: string, cwd: string, store: ListingStore): Promise<FoundPath[]> {
+export async function walkGlob(
+  pattern: string,
+  cwd: string,
+  store: ListingStore,
+  onSkipped?: OnSkipped,
+): Promise<FoundPath[]> {
   const found = new Map<string, FoundPath>();
   for (const alternative of expandBraces(pattern)) {
     const { root = cwd, rest } = splitAtRoot(alternative);
@@ -28,7 +37,7 @@ export async function walkGlob(pattern: string, cwd: string, store: ListingStore
     if (names.at(-1) === ANY_DEPTH) names.push("*");
     // Such a pattern matches the files in each directory directly, so the directories add nothing.
     const skipsDirectories = names.at(-2) === ANY_DEPTH && names.at(-1) === "*";
-    for (const each of await matches(root, names, store)) {
+    for (const each of await matches(root, names, store, HAS_EXTENSION.test(alternative) ? onSkipped : undefined)) {
       if (!skipsDirectories || each.stat?.kind !== "directory") found.set(each.path, each);
     }
   }
@@ -45,7 +54,12 @@ function rejectPartialGlobstar(name: string, pattern: string): void {
   );
 }
 
-async function matches(root: string, names: readonly string[], store: ListingStore): Promise<FoundPath[]> {
+async function matches(
+  root: string,
+  names: readonly string[],
+  store: ListingStore,
+  onSkipped: OnSkipped | undefined,
+): Promise<FoundPath[]> {
   const patterns = names.map(namePattern);
   let candidates = [root];
   for (const [index, pattern] of patterns.entries()) {
@@ -53,7 +67,7 @@ async function matches(root: string, names: readonly string[], store: ListingSto
     for (const directory of candidates) {
       if (names[index] === ANY_DEPTH) next.push(await directoryTree(directory, store));
       else if (pattern.text !== undefined) next.push([joinPath(directory, pattern.text)]);
-      else next.push(await namesLike(directory, pattern, index === patterns.length - 1, store));
+      else next.push(await namesLike(directory, pattern, index === patterns.length - 1, store, onSkipped));
     }
     candidates = [...new Set(next.flat())];
   }
@@ -72,9 +86,12 @@ async function namesLike(
   pattern: NamePattern,
   isLast: boolean,
   store: ListingStore,
+  onSkipped: OnSkipped | undefined,
 ): Promise<string[]> {
-  return (await namesIn(directory, store))
-    .filter((name) => pattern.matches(name) && (!isHidden(name) || (!isLast && pattern.includesHidden)))
+  const names = (await namesIn(directory, store)).filter((name) => pattern.matches(name));
+  for (const name of isLast ? names : []) if (name.startsWith("_")) onSkipped?.(joinPath(directory, name));
+  return names
+    .filter((name) => !isHidden(name) || (!isLast && pattern.includesHidden))
     .map((name) => joinPath(directory, name));
 }
 

@@ -23,7 +23,7 @@ import { findBatches, withoutUncommittedBatches } from "./batch-directories.js";
 import { checkComplete } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
 import { isGlob } from "./glob.js";
-import { isHidden, walkGlob } from "./glob-walk.js";
+import { isHidden, type OnSkipped, walkGlob } from "./glob-walk.js";
 import { absolutePath, joinPath, plainPath, splitAtCommas } from "./input-paths.js";
 import { fileNotFound } from "./not-found.js";
 import { isPartitionDirectory, partitionValuesOf } from "./partition-directories.js";
@@ -37,12 +37,12 @@ import { type ListedLogs, notingLogs, rejectLoggedInput, rejectLoggedRoot, table
  */
 export async function listFiles(
   paths: readonly string[],
-  options: ListOptions,
+  options: ListOptions & Pick<FindOptions, "warn">,
   store: ListingStore = localFileStore,
   cloud: ListingStore = store,
 ): Promise<readonly (readonly FileSplit[])[]> {
   const subdirectories = options.combineSmall ? "skip" : "reject";
-  const files = await findFiles(paths, { subdirectories, raw: options.raw }, store, cloud);
+  const files = await findFiles(paths, { subdirectories, raw: options.raw, warn: options.warn }, store, cloud);
   if (options.rejectCompressed === true) for (const { path } of files) requireUncompressed(path);
   const given = options.minPartitions;
   const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
@@ -56,6 +56,8 @@ interface FindOptions {
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   readonly raw?: boolean | undefined;
   readonly isUnchecked?: boolean | undefined;
+  /** Receives a warning about a pattern. */
+  readonly warn?: ((pattern: string, message: string) => void) | undefined;
 }
 
 /** Returns the files that the paths name. Rejects like `listFiles`. */
@@ -115,7 +117,9 @@ async function piecesOf(written: string, store: ListingStore): Promise<readonly 
 async function filesOf(piece: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
   if (isHttpUrl(piece)) return [await describeHttpFile(piece)];
   const logs: ListedLogs = new Map();
-  const found = await pathsOf(piece, notingLogs(store, logs));
+  const skipped = new Set<string>();
+  const found = await pathsOf(piece, notingLogs(store, logs), (path) => skipped.add(path));
+  if (skipped.size > 0) options.warn?.(piece, skippedWarning(piece, [...skipped]));
   if (options.subdirectories !== "skip") await unreadable(piece, rejectPartsOfTables(piece, found, logs, store));
   const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, store))).flat();
   // A pattern can match both a directory and a file in it.
@@ -123,6 +127,11 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
   if (!entersSubdirectories(options)) return distinct;
   const { directory } = await splitAtPattern(piece, store);
   return distinct.map((file) => ({ ...file, partitionValues: partitionValuesOf(file.path.slice(directory.length)) }));
+}
+
+function skippedWarning(pattern: string, paths: readonly string[]): string {
+  const files = paths.length === 1 ? "1 file whose name begins" : `${paths.length} files whose names begin`;
+  return `the pattern ${pattern} skips ${files} with "_", such as ${paths[0]}. As in Hadoop, such names are taken for metadata. To read such a file, pass its exact path`;
 }
 
 /** A partition directory or a pattern must not bypass the log of a table. A file that is named exactly may. */
@@ -145,13 +154,13 @@ function entersSubdirectories({ subdirectories }: FindOptions): boolean {
 }
 
 /** The existing files and directories that a path or pattern names. */
-async function pathsOf(piece: string, store: ListingStore): Promise<readonly FoundPath[]> {
+async function pathsOf(piece: string, store: ListingStore, onSkipped: OnSkipped): Promise<readonly FoundPath[]> {
   const path = absolutePath(piece);
   const named = await findPath(path, store);
   if (named !== undefined && !plainPath(piece).includes("*")) return [named];
   if (isGlob(plainPath(piece))) {
     const { directory, pattern } = await splitAtPattern(piece, store);
-    const walk = () => walkGlob(pattern, directory, store);
+    const walk = () => walkGlob(pattern, directory, store, onSkipped);
     const found = await unreadable(path, withoutUncommittedBatches(walk, store)).catch((error: unknown) => {
       // An existing name need not be a valid pattern.
       if (named !== undefined && VolleyError.is(error, "INVALID_ARGUMENT")) return [];

@@ -233,6 +233,14 @@ export class LocalContext implements RddServices {
     await this.#run(request, (partition, block) => onResult(partition, decodeRows(block, this.#transport.classes)));
   }
 
+  decodeResult(block: Uint8Array): readonly unknown[] {
+    return decodeRows(block, this.#transport.classes);
+  }
+
+  slotCount(): number {
+    return 1;
+  }
+
   async runJobAsTable(): Promise<never> {
     throw new Error("toArrow is implemented by the driver; test it with a VolleyContext");
   }

@@ -1,6 +1,6 @@
 /** Starts the driver and the executors of a new context. */
 
-import { isDebugged } from "@volley/driver/capture/inspector/is-debugged.js";
+import { isDebugged, isInspectorOpen } from "@volley/driver/capture/inspector/is-debugged.js";
 import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
 import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";
@@ -10,12 +10,14 @@ import type { LazyModules } from "@volley/driver/context/context-services.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
 import { coreLimits, DEBUGGING_LIMITS } from "@volley/driver/runtime/core-limits.js";
 import type { Driver } from "@volley/driver/runtime/driver.js";
+import type { CallSite } from "@volley/engine/lib/call-site.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { checkPeerVersion } from "@volley/storage/peer-versions.js";
 import { rejectOtherRuntimes } from "../local/other-runtimes.js";
 import { startLocal } from "../local/start-local.js";
 import { formatsLoader, importArrow } from "./lazy-modules.js";
+import { repeatedContextWarning } from "./repeated-contexts.js";
 
 export interface ContextParts extends LazyModules {
   readonly driver: Driver;
@@ -38,12 +40,16 @@ const REWRITING_OPTIMIZATIONS = [
   "spreadRewrite",
 ] as const;
 
-export async function startContext(given: VolleyOptions): Promise<ContextParts> {
+const INSPECTOR_WARNING =
+  "the inspector is open, but breakpoints in tasks do not stop. Set the option debug (VOLLEY_DEBUG) to true to debug tasks, or to false if a monitoring tool has opened it";
+
+export async function startContext(given: VolleyOptions, site: CallSite): Promise<ContextParts> {
   rejectOtherRuntimes(process.versions);
   const resolved = resolveOptions(given, process.env);
   const master = parseMaster(resolved.master);
   if (master.kind === "kubernetes") checkPeerVersion("@kubernetes/client-node", "A Kubernetes master", import.meta.url);
-  const debugsTasks = isDebugged() && isLocalMaster(master);
+  const debug = resolved.debug ?? isDebugged();
+  const debugsTasks = debug && isLocalMaster(master);
   const options = debugsTasks ? optionsForDebugging(resolved) : resolved;
   const limits = { ...coreLimits(options, master), ...(debugsTasks && DEBUGGING_LIMITS) };
   const formats = await formatsLoader();
@@ -51,9 +57,13 @@ export async function startContext(given: VolleyOptions): Promise<ContextParts> 
   const started = isLocalMaster(master)
     ? await startLocal({ ...start, master })
     : await (await import("../cluster/start-cluster.js")).startCluster({ ...start, master });
-  if (isDebugged()) {
+  const warn = (message: string) => started.driver.events.append({ kind: "log", level: "warn", message });
+  if (!debug && resolved.debug === undefined && isInspectorOpen() && isLocalMaster(master)) warn(INSPECTOR_WARNING);
+  const repeated = repeatedContextWarning(site, started.driver);
+  if (repeated !== undefined) warn(repeated);
+  if (debug) {
     const message = debugsTasks
-      ? "the inspector is open, so executors run as threads of this process. Breakpoints in tasks stop if the debugger attaches to worker threads"
+      ? "the option debug is on, so executors run as threads of this process. Breakpoints in tasks stop if the debugger attaches to worker threads"
       : "breakpoints in tasks do not stop on a cluster. Use a local master to debug them";
     started.driver.events.append({ kind: "log", level: debugsTasks ? "info" : "warn", message });
   }
@@ -76,7 +86,7 @@ export async function startContext(given: VolleyOptions): Promise<ContextParts> 
 function optionsForDebugging(options: ResolvedOptions): ResolvedOptions {
   const { optimize } = options;
   const disable = [...REWRITING_OPTIMIZATIONS, ...(typeof optimize === "object" ? optimize.disable : [])];
-  return { ...options, speculation: false, optimize: optimize !== false && { disable } };
+  return { ...options, debug: true, speculation: false, optimize: optimize !== false && { disable } };
 }
 
 function defaultParallelism(options: ResolvedOptions, master: Master): number {

@@ -136,7 +136,7 @@ export class VolleyContext {
    * @see Spark's SparkContext's constructor
    */
   static async create(options: VolleyOptions = {}): Promise<VolleyContext> {
-    return new VolleyContext(await startContext(options));
+    return new VolleyContext(await startContext(options, new CallSite("create")));
   }
 
   /**
@@ -517,7 +517,10 @@ export class VolleyContext {
   }
 
   /**
-   * Runs `run` once on the driver, and once in each slot before its next task. Use it to configure packages and to create
+   * Runs `run` once on the driver, and once in each slot before its next task. It resolves when the first slot has run it, so it
+   * waits for a free one. If that fails, it disposes of the driver's value and rejects, and other jobs are not affected.
+   *
+   * Use it to configure packages and to create
    * clients. A function that captures an object or function of the result gets its slot's own value. `dispose` runs on
    * the driver and in each slot when the context stops. Not in Spark.
    *

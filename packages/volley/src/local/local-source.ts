@@ -1,7 +1,6 @@
 /** Runs the executors of a local master as processes that share one application directory, and cleans up both. */
 
 import { join } from "node:path";
-import { isDebugged } from "@volley/driver/capture/inspector/is-debugged.js";
 import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { pendingWorkWarning } from "@volley/driver/runtime/executors/stop-executors.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";
@@ -30,6 +29,8 @@ export interface LocalSourceOptions {
   /** Loopback address that executors listen on. */
   readonly host: string;
   readonly tls?: Certificates | undefined;
+  /** Whether executors run as threads of this process. */
+  readonly debug?: boolean | undefined;
   /** The directory in which the application directory is created. */
   readonly parentDir: string;
   /** How long `stopAll` waits for work that tasks left pending. Without it, such work is cut off silently. */
@@ -47,8 +48,6 @@ export class LocalSource implements ClusterManager {
   #dropsPendingWork = false;
 
   /** Starts `prestarted` processes immediately, so that they load in parallel with the driver's server. */
-  readonly #isDebugged = isDebugged();
-
   constructor(options: LocalSourceOptions, prestarted: number) {
     this.#options = options;
     this.directory = join(options.parentDir, applicationDirectoryName());
@@ -65,7 +64,7 @@ export class LocalSource implements ClusterManager {
 
   #startExecutor(): ExecutorProcess {
     const { entry, memoryMiB } = this.#options;
-    return new ExecutorProcess(entry, this.directory, memoryMiB, {}, this.#isDebugged);
+    return new ExecutorProcess(entry, this.directory, memoryMiB, {}, this.#options.debug === true);
   }
 
   start(request: ExecutorStartOptions, watch: ProcessListener): void {

@@ -52,6 +52,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       // Local executors always listen on loopback, because no other machine needs to reach them.
       host: isLoopback(host) ? host : "127.0.0.1",
       tls,
+      debug: options.debug,
       parentDir: options.localDir ?? tmpdir(),
       stopTimeoutMs: options.stopTimeoutMs,
       warn: (message) => local?.driver.events.append({ kind: "log", level: "warn", message }),

@@ -11,7 +11,7 @@ import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis
 import type { NameUse, Span } from "@volley/engine/analysis/name-use.js";
 import { SPREAD_PREFIX, spreadRewriteOffset } from "@volley/engine/analysis/spread-rewrite.js";
 import type { Template } from "@volley/engine/closure/envelope-format.js";
-import { isDebugged } from "../inspector/is-debugged.js";
+import { isInspectorOpen } from "../inspector/is-debugged.js";
 import { scriptByUrl } from "../inspector/scripts.js";
 import type { Edit } from "./source-edits.js";
 import { applyEdits, blankOf } from "./source-edits.js";
@@ -174,7 +174,7 @@ export function factoryTemplate(
   attributes: Pick<Template, "kind" | "assignsNothing">,
 ): Template {
   // The factory keeps the function's position, so a debugger can use the source map of its file.
-  const map = isDebugged() ? scriptByUrl(definedAt.file)?.sourceMapURL : undefined;
+  const map = isInspectorOpen() ? scriptByUrl(definedAt.file)?.sourceMapURL : undefined;
   return {
     text: map ? `${factorySource.text}\n//# sourceMappingURL=${map}\n` : factorySource.text,
     file: definedAt.file,

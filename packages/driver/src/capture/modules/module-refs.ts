@@ -156,7 +156,7 @@ function refsOfFile(file: string): Map<object, ModuleRef> | undefined {
   const loaded = ownRequire.cache[file];
   if (refs === undefined && loaded?.loaded === true) {
     refs = new Map();
-    addExports(refs, loaded.exports, { specifier: file, file: entryOf(loaded), path: [] });
+    addExports(refs, loaded.exports, { specifier: file, file: entryOf(file, loaded), path: [] });
     packageRefs.set(file, refs);
   }
   return refs;
@@ -166,16 +166,25 @@ function refsOfFile(file: string): Map<object, ModuleRef> | undefined {
  * Returns the entry file through which this module was loaded, because circular modules only initialize correctly in
  * that order. A package that the user does not import was loaded by another package, which may have configured it.
  */
-function entryOf(loaded: NodeJS.Module): string {
-  const root = packageRoot(loaded.filename);
-  const within = [...entries].some((file) => file.startsWith(root)) ? root : "";
+function entryOf(file: string, loaded: NodeJS.Module): string {
+  const root = packageRoot(file);
+  const within = [...entries].some((entry) => entry.startsWith(root)) ? root : "";
   let entry = loaded;
   // `parent` is deprecated, but it is the only record of which module loaded this one.
   for (let at = loaded.parent; at?.filename?.startsWith(within) === true && at !== entry; at = at.parent) {
     if (!isPackageFile(at.filename)) break;
     entry = at;
   }
-  return entry.filename;
+  // A JSON file that an ES module has imported has no `filename`.
+  return entry === loaded ? file : entry.filename;
+}
+
+/** Returns the main entry of a package, if it is an ES module. No import names it if `import()` has loaded the package. */
+function mainEsmEntry(root: string): string | undefined {
+  const manifest = nearestPackage(`${root}x`);
+  const target = conditionTarget(subpathOf(manifest?.["exports"], ".")) ?? manifest?.["main"];
+  const path = typeof target === "string" ? join(root, target) : "";
+  return existsSync(path) && isEsm(path) ? path : undefined;
 }
 
 /** Requiring an ES module that is already loaded does not run it again, and returns the same exports as `import`. */
@@ -255,7 +264,7 @@ function esmExports(file: string): Map<object, ModuleRef> {
   const refs = new Map<object, ModuleRef>();
   const namespace = namespaceOf(file) ?? {};
   // The package's entry point may finish initializing the file's exports.
-  const entry = [...entries].find((one) => one.startsWith(packageRoot(file))) ?? file;
+  const entry = entriesOf(packageRoot(file))[0] ?? mainEsmEntry(packageRoot(file)) ?? file;
   for (const [name, member] of Object.entries(namespace)) {
     if (typeof member !== "object" && typeof member !== "function") continue;
     addExports(refs, member, { specifier: file, file: entry, path: [name] });

@@ -53,6 +53,15 @@ const scanRequiredFiles = memoizePerCapture(() => {
   }
 });
 
+/** A larger source was not written by hand. */
+const WRITTEN_CHARS_MAX = 1 << 20;
+const BUNDLER_RUNTIME = /\b(?:__commonJS|__webpack_require__|__turbopack_context__|TURBOPACK)\b/;
+
+/** Whether a source is the output of a bundler, which may contain whole packages. */
+export function isBundle(source: string): boolean {
+  return source.length > WRITTEN_CHARS_MAX || BUNDLER_RUNTIME.test(source);
+}
+
 function isUserFile(path: string): boolean {
   return isAbsolute(path) && !isPackageFile(path) && !isVolleyFile(path);
 }

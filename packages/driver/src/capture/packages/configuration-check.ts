@@ -109,6 +109,11 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   );
 }
 
+export function reexportWarning(fn: Function, { root, access }: Configuration): string {
+  const [name, { path }] = [nameOfPackage(root), access.source];
+  return `a task calls \`${fn.name}\` of ${name}, which ${path} configures only on the driver. Write \`await vc.setup(() => import("./${basename(path)}"))\`. If the configuration does not matter to executors, add "${name}" to the option unconfiguredPackages`;
+}
+
 /** Finds a statement in the file on disk, because a loader may have compiled the text that runs. */
 function asWritten(access: PackageAccess, program: ProgramConfiguration): PackageAccess {
   const file = readSourceFile(access.source.path);

@@ -104,6 +104,8 @@ export class ProgramConfiguration {
       const root = rootOf(access);
       if (access.runs === "task" || isVolleyPackage(root) || nameOfPackage(root) === TEST_RUNNER) return [];
       if (root !== target && (access.result === "used" || !withDependencies(root).has(target))) return [];
+      // A decorator may keep its state in an internal package, but not in one that the user has chosen, such as rxjs.
+      if (root !== target && access.kind === "decorator" && this.isChosen(target)) return [];
       const change = changeOf(access, root);
       return change?.roots.has(target) === true ? { ...change, access, root } : [];
     });

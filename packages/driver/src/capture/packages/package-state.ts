@@ -10,12 +10,15 @@ import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { Inspector } from "../inspector/inspector.js";
+import { urlOf } from "../inspector/function-urls.js";
+import { type Inspector, withInspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
 import { requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
+  entriesOf,
   entryRef,
+  exportsOfFile,
   isPackageFile,
   nearestPackage,
   packageDirectory,
@@ -24,7 +27,13 @@ import {
   requirableSpecifier,
 } from "../modules/module-refs.js";
 import { isNative } from "../values/unserializable.js";
-import { ConfigurationError, configurationError, FETCH_PACKAGE, lostConfigurations } from "./configuration-check.js";
+import {
+  ConfigurationError,
+  configurationError,
+  FETCH_PACKAGE,
+  lostConfigurations,
+  reexportWarning,
+} from "./configuration-check.js";
 import { isAddedByLoading } from "./loaded-additions.js";
 import { innerClassRef } from "./package-classes.js";
 import { programConfiguration } from "./package-configuration.js";
@@ -234,13 +243,40 @@ export function checkNamedPackages(
     const { target, loader, isCopyable, roots } = lost;
     if (isExcused(target) || isExcused(lost.root)) continue;
     if (!isCopyable || !named.has(target) || states.has(target) || isAlwaysNamed(target) || loader !== target) {
-      const error = configurationError(lost, program);
-      if (lost.access.isByName !== true) throw error;
-      current?.warn?.(`judging by the name of a property, ${error.message}`);
+      if (lost.access.isByName !== true) throw configurationError(lost, program);
+      current?.warnOnce?.(
+        target,
+        () => `judging by the name of a property, ${configurationError(lost, program).message}`,
+      );
       continue;
     }
     for (const root of roots) if (!states.has(root)) states.set(root, "tried");
     throw new RetryByValue(target);
+  }
+}
+
+/**
+ * A function that a configured package exports from one of its dependencies is loaded by name, and so lacks the
+ * configuration. An error tracker then drops its reports.
+ */
+export function warnOfReexports(named: readonly Function[]): void {
+  if (named.length === 0 || current?.isSetup === true) return;
+  const program = programConfiguration();
+  for (const root of program.imported) {
+    if (isAlwaysNamed(root) || isExcused(root)) continue;
+    const isReexported = (fn: Function) =>
+      entriesOf(root).some((entry) => exportsOfFile(entry)?.has(fn)) &&
+      !withInspector((inspector) => scriptPath(urlOf({ inspector }, fn))).startsWith(root);
+    const fn = named.find(isReexported);
+    const configuration =
+      fn &&
+      program
+        .of(root)
+        .find(
+          (one) => one.isDeliberate && one.root === root && one.access.kind === "call" && one.access.runs !== "either",
+        );
+    if (fn === undefined || configuration === undefined) continue;
+    current?.warnOnce?.(root, () => reexportWarning(fn, configuration));
   }
 }
 

@@ -9,7 +9,7 @@ import { literalKey, memberName } from "@volley/engine/analysis/member-names.js"
 import { analyzeScopes } from "@volley/engine/analysis/scopes.js";
 import { type AnyNode, childrenOf, isClassNode, isFunctionNode, isNode } from "@volley/engine/analysis/syntax.js";
 import type { Program } from "acorn";
-import type { SourceFile } from "../modules/user-sources.js";
+import { isBundle, type SourceFile } from "../modules/user-sources.js";
 import { type Call, Callable, Cell, type Term, termsOf } from "./value-flow.js";
 
 /** Stands for a computed key in a member path. */
@@ -87,6 +87,7 @@ export class SourceFacts {
   passesPrototype = false;
 
   readonly #properties: Map<string, Cell>;
+  readonly #isBundle: boolean;
   readonly #isPackage: (specifier: string) => boolean;
   readonly #identifierToCell = new Map<unknown, Cell>();
   /** The variables that are never read. */
@@ -106,6 +107,7 @@ export class SourceFacts {
     isPackage: (specifier: string) => boolean,
   ) {
     this.file = file;
+    this.#isBundle = isBundle(file.source);
     this.#properties = properties;
     this.#isPackage = isPackage;
     for (const { type, variables } of analyzeScopes(program).scopes) {
@@ -212,6 +214,8 @@ export class SourceFacts {
     const members = objects.map((term) => ({ ...term, path: [...term.path, name] }));
     if (name === COMPUTED_MEMBER) return members;
     const isByName = !objects.some((term) => this.#isModule(term));
+    // The packages in a bundle use every name for something else.
+    if (isByName && this.#isBundle) return members;
     return [...members, { cell: this.#property(name), path: [], isIndirect: true, isByName }];
   }
 

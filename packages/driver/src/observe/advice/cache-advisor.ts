@@ -37,7 +37,7 @@ export class CacheAdvisor {
       const counts = { evictions: 0, evictedBytes: 0, movedToDisk: 0, misses: 0, rejections: 0 };
       this.#rdds.set(event.rddId, {
         site: event.site,
-        usesDisk: event.level.includes("DISK"),
+        usesDisk: event.level?.includes("DISK") === true,
         inMemory: new Map(),
         ...counts,
       });

@@ -1,0 +1,113 @@
+/** Streams the rows of an RDD to the driver, in order. A slow reader holds back the jobs. */
+
+import { stageNodes } from "../compiler/lineage-traversal.js";
+import { type CallSite, optionsToCallSite } from "../lib/call-site.js";
+import type { RddNode } from "../lineage/node.js";
+import { collect } from "../operators/actions/collect.js";
+import type { CallParams } from "../operators/narrow/map-async.js";
+import type { RddBase } from "./rdd-base.js";
+import type { ActionOptions, RddServices } from "./rdd-context.js";
+
+/** No further job starts while the results ahead of the reader have about this size. */
+const WAITING_BYTES_MAX = 64 << 20;
+
+interface PartitionJob {
+  readonly block: Promise<Uint8Array | undefined>;
+  /** Undefined while the job runs. */
+  bytes: number | undefined;
+}
+
+/** Yields the block of each partition. */
+async function* blocksOf(
+  { services, node }: RddBase,
+  site: CallSite,
+  options: ActionOptions | undefined,
+  abandoned: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const request = { node, sink: collect(), site, options, abandoned, action: {} };
+  const readsAhead = !hasPaidCalls(services, node);
+  const jobs: PartitionJob[] = [];
+  let [started, total] = [0, Number.POSITIVE_INFINITY];
+  const startNext = () => {
+    const partition = started++;
+    const partitions = (numPartitions: number) => {
+      total = numPartitions;
+      return partition < numPartitions ? [partition] : [];
+    };
+    const job: PartitionJob = {
+      block: services.runJobBlocks({ ...request, partitions }).then(([block]) => block),
+      bytes: undefined,
+    };
+    // The reader gets a failure when it reaches the partition. Until then, nothing more starts.
+    job.block.then(
+      (block) => (job.bytes = block?.byteLength),
+      () => (job.bytes = WAITING_BYTES_MAX),
+    );
+    jobs.push(job);
+  };
+  while (jobs.length > 0 || started < total) {
+    if (jobs.length === 0) startNext();
+    const block = await jobs.shift()?.block;
+    if (block === undefined || abandoned.aborted) return;
+    const waitingBytes = () => jobs.reduce((sum, { bytes }) => sum + (bytes ?? block.byteLength), 0);
+    const slots = readsAhead ? services.slotCount() : 0;
+    while (started < total && jobs.length < slots && waitingBytes() < WAITING_BYTES_MAX) startNext();
+    yield block;
+  }
+}
+
+/** A limit on calls suggests that they cost money, so none may be made for rows that the reader does not want. */
+function hasPaidCalls(services: RddServices, root: RddNode): boolean {
+  return stageNodes(root, (node) => services.settingsOf(node).checkpointed?.node).some(({ params }) => {
+    const { settings } = params as Partial<CallParams>;
+    return settings?.budget !== undefined || settings?.rateLimit !== undefined;
+  });
+}
+
+/** Buffered rows are returned without resuming the generator, which costs five times as much as a resolved promise. */
+export function iterate<T>(
+  rdd: RddBase,
+  site: CallSite,
+  options: ActionOptions | undefined,
+): AsyncGenerator<T, void, undefined> {
+  const controller = new AbortController();
+  let rows: readonly T[] = [];
+  let at = 0;
+  /** The number of pending `next()` calls on the generator. Later calls must queue behind them to keep the order. */
+  let waiting = 0;
+  async function* rowByRow(): AsyncGenerator<T, void, undefined> {
+    try {
+      for await (const block of blocksOf(rdd, site, options, controller.signal)) {
+        rows = rdd.services.decodeResult(block, (options && optionsToCallSite.get(options)) ?? site) as readonly T[];
+        for (at = 0; at < rows.length; ) yield rows[at++] as T;
+        rows = [];
+      }
+    } catch (error) {
+      if (!controller.signal.aborted) throw error;
+    } finally {
+      rows = [];
+      controller.abort();
+    }
+  }
+  const generator = rowByRow();
+  const [next, close, fail] = [
+    generator.next.bind(generator),
+    generator.return.bind(generator),
+    generator.throw.bind(generator),
+  ];
+  generator.next = () => {
+    if (waiting === 0 && at < rows.length) return Promise.resolve({ value: rows[at++] as T, done: false });
+    waiting++;
+    return next().finally(() => waiting--);
+  };
+  // A stream that is destroyed calls these while `next` is pending, and they would wait for its job.
+  generator.return = (value) => {
+    controller.abort();
+    return close(value);
+  };
+  generator.throw = (error) => {
+    if (waiting > 0) controller.abort();
+    return fail(error);
+  };
+  return generator;
+}
