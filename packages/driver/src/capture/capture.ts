@@ -32,7 +32,7 @@ import { isReferent } from "./graph.js";
 import { describeWholeModule } from "./modules/module-nodes.js";
 import { builtinRef } from "./modules/module-refs.js";
 import { memberNames } from "./modules/module-values.js";
-import { checkNamedPackages, warnOfReexports, withPackages } from "./packages/package-state.js";
+import { checkNamedPackages, warnOfLostState, withPackages } from "./packages/package-state.js";
 import { linkAliasedViews } from "./values/aliased-views.js";
 import { integrityLevel, kindOf, ownProperties, specialOf } from "./values/data-nodes.js";
 import { foreignPath, globalPath, globalRoot } from "./values/globals.js";
@@ -133,11 +133,7 @@ class Capture {
       order.flatMap(({ fn }) => fn ?? []),
       () => roots.map((_, index) => this.#run.options.describe(index).operator),
     );
-    warnOfReexports(
-      order.flatMap(({ value, fn }) =>
-        typeof value === "function" && fn === undefined && this.#run.namedPackages.size > 0 ? value : [],
-      ),
-    );
+    warnOfLostState(order, this.#run.namedPackages.size > 0);
     const classes = order.flatMap(({ fn }) => (fn !== undefined && isOwnClass(this.#run, fn) ? fn.fn : []));
     return {
       bytes: writer.finish([...roots, ...classes]),

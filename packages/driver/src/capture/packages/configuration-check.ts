@@ -109,7 +109,7 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   );
 }
 
-export function reexportWarning(fn: Function, { root, access }: Configuration): string {
+export function lostStateWarning(fn: Function, { root, access }: Configuration): string {
   const [name, { path }] = [nameOfPackage(root), access.source];
   return `a task calls \`${fn.name}\` of ${name}, which ${path} configures only on the driver. Write \`await vc.setup(() => import("./${basename(path)}"))\`. If the configuration does not matter to executors, add "${name}" to the option unconfiguredPackages`;
 }

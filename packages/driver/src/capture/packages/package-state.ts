@@ -26,13 +26,14 @@ import {
   packageRoot,
   requirableSpecifier,
 } from "../modules/module-refs.js";
+import { isGlobalName } from "../values/globals.js";
 import { isNative } from "../values/unserializable.js";
 import {
   ConfigurationError,
   configurationError,
   FETCH_PACKAGE,
   lostConfigurations,
-  reexportWarning,
+  lostStateWarning,
 } from "./configuration-check.js";
 import { isAddedByLoading } from "./loaded-additions.js";
 import { innerClassRef } from "./package-classes.js";
@@ -256,28 +257,43 @@ export function checkNamedPackages(
 }
 
 /**
- * A function that a configured package exports from one of its dependencies is loaded by name, and so lacks the
- * configuration. An error tracker then drops its reports.
+ * Warns if a task calls a function of a configured package that will lack the configuration. An error tracker then drops
+ * its reports. That happens if the function comes from a dependency and is loaded by name, or if it is copied but the
+ * package keeps its state in the global object. `nodes` are the values of the closure.
  */
-export function warnOfReexports(named: readonly Function[]): void {
-  if (named.length === 0 || current?.isSetup === true) return;
+export function warnOfLostState(
+  nodes: readonly { value: unknown; fn?: SentFunction | undefined }[],
+  hasNamed: boolean,
+): void {
+  if (current?.isSetup === true) return;
+  const needsGlobalState = used.size > 0 && readsAddedGlobal(nodes);
+  if (!hasNamed && !needsGlobalState) return;
+  const functions = nodes.flatMap(({ value, fn }) =>
+    typeof value === "function" && (fn === undefined || needsGlobalState) ? value : [],
+  );
   const program = programConfiguration();
   for (const root of program.imported) {
     if (isAlwaysNamed(root) || isExcused(root)) continue;
-    const isReexported = (fn: Function) =>
-      entriesOf(root).some((entry) => exportsOfFile(entry)?.has(fn)) &&
+    const isForeign = (fn: Function) =>
       !withInspector((inspector) => scriptPath(urlOf({ inspector }, fn))).startsWith(root);
-    const fn = named.find(isReexported);
-    const configuration =
-      fn &&
-      program
-        .of(root)
-        .find(
-          (one) => one.isDeliberate && one.root === root && one.access.kind === "call" && one.access.runs !== "either",
-        );
-    if (fn === undefined || configuration === undefined) continue;
-    current?.warnOnce?.(root, () => reexportWarning(fn, configuration));
+    const fn = functions.find(
+      (one) => entriesOf(root).some((entry) => exportsOfFile(entry)?.has(one)) && (needsGlobalState || isForeign(one)),
+    );
+    if (fn === undefined) continue;
+    const call = program
+      .of(root)
+      .find(
+        (one) => one.isDeliberate && one.root === root && one.access.kind === "call" && one.access.runs !== "either",
+      );
+    if (call !== undefined) current?.warnOnce?.(root, () => lostStateWarning(fn, call));
   }
+}
+
+/** Whether a closure holds the global object in a variable, and names a property that the process has added to it. */
+function readsAddedGlobal(nodes: readonly { value: unknown; fn?: SentFunction | undefined }[]): boolean {
+  if (!nodes.some(({ value }) => value === globalThis)) return false;
+  const added = Object.keys(globalThis).filter((name) => !isGlobalName(name));
+  return nodes.some(({ fn }) => added.some((name) => fn?.text.includes(`.${name}`)));
 }
 
 interface SentFunction {
