@@ -12,9 +12,24 @@ export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 /** @internal */
 export { parseAvro } from "./avro/avro-schema.js";
 /** @internal */
+export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./base/json-columns.js";
+export { mayHaveLongNumber, quoteLongNumbers } from "./base/long-numbers.js";
+/** @internal */
+export { checkFormatOptions, type RouteOptions } from "./base/options.js";
+/** @internal */
 export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
+export { commitDelta, type ReplacedFiles, writeDelta } from "./delta/commit.js";
+/** @internal */
+export { readsOfTable } from "./delta/conflicts.js";
+/** @internal */
 export { deltaHistory } from "./delta/history.js";
+/** @internal */
+export { currentVersion, type DeltaTarget, openDelta } from "./delta/open-delta.js";
+/** @internal */
+export { partitionOfStrings } from "./delta/partition-values.js";
+/** @internal */
+export { type DeltaPlan, plannedSnapshot, planTable } from "./delta/plan-table.js";
 /** @internal */
 export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
 /** @internal */
@@ -22,21 +37,16 @@ export { SmallFiles } from "./delta/small-files.js";
 /** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
-export { type DeltaTransaction, deltaTransaction } from "./delta/transaction.js";
-/** @internal */
 export type {
   DeltaBatch,
   DeltaCall,
   DeltaFileLayout,
   DeltaOperation,
-  EncodedDeltaRows,
   FieldStatistics,
   WrittenDeltaFile,
 } from "./delta/transaction-types.js";
 /** @internal */
 export { vacuumDelta } from "./delta/vacuum.js";
-/** @internal */
-export { type ExistingTable, findExistingTable } from "./existing-table.js";
 /** @internal */
 export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
@@ -46,29 +56,23 @@ export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
 /** @internal */
 export { withExactNumbers } from "./json/exact-numbers.js";
 /** @internal */
-export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./json/json-columns.js";
-export { mayHaveLongNumber, quoteLongNumbers } from "./json/long-numbers.js";
-/** @internal */
-export { keyedBatch } from "./keyed-batch.js";
-/** @internal */
-export { checkFormatOptions, type RouteOptions } from "./options.js";
-/** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
 export { readDelta, readIceberg, readRecordFiles, readRecords, readRecordsOrBad } from "./read-records.js";
 /** @internal */
-export {
-  checkDeltaSave,
-  deltaFieldsOfRows,
-  encodeDeltaRows,
-  saveAsDeltaTable,
-  saveDelta,
-  trialDeltaSave,
-} from "./save-delta.js";
+export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
 /** @internal */
-export { saveRecords, saveSettings, trialSave } from "./save-records.js";
+export { planKeyedBatch } from "./save/keyed-batch.js";
 /** @internal */
-export type { SaveSettings } from "./save-task.js";
+export { checkDeltaSave, planDeltaBatch, saveAsDeltaTable } from "./save/save-delta.js";
+/** @internal */
+export { saveRecords, saveSettings, trialSave } from "./save/save-records.js";
+/** @internal */
+export type { SaveSettings } from "./save/save-task.js";
+/** @internal */
+export type { TrialWrite } from "./save/trial-write.js";
+/** @internal */
+export { type EncodedUpsert, encodeUpsert, upsertOperation } from "./save/upsert-rows.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */
@@ -83,7 +87,5 @@ export {
   type TableValue,
   unpackFiles,
 } from "./table/table-snapshot.js";
-/** @internal */
-export type { TrialWrite } from "./trial-write.js";
 /** @internal */
 export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";

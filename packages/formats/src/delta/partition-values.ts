@@ -4,7 +4,8 @@
  */
 
 import { type ErrorCode, type PartitionSelection, VolleyError } from "volley";
-import { decimalText, formatScalar, partitionDirectory, showValue, tickOf, timeReader } from "volley/extend";
+import { partitionDirectory, showValue } from "volley/extend";
+import { decimalText, formatScalar, tickOf, timeReader } from "volley/schema";
 import { damagedFile } from "../read/random-access.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";
 import { storedTypeOf, typeName } from "../table/table-types.js";
@@ -111,7 +112,7 @@ export function selectsLogged(
   return selection.every((values, at) => values?.includes(canonicalLogged(table, columns[at]!, strings[at]!)) ?? true);
 }
 
-/** Implements `DeltaTransaction.partitionOf`. */
+/** Call it in a task, with the text of a row's partition values. Throws INVALID_DATA if the save cannot store them. */
 export function partitionOfStrings(layout: DeltaFileLayout, strings: readonly (string | null)[]): DeltaPartitionOfFile {
   return partitionOf(layout, strings, canonicalText);
 }

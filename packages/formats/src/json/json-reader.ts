@@ -1,19 +1,8 @@
 /** Reads JSON Lines: one value per line. Blank lines are skipped. */
 
-import {
-  converterTo,
-  describeValueAt,
-  fieldOf,
-  type InputFile,
-  isRecord,
-  parseJson,
-  readFile,
-  showValue,
-  simpleChecks,
-  UNKNOWN_TYPE,
-  type ValueType,
-  warnOnce,
-} from "volley/extend";
+import { describeValueAt, type InputFile, readFile, showValue, warnOnce } from "volley/extend";
+import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
+import { isChanged, isRounded, mayHaveLongNumber } from "../base/long-numbers.js";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
@@ -21,7 +10,6 @@ import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
 import { withExactNumbers } from "./exact-numbers.js";
 import { LineScanner } from "./line-scanner.js";
-import { isChanged, isRounded, mayHaveLongNumber } from "./long-numbers.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
 const BOM_BYTES = 3;

@@ -1,6 +1,6 @@
 /** How the column types of Delta and Iceberg tables appear in rows. */
 
-import { type ScalarKind, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/extend";
+import { type ScalarKind, typeOfStored, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import type { TableType } from "./table-snapshot.js";
 
 /** The primitive types, with the types that the Parquet reader reports for them (see `ColumnInfo.type`). */
@@ -71,19 +71,23 @@ export function describeType(type: TableType): string {
   }
 }
 
-/** Returns the type with which a writer reproduces a column. */
-export function storedTypeOf(type: TableType): ValueType {
+/** Returns the type with which a writer reproduces a column. `json` is the type that its JSON text gets. */
+export function storedTypeOf(type: TableType, json: ValueType = { kind: "string" }): ValueType {
   switch (type.kind) {
     case "primitive":
+      if (type.isJson === true) return json;
       return STORED_TYPES[type.name] ?? { kind: PRIMITIVE_TYPES[type.name] as ScalarKind };
     case "decimal":
       return type;
     case "array":
-      return { kind: "list", item: storedTypeOf(type.element) };
+      return { kind: "list", item: storedTypeOf(type.element, json) };
     case "map":
-      return { kind: "map", key: storedTypeOf(type.key), value: storedTypeOf(type.value) };
+      return { kind: "map", key: storedTypeOf(type.key), value: storedTypeOf(type.value, json) };
     case "struct":
-      return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: storedTypeOf(type) })) };
+      return {
+        kind: "struct",
+        fields: type.fields.map(({ name, type }) => ({ name, type: storedTypeOf(type, json) })),
+      };
   }
 }
 
