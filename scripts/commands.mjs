@@ -21,7 +21,7 @@ export const COMMANDS = {
   bench: {
     core: command("the RDD workloads", "run bench/run.ts"),
     compare: command("all RDD workloads next to the other engines", "run bench/compare.ts"),
-    wide: command("many short programs next to plain loops", "run bench/wide.ts"),
+    loop: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop.ts"),
     "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     passes: command("the gain of each optimization", "run bench/passes.ts"),

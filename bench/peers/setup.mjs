@@ -14,7 +14,7 @@ const JAVA_MIN = 17;
 /**
  * Installed without install scripts: skale's dependencies are old, and DuckDB ships its binaries in separate packages.
  */
-const NODE_PACKAGES = ["@duckdb/node-api@1.5.6-r.1", "skale@1.2.2"];
+const NODE_PACKAGES = ["@duckdb/node-api@1.5.6-r.1", "skale@1.2.2", "piscina@5.1.4"];
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 export const PEERS = join(HERE, "../.peers");
@@ -93,8 +93,7 @@ export function nodePeerCommand(peer, { workload, runs, scale, files }) {
 }
 
 function setupNodePeers() {
-  if (existsSync(join(NODE_PEERS, "node_modules/skale")) && existsSync(join(NODE_PEERS, "node_modules/@duckdb")))
-    return;
+  if (["skale", "@duckdb", "piscina"].every((name) => existsSync(join(NODE_PEERS, "node_modules", name)))) return;
   mkdirSync(NODE_PEERS, { recursive: true });
   writeFileSync(join(NODE_PEERS, "package.json"), '{ "private": true }\n');
   const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefix", NODE_PEERS];

@@ -5,6 +5,7 @@
  * @module
  */
 
+export { partsOfField, partsOfItem, type UsedParts } from "@volley/engine/columnar/used-parts.js";
 export { CallSite } from "@volley/engine/lib/call-site.js";
 export { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 export {

@@ -1,3 +1,4 @@
+import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-site.js";
@@ -47,14 +48,14 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
  * again, so it should return the same rows for the same split.
  *
  * With `prunesFields`, `read` also receives the names of the only fields of the rows that the job reads, if they are
- * known. It may then leave out the other fields.
+ * known. It may then leave out the other fields. `parts` describes the same for nested objects and lists.
  *
  * @example createSource(vc, [[0, 10], [10, 20]], function* ([from, to]) { for (let i = from; i < to; i++) yield i; })
  */
 export function createSource<S, T>(
   context: ContextOfRdds,
   splits: Splits<S>,
-  read: (split: S, partition: number, fields?: readonly string[]) => Iterable<T>,
+  read: (split: S, partition: number, fields?: readonly string[], parts?: UsedParts) => Iterable<T>,
   {
     name = "createSource",
     prunesFields,

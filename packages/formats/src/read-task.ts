@@ -1,7 +1,7 @@
 /** The part of `readRecords` that runs in tasks. */
 
 import type { BadRecord, BadRecordsOption, FileFormat } from "volley";
-import { compiledSchema, type FileRange, type InputFile } from "volley/extend";
+import { compiledSchema, type FileRange, type InputFile, type UsedParts } from "volley/extend";
 import { arrowReader } from "./arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "./csv/csv-reader.js";
 import { jsonReader } from "./json/json-reader.js";
@@ -39,9 +39,9 @@ export function readerOf({ format }: Pick<FormatSettings, "format">): FormatRead
   return READERS[format];
 }
 
-export function readContext(settings: ReadSettings, usedFields: readonly string[] | undefined) {
+export function readContext(settings: ReadSettings, usedFields: readonly string[] | undefined, usedParts?: UsedParts) {
   const schema = settings.compilesSchema ? settings.schema && compiledSchema(settings.schema) : settings.schema;
-  return { ...settings, schema, usedFields, badRecords: new BadRecords(settings.badRecords) };
+  return { ...settings, schema, usedFields, usedParts, badRecords: new BadRecords(settings.badRecords) };
 }
 
 export function readPartition(
@@ -49,8 +49,9 @@ export function readPartition(
   input: InputPartition,
   _partition: number,
   usedFields?: readonly string[],
+  usedParts?: UsedParts,
 ): Iterable<unknown> {
-  return readRanges(settings, input, new BadRecords(settings.badRecords), settings.usedFields ?? usedFields);
+  return readRanges(settings, input, new BadRecords(settings.badRecords), settings.usedFields ?? usedFields, usedParts);
 }
 
 /** Yields `{ row }` for each good record, and each bad record itself. */
@@ -68,8 +69,9 @@ function readRanges(
   { ranges, reference }: InputPartition,
   badRecords: BadRecords,
   usedFields?: readonly string[],
+  usedParts?: UsedParts,
 ): Iterable<unknown> {
-  const context = { ...readContext(settings, usedFields), reference, badRecords };
+  const context = { ...readContext(settings, usedFields, usedParts), reference, badRecords };
   const read = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
   function* readAll() {
     for (const range of ranges) yield* read(range);

@@ -154,6 +154,65 @@ const readAfterFilter: Focused = (f, numbers) => {
   return narrow(rows, NUMBER, keep, `map((o) => { ${change}; return ${box}.read(); })`);
 };
 
+/** Functions read a few paths of nested rows, and one of them may see, keep or change more. */
+const nestedPaths: Focused = (f, numbers, count) => {
+  const { choices } = f;
+  const odd = (usual: string, ...others: string[]) => {
+    const condition = choices.pick(`i === ${count - 2}`, "i % 3 === 1", "i >= 0");
+    return choices.oneIn(3) ? `(${condition} ? ${choices.pick(...others)} : ${usual})` : usual;
+  };
+  const others = ["null", "void 0", "0", '""', '"ab"', "{}", "new Point(1, 2, 3)", "new Date(5)", "new Map([[1, 2]])"];
+  const object = (x: string) =>
+    odd(`{ x: ${x}, y: { x: 1, y: "b" }, z: "a" }`, ...others, "{ y: null, x: 2, w: 1 }", "{ length: 2, x: 1 }", "[1]");
+  const length = choices.pick("i % 4", "i % 4", "2", "0");
+  const list = odd(
+    `Array.from({ length: ${length} }, (_, d) => (${object("i + d")}))`,
+    ...others,
+    "[{ x: 1, y: null, z: 1 }, , { x: 2, y: null, z: 1 }]",
+    "((o) => [o, o])({ x: i, y: { x: 1 } })",
+    "{ length: 1, 0: { x: 4 } }",
+  );
+  const [wrapped, row] = choices.pick(["#", "o"], ["#", "o"], ["[i, #]", "o[1]"]);
+  const create = wrapped.replace("#", () => `{ x: i, y: ${object("i")}, z: ${list} }`);
+  const rows = cache(f, narrow(numbers, NUMBER, `map((i) => (${create}))`));
+  const item = () =>
+    choices.oneIn(3)
+      ? choices.pick("e", "e?.y", "Object.keys(e ?? {})", "e && (e.x = 9)", "e?.y && e.y.x++", "e?.length", "e?.[0]")
+      : choices.pick(
+          "e.x",
+          "e?.x",
+          "e?.y?.x",
+          "!e",
+          "e == null",
+          "e && e.z",
+          "(e ?? { x: 7 }).x",
+          "(e?.y ? 1 : 0)",
+          "1",
+        );
+  const items = () => choices.pick(`${row}.z`, `(${row}.z ?? [])`, `(${row}.z || []).slice(1)`);
+  const read = () =>
+    choices.oneOf(
+      () => `(() => { const e = ${row}.y; return ${item()}; })()`,
+      () => `${row}.y${choices.pick(".x", "?.y?.y", "?.length", " === null", " ? 1 : 2")}`,
+      () => `${items()}.${choices.pick("map", "some", "every", "findIndex", "flatMap", "filter")}((e) => ${item()})`,
+      () => `${items()}.filter((e) => ${item()})${choices.pick(".length", `.map((e) => ${item()})`, "[0]?.z")}`,
+      () => `${items()}.find((e) => ${item()})${choices.pick("", "?.z", "?.y")}`,
+      () => `${items()}.reduce((s, e) => [s, ${item()}]${choices.pick("", ", 0", ", ...[]")})`,
+      () => `${items()}${choices.pick(".length", "[0]?.x", ".at(-1)?.y", ".join()", ".map((e, d, all) => all)")}`,
+      () => `(() => { let s; for (${choices.pick("const", "var")} e of ${items()}) s = [s, ${item()}]; return s; })()`,
+      () =>
+        `(() => { const all = []; ${items()}.forEach((e) => all.push(() => ${item()})); return all.map((g) => g()); })()`,
+    );
+  const calls = choices.pick(
+    [`map((o) => [${read()}])`],
+    [`map((o) => [${read()}, ${read()}])`],
+    [`filter((o) => ${read()})`],
+    [`filter((o) => ${read()})`, `map((o) => [${read()}])`],
+    [`filter((o) => ${read()})`, "map((o) => [o])"],
+  );
+  return narrow(rows, NUMBER, ...calls);
+};
+
 const joinWithState: Focused = (f, numbers) => {
   f.choices.enable("state");
   return statefulJoin(f, f.choices.oneIn(2) ? map(f, numbers) : numbers);
@@ -163,6 +222,7 @@ const joinWithState: Focused = (f, numbers) => {
 export const FOCUSED: readonly Focused[] = [
   ...[unusedValue, unusedValue, lateOddRow, lateOddRow, groupLoop],
   ...[vectorLoop, escapingVector, sharedAggregate, readAfterFilter, joinWithState],
+  ...[nestedPaths, nestedPaths, nestedPaths, nestedPaths],
 ];
 
 /** Returns an action whose functions allocate a typed array for each row, and may keep some of them in the result. */
@@ -206,4 +266,31 @@ export function allocatingAction(f: Functions, numbers: Dataset): string {
     keep("[]", "{ s[0] ??= v; return s; }"),
   );
   return chain(code, action);
+}
+
+/** Returns a fold over plain arrays, long enough for `map` to become a loop. Some arrays have holes or a subclass. */
+export function mappingAction({ choices }: Functions, numbers: Dataset): string {
+  const odd = choices.pick(
+    "[i, , 2]",
+    "[]",
+    "[i, void 0]",
+    "Float64Array.of(i)",
+    '"ab"',
+    "[0.5, 1, 2]",
+    "new Array(2)",
+  );
+  const rows = narrow(numbers, NUMBER, `map((i) => (i % 100 === 99 && i > 1100 ? ${odd} : [i, 1, 2]))`);
+  const callback = choices.pick(
+    "(x) => x / 2",
+    "(x, d) => [x, d]",
+    "(x, d, all) => all.length",
+    "(x, d, all) => (all[2] = d + 1)",
+  );
+  const source = choices.oneIn(2) ? rows.code : chain(rows.code, "cache()");
+  const action = choices.pick(
+    "reduce((a, b) => b)",
+    "cache().collect()",
+    "reduce((a, b) => b.map((x, d) => a[d] ?? x))",
+  );
+  return chain(source, `map((v) => v.map(${callback}))`, action);
 }

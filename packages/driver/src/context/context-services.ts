@@ -165,6 +165,7 @@ export class ContextServices implements RddServices {
       driver,
       classes: this.#classes,
       onStored: (rddId, bytes) => this.#gc.stored("rdd", rddId, bytes),
+      onEncoded: (rddId, site, ms) => driver.observers.stageAdvisor.encodedSource(rddId, site, ms),
       warn: (message) => this.#warnForTask(message),
     });
     this.jobs = new JobRunner({

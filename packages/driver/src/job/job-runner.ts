@@ -380,8 +380,7 @@ export class JobRunner {
 
   #plan(request: JobRequest, capture: JobCapture, scope: JobCapture, partitions: readonly number[]): PlannedJob {
     const job = planJob({ ...this.#planRequest(request, capture, partitions), scope });
-    for (const { stageId, allocatingSite: site } of job.stages)
-      if (site !== undefined) this.#dependencies.driver.observers.stageAdvisor.allocatesArrays(stageId, site);
+    for (const stage of job.stages) this.#dependencies.driver.observers.stageAdvisor.planned(stage);
     return { ...job, stages: job.stages.map((stage) => withEnvironment(stage, capture.environment)) };
   }
 

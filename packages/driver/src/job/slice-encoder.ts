@@ -6,9 +6,12 @@
 
 import { BlockWriter } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
+import { useHiddenClassesInApplication } from "@volley/engine/lib/hidden-class.js";
 
 /** A slab holds several batches. A batch larger than a slab is not copied. */
 const SLAB_BYTES = 4 << 20;
+/** For fewer rows, listing the keys of each object is fast enough. */
+const COMPARED_ROWS_MIN = 1000;
 
 export class SliceEncoder {
   /** Slabs from earlier blocks, held weakly so that V8 can reclaim them. */
@@ -16,6 +19,7 @@ export class SliceEncoder {
 
   /** Returns the same bytes as `encodeRows`. Errors from the writer propagate. */
   encode(rows: readonly unknown[], classes: ClassRegistry): Uint8Array {
+    if (rows.length >= COMPARED_ROWS_MIN) useHiddenClassesInApplication();
     const buffered = new BufferedBatches(this.#takeSlabs());
     const writer: BlockWriter = new BlockWriter(classes, {
       onBatch: () => writer.spill((body) => buffered.put(body)),

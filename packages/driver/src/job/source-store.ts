@@ -32,6 +32,8 @@ export interface SourceStoreHost {
   readonly classes: ClassTable;
   /** Tells the scheduler of garbage collections how much a source holds. */
   onStored(rddId: number, bytes: number): void;
+  /** Reports how long the rows of an array took to encode. */
+  onEncoded(rddId: number, site: CallSite, ms: number): void;
   /** Logs a message, unless it has been logged before. */
   warn(message: string): void;
 }
@@ -57,6 +59,7 @@ export class SourceStore {
   /** Encodes the slices now. A slice with a row that cannot be encoded fails the actions that read it. */
   copy(rddId: number, rows: readonly unknown[], numSlices: number, site: CallSite): void {
     const classes = this.registryFor(rddId, site);
+    const start = performance.now();
     const blocks = Array.from({ length: numSlices }, (_, index) => {
       try {
         return this.#addOrKeep(rddId, this.#encoder.encode(sliceOf(rows, numSlices, index), classes));
@@ -64,6 +67,7 @@ export class SourceStore {
         return failing(error);
       }
     });
+    this.#host.onEncoded(rddId, site, performance.now() - start);
     this.serve(rddId, blocks);
   }
 

@@ -25,6 +25,14 @@ const MAP_LOOP =
   `((a, f) => { if (typeof f !== "function") return a.map(f); const b = ${POOL_NAMES.pool}.takeLike(a); ` +
   "for (let i = 0; i < b.length; i++) b[i] = f(a[i], i, a); return b; })";
 
+/**
+ * `map` of a plain array. V8's own allocates an array of integers, and calls the runtime to convert it at the first
+ * double. An allocation in the loop's own code remembers the kind of its elements.
+ */
+const PLAIN_MAP_LOOP =
+  `((a, f) => { if (typeof f !== "function") return a.map(f); const n = a.length, b = new ${POOL_NAMES.pool}.Array(n); ` +
+  "for (let i = 0; i < n; i++) if (i in a) b[i] = f(a[i], i, a); return b; })";
+
 /** Returns these functions and all the functions that they capture. */
 export function functionsIn(values: readonly ValueInfo[]): FunctionInfo[] {
   const functions = new Set(values.filter((value) => value.kind === "function"));
@@ -49,11 +57,14 @@ export function constructsTypedArrays(value: ValueInfo, hasPool: boolean): boole
   );
 }
 
-/** Returns the function's source with its allocations taken from the pool, or undefined if it has none. */
-export function pooledSource(info: FunctionInfo): string | undefined {
+/**
+ * Returns the function's source with its typed arrays taken from the pool, or with the `map` of plain arrays as a loop.
+ * Returns undefined if there is nothing to rewrite.
+ */
+export function pooledSource(info: FunctionInfo, arrays: "typed" | "plain"): string | undefined {
   const { source } = info;
   const allocations = allocationsOf(info)
-    .filter(canPool)
+    .filter((allocation) => canPool(allocation) && (arrays === "typed" || allocation.kind === "map"))
     .sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end);
   const { pool, receiver } = POOL_NAMES;
   if (allocations.length === 0 || allocations.length > ALLOCATIONS_MAX || source.includes(pool)) return undefined;
@@ -72,8 +83,10 @@ export function pooledSource(info: FunctionInfo): string | undefined {
     const args = node.arguments.map((arg) => `(${print(arg)})`);
     if (kind === "create" || kind === "from") return `${pool}.${kind}(${print(subject)}, ${args})`;
     // Other receivers keep a call site of their own, which V8 inlines.
-    const choice = `${kind === "map" ? MAP_LOOP : `${pool}.slice`}(${[receiver, ...args]}) : ${receiver}.${kind}(${args})`;
-    return `${pool}.same(${pool}.handles(${receiver} = (${print(subject)})) ? ${choice})`;
+    const typed = kind === "map" ? MAP_LOOP : `${pool}.slice`;
+    const [test, fast] = arrays === "typed" ? ["handles", typed] : ["isPlainArray", PLAIN_MAP_LOOP];
+    const choice = `${fast}(${[receiver, ...args]}) : ${receiver}.${kind}(${args})`;
+    return `${pool}.same(${pool}.${test}(${receiver} = (${print(subject)})) ? ${choice})`;
   };
   return print({ start: base, end: base + source.length });
 }

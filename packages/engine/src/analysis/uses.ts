@@ -6,7 +6,7 @@
  * escape.
  */
 
-import type { AnyNode, CallExpression, MemberExpression } from "acorn";
+import type { AnyNode, BinaryExpression, CallExpression, Function as FunctionNode, MemberExpression } from "acorn";
 import { TUPLE_WIDTH_MAX } from "../columnar/column-type.js";
 import { ARRAY_READ_METHODS, CALLBACK_METHODS } from "../lib/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
@@ -16,6 +16,8 @@ import { isNumeric } from "./numeric-expressions.js";
 
 export type Use =
   | { readonly kind: "unused" }
+  /** The value is only tested for being truthy, null or undefined. */
+  | { readonly kind: "tested" }
   /** Only these properties are read. With `isDeferred`, that may happen after the call has returned. */
   | { readonly kind: "object"; readonly fields: Readonly<Record<string, Use>>; readonly isDeferred?: boolean }
   /** Only the leading elements are read. With `isPair`, the length must also be exactly two. */
@@ -28,19 +30,22 @@ export type Use =
   /**
    * The length and arbitrary elements are read, and no reference to the value outlives the call. With
    * `assumesPurity`, that holds only if the functions have no side effects and the built-in methods are unmodified.
+   * `item` is the use of the elements.
    */
-  | { readonly kind: "vector"; readonly assumesPurity: boolean }
+  | { readonly kind: "vector"; readonly assumesPurity: boolean; readonly item: Use; readonly isDeferred?: boolean }
   /** Anything may happen to the value. */
   | { readonly kind: "escapes" };
 
 export const UNUSED: Use = { kind: "unused" };
 export const ESCAPES: Use = { kind: "escapes" };
-const INDEXED: Use = { kind: "vector", assumesPurity: false };
-const ITERATED: Use = { kind: "vector", assumesPurity: true };
+const TESTED: Use = { kind: "tested" };
+const indexed = (item: Use): Use => ({ kind: "vector", assumesPurity: false, item });
+const iterated = (item: Use): Use => ({ kind: "vector", assumesPurity: true, item });
 
 /** Returns a use that covers both uses. */
 export function mergeUses(a: Use, b: Use): Use {
   if (a.kind === "unused" || b.kind === "unused") return a.kind === "unused" ? b : a;
+  if (a.kind === "tested" || b.kind === "tested") return a.kind === "tested" ? b : a;
   if (a.kind === "object" && b.kind === "object") {
     const fields = { ...a.fields };
     for (const [name, use] of Object.entries(b.fields)) fields[name] = mergeUses(fields[name] ?? UNUSED, use);
@@ -52,14 +57,27 @@ export function mergeUses(a: Use, b: Use): Use {
     const isDeferred = a.isDeferred === true || b.isDeferred === true;
     return { kind: "array", elements, isPair: a.isPair === true || b.isPair === true, isDeferred };
   }
-  if (a.kind === "vector" && b.kind === "vector") return a.assumesPurity ? a : b;
-  return [a.kind, b.kind].sort().join() === "array,vector" ? ITERATED : ESCAPES;
+  if ((a.kind !== "vector" && a.kind !== "array") || (b.kind !== "vector" && b.kind !== "array")) return ESCAPES;
+  return {
+    kind: "vector",
+    assumesPurity: a.kind === "array" || b.kind === "array" || a.assumesPurity || b.assumesPurity,
+    item: mergeUses(useOfItems(a), useOfItems(b)),
+    isDeferred: a.isDeferred === true || b.isDeferred === true,
+  };
+}
+
+/** Returns how the elements of an array are used, given the use of the array. */
+export function useOfItems(use: Use): Use {
+  if (use.kind === "vector") return use.item;
+  if (use.kind === "array") return use.elements.reduce(mergeUses, UNUSED);
+  return use.kind === "unused" || use.kind === "tested" ? UNUSED : ESCAPES;
 }
 
 /** Whether the value, or a part of it, may be read after the call has returned: by a closure, a getter or a generator. */
 export function isReadLater(use: Use): boolean {
   if (use.kind === "object") return use.isDeferred === true || Object.values(use.fields).some(isReadLater);
-  return use.kind === "array" && (use.isDeferred === true || use.elements.some(isReadLater));
+  if (use.kind === "array") return use.isDeferred === true || use.elements.some(isReadLater);
+  return use.kind === "vector" && (use.isDeferred === true || isReadLater(use.item));
 }
 
 const results = new WeakMap<FunctionInfo, Use[]>();
@@ -69,7 +87,7 @@ export function useOfArgument(callee: ValueInfo | undefined, index: number): Use
   if (callee?.kind !== "function" || callee.tree === undefined) return ESCAPES;
   const uses = results.get(callee) ?? [];
   results.set(callee, uses);
-  uses[index] ??= new UseAnalysis(callee, callee.tree).ofParameter(index);
+  uses[index] ??= new UseAnalysis(callee, callee.tree).ofParameter(callee.tree.root, index);
   return uses[index];
 }
 
@@ -84,8 +102,7 @@ class UseAnalysis {
     this.#tree = tree;
   }
 
-  ofParameter(index: number): Use {
-    const { params, async, generator } = this.#tree.root;
+  ofParameter({ params, async, generator }: FunctionNode, index: number): Use {
     if (params.slice(0, index + 1).some(({ type }) => type === "RestElement")) return ESCAPES;
     const use = params[index] === undefined ? UNUSED : this.#ofPattern(params[index]);
     return async || generator ? deferred(use) : use;
@@ -142,13 +159,37 @@ class UseAnalysis {
         if (index < 0 || parent.arguments.some(({ type }) => type === "SpreadElement")) return ESCAPES;
         return useOfArgument(this.#info.resolve(parent.callee), index);
       }
-      case "ForOfStatement":
-        return parent.right === child ? ITERATED : ESCAPES;
+      case "ForOfStatement": {
+        if (parent.right !== child) return ESCAPES;
+        const target = parent.left.type === "VariableDeclaration" ? parent.left.declarations[0]?.id : undefined;
+        // `for await` looks for a `then` method on each element.
+        return iterated(target === undefined || parent.await ? ESCAPES : this.#ofPattern(target));
+      }
       case "SpreadElement":
-        return ITERATED;
+        return iterated(ESCAPES);
+      case "LogicalExpression":
+        // `a && b` evaluates to `a` only if that is falsy, and so a primitive.
+        if (parent.left !== child) return this.#ofExpression(parent);
+        return parent.operator === "&&" ? TESTED : mergeUses(TESTED, this.#ofExpression(parent));
+      case "ConditionalExpression":
+        return parent.test === child ? TESTED : this.#ofExpression(parent);
+      case "IfStatement":
+        return TESTED;
+      case "UnaryExpression":
+        return parent.operator === "!" ? TESTED : ESCAPES;
+      case "BinaryExpression":
+        return this.#comparesWithNull(parent) ? TESTED : ESCAPES;
       default:
         return ESCAPES;
     }
+  }
+
+  #comparesWithNull({ operator, left, right }: BinaryExpression): boolean {
+    const isNullish = (node: AnyNode) =>
+      (node.type === "Literal" && node.raw === "null") ||
+      (node.type === "UnaryExpression" && node.operator === "void") ||
+      this.#info.globalPath(node) === "undefined";
+    return /^[=!]==?$/.test(operator) && (isNullish(left) || isNullish(right));
   }
 
   #ofMember(member: MemberExpression): Use {
@@ -156,18 +197,33 @@ class UseAnalysis {
     const key = staticKeyOf(member);
     if (this.#tree.isCallee(member)) {
       const { parent } = this.#tree.parentOf(member);
-      return parent?.type === "CallExpression" && onlyReadsReceiver(String(key), parent) ? ITERATED : ESCAPES;
+      if (parent?.type !== "CallExpression" || !onlyReadsReceiver(String(key), parent)) return ESCAPES;
+      return iterated(this.#ofItemsInCall(String(key), parent));
     }
     if (key !== undefined) return propertyRead(key, this.#ofExpression(member));
     // An arbitrary key could be "buffer", which would expose the memory of a typed array.
-    return isNumeric(member.property, this.#tree) ? INDEXED : ESCAPES;
+    return isNumeric(member.property, this.#tree) ? indexed(this.#ofExpression(member)) : ESCAPES;
+  }
+
+  /** Returns how an array method uses the elements: through its callback, and through its result. */
+  #ofItemsInCall(method: string, call: CallExpression): Use {
+    const [callback, initial] = call.arguments;
+    if (method === "at") return this.#ofExpression(call);
+    if (method === "slice") return useOfItems(this.#ofExpression(call));
+    if (!CALLBACK_METHODS.has(method) || !isFunctionLiteral(callback)) return ESCAPES;
+    // Without an initial value, the first element is the accumulator.
+    if (method.startsWith("reduce"))
+      return initial === undefined || initial.type === "SpreadElement" ? ESCAPES : this.ofParameter(callback, 1);
+    const inCallback = this.ofParameter(callback, 0);
+    if (method === "find") return mergeUses(inCallback, this.#ofExpression(call));
+    return method === "filter" ? mergeUses(inCallback, useOfItems(this.#ofExpression(call))) : inCallback;
   }
 }
 
 function propertyRead(key: string | number, use: Use): Use {
-  if (key === "length") return INDEXED;
+  if (key === "length") return indexed(UNUSED);
   if (typeof key === "string") return key in Object.prototype ? ESCAPES : { kind: "object", fields: { [key]: use } };
-  if (!Number.isInteger(key) || key >= TUPLE_WIDTH_MAX) return INDEXED;
+  if (!Number.isInteger(key) || key >= TUPLE_WIDTH_MAX) return indexed(use);
   return { kind: "array", elements: [...Array.from({ length: key }, () => UNUSED), use] };
 }
 
@@ -188,7 +244,7 @@ function onlyReadsReceiver(method: string, call: CallExpression): boolean {
 function deferred(use: Use): Use {
   switch (use.kind) {
     case "vector":
-      return ITERATED;
+      return { ...use, assumesPurity: true, item: deferred(use.item), isDeferred: true };
     case "array":
       return { ...use, elements: use.elements.map(deferred), isDeferred: true };
     case "object":

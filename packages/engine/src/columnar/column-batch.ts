@@ -5,7 +5,8 @@ import type { ColumnLocation } from "./decode/column-location.js";
 import type { ColumnDecoder } from "./decode/decode-column.js";
 import type { FlatVectors } from "./decode/flat-vectors.js";
 import { asArray } from "./decode/split-lists.js";
-import { valueReader } from "./decode/value-reader.js";
+import type { UsedParts } from "./used-parts.js";
+import { partsReader, valueReader } from "./decode/value-reader.js";
 import type { BatchView, DictionaryColumn, Element, StringColumn } from "./types.js";
 
 export const VALUE_SHAPE: BatchView["shape"] = { kind: "value" };
@@ -72,6 +73,13 @@ export class ColumnBatch implements BatchView {
   rowReader(): (index: number) => unknown {
     const read = decoded(() => valueReader(this.decoder, this.location, this.rowCount));
     return (index) => decoded(() => read(index));
+  }
+
+  /** Returns a reader of an element's values that builds only their used parts. */
+  partsReader(element: Element, parts: UsedParts): (index: number) => unknown {
+    const location = this.#locationOf(element);
+    if (location === undefined) return () => undefined;
+    return decoded(() => partsReader(this.decoder, location, this.rowCount, parts));
   }
 
   shapeOf(path: readonly (number | string)[]): BatchView["shape"] {

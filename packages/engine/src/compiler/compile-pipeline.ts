@@ -195,7 +195,8 @@ class PipelineCompiler {
       },
       records: (row) => {
         const { optimized, emitRow } = this.#optimize({ kind: "records", row }, row, sink);
-        return { fields: (optimized.scan as Scan & { kind: "records" }).fields, emitRow: () => emitRow(optimized) };
+        const { fields, parts } = optimized.scan as Scan & { kind: "records" };
+        return { fields, parts, emitRow: () => emitRow(optimized) };
       },
       lines: (input) => {
         const row = newVariable(fn);

@@ -3,11 +3,12 @@
  * properties, so one comparison replaces listing the keys of a row, which takes ten to several hundred times as long.
  *
  * This is only a shortcut: `false` means "unknown", and callers then list the keys. It needs V8's intrinsics, which
- * are parsed only while a process-wide flag is set. It is therefore used in executors, never in the application's own
- * process, and only with the versions of V8 that it has been tested with.
+ * are parsed only while a process-wide flag is set. The flag is restored at once, and only the versions of V8 that this
+ * has been tested with are used.
  */
 import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
+import { isMainThread } from "node:worker_threads";
 
 /** The V8 of Node 26. Before raising it, add the newer Node to test/package/node-versions.long.test.ts. */
 const NEWEST_TESTED_V8 = 14;
@@ -27,6 +28,15 @@ let intrinsics = unknown;
 /** Turns the comparison on or off for this thread. It is off by default. */
 export function useHiddenClasses(isOn: boolean): void {
   intrinsics = isOn && Number.parseInt(process.versions.v8, 10) <= NEWEST_TESTED_V8 ? compileAndCall : unknown;
+}
+
+/**
+ * Turns the comparison on in the application's own process. It stays off where the flag may not be set, and in a worker
+ * thread, where setting it could race with the application's other threads.
+ */
+export function useHiddenClassesInApplication(): void {
+  const isRestricted = process.permission !== undefined || process.execArgv.some((flag) => flag.includes("freeze"));
+  if (intrinsics === unknown && isMainThread && !isRestricted) useHiddenClasses(true);
 }
 
 /** Whether the hidden class of `value` describes its properties. Objects in dictionary mode share a hidden class. */
@@ -55,15 +65,16 @@ function callIntrinsics(value: object, examples: readonly object[] | undefined):
 
 /** The flag is reset at once: while it is set, V8 rejects cached code, and threads take twice as long to start. */
 function compileAndCall(value: object, examples: readonly object[] | undefined): boolean {
-  for (let attempt = 0; attempt < COMPILE_ATTEMPTS; attempt++) {
-    setFlagsFromString("--allow-natives-syntax");
+  // The first attempt succeeds if the application has set the flag itself, which must then stay set.
+  for (let attempt = 0; attempt <= COMPILE_ATTEMPTS; attempt++) {
+    if (attempt > 0) setFlagsFromString("--allow-natives-syntax");
     try {
       intrinsics = new Function("value", "examples", SOURCE) as Intrinsics;
       return intrinsics(value, examples);
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
     } finally {
-      setFlagsFromString("--no-allow-natives-syntax");
+      if (attempt > 0) setFlagsFromString("--no-allow-natives-syntax");
     }
   }
   intrinsics = unknown;

@@ -7,3 +7,6 @@ export const HEAP_ARRAY_BYTES_MAX = 64;
 
 /** The free variables of a rewritten function: the pool, and a temporary. */
 export const POOL_NAMES = { pool: "$volleyPool", receiver: "$volleyPoolReceiver" } as const;
+
+/** The source of a function, its copy for typed arrays, and its copy for plain arrays. */
+export type RewrittenSources = readonly [original: string, typed: string, plain: string];

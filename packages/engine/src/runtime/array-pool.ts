@@ -8,7 +8,7 @@
 import type { Template } from "../closure/envelope-format.js";
 import { recipeOf } from "../closure/factories.js";
 import { builtinsAreUnmodified } from "../lib/builtins.js";
-import { HEAP_ARRAY_BYTES_MAX, POOL_NAMES, POOLED_TYPES } from "../lib/pooled-arrays.js";
+import { HEAP_ARRAY_BYTES_MAX, POOL_NAMES, POOLED_TYPES, type RewrittenSources } from "../lib/pooled-arrays.js";
 
 type PooledType = (typeof POOLED_TYPES)[number];
 type Pooled = InstanceType<PooledType>;
@@ -23,13 +23,21 @@ const POOL_BYTES_MAX = 4 << 20;
 const FOLD_ARRAYS = 128;
 /** A state with more values than this is not searched. */
 const STATE_VALUES_MAX = 256;
-/** If the pool is still empty after this many calls, the task calls the original functions from then on. */
+/** If the pool is still empty after this many calls, the task calls the copies for plain arrays from then on. */
 const EMPTY_CALLS_MAX = 1024;
 
+/** The rewritten source of each source, and the copy of each function. */
+interface Copies {
+  readonly sources: ReadonlyMap<string, string>;
+  readonly functions: Map<unknown, unknown>;
+}
+
 export class ArrayPool {
-  readonly #sources: ReadonlyMap<string, string>;
+  /** A rewritten function may have a variable of this name. */
+  readonly Array = Array;
+  readonly #typed: Copies;
+  readonly #plain: Copies;
   readonly #compile: (template: Template) => UserFunction;
-  readonly #copies = new Map<unknown, unknown>();
   readonly #arrays: (Pooled | undefined)[] = [];
   /** Arrays are identified by their buffers, because a function can create another view of one. */
   readonly #bufferToIndex = new Map<unknown, number>();
@@ -38,40 +46,42 @@ export class ArrayPool {
   #emptyCalls = 0;
   #isOpen = builtinsAreUnmodified();
 
-  /** `sources` pairs the source of each function with its rewritten source. */
-  constructor(sources: readonly (readonly [string, string])[], compile: (template: Template) => UserFunction) {
-    this.#sources = new Map(sources);
+  constructor(sources: readonly RewrittenSources[], compile: (template: Template) => UserFunction) {
+    const rewritten = sources.filter(([original, , plain]) => plain !== original);
+    this.#typed = { sources: new Map(sources.map(([original, typed]) => [original, typed])), functions: new Map() };
+    this.#plain = { sources: new Map(rewritten.map(([original, , plain]) => [original, plain])), functions: new Map() };
     this.#compile = compile;
   }
 
   /**
-   * Returns a binding, or what `wrap` makes of its rewritten copy. If the copy throws, the wrapper must call the original
-   * with the same arguments, so that the error has the user's text and line numbers.
+   * Returns a binding, or what `wrap` makes of its two copies and itself. If a copy throws, the wrapper must call the
+   * original with the same arguments, so that the error has the user's text and line numbers.
    */
-  bind(value: unknown, wrap: (copy: UserFunction, original: UserFunction) => UserFunction): unknown {
-    const copy = this.#isOpen ? this.#copyOf(value) : value;
-    return typeof copy !== "function" || copy === value ? value : wrap(copy as UserFunction, value as UserFunction);
+  bind(value: unknown, wrap: (typed: unknown, plain: unknown, original: unknown) => UserFunction): unknown {
+    const typed = this.#isOpen ? this.#copyOf(value, this.#typed) : value;
+    return Object.is(typed, value) ? value : wrap(typed, this.#copyOf(value, this.#plain), value);
   }
 
-  #copyOf(value: unknown): unknown {
+  #copyOf(value: unknown, copies: Copies): unknown {
     const recipe = typeof value === "function" ? recipeOf(value) : undefined;
     if (recipe === undefined) return value;
-    if (!this.#copies.has(value)) {
+    const { sources, functions } = copies;
+    if (!functions.has(value)) {
       const { template } = recipe;
       const source = Function.prototype.toString.call(value);
-      const pooled = this.#sources.get(source);
-      const values = recipe.values.map((captured) => this.#copyOf(captured));
+      const pooled = sources.get(source);
+      const values = recipe.values.map((captured) => this.#copyOf(captured, copies));
       const isSame = pooled === undefined && values.every((copy, at) => Object.is(copy, recipe.values[at]));
       const text = `(${Object.values(POOL_NAMES)})=>${template.text.replace(source, () => pooled ?? source)}`;
-      this.#copies.set(value, isSame ? value : (this.#compile({ ...template, text })(this) as UserFunction)(...values));
+      functions.set(value, isSame ? value : (this.#compile({ ...template, text })(this) as UserFunction)(...values));
     }
-    return this.#copies.get(value);
+    return functions.get(value);
   }
 
   /**
-   * Whether a wrapper should call the rewritten copy. The pass cannot tell whether `map` is called on typed arrays, and
-   * on plain arrays the copy is about a quarter slower than the original. Switching between the two is safe at any call,
-   * because the functions are pure and the original never uses the pool.
+   * Whether a wrapper should call the copy for typed arrays. The pass cannot tell which arrays `map` is called on, and
+   * one copy with both loops is slower on either kind. Switching between the two is safe at any call, because the
+   * functions are pure and the copy for plain arrays never uses the pool.
    */
   wantsCall(): boolean {
     return this.#arrays.length > 0 || (this.#isOpen && this.#emptyCalls++ < EMPTY_CALLS_MAX);
@@ -151,6 +161,10 @@ export class ArrayPool {
     if (!ArrayBuffer.isView(value) || !this.#isOpen) return false;
     const type = value.constructor;
     return type === FLOAT64 || type === FLOAT32 || type === INT32;
+  }
+
+  isPlainArray(value: unknown): boolean {
+    return Array.isArray(value) && value.constructor === Array && value.map === Array.prototype.map && this.#isOpen;
   }
 
   create(type: PooledType, argument: unknown): Pooled {

@@ -9,6 +9,7 @@ import type { DeserializeHost } from "../closure/types.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import { builtinsAreUnmodified } from "../lib/builtins.js";
+import type { RewrittenSources } from "../lib/pooled-arrays.js";
 import { ArrayPool } from "./array-pool.js";
 import { BATCH_FUNCTIONS } from "./batch-functions.js";
 import { TaskBatches } from "./modules/batches.js";
@@ -76,7 +77,7 @@ export class TaskRuntime {
     return encodeRows(rows, this.classes, { allocate: (length) => this.io.allocate(length) });
   }
 
-  arrayPool(sources: readonly (readonly [string, string])[]): ArrayPool {
+  arrayPool(sources: readonly RewrittenSources[]): ArrayPool {
     return new ArrayPool(sources, (template) => compiledFactory(template, this.#host));
   }
 

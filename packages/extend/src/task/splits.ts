@@ -1,9 +1,10 @@
 /** The task side of `createSource` and `createSourceAsync`. */
 
+import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 import type { Batch } from "@volley/engine/runtime/batch-functions.js";
 import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
 
-type Reader<S, R> = (split: S, partition: number, fields?: readonly string[]) => R;
+type Reader<S, R> = (split: S, partition: number, fields?: readonly string[], parts?: UsedParts) => R;
 
 /** Each partition of the parent holds exactly one row, its split. */
 export function readSplit<S, R>(
@@ -11,8 +12,9 @@ export function readSplit<S, R>(
   [batch]: Iterable<Batch<S>>,
   partition: number,
   fields?: readonly string[],
+  parts?: UsedParts,
 ): R {
-  return countRows(read(batch!.rows()[0] as S, partition, fields)) as R;
+  return countRows(read(batch!.rows()[0] as S, partition, fields, parts)) as R;
 }
 
 export async function readSplitAsync<S, R>(read: Reader<S, R>, batches: AsyncIterable<Batch<S>>, partition: number) {

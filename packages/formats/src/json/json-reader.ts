@@ -20,6 +20,7 @@ import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
 import { withExactNumbers } from "./exact-numbers.js";
+import { type FlatLineReader, flatLineReader } from "./flat-lines.js";
 import { LineScanner } from "./line-scanner.js";
 import { isChanged, isRounded, mayHaveLongNumber } from "./long-numbers.js";
 import { PrunedLineParser } from "./pruned-lines.js";
@@ -46,9 +47,12 @@ export const jsonReader: FormatReader<JsonSettings> = {
     };
     const window = new TextWindow(range, { encoding, readFrom });
     const needsExactNumbers = longNumberFinder(window, context);
+    let mayBeFlat = encoding === undefined && context.isInlined === true && context.type === undefined;
+    mayBeFlat &&= context.schema === undefined && (range.file.partitionValues ?? []).length === 0;
+    let readFlat: FlatLineReader | undefined;
     try {
       while (window.hasRecord()) {
-        const scanned = scan?.(window);
+        const scanned = readFlat === undefined || needsExactNumbers() ? scan?.(window) : readFlat(window);
         if (scanned !== undefined) {
           yield scanned;
           continue;
@@ -66,6 +70,10 @@ export const jsonReader: FormatReader<JsonSettings> = {
         if (line.trim() === "") continue;
         const value = damage ?? (needsExactNumbers() ? parseExactly(line, context) : parseLine(line, parse));
         const row = value instanceof Rejection ? value : build(value);
+        if (mayBeFlat && !(value instanceof Rejection)) {
+          readFlat = flatLineReader(line, context.usedFields);
+          mayBeFlat = false;
+        }
         const isFirst = !isMultiLineJson && start <= BOM_BYTES && window.positionOf(start).offset <= BOM_BYTES;
         if (isFirst && Array.isArray(row) && isRecord(row[0]) && context.type === undefined)
           warnOnce(`A JSON file begins with an array of objects, which is read as one row. ${MULTI_LINE_ADVICE}.`);

@@ -44,6 +44,8 @@ export class LineScanner {
   readonly values: unknown[] = [];
   /** The index in the window after the last line. */
   end = 0;
+  /** The number of members of the last line, or -1 unless they were the first fields in their order. */
+  orderedCount = 0;
   readonly #fields: ScannedField[] = [];
   readonly #textToMember = new Map<string, Member>();
   readonly #start: Pick<Member, "next"> = { next: undefined };
@@ -87,6 +89,7 @@ export class LineScanner {
   #object(): boolean {
     const { values } = this;
     for (let index = 0; index < values.length; index++) values[index] = undefined;
+    this.orderedCount = 0;
     for (let previous = this.#start; ; ) {
       let member = previous.next;
       if (member === undefined || !this.#skipMember(member)) {
@@ -101,6 +104,7 @@ export class LineScanner {
         if (value === undefined) return false;
         values[member.index] = value;
       } else if (!this.#skipValue(0)) return false;
+      this.orderedCount = member.index >= 0 && member.index === this.orderedCount ? member.index + 1 : -1;
       previous = member;
     }
   }

@@ -30,21 +30,14 @@ export class ColumnCursor {
 
   /** Returns the column's chunks in a row group that are small enough to be read at once. */
   wholeChunks({ columns }: RowGroup): ByteRange[] {
-    return columns.flatMap(({ meta_data: chunk }) => {
+    return this.#leavesIn(columns).flatMap(({ chunk }) => {
       const length = Number(chunk?.total_compressed_size);
-      const isWhole = chunk?.path_in_schema[0] === this.#column.element.name && length <= readAheadOf(columns);
-      return isWhole ? [{ start: chunkStart(chunk), length }] : [];
+      return chunk !== undefined && length <= readAheadOf(columns) ? [{ start: chunkStart(chunk), length }] : [];
     });
   }
 
   startRowGroup({ columns }: RowGroup, input: RandomAccess): void {
-    const own = columns.flatMap(({ meta_data: chunk }) =>
-      chunk?.path_in_schema[0] === this.#column.element.name ? chunk : [],
-    );
-    const pathToChunk = new Map(own.map((chunk) => [JSON.stringify(chunk.path_in_schema), chunk]));
-    const leaves = leafPathsOf(this.#column).map((nodes) => {
-      const names = nodes.map(({ element }) => element.name);
-      const chunk = pathToChunk.get(JSON.stringify(names));
+    const leaves = this.#leavesIn(columns).map(({ nodes, names, chunk }) => {
       if (chunk === undefined) throw damagedFile(input.path, `a row group lacks the column "${names.join(".")}"`);
       return new ColumnPages(input, chunk, [this.#root, ...nodes], readAheadOf(columns), this.#decodesVectors);
     });
@@ -52,6 +45,18 @@ export class ColumnCursor {
       this.#assembler?.(leaves.map((pages) => new LeafCursor(input.path, pages))) ?? (() => this.#nextOf(leaves[0]!));
     this.values = [];
     this.at = 0;
+  }
+
+  /** Returns the leaves that are read, each with its chunk in a row group. */
+  #leavesIn(columns: RowGroup["columns"]) {
+    const own = columns.flatMap(({ meta_data: chunk }) =>
+      chunk?.path_in_schema[0] === this.#column.element.name ? chunk : [],
+    );
+    const pathToChunk = new Map(own.map((chunk) => [JSON.stringify(chunk.path_in_schema), chunk]));
+    return leafPathsOf(this.#column).map((nodes) => {
+      const names = nodes.map(({ element }) => element.name);
+      return { nodes, names, chunk: pathToChunk.get(JSON.stringify(names)) };
+    });
   }
 
   next(): unknown {

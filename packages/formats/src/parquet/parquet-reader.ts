@@ -1,5 +1,5 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { converterTo, type FileRange, type ValueType } from "volley/extend";
+import { converterTo, type FileRange, partsOfField, type ValueType } from "volley/extend";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { mergeRanges } from "../read/merged-ranges.js";
@@ -11,6 +11,7 @@ import { chunkStart } from "./column-pages.js";
 import { calendarCheck } from "./legacy-calendar.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
 import { decoderOf, schemaForDecoding, valueConverter } from "./parquet-types.js";
+import { pruneSchema } from "./prune-schema.js";
 import { isAlwaysValid } from "./valid-columns.js";
 
 /** How a table format changes what a Parquet file holds. */
@@ -34,7 +35,7 @@ export const parquetReader: FormatReader<undefined> = {
   describe(file) {
     const input = openParquet(file);
     try {
-      return columnsOf(input, readFooter(input), [], false).map(({ name, type, stored }) => ({ name, type, stored }));
+      return columnsOf(input, readFooter(input), [], {}).map(({ name, type, stored }) => ({ name, type, stored }));
     } finally {
       input.close();
     }
@@ -47,9 +48,7 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
   try {
     const metadata = decoding(input.path, () => mapMetadata(readFooter(input)));
     const cursors: ColumnCursor[] = [];
-    const columns = mapColumns(
-      columnsOf(input, metadata, cursors, context.isInlined === true, view.mapColumns !== undefined),
-    );
+    const columns = mapColumns(columnsOf(input, metadata, cursors, context, view.mapColumns !== undefined));
     // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
     if (columns.length === 0) return;
     const build = rowBuilder(range.file, columns, context);
@@ -95,18 +94,20 @@ function columnsOf(
   input: RandomAccess,
   metadata: FileMetaData,
   cursors: ColumnCursor[],
-  isInlined: boolean,
+  { isInlined = false, usedParts = "all", type: rowType }: Partial<ReadContext>,
   isTable = false,
 ): Column<undefined>[] {
   const annotated = decoding(input.path, () => parquetSchema(metadata));
   const root = schemaForDecoding(annotated);
   const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata), isTable };
-  return annotated.children.map((node, index) => {
+  return annotated.children.map((node) => {
     const decoder = decoding(input.path, () => decoderOf(node, file));
     const open = (type: ValueType) => {
-      const decode = valueConverter(decoderOf(node, file, type), input.path);
+      // A schema could reject any leaf.
+      const used = rowType === undefined ? pruneSchema(node, partsOfField(usedParts, node.element.name)) : node;
+      const decode = valueConverter(decoderOf(used, file, type), input.path);
       const convert = type.kind === "unknown" ? undefined : converterTo(type, "columnar");
-      const cursor = decoding(input.path, () => new ColumnCursor(root, root.children[index]!, isInlined));
+      const cursor = decoding(input.path, () => new ColumnCursor(root, schemaForDecoding(used), isInlined));
       cursors.push(cursor);
       return { cursor, convert: convert === undefined ? decode : (value: unknown) => convert(decode(value)) };
     };

@@ -62,7 +62,7 @@ const TYPE_NAMES: Partial<Record<ValueType["kind"], string>> = {
   safeint: "number",
 };
 
-function annotationOf(element: SchemaElement): string | undefined {
+export function annotationOf(element: SchemaElement): string | undefined {
   return element.logical_type?.type ?? element.converted_type;
 }
 
@@ -85,14 +85,14 @@ function elementForDecoding(node: SchemaTree): SchemaElement {
  * Whether a list has the standard form, in which the repeated group only wraps the item. In the older forms, which
  * "Backward-compatibility rules" in LogicalTypes.md describes, the repeated field is the item.
  */
-function isThreeLevelList({ element, children }: SchemaTree): boolean {
+export function isThreeLevelList({ element, children }: SchemaTree): boolean {
   const [repeated] = children;
   if (annotationOf(element) !== "LIST" || children.length !== 1 || !isRepeated(repeated!)) return false;
   const isItem = ["array", `${element.name}_tuple`].includes(repeated!.element.name);
   return !isItem && repeated!.children.length === 1 && !isRepeated(repeated!.children[0]!);
 }
 
-function isRepeated({ element }: SchemaTree): boolean {
+export function isRepeated({ element }: SchemaTree): boolean {
   return element.repetition_type === "REPEATED";
 }
 

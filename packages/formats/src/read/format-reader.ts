@@ -1,6 +1,6 @@
 /** The contract between the readers of the formats and the code that they share. */
 
-import type { FileRange, InputFile, ValueType, ZodSchema } from "volley/extend";
+import type { FileRange, InputFile, UsedParts, ValueType, ZodSchema } from "volley/extend";
 import type { BadRecords } from "./bad-records.js";
 
 export interface ColumnInfo {
@@ -60,6 +60,8 @@ export interface ReadContext extends RowOptions {
   readonly badRecords: BadRecords;
   /** If set, the job reads no other fields of the rows. */
   readonly usedFields?: readonly string[] | undefined;
+  /** If set, the job reads no other parts of the rows. */
+  readonly usedParts?: UsedParts | undefined;
 }
 
 /** Reads one format in tasks. `O` are the format's own options. */

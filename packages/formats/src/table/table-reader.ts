@@ -1,6 +1,6 @@
 /** Reads the data files of a Delta or Iceberg table in tasks. */
 
-import type { FileRange } from "volley/extend";
+import type { FileRange, UsedParts } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { type ReadSettings, readContext } from "../read-task.js";
 import { deletedRows } from "./deleted-rows.js";
@@ -18,8 +18,9 @@ export function* readTablePartition(
   { ranges, columns }: TablePartition,
   _partition: number,
   usedFields?: readonly string[],
+  usedParts?: UsedParts,
 ): Generator<unknown> {
-  const context = { ...readContext(settings, usedFields), reference: undefined };
+  const context = { ...readContext(settings, usedFields, usedParts), reference: undefined };
   const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
   for (const range of ranges) {
     const file: DataFile = range.file;

@@ -1,5 +1,6 @@
 /** Gives advice from the totals of each completed stage: skewed keys, spills and the number of partitions. */
 
+import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { EventOf, VolleyEvent } from "../events.js";
 import { formatBytes, formatCount, formatDuration } from "../units.js";
 import type { Advise, ShuffleAdvice } from "./advice.js";
@@ -17,7 +18,8 @@ const ALLOCATING_ROWS_MIN = 100_000;
 /** Replaces the number of rows for sources that do not count them, such as `range`. */
 const ALLOCATING_MS_MIN = 1_000;
 /** Planned stages may never run, so only the latest are remembered. */
-const ALLOCATING_STAGES_MAX = 1_000;
+const REMEMBERED_MAX = 1_000;
+const SLOW_ENCODING_MS = 200;
 const ALLOCATION_ADVICE =
   "The function constructs a typed array for each row, which costs about a microsecond above 64 bytes. Use a plain array, add into the zero value of aggregate, or process blocks of vectors with packVectors and mapBatches.";
 /** These actions compute only some partitions on purpose. */
@@ -80,12 +82,19 @@ const RULES: Readonly<Record<string, (stage: StageTotals, slots: number) => stri
   },
 };
 
+interface SlowSource {
+  readonly site: string;
+  readonly encodingMs: number;
+}
+
 export class StageAdvisor {
   readonly #advise: Advise;
   readonly #running = new Map<number, StageTotals>();
   readonly #slotsByExecutor = new Map<string, number>();
   readonly #adviceByShuffle = new Map<number, ShuffleAdvice>();
   readonly #stageIdToAllocatingSite = new Map<number, string>();
+  readonly #rddIdToSlowSource = new Map<number, SlowSource>();
+  readonly #stageIdToSlowSource = new Map<number, SlowSource>();
 
   constructor(advise: Advise) {
     this.#advise = advise;
@@ -96,10 +105,19 @@ export class StageAdvisor {
     this.#adviceByShuffle.set(advice.shuffleId, advice);
   }
 
-  /** Reports the call if the stage turns out to have many rows. An empty site stands for the stage's action. */
-  allocatesArrays(stageId: number, site: string): void {
-    if (this.#stageIdToAllocatingSite.size >= ALLOCATING_STAGES_MAX) this.#stageIdToAllocatingSite.clear();
-    this.#stageIdToAllocatingSite.set(stageId, site);
+  /** Notes an array that took long to encode, to compare that with the first stage that reads it. */
+  encodedSource(rddId: number, site: object, encodingMs: number): void {
+    if (encodingMs > SLOW_ENCODING_MS) remember(this.#rddIdToSlowSource, rddId, { site: String(site), encodingMs });
+  }
+
+  /** Notes what the plan tells about a stage. That is reported only if the stage's totals show that it matters. */
+  planned({ stageId, allocatingSite, rddIds }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds">): void {
+    if (allocatingSite !== undefined) remember(this.#stageIdToAllocatingSite, stageId, allocatingSite);
+    for (const rddId of rddIds) {
+      const source = this.#rddIdToSlowSource.get(rddId);
+      this.#rddIdToSlowSource.delete(rddId);
+      if (source !== undefined) remember(this.#stageIdToSlowSource, stageId, source);
+    }
   }
 
   add(event: VolleyEvent): void {
@@ -138,6 +156,12 @@ export class StageAdvisor {
     const isLarge = stage.rowsRead > 0 ? stage.rowsRead >= ALLOCATING_ROWS_MIN : stage.runMs >= ALLOCATING_MS_MIN;
     if (site !== undefined && isLarge)
       this.#advise({ rule: "typed-array-per-row", message: ALLOCATION_ADVICE, site: site || stage.site, stageId });
+    const source = this.#stageIdToSlowSource.get(stageId);
+    this.#stageIdToSlowSource.delete(stageId);
+    if (source !== undefined && source.encodingMs > stage.runMs && !PARTIAL_ACTION.test(stage.site)) {
+      const message = `Copying the array took ${formatDuration(source.encodingMs)} on the driver, but the tasks that read it ran for only ${formatDuration(stage.runMs)}. If the rows come from a file, let Volley read the file. If the work per row is this small, a plain loop is faster.`;
+      this.#advise({ rule: "cheap-rows", message, site: source.site, stageId });
+    }
     let slots = 0;
     for (const count of this.#slotsByExecutor.values()) slots += count;
     for (const [rule, check] of Object.entries(RULES)) {
@@ -145,4 +169,9 @@ export class StageAdvisor {
       if (message !== undefined) this.#advise({ rule, message, site: stage.site, stageId });
     }
   }
+}
+
+function remember<T>(map: Map<number, T>, id: number, value: T): void {
+  if (map.size >= REMEMBERED_MAX) map.clear();
+  map.set(id, value);
 }

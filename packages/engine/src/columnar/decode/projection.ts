@@ -1,16 +1,19 @@
 /** Describes a row that is built from only some of a batch's columns, and checks whether a batch has those columns. */
 
+import { builtinsAreUnmodified } from "../../lib/builtins.js";
 import { ColumnBatch, childOf, isFieldOf } from "../column-batch.js";
 import type { ColumnType } from "../column-type.js";
-import { isImmutable } from "../take/picked-columns.js";
 import type { BatchView } from "../types.js";
 import type { ColumnLocation } from "./column-location.js";
+import { exposesOnlyPrimitives, partsOfChildren, type UsedParts } from "../used-parts.js";
 
 export type Projection =
   /** The value is not decoded; `undefined` takes its place. */
   | { readonly kind: "skip" }
-  /** The complete value. A `primitive` must be immutable, and a `vector` may be copied into a reused array. */
-  | { readonly kind: "value" | "primitive" | "vector" }
+  /** A value with the given parts. With `primitive`, the parts must be immutable. */
+  | { readonly kind: "value" | "primitive"; readonly parts: UsedParts }
+  /** The complete value, which may be copied into a reused array. */
+  | { readonly kind: "vector" }
   | { readonly kind: "object"; readonly fields: Readonly<Record<string, Projection>> }
   | { readonly kind: "array"; readonly elements: readonly Projection[]; readonly isPair: boolean };
 
@@ -25,7 +28,12 @@ function matches(
   location: ColumnLocation | undefined,
   wanted: Projection,
 ): boolean {
-  if (wanted.kind === "primitive") return location === undefined || isImmutable(location.type);
+  if ("parts" in wanted) {
+    if (location === undefined) return true;
+    // A replaced array method could read any part of the elements.
+    if (partsOfChildren(location.type, wanted.parts) !== undefined && !builtinsAreUnmodified()) return false;
+    return wanted.kind === "value" || exposesOnlyPrimitives(location.type, wanted.parts);
+  }
   if (wanted.kind !== "object" && wanted.kind !== "array") return true;
   if (location === undefined) return false;
   const shape = batch.shapeOf(path);

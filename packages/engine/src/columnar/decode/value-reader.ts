@@ -1,6 +1,6 @@
 /**
- * Reads individual values of a column, so that after a filter the objects, Dates and strings of the other rows are
- * never materialized. Rows are assembled by functions generated once per shape, as in row-builder.ts.
+ * Reads individual values of a column, with one generated function for each layout. After a filter, the objects, Dates
+ * and strings of the other rows are then never materialized, and a job that reads parts of nested values gets only those.
  */
 
 import type { StructType } from "../column-type.js";
@@ -8,135 +8,166 @@ import { stringReader } from "../strings/utf8-decode.js";
 import { isSet, timeAt } from "./column-buffers.js";
 import type { ColumnLocation } from "./column-location.js";
 import { type ColumnDecoder, nullValue } from "./decode-column.js";
+import { partsOfChildren, type UsedParts } from "../used-parts.js";
 
 type ReadValue = (index: number) => unknown;
-/** Numbers are read directly from their column. */
-type Part = ArrayLike<unknown> | ReadValue;
-type IsPresent = (index: number) => boolean;
-type ReaderFactory = (parts: readonly Part[], present: readonly (IsPresent | undefined)[]) => ReadValue;
+type ReaderFactory = (inputs: readonly unknown[], ...helpers: unknown[]) => ReadValue;
 
 /** Size of the cache of generated functions. See GATHERS_MAX. */
 const FACTORIES_MAX = 500;
 const factories = new Map<string, ReaderFactory>();
 
+/** Returns a reader of complete values, for a caller that needs only some of them. */
 export function valueReader(decoder: ColumnDecoder, location: ColumnLocation, count: number): ReadValue {
-  return readerOf(partOf(decoder, location, count));
+  const writer = new ReaderWriter(decoder);
+  return writer.compile(writer.whole(location, count));
 }
 
-function partOf(decoder: ColumnDecoder, location: ColumnLocation, count: number): Part {
-  const cached = decoder.decoded.get(location);
-  if (cached !== undefined) return cached;
-  decoder.parts.checkLength(location, count);
-  const part = valuesOf(decoder, location, count);
-  if (part === undefined) {
+/** Returns a reader of values that have only the used parts, for a caller that reads every value. */
+export function partsReader(
+  decoder: ColumnDecoder,
+  location: ColumnLocation,
+  count: number,
+  parts: UsedParts,
+): ReadValue {
+  const writer = new ReaderWriter(decoder);
+  return writer.compile(writer.pruned(location, count, parts));
+}
+
+/** Its methods return the code of an expression for the value at the index `i`. */
+class ReaderWriter {
+  readonly #decoder: ColumnDecoder;
+  readonly #inputs: unknown[] = [];
+  readonly #names: string[] = [];
+  readonly #functions: string[] = [];
+
+  constructor(decoder: ColumnDecoder) {
+    this.#decoder = decoder;
+  }
+
+  compile(value: string): ReadValue {
+    const source = `const [${this.#names}] = inputs; ${this.#functions.join(" ")} return (i) => (${value});`;
+    let factory = factories.get(source);
+    if (factory === undefined) {
+      factory = new Function("inputs", "isSet", "timeAt", source) as ReaderFactory;
+      if (factories.size >= FACTORIES_MAX) factories.clear();
+      factories.set(source, factory);
+    }
+    return factory(this.#inputs, isSet, timeAt);
+  }
+
+  pruned(location: ColumnLocation, count: number, parts: UsedParts): string {
+    if (parts === "unused") return "undefined";
+    const { decoded } = this.#decoder;
+    const { type, children } = location;
+    const used = decoded.has(location) ? undefined : partsOfChildren(type, parts);
+    if (used === undefined) {
+      // Decoding in bulk is faster, and complete rows that are built later must have the same objects.
+      const column = this.#decoder.decode(location, count);
+      decoded.set(location, column);
+      return `${this.#input(column)}[i]`;
+    }
+    this.#decoder.parts.checkLength(location, count);
+    const partsAt = (at: number) => used[at] ?? "all";
+    if (type.kind !== "struct") {
+      const list = this.#list(location, count, (child, total) => this.pruned(child, total, partsAt(0)));
+      return this.#orNull(location, count, list);
+    }
+    const values = children.map((child, at) => this.pruned(child, count, partsAt(at)));
+    const properties = type.fields.flatMap(({ name }, at) =>
+      partsAt(at) === "unused" ? [] : `${keyCode(name)}: ${values[at]}`,
+    );
+    return this.#orNull(location, count, type.form === "tuple" ? `[${values}]` : `{ ${properties} }`);
+  }
+
+  whole(location: ColumnLocation, count: number): string {
+    const decoder = this.#decoder;
+    const cached = decoder.decoded.get(location);
+    if (cached !== undefined) return `${this.#input(cached)}[i]`;
+    decoder.parts.checkLength(location, count);
+    const value = this.#nonNull(location, count);
+    if (value !== undefined) return this.#orNull(location, count, value);
     let column: ArrayLike<unknown> | undefined;
-    return (index) => {
+    const read: ReadValue = (index) => {
       column ??= decoder.decode(location, count);
       return column[index];
     };
+    return `${this.#input(read)}(i)`;
   }
-  const bits = decoder.parts.validity(location, count);
-  if (bits === undefined) return part;
-  const [read, none] = [readerOf(part), nullValue(location.type.nulls)];
-  return (index) => (isSet(bits, index) ? read(index) : none);
-}
 
-/** Returns a reader that ignores nulls, or undefined for kinds that are decoded in full on first access. */
-function valuesOf(decoder: ColumnDecoder, location: ColumnLocation, count: number): Part | undefined {
-  const { type, children } = location;
-  const { parts } = decoder;
-  switch (type.kind) {
-    case "int32":
-      return parts.array(Int32Array, location.buffer + 1, count);
-    case "float64":
-      return parts.array(Float64Array, location.buffer + 1, count);
-    case "utf8": {
-      const coded = parts.dictionaryColumnOf(location, count);
-      if (coded !== undefined) return (index) => coded.strings.at(coded.codes, index);
-      const { bytes, offsets } = parts.bytesOf(location, count);
-      return stringReader(bytes, offsets, count);
-    }
-    case "date": {
-      const words = parts.array(Int32Array, location.buffer + 1, count * 2);
-      return (index) => new Date(timeAt(words, index));
-    }
-    case "list": {
-      const [child] = children as [ColumnLocation];
-      // Slicing numeric lists in bulk is just as fast, and holes are rare.
-      if (child.type.kind === "int32" || child.type.kind === "float64" || child.type.nulls === "missing")
+  /** Returns undefined for kinds that are decoded in full on first access. */
+  #nonNull(location: ColumnLocation, count: number): string | undefined {
+    const { type } = location;
+    const { parts } = this.#decoder;
+    switch (type.kind) {
+      case "int32":
+        return `${this.#input(parts.array(Int32Array, location.buffer + 1, count))}[i]`;
+      case "float64":
+        return `${this.#input(parts.array(Float64Array, location.buffer + 1, count))}[i]`;
+      case "utf8": {
+        const coded = parts.dictionaryColumnOf(location, count);
+        if (coded !== undefined) return `${this.#input(coded.strings)}.at(${this.#input(coded.codes)}, i)`;
+        const { bytes, offsets } = parts.bytesOf(location, count);
+        return `${this.#input(stringReader(bytes, offsets, count))}(i)`;
+      }
+      case "date":
+        return `new Date(timeAt(${this.#input(parts.array(Int32Array, location.buffer + 1, count * 2))}, i))`;
+      case "list":
+        // Slicing numeric lists in bulk is just as fast, and holes are rare.
+        if (type.item.kind === "int32" || type.item.kind === "float64" || type.item.nulls === "missing")
+          return undefined;
+        return this.#list(location, count, (child, total) => this.whole(child, total));
+      case "struct":
+        return this.#struct(location, type, count);
+      default:
         return undefined;
-      const { offsets, total } = parts.listOf(location, count);
-      const read = readerOf(partOf(decoder, child, total));
-      return (index) => {
-        const list: unknown[] = [];
-        for (let at = offsets[index]!; at < offsets[index + 1]!; at++) list.push(read(at));
-        return list;
-      };
     }
-    case "struct": {
-      const lacks = type.fields.some(({ type: { nulls } }) => nulls === "missing");
-      const isPlain = type.form === "object" && !type.fields.some(({ name }) => name in Object.prototype);
-      if (type.form === "instance" || (lacks && !isPlain)) return undefined;
-      const present = children.map((child) => presenceOf(decoder, child, count));
-      return structReader(
-        type,
-        children.map((child) => partOf(decoder, child, count)),
-        present,
-      );
-    }
-    default:
-      return undefined;
+  }
+
+  #list(location: ColumnLocation, count: number, itemOf: (child: ColumnLocation, total: number) => string): string {
+    const { offsets, total } = this.#decoder.parts.listOf(location, count);
+    const item = itemOf(location.children[0]!, total);
+    const starts = this.#input(offsets);
+    return this.#call(`const start = ${starts}[i], end = ${starts}[i + 1], list = new Array(end - start);
+      for (i = start; i < end; i++) list[i - start] = ${item};
+      return list;`);
+  }
+
+  #struct({ children }: ColumnLocation, { form, fields }: StructType, count: number): string | undefined {
+    const lacks = fields.some(({ type }) => type.nulls === "missing");
+    const isPlain = form === "object" && !fields.some(({ name }) => name in Object.prototype);
+    if (form === "instance" || (lacks && !isPlain)) return undefined;
+    const values = children.map((child) => this.whole(child, count));
+    if (form === "tuple") return `[${values}]`;
+    if (!lacks) return `{ ${fields.map(({ name }, at) => `${keyCode(name)}: ${values[at]}`)} }`;
+    const assignments = children.map((child, at) => {
+      const bits = child.type.nulls === "missing" ? this.#decoder.parts.validity(child, count) : undefined;
+      const assignment = `row[${JSON.stringify(fields[at]?.name)}] = ${values[at]};`;
+      return bits === undefined ? assignment : `if (isSet(${this.#input(bits)}, i)) ${assignment}`;
+    });
+    return this.#call(`const row = {}; ${assignments.join(" ")} return row;`);
+  }
+
+  #orNull(location: ColumnLocation, count: number, value: string): string {
+    const bits = this.#decoder.parts.validity(location, count);
+    if (bits === undefined) return value;
+    return `(isSet(${this.#input(bits)}, i) ? ${value} : ${nullValue(location.type.nulls)})`;
+  }
+
+  /** The name tells the class of the input, so that each generated access sees only one. */
+  #input(value: object): string {
+    const name = `$${value.constructor.name.replace(/\W/g, "")}${this.#inputs.push(value)}`;
+    this.#names.push(name);
+    return name;
+  }
+
+  #call(body: string): string {
+    const name = `read${this.#functions.length}`;
+    this.#functions.push(`function ${name}(i) { ${body} }`);
+    return `${name}(i)`;
   }
 }
 
-/** For an optional field, returns a function that tests whether a row has it. */
-function presenceOf({ parts }: ColumnDecoder, location: ColumnLocation, count: number): IsPresent | undefined {
-  const bits = location.type.nulls === "missing" ? parts.validity(location, count) : undefined;
-  return bits === undefined ? undefined : (index) => isSet(bits, index);
-}
-
-function readerOf(part: Part): ReadValue {
-  return typeof part === "function" ? part : (index) => part[index];
-}
-
-function structReader(
-  { form, fields }: StructType,
-  parts: readonly Part[],
-  present: readonly (IsPresent | undefined)[],
-): ReadValue {
-  const kinds = parts.map((part) =>
-    typeof part === "function" ? "f" : part instanceof Int32Array ? "i" : part instanceof Float64Array ? "d" : "a",
-  );
-  const names = form === "tuple" ? [] : fields.map(({ name }) => name);
-  const mayLack = present.map((isPresent) => (isPresent === undefined ? "-" : "?")).join("");
-  const key = `${form}${kinds.join("")}${mayLack}${JSON.stringify(names)}`;
-  let factory = factories.get(key);
-  if (factory === undefined) {
-    const values = kinds.map((kind, at) => (kind === "f" ? `p${at}(i)` : `p${at}[i]`));
-    const body =
-      form === "tuple"
-        ? `return [${values.join(", ")}];`
-        : mayLack.includes("?")
-          ? assignments(names, values, mayLack)
-          : literal(names, values);
-    const listOf = (prefix: string) => `[${values.map((_, at) => prefix + at).join(", ")}]`;
-    const source = `return (parts, present) => { const ${listOf("p")} = parts, ${listOf("q")} = present; return (i) => { ${body} }; };`;
-    factory = new Function(source)() as ReaderFactory;
-    if (factories.size >= FACTORIES_MAX) factories.clear();
-    factories.set(key, factory);
-  }
-  return factory(parts, present);
-}
-
-function literal(names: readonly string[], values: readonly string[]): string {
-  const keys = names.map((name) => (name === "__proto__" ? '["__proto__"]' : JSON.stringify(name)));
-  return `return { ${keys.map((key, at) => `${key}: ${values[at]}`).join(", ")} };`;
-}
-
-/** `mayLack` has a question mark for each field that some rows lack. */
-function assignments(names: readonly string[], values: readonly string[], mayLack: string): string {
-  const steps = names.map(
-    (name, at) => `${mayLack[at] === "?" ? `if (q${at}(i)) ` : ""}row[${JSON.stringify(name)}] = ${values[at]};`,
-  );
-  return `const row = {}; ${steps.join(" ")} return row;`;
+function keyCode(name: string): string {
+  return name === "__proto__" ? '["__proto__"]' : JSON.stringify(name);
 }

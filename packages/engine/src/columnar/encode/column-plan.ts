@@ -51,10 +51,24 @@ export function plan(
   return { type, values, count, nullCount, children, offsets, data, coder, dictionary, hasObjects, isNew };
 }
 
+/** V8 would keep an accessor of the plan itself alive until a full collection, and the whole batch with it. */
+class LazyValues {
+  readonly #make: () => readonly unknown[];
+  #values: readonly unknown[] | undefined;
+
+  constructor(make: () => readonly unknown[]) {
+    this.#make = make;
+  }
+
+  get values(): readonly unknown[] {
+    this.#values ??= this.#make();
+    return this.#values;
+  }
+}
+
 /** Makes the plan's `values` lazy. They are only needed if the column must be written as another type. */
-export function withLazyValues(column: ColumnPlan, make: () => readonly unknown[]): ColumnPlan {
-  let values: readonly unknown[] | undefined;
-  return Object.defineProperty(column, "values", { get: () => (values ??= make()) });
+export function withLazyValues({ values: _, ...column }: ColumnPlan, make: () => readonly unknown[]): ColumnPlan {
+  return Object.assign(new LazyValues(make), column);
 }
 
 /** Plans unmaterialized rows from their child columns: objects with the given field names, or tuples. */

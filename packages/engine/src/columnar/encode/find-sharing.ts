@@ -4,24 +4,31 @@
  * numbers, strings and one object costs nothing to check.
  */
 import { keysBesideElements } from "../../lib/own-properties.js";
+import type { ColumnType, StructType } from "../column-type.js";
 import type { ColumnPlan } from "./column-plan.js";
 
 /** A column whose values are objects. */
 interface ObjectColumn {
   readonly plan: ColumnPlan;
-  readonly inList: boolean;
+  /** The lists that contain the column, from the outermost one. */
+  readonly lists: readonly ColumnPlan[];
 }
+
+/** The objects of a row are compared in pairs up to this number, and beyond it put into a Set. */
+const COMPARED_MAX = 24;
 
 /** With `elementsApart`, sharing between a row's elements is ignored and only sharing within an element counts. */
 export function hasSharing(root: ColumnPlan, elementsApart = false): boolean {
   if (root.children.length === 0) return false;
   if (elementsApart) return root.children.some((child) => hasSharing(child));
   const columns: ObjectColumn[] = [];
-  for (const child of root.children) collectObjectColumns(child, root.type.kind === "list", columns);
-  if (columns.length === 0) return false;
-  if (columns.some(({ plan, inList }) => inList || (plan.type.kind === "any" && !areFlat(plan))))
-    return anyRowShares(root);
-  return pairsShare(columns.map(({ plan }) => plan));
+  for (const child of root.children) collectObjectColumns(child, root.type.kind === "list" ? [root] : [], columns);
+  if (columns.some(({ plan }) => plan.type.kind === "any" && !areFlat(plan))) return anyRowShares(root, () => true);
+  const suspects = columns.filter(
+    (one) => one.lists.length > 0 || columns.some((other) => other !== one && mayShare(one.plan, other.plan)),
+  );
+  if (suspects.some(({ lists }) => lists.length > 0)) return anyRowShares(root, duplicateTest(suspects));
+  return pairsShare(suspects.map(({ plan }) => plan));
 }
 
 function holdsObjects(plan: ColumnPlan): boolean {
@@ -39,10 +46,11 @@ function holdsObjects(plan: ColumnPlan): boolean {
   }
 }
 
-function collectObjectColumns(plan: ColumnPlan, inList: boolean, into: ObjectColumn[]): void {
+function collectObjectColumns(plan: ColumnPlan, lists: readonly ColumnPlan[], into: ObjectColumn[]): void {
   if (!holdsObjects(plan)) return;
-  if (!plan.isNew) into.push({ plan, inList });
-  for (const child of plan.children) collectObjectColumns(child, inList || plan.type.kind === "list", into);
+  if (!plan.isNew) into.push({ plan, lists });
+  const inner = plan.type.kind === "list" ? [...lists, plan] : lists;
+  for (const child of plan.children) collectObjectColumns(child, inner, into);
 }
 
 /**
@@ -64,16 +72,54 @@ function isObject(value: unknown): value is object {
 function pairsShare(plans: readonly ColumnPlan[]): boolean {
   for (const [index, a] of plans.entries()) {
     for (const b of plans.slice(index + 1)) {
-      const mayShare = familyOf(a) === familyOf(b) || a.type.kind === "any" || b.type.kind === "any";
-      if (mayShare && columnsShare(a.values, b.values, a.count)) return true;
+      if (mayShare(a, b) && columnsShare(a.values, b.values, a.count)) return true;
     }
   }
   return false;
 }
 
+/** Whether one object could have the types of both columns. */
+function mayShare({ type: a }: ColumnPlan, { type: b }: ColumnPlan): boolean {
+  if (a.kind === "any" || b.kind === "any") return true;
+  if (familyOf(a) !== familyOf(b)) return false;
+  return a.kind !== "struct" || b.kind !== "struct" || (hasRequiredFields(a, b) && hasRequiredFields(b, a));
+}
+
 /** The same array can be a tuple in one column and a list in another. */
-function familyOf({ type }: ColumnPlan): string {
-  return type.kind === "list" ? "struct" : type.kind;
+function familyOf(type: ColumnType): string {
+  return type.kind === "struct" && type.form === "tuple" ? "list" : type.kind;
+}
+
+function hasRequiredFields({ fields }: StructType, of: StructType): boolean {
+  return of.fields.every(({ name, type }) => type.nulls === "missing" || fields.some((field) => field.name === name));
+}
+
+/**
+ * Returns a quick test that passes every row with the same object twice in these columns. It also passes rows with many
+ * objects, and rows whose null structs repeat a placeholder.
+ */
+function duplicateTest(columns: readonly ObjectColumn[]): (row: number) => boolean {
+  const found: unknown[] = [];
+  return (row) => {
+    let count = 0;
+    for (const { plan, lists } of columns) {
+      let start = row;
+      let end = row + 1;
+      for (const list of lists) {
+        const offsets = list.offsets as Int32Array;
+        start = offsets[start]!;
+        end = offsets[end]!;
+      }
+      if (count + end - start > COMPARED_MAX) return true;
+      for (let at = start; at < end; at++) {
+        const value = plan.values[at];
+        if (!isObject(value)) continue;
+        for (let earlier = 0; earlier < count; earlier++) if (found[earlier] === value) return true;
+        found[count++] = value;
+      }
+    }
+    return false;
+  };
 }
 
 function columnsShare(a: readonly unknown[], b: readonly unknown[], count: number): boolean {
@@ -83,9 +129,10 @@ function columnsShare(a: readonly unknown[], b: readonly unknown[], count: numbe
   return false;
 }
 
-function anyRowShares(root: ColumnPlan): boolean {
+function anyRowShares(root: ColumnPlan, isSuspect: (row: number) => boolean): boolean {
   const seen = new Set<object>();
   for (let i = 0; i < root.count; i++) {
+    if (!isSuspect(i)) continue;
     seen.clear();
     if (visit(root, i, seen)) return true;
   }

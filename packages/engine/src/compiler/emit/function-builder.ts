@@ -6,6 +6,7 @@
  * `$s` holds the number of the current error site: the operator to blame if something throws.
  */
 
+import type { RewrittenSources } from "../../lib/pooled-arrays.js";
 import type { RddNode } from "../../lineage/node.js";
 import { type Expression, substitute } from "../ir/expression.js";
 import type { Owner } from "../ir/pipeline.js";
@@ -14,7 +15,7 @@ import { codeOf } from "./expressions.js";
 
 export const POOL = "$pool";
 /** The wrapper for `ArrayPool.bind`. Each binding gets its own copy of this code, so that V8 can inline it. */
-const POOL_WRAPPER = `(f, original) => (...a) => { if (!${POOL}.wantsCall()) return original(...a); try { return f(...a); } catch (e) { original(...a); throw e; } }`;
+const POOL_WRAPPER = `(typed, plain, original) => (...a) => { const isTyped = ${POOL}.wantsCall(); if (!isTyped && plain === original) return original(...a); try { return isTyped ? typed(...a) : plain(...a); } catch (e) { original(...a); throw e; } }`;
 
 /** Says what `b[i]` is: an element of an operator's `bindings`, or of its `lateBindings`. */
 export interface BindingRef {
@@ -67,7 +68,7 @@ export class FunctionBuilder {
   readonly beforeRows = new Set<string>();
   readonly afterRows = new Set<string>();
   /** Set if the bindings take their typed arrays from `$pool`. See `Pipeline`. */
-  pooledSources: readonly (readonly [string, string])[] | undefined;
+  pooledSources: readonly RewrittenSources[] | undefined;
   readonly #function = new Scope();
   #scope = this.#function;
   readonly #totals: string[] = [];

@@ -1,3 +1,4 @@
+import type { UsedParts } from "../../columnar/used-parts.js";
 import { assert } from "../../lib/assert.js";
 import type { RddNode } from "../../lineage/node.js";
 import { type Expression, type Variable, variable } from "../ir/expression.js";
@@ -16,7 +17,11 @@ export interface Scanner {
   batches(batches: string, arePairs: boolean): void;
   lines(input: string): void;
   /** Optimizes the steps for the rows in `row`. Returns the fields that they read, and a function that writes them. */
-  records(row: Variable): { readonly fields: readonly string[] | undefined; emitRow(): void };
+  records(row: Variable): {
+    readonly fields: readonly string[] | undefined;
+    readonly parts: UsedParts | undefined;
+    emitRow(): void;
+  };
 }
 
 /**
@@ -249,13 +254,14 @@ export class OperatorEmitter<P> {
   }
 
   /**
-   * Scans the rows of a reader that can leave out fields. `iterable` receives code for the names of the fields that are
-   * read, or for undefined if any may be.
+   * Scans the rows of a reader that can leave out fields. `iterable` receives code for two arguments: the names of the
+   * fields that are read, or undefined if any may be, and the `UsedParts` of the rows.
    */
   iterateRecords(iterable: (fields: string) => string): void {
     const row = this.fresh("row");
-    const { fields, emitRow } = this.#scan().records(variable(row));
-    this.#iterateAs(row, iterable(String(JSON.stringify(fields))), emitRow);
+    const { fields, parts = "all", emitRow } = this.#scan().records(variable(row));
+    const used = `${JSON.stringify(fields)}, t.builtinsAreUnmodified() ? ${JSON.stringify(parts)} : "all"`;
+    this.#iterateAs(row, iterable(used), emitRow);
   }
 
   #iterateAs(row: string, iterable: string, next: EmitNext): void {

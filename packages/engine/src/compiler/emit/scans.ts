@@ -67,6 +67,11 @@ function projectedValue(fn: FunctionBuilder, projection: Projection, path: reado
     }
     default: {
       const column = fn.fresh("column");
+      if (projection.parts !== "all") {
+        const args = [path, projection.parts].map((value) => JSON.stringify(value));
+        fn.beforeRows.add(`const ${column} = ${SCAN.batch}.partsReader(${args.join(", ")});`);
+        return `${column}(${SCAN.index})`;
+      }
       fn.beforeRows.add(`const ${column} = ${SCAN.batch}.column(${JSON.stringify(path)});`);
       return `${column}[${SCAN.index}]`;
     }

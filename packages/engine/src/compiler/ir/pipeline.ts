@@ -6,6 +6,8 @@
 
 import type { ValueInfo } from "../../analysis/function-info.js";
 import type { Projection } from "../../columnar/decode/projection.js";
+import type { UsedParts } from "../../columnar/used-parts.js";
+import type { RewrittenSources } from "../../lib/pooled-arrays.js";
 import type { RddNode } from "../../lineage/node.js";
 import type { WordSplit } from "../../runtime/text/word-split.js";
 import type { RowFragments, Sink, SinkCapability } from "../operator.js";
@@ -28,8 +30,13 @@ export type Scan =
       /** A `decode` step or a `stored` expression reads the complete row later. */
       readonly decodesLate?: boolean;
     }
-  /** Rows from a reader that can leave out fields. If `fields` is set, no others are read. */
-  | { readonly kind: "records"; readonly row: Variable; readonly fields?: readonly string[] }
+  /** Rows from a reader that can leave out fields. If `fields` is set, no others are read, and only their `parts`. */
+  | {
+      readonly kind: "records";
+      readonly row: Variable;
+      readonly fields?: readonly string[];
+      readonly parts?: UsedParts;
+    }
   /** The lines of a text file, decoded to strings. */
   | { readonly kind: "lines"; readonly row: Variable }
   /** The words or the fields of a text file's lines, located in its bytes. */
@@ -85,8 +92,8 @@ export interface Pipeline {
   readonly isPure: () => boolean;
   /** Describes all functions and constants of the steps and the sink. Returns undefined if other code runs as well. */
   readonly bindings: () => readonly ValueInfo[] | undefined;
-  /** The functions that take their typed arrays from a pool: the source of each, and its rewritten source. */
-  readonly pooledSources?: readonly (readonly [string, string])[];
+  /** The functions that take their typed arrays from a pool: the source of each, and its rewritten sources. */
+  readonly pooledSources?: readonly RewrittenSources[];
 }
 
 /** Returns the expressions that a step reads. */

@@ -4,7 +4,8 @@ import type { Pass } from "./pass.js";
 
 /**
  * Reuses the typed arrays that user functions allocate for each row, with `new`, `from`, `map` or `slice`. The task runs
- * rewritten copies of the functions, which take their arrays from a pool (array-pool.ts).
+ * rewritten copies of the functions, which take their arrays from a pool (array-pool.ts). If the arrays turn out to
+ * be plain ones, it runs other copies, in which `map` is a loop.
  *
  * Precondition: the sink is a fold or a block, the rows are plain data, and no function can hold on to an object except
  * through its result. Between two rows, an array is then in use only if the sink can reach it.
@@ -20,8 +21,8 @@ export const arrayPooling: Pass = {
     const bindings = pipeline.bindings();
     if (bindings === undefined || !bindings.every(keepsNoReferences)) return pipeline;
     const pooledSources = functionsIn(bindings).flatMap((info) => {
-      const pooled = pooledSource(info);
-      return pooled === undefined ? [] : [[info.source, pooled] as const];
+      const typed = pooledSource(info, "typed");
+      return typed === undefined ? [] : [[info.source, typed, pooledSource(info, "plain") ?? info.source] as const];
     });
     return pooledSources.length === 0 ? pipeline : { ...pipeline, pooledSources };
   },

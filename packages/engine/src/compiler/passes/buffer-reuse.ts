@@ -1,5 +1,5 @@
 import type { Pass } from "./pass.js";
-import { projectionOf, useOfRow } from "./row-use.js";
+import { projectionOf, usedPartsOf, useOfRow } from "./row-use.js";
 
 /**
  * Copies each row's numeric vector into one reused array instead of allocating an array per row.
@@ -20,7 +20,9 @@ export const bufferReuse: Pass = {
     let reusesBuffers = false;
     let assumesPurity = false;
     const projection = projectionOf(use, (leaf) => {
-      if (leaf.kind !== "vector" || (leaf.assumesPurity && !pipeline.isPure())) return { kind: "value" };
+      // Numbers have no parts, so a list whose elements are pruned is not a numeric vector.
+      const isNumeric = leaf.kind === "vector" && (leaf.item.kind === "escapes" || leaf === use);
+      if (!isNumeric || (leaf.assumesPurity && !pipeline.isPure())) return { kind: "value", parts: usedPartsOf(leaf) };
       reusesBuffers = true;
       assumesPurity ||= leaf.assumesPurity;
       return { kind: "vector" };

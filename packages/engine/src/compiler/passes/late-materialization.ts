@@ -2,7 +2,7 @@ import { isReadLater, type Use } from "../../analysis/uses.js";
 import { constant, type Expression, tuple } from "../ir/expression.js";
 import type { Pipeline, Scan, Step } from "../ir/pipeline.js";
 import type { Pass } from "./pass.js";
-import { needsWholeValue, projectionOf, useOfRow } from "./row-use.js";
+import { needsWholeValue, projectionOf, usedPartsOf, useOfRow } from "./row-use.js";
 
 type BatchScan = Scan & { readonly kind: "batches" };
 
@@ -10,7 +10,7 @@ type BatchScan = Scan & { readonly kind: "batches" };
  * Runs filters and key functions on the columns that they read. The complete row is decoded only after it has passed
  * the filters, or not at all if the sink can copy its columns.
  *
- * Precondition: until the row is decoded, functions only read fixed properties of it, and those hold primitives. The
+ * Precondition: until the row is decoded, functions only read fixed paths of it, which lead to primitives. The
  * functions therefore cannot modify the row. If a closure reads it, the pipeline must also be pure, because the closure
  * could otherwise outlive the call and miss a later change to the decoded row.
  *
@@ -61,5 +61,9 @@ function decodeAfterFilters(pipeline: Pipeline, scan: BatchScan): Pipeline | und
 }
 
 function projected(scan: BatchScan, use: Use): BatchScan {
-  return { ...scan, projection: projectionOf(use, () => ({ kind: "primitive" })), decodesLate: true };
+  return {
+    ...scan,
+    projection: projectionOf(use, (leaf) => ({ kind: "primitive", parts: usedPartsOf(leaf) })),
+    decodesLate: true,
+  };
 }

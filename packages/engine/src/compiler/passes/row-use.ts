@@ -1,7 +1,8 @@
 /** Combines the uses of all steps into the use of the scanned row, for the passes that project columns. */
 
-import { ESCAPES, mergeUses, UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
+import { ESCAPES, mergeUses, UNUSED, type Use, useOfArgument, useOfItems } from "../../analysis/uses.js";
 import type { Projection } from "../../columnar/decode/projection.js";
+import type { UsedParts } from "../../columnar/used-parts.js";
 import { type Expression, type Variable, variablesIn } from "../ir/expression.js";
 import { inputsOf, type Step } from "../ir/pipeline.js";
 
@@ -23,14 +24,28 @@ export function useOfRow(row: Variable, steps: readonly Step[], output: Expressi
 
 /** Whether a use needs the complete value. */
 export function needsWholeValue({ kind }: Use): boolean {
-  return kind === "escapes" || kind === "vector";
+  return kind === "escapes" || kind === "vector" || kind === "tested";
+}
+
+export function usedPartsOf(use: Use): UsedParts {
+  switch (use.kind) {
+    case "escapes":
+      return "all";
+    case "unused":
+    case "tested":
+      return use.kind;
+    case "object":
+      return { fields: Object.fromEntries(Object.entries(use.fields).map(([name, it]) => [name, usedPartsOf(it)])) };
+    default:
+      return { item: usedPartsOf(useOfItems(use)) };
+  }
 }
 
 /**
- * Returns the projection that satisfies a use. `leaf` chooses how each complete value is read.
+ * Returns the projection that satisfies a use. `leaf` chooses how each value below the row's own structure is read.
  *
- * The fields of an object are always read whole. They are often null, strings or dates, and a projection that expects
- * an object there would never match a batch.
+ * The fields of an object are always leaves. They are often null, strings or dates, and a projection that expects an
+ * object there would never match a batch. A leaf is pruned when the type of its column is known.
  */
 export function projectionOf(use: Use, leaf: (use: Use) => Projection): Projection {
   switch (use.kind) {
