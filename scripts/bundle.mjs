@@ -6,6 +6,7 @@
  * The output, in `packages/volley/dist`:
  * - `code/<name>.cjs`: one bundle per program or library, which `loader/load-code.ts` runs through V8's code cache
  * - `index.cjs`, `libraries/<name>.cjs`: the entries that users import, each with an ES module wrapper (`.js`)
+ * - `traced-files.cjs`: names the other files for the file tracers of deployments
  * - `cli.cjs`: the entry of the `volley` command, which `bin/volley.js` imports
  * - `ui/ui.js`, `ui/ui.css`: the web UI's browser code, which the driver reads only to serve it or to write a report
  * - `entries/<name>.cjs`: the entries of the processes and threads that Volley starts
@@ -32,6 +33,8 @@ const WASM_FILES = ["@foxglove/wasm-bz2/wasm/module.wasm", "parquet-wasm/node/pa
 
 /** Every job needs these files. The main entry checks them, because an executor could not explain their absence. */
 const REQUIRED_FILES = ["entries/executor.cjs", "entries/slot.cjs", "code/executor.cjs", "code/slot.cjs"];
+
+const TRACING_HINTS = "traced-files.cjs";
 
 /** Tracers miss these files of DuckDB: the manifest with its version, and the library that its addon links to. */
 const TRACED_PEER_FILES = [
@@ -125,15 +128,18 @@ function runtimeFiles(libraries, taskCode) {
 }
 
 /**
- * Returns a function that names files and packages for file tracers, such as those of Next.js and Vercel, which copy only
- * what they see. It never runs. The paths are not imported, so that a bundler that inlines an entry does not follow them.
+ * Writes a module that names files and packages for file tracers, such as those of Next.js and Vercel, which copy only
+ * what they see. It never runs. The files are not imported, so that a bundler that inlines an entry does not follow them.
  */
-function tracingHints(files, packages) {
+function writeTracingHints(out, files) {
+  const peerFiles = TRACED_PEER_FILES.map((file) => `../../${file}`);
   const lines = [
-    ...files.map((file) => `  require("node:fs").readFileSync(require("node:path").join(__dirname, "${file}"));`),
-    ...packages.map((name) => `  try { require.resolve("${name}"); } catch {}`),
+    `const fs = require("node:fs");`,
+    `const path = require("node:path");`,
+    ...["index.cjs", ...files, ...peerFiles].map((file) => `fs.readFileSync(path.join(__dirname, "${file}"));`),
+    ...externalPackages().map((name) => `try { require.resolve("${name}"); } catch {}`),
   ];
-  return `\nfunction tracedFiles() {\n${lines.join("\n")}\n}`;
+  writeFileSync(join(out, TRACING_HINTS), `${lines.join("\n")}\n`);
 }
 
 async function bundleMain(out, coreModules, libraries, taskCode) {
@@ -145,8 +151,9 @@ async function bundleMain(out, coreModules, libraries, taskCode) {
   const code = await bundleCode(out, "volley", { stdin: { contents: source.join("\n"), resolveDir: ROOT } });
   const names = code.exports.filter((name) => name !== "__coreModules");
   const footer = `Object.defineProperty(module.exports, ${CORE_MODULES_KEY}, { value: code.__coreModules });`;
-  const hints = tracingHints(runtimeFiles(libraries, taskCode), [...externalPackages(), ...TRACED_PEER_FILES]);
-  await writePublicEntries(out, "index", code, names, { footer: footer + hints, required: REQUIRED_FILES });
+  writeTracingHints(out, runtimeFiles(libraries, taskCode));
+  const hint = `\nfunction tracedFiles() {\n  require("./${TRACING_HINTS}");\n}`;
+  await writePublicEntries(out, "index", code, names, { footer, hint, required: REQUIRED_FILES });
   return code;
 }
 
@@ -335,7 +342,13 @@ function exportedNames(source) {
  * Writes `<entry>.cjs`, which loads the bundle, and `<entry>.js`, an ES module that re-exports it. `import` and `require`
  * therefore share one copy, even in test runners that cannot `require` an ES module.
  */
-async function writePublicEntries(out, entry, code, names, { shared = "undefined", footer = "", required = [] }) {
+async function writePublicEntries(
+  out,
+  entry,
+  code,
+  names,
+  { shared = "undefined", footer = "", hint = "", required = [] },
+) {
   if (names.length === 0) throw new Error(`the bundle "${code.name}" exports nothing`);
   const path = `${entry.includes("/") ? ".." : "."}/code/${code.name}.cjs`;
   const exports = names.map((name) => `export const ${name} = code.${name};`);
@@ -352,20 +365,16 @@ async function writePublicEntries(out, entry, code, names, { shared = "undefined
       `const code = isolateZod(() => loadCode({ url: pathToFileURL(__filename).href }, "${path}", "${code.hash}", shared));`,
       ...exports,
     ],
-    footer,
+    footer + hint,
   );
   // The wrapper has no static import, so a user's bundler cannot inline the entry, which needs the files next to it.
-  await writeEntry(
-    join(out, `${entry}.js`),
-    "esm",
-    [
-      `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
-      `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
-      ...exports,
-      "export default code;",
-    ],
-    `function tracedFiles() {\n  new URL("./${basename(entry)}.cjs", import.meta.url);\n}`,
-  );
+  const lines = [
+    `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
+    `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
+    ...exports,
+    "export default code;",
+  ];
+  await writeEntry(join(out, `${entry}.js`), "esm", lines, hint);
 }
 
 /** Bundles the lines of an entry with the loader modules that they import. */

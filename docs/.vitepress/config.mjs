@@ -28,11 +28,22 @@ const SECTIONS = {
     "kafka-to-postgres",
     "debezium-to-postgres",
   ].map((name) => `recipes/${name}`),
-  "Write functions": ["closures", "tasks", "calls", "servers", "testing", "debugging"].map((name) => `guide/${name}`),
+  "Write functions": ["closures", "tasks", "calls", "servers", "deploying", "testing", "debugging"].map(
+    (name) => `guide/${name}`,
+  ),
   "Read and write data": [
-    ...["files", "formats", "tables", "delta-lake", "delta-upkeep", "iceberg", "schemas", "storage", "arrow"].map(
-      (name) => `guide/${name}`,
-    ),
+    ...[
+      "files",
+      "formats",
+      "tables",
+      "delta-lake",
+      "delta-upkeep",
+      "iceberg",
+      "schemas",
+      "storage",
+      "arrow",
+      "other-sources",
+    ].map((name) => `guide/${name}`),
     "libraries/postgres",
   ],
   Libraries: [

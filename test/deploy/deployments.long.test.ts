@@ -49,7 +49,7 @@ async function createProject(name: string): Promise<string> {
 /** Copies the files that Vercel's tracer finds, and removes the project. */
 async function deployTraced(project: string, entry: string): Promise<string> {
   const { nodeFileTrace } = createRequire(join(project, "package.json"))("@vercel/nft");
-  const { fileList } = await nodeFileTrace([join(project, entry)], { base: project });
+  const { fileList } = await nodeFileTrace([join(project, entry)], { base: project, moduleSyncCatchall: true });
   const output = join(project, "traced");
   for (const file of fileList) cpSync(join(project, file), join(output, file), { verbatimSymlinks: true });
   return deploy(project, output);

@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { pipeline } from "node:stream/promises";
 import { type Batch, keysEqual, showValue } from "volley/extend";
-import { describeIssue, fieldOf, isRecord, type ZodSchema } from "volley/schema";
+import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer } from "./connection.js";
 import { copyFormatter } from "./format-values.js";
@@ -131,9 +131,7 @@ export class CopyEncoder {
 
   #checked(given: unknown): PostgresRow {
     const { purpose, target, key } = this.#plan;
-    const result = this.#schema?.safeParse(given) ?? { success: true, data: given };
-    if (!result.success) throw invalidRow(purpose, describeIssue(result.error.issues, given));
-    const row = result.data;
+    const row = storedRow(this.#schema, given, (problem) => invalidRow(purpose, problem));
     if (!isRecord(row))
       throw invalidValue(purpose, "", row, "rows must be objects whose fields are named like the columns");
     for (const name of Object.keys(row)) {

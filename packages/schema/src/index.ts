@@ -19,6 +19,7 @@ export type { FieldChecks } from "./simple-checks.js";
 export { simpleChecks } from "./simple-checks.js";
 export type { Destination } from "./storable.js";
 export { requireStorable } from "./storable.js";
+export { storedRow, withJsonResults } from "./stored-row.js";
 export { tickOf, ticksOfTime, timeReader } from "./stored-times.js";
 export type { StoredType } from "./stored-type.js";
 export { isTemporal } from "./stored-type.js";

@@ -50,7 +50,7 @@ function rowProblem(type: ValueType, destination: Destination): string | undefin
 function fieldProblem(type: ValueType, { holds, hasEmptyStructs, hasJson }: Destination): string | undefined {
   if (type.kind === "unknown") {
     if (type.isJson === true && hasJson === true) return undefined;
-    if (type.opaque !== undefined) return holds === "json" && type.hasToJson === true ? undefined : type.opaque;
+    if (type.opaque !== undefined) return type.hasToJson === true ? undefined : type.opaque;
     const kinds = type.alternatives ?? [];
     const isStorable = holds === "json" || (holds === "text" ? !kinds.some(isNested) : kinds.length < 2);
     return isStorable ? undefined : kinds.map(describeKind).join(" or ");

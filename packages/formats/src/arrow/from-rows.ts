@@ -8,11 +8,11 @@ import {
   combineTypes,
   completeType,
   containsKind,
-  describeIssue,
   isRecord,
   isZodSchema,
   requireStorable,
   rowTypeOf,
+  storedRow,
   TypeInference,
   typeOfSchema,
   UNKNOWN_TYPE,
@@ -52,10 +52,13 @@ export async function tableBuilder(
 ): Promise<BuildTable> {
   const zod = isZodSchema(schema) ? schema : undefined;
   const arrow = await applicationArrow(zod === undefined ? schema : undefined, importArrow);
-  if (zod === undefined && schema !== undefined) return builderFor(arrow, schema as Schema);
+  if (zod === undefined && schema !== undefined) {
+    const build = builderFor(arrow, schema as Schema);
+    return (given) => build(() => validated(undefined, given()));
+  }
   const declared = zod === undefined ? storedType(await rowTypeOf(rdd, { site, signal })) : declaredType(zod);
   return (given) => {
-    const read = zod === undefined ? given : () => validated(zod, given());
+    const read = () => validated(zod, given());
     return builderFor(
       arrow,
       arrowSchema(arrow, inferColumns(declared, read), arrowLeafTypes(arrow, new arrow.Null())),
@@ -76,14 +79,9 @@ function declaredType(schema: ZodSchema): ValueType {
   return type.kind === "map" && type.isObject === true ? UNKNOWN_TYPE : type;
 }
 
-function* validated(schema: ZodSchema, partitions: Iterable<readonly unknown[]>): Generator<unknown[]> {
-  for (const rows of partitions) {
-    yield rows.map((row) => {
-      const result = schema.safeParse(row);
-      if (result.success) return result.data;
-      throw new VolleyError("INVALID_DATA", `toArrow: ${describeIssue(result.error.issues, row)}`);
-    });
-  }
+function* validated(schema: ZodSchema | undefined, partitions: Iterable<readonly unknown[]>): Generator<unknown[]> {
+  const invalid = (problem: string) => new VolleyError("INVALID_DATA", `toArrow: ${problem}`);
+  for (const rows of partitions) yield rows.map((row) => storedRow(schema, row, invalid));
 }
 
 function inferColumns(declared: ValueType, read: ReadPartitions): readonly Column[] {

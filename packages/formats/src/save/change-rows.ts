@@ -1,7 +1,7 @@
 /** Turns the rows of a streaming batch, or the changes of a streaming table, into the rows of an upsert. Runs in tasks. */
 
 import { keysEqual, showValue } from "volley/extend";
-import { describeIssue, fieldOf, fieldSchema, isRecord, type ZodSchema } from "volley/schema";
+import { describeIssue, fieldOf, fieldSchema, isRecord, withJsonResults, type ZodSchema } from "volley/schema";
 import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { validated } from "./save-task.js";
 
@@ -27,9 +27,11 @@ interface TableChange {
 export function upsertRow({ key, sequenceBy, schema, isTable }: ChangeFormat, given: unknown): Record<string, unknown> {
   const change = given as TableChange;
   const isDeletion = isTable && change.value === null;
-  const parts = isTable ? keyColumns(key, change.key) : {};
+  const parts = isTable ? keyColumns(key, withJsonResults(change.key)) : {};
   const columns = Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, parseKey(schema, name, part)]));
   let stored = isTable ? change.value : given;
+  // Spreading an instance would lose its `toJSON`.
+  if (isTable && isRecord(stored) && "toJSON" in stored) stored = withJsonResults(stored);
   if (isTable && isRecord(stored)) stored = { ...parts, ...stored };
   const row = isDeletion ? columns : { ...columns, ...requireRecord(validated(schema, stored), "") };
   for (const name of key) {

@@ -2,7 +2,7 @@
 
 import type { FileFormat } from "volley";
 import { type Batch, partitionDirectory, type TaskOutput } from "volley/extend";
-import { describeIssue, type Field, fieldOf, type ZodSchema } from "volley/schema";
+import { type Field, fieldOf, storedRow, type ZodSchema } from "volley/schema";
 import { arrowWriter } from "../arrow/arrow-writer.js";
 import { csvWriter } from "../csv/csv-writer.js";
 import { jsonWriter } from "../json/json-writer.js";
@@ -66,10 +66,7 @@ export async function writePartition(
 }
 
 export function validated(schema: ZodSchema | undefined, row: unknown): unknown {
-  if (schema === undefined) return row;
-  const result = schema.safeParse(row);
-  if (result.success) return result.data;
-  throw unsavableRow(describeIssue(result.error.issues, row));
+  return storedRow(schema, row, unsavableRow);
 }
 
 function directoryOf(row: unknown, keys: SaveLayout["keys"]): string {

@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { type Batch, mapBatchesAsync, warnOnce } from "volley/extend";
-import { type Field, fieldOf, plannerOfAction } from "volley/schema";
+import { type Field, fieldOf, plannerOfAction, withJsonResults } from "volley/schema";
 import { explainingUnknownFields, rowField, withJsonColumns } from "../delta/data-files.js";
 import type { DeltaTarget } from "../delta/open-delta.js";
 import { type DeltaPlan, planTable } from "../delta/plan-table.js";
@@ -118,7 +118,7 @@ export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<B
   let rows = 0;
   for await (const batch of batches) {
     for (const row of batch.rows()) {
-      add(trim(row));
+      add(trim(withJsonResults(row)));
       position++;
       rows++;
       if (file.bytes() < FILE_BYTES) continue;

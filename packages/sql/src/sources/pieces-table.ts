@@ -13,6 +13,7 @@ import {
   typeOfPart,
   UNKNOWN_TYPE,
   type ValueType,
+  withJsonResults,
 } from "volley/schema";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
@@ -120,6 +121,7 @@ export async function rowsTable(
     const sample = isArray ? data : await site.attribute(() => data.take(SAMPLE_ROWS, { signal }));
     const stored = isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal });
     const records = sample
+      .map(withJsonResults)
       .filter(isRecord)
       .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
     columns = inferredColumns(new TypeInference({ subject: "createDataFrame" }).addAll(records).type(), stored);

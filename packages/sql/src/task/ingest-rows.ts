@@ -3,7 +3,7 @@
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { type Batch, showValue } from "volley/extend";
-import { describeIssue, fieldOf, isRecord, type ZodSchema } from "volley/schema";
+import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";
@@ -60,7 +60,7 @@ function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown)
   const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
   return (input) => {
-    const row = schema === undefined ? input : parseRow(schema, input);
+    const row = storedRow(schema, input, invalidRow);
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
     const extra = findUnknown?.(row);
     if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);
@@ -72,8 +72,6 @@ function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown)
   };
 }
 
-function parseRow(schema: ZodSchema, input: unknown): unknown {
-  const result = schema.safeParse(input);
-  if (result.success) return result.data;
-  throw new VolleyError("INVALID_DATA", `createDataFrame: ${describeIssue(result.error.issues, input)}`);
+function invalidRow(problem: string): VolleyError {
+  return new VolleyError("INVALID_DATA", `createDataFrame: ${problem}`);
 }

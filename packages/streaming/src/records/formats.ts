@@ -10,6 +10,7 @@ import {
   isUnicode,
   isZodSchema,
   parseJson,
+  storedRow,
   toJsonText,
   typeOfSchema,
   UNKNOWN_TYPE,
@@ -284,8 +285,7 @@ export function createEncoder(
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeInt32BE(registered?.id ?? 0, 1);
   return (value) => {
-    const result = schema?.safeParse(value) ?? { success: true, data: value };
-    if (!result.success) throw invalid(describeIssue(result.error.issues, value));
-    return registered === undefined ? encode(result.data) : Buffer.concat([header, encode(result.data)]);
+    const stored = storedRow(schema, value, invalid);
+    return registered === undefined ? encode(stored) : Buffer.concat([header, encode(stored)]);
   };
 }

@@ -1,0 +1,83 @@
+/** Prepares a row for a writer: it replaces the instances that have a `toJSON` method, and applies the user's schema. */
+
+import type { ZodSchema } from "./from-zod.js";
+import { describeIssue } from "./from-zod.js";
+import { kindOf } from "./values.js";
+
+const DEPTH_MAX = 512;
+/** Ends the walk of a circular row, which the writer then reports. */
+class TooDeep extends Error {}
+
+/**
+ * Returns the row that a writer stores.
+ *
+ * @param invalid creates the error for a row that does not pass the schema
+ * @example storedRow(Order, row, (problem) => new VolleyError("INVALID_DATA", problem))
+ */
+export function storedRow(schema: ZodSchema | undefined, row: unknown, invalid: (problem: string) => Error): unknown {
+  const converted = withJsonResults(row);
+  if (schema === undefined) return converted;
+  const result = schema.safeParse(converted);
+  if (result.success) return withJsonResults(result.data);
+  // The schema may ask for the instance itself, and convert it in its own way.
+  const ofInstances = converted === row ? result : schema.safeParse(row);
+  if (ofInstances.success) return withJsonResults(ofInstances.data);
+  throw invalid(describeIssue(result.error.issues, converted));
+}
+
+/**
+ * Replaces each object that has `toJSON` with its result, at any depth, unless it has a column type of its own. Only the
+ * containers of such an object are copied.
+ */
+export function withJsonResults(value: unknown): unknown {
+  try {
+    return convert(value, 0);
+  } catch (error) {
+    if (error instanceof TooDeep) return value;
+    throw error;
+  }
+}
+
+function convert(value: unknown, depth: number): unknown {
+  if (typeof value !== "object" || value === null || value instanceof Date) return value;
+  if (depth > DEPTH_MAX) throw new TooDeep();
+  if (Array.isArray(value)) return convertItems(value, depth);
+  const { toJSON, constructor } = value as { toJSON?: unknown; constructor?: unknown };
+  const kind = constructor === Object ? "struct" : kindOf(value);
+  if (kind === "struct" || kind === undefined) {
+    if (typeof toJSON === "function") return convert(toJSON.call(value), depth + 1);
+    return kind === "struct" ? convertFields(value as Record<string, unknown>, depth) : value;
+  }
+  if (kind === "date" || kind === "bytes" || ArrayBuffer.isView(value)) return value;
+  const items = [...(value as Iterable<unknown>)];
+  const converted = convertItems(items, depth);
+  if (converted === items) return value;
+  return kind === "map" ? new Map(converted as [unknown, unknown][]) : converted;
+}
+
+function convertItems(items: readonly unknown[], depth: number): readonly unknown[] {
+  let copy: unknown[] | undefined;
+  for (let at = 0; at < items.length; at++) {
+    const item = items[at];
+    if (typeof item !== "object") continue;
+    const converted = convert(item, depth + 1);
+    if (converted === item) continue;
+    copy ??= Array.from(items);
+    copy[at] = converted;
+  }
+  return copy ?? items;
+}
+
+function convertFields(record: Record<string, unknown>, depth: number): object {
+  let copy: Record<string, unknown> | undefined;
+  for (const name in record) {
+    const field = record[name];
+    if (typeof field !== "object") continue;
+    const converted = convert(field, depth + 1);
+    if (converted === field) continue;
+    // The getters of a class count as fields.
+    copy ??= Object.setPrototypeOf({ ...record }, Object.getPrototypeOf(record)) as Record<string, unknown>;
+    Object.defineProperty(copy, name, { value: converted, enumerable: true, writable: true, configurable: true });
+  }
+  return copy ?? record;
+}
