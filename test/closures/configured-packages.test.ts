@@ -89,3 +89,24 @@ it.each([
     Object.fromEntries(NAMES.map((name) => [name, name === "untouched" ? "loaded" : "changed"])),
   );
 });
+
+it("warns if a copied package keeps its configuration in the global object", () => {
+  const directory = temporaryDirectory();
+  mkdirSync(join(directory, "node_modules/audit"), { recursive: true });
+  symlinkSync(join(ROOT, "packages/volley"), join(directory, "node_modules/volley"));
+  const files = {
+    "node_modules/audit/index.js": `const root = globalThis;
+      const shared = () => (root.__audit ??= {});
+      exports.configure = (settings) => { Object.assign(shared(), settings); };
+      exports.target = () => shared().target;`,
+    "main.mjs": `import { configure, target } from "audit";
+      import { VolleyContext } from "volley";
+      configure({ target: "log" });
+      const vc = await VolleyContext.create({ master: "local[1]" });
+      console.log(await vc.range(0, 1).map(() => target()).first());
+      await vc.stop();`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+  const { stderr } = spawnSync(process.execPath, ["main.mjs"], { cwd: directory, encoding: "utf8" });
+  expect(stderr).toMatch(/of audit.*vc\.setup/);
+});

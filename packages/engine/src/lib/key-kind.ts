@@ -31,13 +31,14 @@ export function hashedKind(value: object, depth: number): CompositeKind {
   if (isDate(value)) return "date";
   if (isBytes(value)) return "bytes";
   const name: unknown = value.constructor?.name;
-  throw unsupportedKey(`an instance of ${typeof name === "string" && name !== "" ? name : "a class without a name"}`);
+  const what = `an instance of ${typeof name === "string" && name !== "" ? name : "a class without a name"}`;
+  throw unsupportedKey(what, "toJSON" in value ? ". Use String(value) as the key" : "");
 }
 
-export function unsupportedKey(what: string): VolleyError {
+export function unsupportedKey(what: string, advice = ""): VolleyError {
   return new VolleyError(
     "UNSUPPORTED_KEY",
-    `${what} cannot be a key: keys are primitives, Dates, Uint8Arrays and Buffers, and arrays and plain objects of these`,
+    `${what} cannot be a key: keys are primitives, Dates, Uint8Arrays and Buffers, and arrays and plain objects of these${advice}`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { setFlagsFromString } from "node:v8";
+import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasDescriptiveHiddenClass, hasHiddenClassOf, useHiddenClasses } from "./hidden-class.js";
@@ -67,5 +67,21 @@ it("still compares hidden classes after V8 has discarded unused bytecode, and le
     expect(() => new Function("a", "return %HasFastProperties(a)")).toThrow(SyntaxError);
   } finally {
     useHiddenClasses(false);
+  }
+});
+
+it.each([false, true])("leaves the flag as the application had it: %s", (wasSet) => {
+  const isSet = () => Boolean(new Function("return %IsSmi(1)"));
+  if (wasSet) setFlagsFromString("--allow-natives-syntax");
+  const tag = cachedDataVersionTag();
+  try {
+    useHiddenClasses(true);
+    expect(hasHiddenClassOf({ tag }, [{ tag }])).toBe(true);
+    expect(cachedDataVersionTag()).toBe(tag);
+    if (wasSet) expect(isSet()).toBe(true);
+    else expect(isSet).toThrow(SyntaxError);
+  } finally {
+    useHiddenClasses(false);
+    setFlagsFromString("--no-allow-natives-syntax");
   }
 });

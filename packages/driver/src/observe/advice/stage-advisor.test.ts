@@ -3,10 +3,12 @@ import type { Advice } from "./advice.js";
 import { StageAdvisor } from "./stage-advisor.js";
 
 /** Returns the advice for a stage of equal tasks on 8 slots. */
-function adviceFor(tasks: number, runMs: number, name = "collect at a.ts:3"): Advice[] {
+function adviceFor(tasks: number, runMs: number, name = "collect at a.ts:3", encodingMs = 0): Advice[] {
   const advice: Advice[] = [];
   const advisor = new StageAdvisor((one) => advice.push(one));
   const base = { seq: 0, timeMs: 0, stageId: 5, executorId: "0" };
+  advisor.encodedSource(1, { toString: () => "parallelize at a.ts:2" }, encodingMs);
+  advisor.planned({ stageId: 5, rddIds: [1] });
   advisor.add({ ...base, kind: "executorAdded", host: "", slots: 8, memoryBytes: 0 });
   advisor.add({ ...base, kind: "stageSubmitted", run: 1, name, tasks, jobIds: [0] });
   for (let taskId = 0; taskId < tasks; taskId++) {
@@ -37,4 +39,9 @@ it("accepts short stages, full slots, many long tasks, and take", () => {
     adviceFor(1, 20_000, "take at a.ts:3"),
   ];
   expect(advice.flat()).toEqual([]);
+});
+
+it("reports an array that took longer to copy than to process", () => {
+  expect(adviceFor(8, 10, undefined, 300)).toMatchObject([{ rule: "cheap-rows", site: "parallelize at a.ts:2" }]);
+  expect([adviceFor(8, 100, undefined, 300), adviceFor(8, 10, undefined, 150)].flat()).toEqual([]);
 });
