@@ -14,7 +14,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow".split(
     " ",
   ),
-  sql: "base types logical planner task analysis sources execution api".split(" "),
+  sql: "base types logical planner task analysis spark sources execution api".split(" "),
   streaming: "core checkpoint state operators sources sinks records kafka query".split(" "),
 };
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { RDD } from "volley";
 import { startFixture } from "./kit.ts";
 
-const { vc, fresh } = await startFixture({ master: "local[1]" });
+const { vc, newPath } = await startFixture({ master: "local[1]" });
 
 interface Row {
   id: number;
@@ -16,7 +16,7 @@ interface Row {
   stock: Map<string, { count: number }>;
 }
 
-const parquet = `${fresh()}.parquet`;
+const parquet = newPath(".parquet");
 const duckdb = await (await DuckDBInstance.create()).connect();
 await duckdb.run(`copy (select i::int as id,
     if(i % 5 = 0, null, { name: 'n' || i, address: if(i % 3 = 0, null, { city: if(i % 4 = 0, null, 'c'), zip: i::int }), length: 7 }) as user,
@@ -25,7 +25,7 @@ await duckdb.run(`copy (select i::int as id,
     map { 'a': { count: i::int } } as stock
   from range(3000) as t(i)) to '${parquet}'`);
 duckdb.closeSync();
-const delta = fresh();
+const delta = newPath();
 await vc.parquetFile(parquet).saveAsDeltaTable(delta);
 const cached = vc.parquetFile<Row>(parquet).map(({ stock: _, ...row }) => row as Row).cache();
 
@@ -68,7 +68,7 @@ describe("flat JSON without a schema", () => {
     const first = usual.replace(',"7":-0', "");
     for (const common of [usual, first]) {
       const lines = [common, common, odd, odd.replace(/,"7":[\d.]+/, ""), common, common];
-      const path = `${fresh()}.json`;
+      const path = newPath(".json");
       writeFileSync(path, lines.join("\n"));
       const expected = lines.map((line) => JSON.parse(line));
       const rows = vc.jsonFile<{ id: number }>(path);

@@ -5,7 +5,7 @@ import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { failureOf, startFixture } from "./kit.ts";
 
-const { vc, fresh } = await startFixture({ master: "local[1]" });
+const { vc, newPath } = await startFixture({ master: "local[1]" });
 
 class Money {
   readonly cents: number;
@@ -24,13 +24,13 @@ const given = [{ id: 1, at: AT, total: new Money(1999), lines: [{ price: new Mon
 const stored = [{ id: 1, at: AT, total: "19.99", lines: [{ price: "0.05" }] }];
 
 it.each(["Parquet", "Arrow"] as const)("saves %s", async (format) => {
-  const path = fresh();
+  const path = newPath();
   await vc.parallelize(given)[`saveAs${format}File`](path);
   expect(await vc[format === "Parquet" ? "parquetFile" : "arrowFile"](path).collect()).toEqual(stored);
 });
 
 it("saves and upserts a Delta table, and creates a DataFrame and an Arrow table", async () => {
-  const path = fresh();
+  const path = newPath();
   await vc.parallelize(given).saveAsDeltaTable(path);
   expect(await vc.deltaTable(path).collect()).toEqual(stored);
   const session = await SqlSession.create(vc);
@@ -45,7 +45,7 @@ it.each([
   ["its result", z.string(), "19.99"],
   ["the instance", z.instanceof(Money).transform(({ cents }) => `${cents} cents`).pipe(z.string()), "1999 cents"],
 ])("passes a schema that asks for %s", async (_, total, expected) => {
-  const path = fresh();
+  const path = newPath();
   await vc.parallelize(given).saveAsCsvFile(path, { schema: z.object({ total }) as never, header: true });
   expect(await vc.csvFile(path, { header: true }).collect()).toEqual([{ total: expected }]);
 });

@@ -5,7 +5,7 @@
  * @module
  */
 
-export { partsOfField, partsOfItem, type UsedParts } from "@volley/engine/columnar/used-parts.js";
+export type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 export { CallSite } from "@volley/engine/lib/call-site.js";
 export { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 export {
@@ -133,3 +133,9 @@ export {
   withExactIntegers,
   withRetries,
 } from "./task/api.js";
+/** @internal */
+export { copyOfValue } from "./services-of.js";
+/** @internal */
+export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
+/** @internal */
+export { isPlainObject } from "@volley/engine/lib/plain-object.js";

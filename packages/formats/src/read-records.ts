@@ -26,7 +26,7 @@ import {
   singleByteDecoder,
   splitFiles,
 } from "volley/extend";
-import {
+import { copyOfData,
   declareRowType,
   onlyStatesTypes,
   reorderedKeys,
@@ -161,7 +161,7 @@ export function readDelta(
 ): RDD<unknown> {
   checkFormatOptions("read", "delta", options, "deltaTable");
   const { version, timestamp, allowedRoots, partitions } = options;
-  const log = { version, timestamp, allowedRoots, partitions };
+  const log = copyOfData({ version, timestamp, allowedRoots, partitions });
   return readTable(context, "deltaTable", options, minPartitionsFor, (planner) =>
     readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd)),
   );

@@ -38,6 +38,7 @@ export {
 export {
   bytesOf,
   childPath,
+  copyOfData,
   entriesOf,
   fieldOf,
   isRecord,

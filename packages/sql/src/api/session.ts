@@ -1,11 +1,12 @@
 import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, requireInteger, withArgumentCheck } from "volley/extend";
-import { isRecord } from "volley/schema";
+import { copyOfValue, CallSite, checkOptions, requireInteger, withArgumentCheck } from "volley/extend";
+import { copyOfData, withJsonResults, isRecord } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
+import { translate } from "../spark/translate.js";
 import {
   givenSchema,
   invalidArgument,
@@ -13,6 +14,7 @@ import {
   requireNames,
   requireUnquotedParameters,
   requireUnquotedValues,
+  templateParts,
 } from "./arguments.js";
 import { Column } from "./column.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
@@ -127,8 +129,40 @@ export class SqlSession {
   sql(source: string | TemplateStringsArray, ...values: unknown[]): DataFrame<unknown> {
     if (typeof source === "string" && values.slice(1).some((value) => value !== undefined))
       throw invalidArgument("sql", "the text and one object of named parameters", values);
-    const query = typeof source === "string" ? fromText(source, values[0]) : this.#fromTemplate(source, values);
+    const query =
+      typeof source === "string"
+        ? fromText(source, values[0])
+        : this.#fromTemplate(templateParts(source, "sql", "a string or a template literal"), values);
     return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
+  }
+
+  /**
+   * Like `sql`, for a query in a subset of Spark's SQL, with Spark's meaning. docs/libraries/spark-functions.md lists
+   * the subset. Register user-defined functions first.
+   *
+   * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset
+   * @example session.sparkSql`select id, tag from ${orders} lateral view explode(tags) t as tag where total > ${least}`
+   * @experimental
+   */
+  sparkSql<T = Row>(strings: TemplateStringsArray, ...values: unknown[]): DataFrame<T>;
+  /**
+   * Returns the result of a query in a subset of Spark's SQL, with the values of its `:name` parameters.
+   *
+   * @example session.sparkSql("select country from orders where total > :least", { least: 10 })
+   * @experimental
+   */
+  sparkSql<T = Row>(text: string, parameters?: Readonly<Record<string, unknown>>): DataFrame<T>;
+  sparkSql(source: string | TemplateStringsArray, ...given: unknown[]): DataFrame<unknown> {
+    const isText = typeof source === "string";
+    const [parameters = {}, ...others] = isText ? given : [];
+    if (!isRecord(parameters) || others.some((value) => value !== undefined))
+      throw invalidArgument("sparkSql", "the text and one object of named parameters", given);
+    const written = isText ? [source] : templateParts(source, "sparkSql", "a string or a template literal");
+    const isRegistered = (name: string) => this.#state.functions.has(name);
+    const { parts, values, names } = translate({ parts: written, values: given, parameters, isRegistered });
+    const query = this.#fromTemplate(parts, values, names);
+    const origin = describeText(written.join("?"), query.subqueries);
+    return new DataFrame(this.#state, { ...textNode(this.#state, query, new CallSite("sparkSql")), origin });
   }
 
   /** Returns a view. An action fails with `SQL_ANALYSIS` if there is none of that name. */
@@ -192,8 +226,8 @@ export class SqlSession {
   createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema): DataFrame<unknown> {
     if (!Array.isArray(rows) && !(rows instanceof RDD))
       throw invalidArgument("createDataFrame", "an array or an RDD", rows);
-    const data = rows instanceof RDD ? rows : [...rows];
     const columns = givenSchema(schema, "createDataFrame");
+    const data = rows instanceof RDD ? rows : copyOfRows(this.context, rows, columns?.kind === "zod");
     const site = new CallSite("createDataFrame");
     let table: Table | undefined;
     return new DataFrame(this.#state, {
@@ -206,9 +240,8 @@ export class SqlSession {
     });
   }
 
-  #fromTemplate(strings: TemplateStringsArray, values: readonly unknown[]): QueryText {
-    if (!Array.isArray(strings) || !("raw" in strings))
-      throw invalidArgument("sql", "a string or a template literal", strings);
+  /** `parts` is the text around the values, and `names` are those of their parameters. */
+  #fromTemplate(parts: readonly string[], values: readonly unknown[], names: readonly string[] = []): QueryText {
     const parameters: Record<string, unknown> = {};
     const subqueries = new Map<string, QueryNode>();
     const placeholders = values.map((value, index) => {
@@ -217,10 +250,10 @@ export class SqlSession {
         subqueries.set(`subquery${index + 1}`, nodeOf(value, this.#state, "sql"));
         return `(FROM subquery${index + 1})`;
       }
-      parameters[`value${index + 1}`] = requireParameter(value);
-      return `$value${index + 1} `;
+      const name = names[index] ?? `value${index + 1}`;
+      parameters[name] = copyOfData(requireParameter(value));
+      return `$${name} `;
     });
-    const parts = strings.map((part, index) => part ?? strings.raw[index]);
     requireUnquotedValues(parts, "sql");
     requireInertNames(parts, values, "sql");
     const text = parts.map((part, index) => part + (placeholders[index] ?? "")).join("");
@@ -232,6 +265,11 @@ interface QueryText {
   readonly text: string;
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly subqueries: ReadonlyMap<string, QueryNode>;
+}
+
+/** The caller may change its rows after the call. A zod schema may ask for the instances that `toJSON` would replace. */
+function copyOfRows(context: VolleyContext, rows: readonly object[], hasZodSchema: boolean): readonly object[] {
+  return copyOfValue(context, hasZodSchema ? [...rows] : (rows.map(withJsonResults) as object[]));
 }
 
 /** The first rows nearly always have all fields, and an action corrects the names. */
@@ -262,7 +300,7 @@ export function fromText(text: string, parameters: unknown = {}): QueryText {
   if (!isRecord(parameters)) throw invalidArgument("sql", "an object of named parameters", parameters);
   for (const value of Object.values(parameters)) requireParameter(value);
   requireUnquotedParameters(text, Object.keys(parameters));
-  return { text, parameters: { ...parameters }, subqueries: new Map() };
+  return { text, parameters: copyOfData({ ...parameters }), subqueries: new Map() };
 }
 
 function requireParameter(value: unknown): unknown {
