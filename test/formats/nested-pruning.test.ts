@@ -27,7 +27,10 @@ await duckdb.run(`copy (select i::int as id,
 duckdb.closeSync();
 const delta = newPath();
 await vc.parquetFile(parquet).saveAsDeltaTable(delta);
-const cached = vc.parquetFile<Row>(parquet).map(({ stock: _, ...row }) => row as Row).cache();
+const cached = vc
+  .parquetFile<Row>(parquet)
+  .map(({ stock: _, ...row }) => row as Row)
+  .cache();
 
 const READS: ((row: Row) => unknown)[] = [
   (row) => row.user?.address?.city,

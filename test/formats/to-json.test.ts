@@ -1,7 +1,7 @@
 /** Every writer stores an instance that has `toJSON` as its result, as the values of database clients need. */
 
 import { expect, it } from "vitest";
-import { SqlSession } from "volley/sql";
+import { DeltaTable, SqlSession } from "volley/sql";
 import { z } from "zod";
 import { failureOf, startFixture } from "./kit.ts";
 
@@ -34,7 +34,7 @@ it("saves and upserts a Delta table, and creates a DataFrame and an Arrow table"
   await vc.parallelize(given).saveAsDeltaTable(path);
   expect(await vc.deltaTable(path).collect()).toEqual(stored);
   const session = await SqlSession.create(vc);
-  await (await session.deltaTable(path)).upsert(vc.parallelize([{ id: 1, total: new Money(1) }]), { key: "id" });
+  await DeltaTable.forPath(session, path).upsert(vc.parallelize([{ id: 1, total: new Money(1) }]), { key: "id" });
   expect(await vc.deltaTable(path).collect()).toEqual([{ ...stored[0], total: "0.01" }]);
   expect(await session.createDataFrame(given).collect()).toEqual(stored);
   expect(await session.createDataFrame(vc.parallelize(given)).collect()).toEqual(stored);
@@ -43,7 +43,14 @@ it("saves and upserts a Delta table, and creates a DataFrame and an Arrow table"
 
 it.each([
   ["its result", z.string(), "19.99"],
-  ["the instance", z.instanceof(Money).transform(({ cents }) => `${cents} cents`).pipe(z.string()), "1999 cents"],
+  [
+    "the instance",
+    z
+      .instanceof(Money)
+      .transform(({ cents }) => `${cents} cents`)
+      .pipe(z.string()),
+    "1999 cents",
+  ],
 ])("passes a schema that asks for %s", async (_, total, expected) => {
   const path = newPath();
   await vc.parallelize(given).saveAsCsvFile(path, { schema: z.object({ total }) as never, header: true });
@@ -51,6 +58,11 @@ it.each([
 });
 
 it("suggests String for a key", async () => {
-  const { message } = await failureOf(vc.parallelize(given).groupBy((row) => row.total).count());
+  const { message } = await failureOf(
+    vc
+      .parallelize(given)
+      .groupBy((row) => row.total)
+      .count(),
+  );
   expect(message).toContain("String(value)");
 });

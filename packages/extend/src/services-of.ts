@@ -2,7 +2,7 @@ import { showValue } from "@volley/engine/lib/show-value.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
-import { copyOfArgument, baseOf } from "@volley/engine/rdd/rdd-base.js";
+import { baseOf, copyOfArgument } from "@volley/engine/rdd/rdd-base.js";
 import type { ContextOfRdds, RddServices } from "@volley/engine/rdd/rdd-context.js";
 
 /** Returns the services behind a VolleyContext, which its published type does not show. */

@@ -26,7 +26,8 @@ import {
   singleByteDecoder,
   splitFiles,
 } from "volley/extend";
-import { copyOfData,
+import {
+  copyOfData,
   declareRowType,
   onlyStatesTypes,
   reorderedKeys,

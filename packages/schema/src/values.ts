@@ -87,8 +87,9 @@ export function copyOfData<T>(value: T, copies = new Map<unknown, unknown>()): T
   const copy = (part: unknown) => copyOfData(part, copies);
   const entries = () => (entriesOf(value) ?? []).map(([key, part]) => [copy(key), copy(part)] as const);
   if (kind === "date" || kind === "bytes" || ArrayBuffer.isView(value)) copies.set(value, structuredClone(value));
-  else if (kind === "list") copies.set(value, Array.isArray(value) ? value.map(copy) : new Set([...(value as Set<unknown>)].map(copy)));
+  else if (kind === "list")
+    copies.set(value, Array.isArray(value) ? value.map(copy) : new Set([...(value as Set<unknown>)].map(copy)));
   else if (kind === "map") copies.set(value, new Map(entries()));
-  else if (isPlainObject(value)) copies.set(value, Object.fromEntries(entries()));
+  else if (isPlainObject(value as object)) copies.set(value, Object.fromEntries(entries()));
   return copies.get(value) as T;
 }

@@ -84,7 +84,7 @@ class Script {
       () => shuffled(`${PAIRS}.partitionBy(partitioner)`, { isPlaced: true }),
       () => {
         const compare = `(a, b) => ${rank} || a.amount - b.amount || a.key - b.key`;
-        shuffled(
+        return shuffled(
           `map((order) => next(order, ${amount})).sortBy((order) => order.amount * 4 + order.key, { compare: (x, y) => (${compare})(new Order(x % 4, x >> 2), new Order(y % 4, y >> 2)) })`,
           { isOrdered: true },
         );

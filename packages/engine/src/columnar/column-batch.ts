@@ -5,9 +5,9 @@ import type { ColumnLocation } from "./decode/column-location.js";
 import type { ColumnDecoder } from "./decode/decode-column.js";
 import type { FlatVectors } from "./decode/flat-vectors.js";
 import { asArray } from "./decode/split-lists.js";
-import type { UsedParts } from "./used-parts.js";
 import { partsReader, valueReader } from "./decode/value-reader.js";
 import type { BatchView, DictionaryColumn, Element, StringColumn } from "./types.js";
+import type { UsedParts } from "./used-parts.js";
 
 export const VALUE_SHAPE: BatchView["shape"] = { kind: "value" };
 

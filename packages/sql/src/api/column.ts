@@ -1,7 +1,7 @@
 /** Typed SQL expressions. A column only holds the recipe for its text; DuckDB binds it when an action runs. */
 
 import { VolleyError } from "volley";
-import { copyOfData,type ValueType} from "volley/schema";
+import { copyOfData, type ValueType } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { sparkCast, TRY_CAST } from "../spark/casts.js";

@@ -1,6 +1,6 @@
 import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { copyOfValue, CallSite, checkOptions, requireInteger, withArgumentCheck } from "volley/extend";
-import { copyOfData, withJsonResults, isRecord } from "volley/schema";
+import { CallSite, checkOptions, copyOfValue, requireInteger, withArgumentCheck } from "volley/extend";
+import { copyOfData, isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
@@ -227,7 +227,7 @@ export class SqlSession {
     if (!Array.isArray(rows) && !(rows instanceof RDD))
       throw invalidArgument("createDataFrame", "an array or an RDD", rows);
     const columns = givenSchema(schema, "createDataFrame");
-    const data = rows instanceof RDD ? rows : copyOfRows(this.context, rows, columns?.kind === "zod");
+    const data = rows instanceof RDD ? rows : copyOfRows(this.#state.context, rows, columns?.kind === "zod");
     const site = new CallSite("createDataFrame");
     let table: Table | undefined;
     return new DataFrame(this.#state, {

@@ -4,8 +4,8 @@ import { builtinsAreUnmodified } from "../../lib/builtins.js";
 import { ColumnBatch, childOf, isFieldOf } from "../column-batch.js";
 import type { ColumnType } from "../column-type.js";
 import type { BatchView } from "../types.js";
-import type { ColumnLocation } from "./column-location.js";
 import { exposesOnlyPrimitives, partsOfChildren, type UsedParts } from "../used-parts.js";
+import type { ColumnLocation } from "./column-location.js";
 
 export type Projection =
   /** The value is not decoded; `undefined` takes its place. */

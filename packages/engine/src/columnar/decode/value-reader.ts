@@ -5,10 +5,10 @@
 
 import type { StructType } from "../column-type.js";
 import { stringReader } from "../strings/utf8-decode.js";
+import { partsOfChildren, type UsedParts } from "../used-parts.js";
 import { isSet, timeAt } from "./column-buffers.js";
 import type { ColumnLocation } from "./column-location.js";
 import { type ColumnDecoder, nullValue } from "./decode-column.js";
-import { partsOfChildren, type UsedParts } from "../used-parts.js";
 
 type ReadValue = (index: number) => unknown;
 type ReaderFactory = (inputs: readonly unknown[], ...helpers: unknown[]) => ReadValue;
