@@ -58,13 +58,9 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
-export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
-/** @internal */
 export { formatTable } from "@volley/engine/lib/format-table.js";
 /** @internal */
 export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
-/** @internal */
-export { isPlainObject } from "@volley/engine/lib/plain-object.js";
 /** @internal */
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 /** @internal */
@@ -100,7 +96,6 @@ export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
 export { releaseRdd, retainRdd } from "./retain.js";
 /** @internal */
-/** @internal */
 export { copyOfValue, nodeOf } from "./services-of.js";
 /** @internal */
 export type { ShuffleSlice } from "./shuffle-blocks.js";
@@ -119,11 +114,14 @@ export {
   formatRow,
   INT32_MAX,
   isDate,
+  isPlainObject,
   isRemote,
   joinPath,
   nullValueHint,
   parseDuration,
   parseIsoDate,
+  partsOfField,
+  partsOfItem,
   pathOfFileUrl,
   replaceThread,
   requireText,

@@ -1,6 +1,7 @@
 /** The part of `volley/extend` that is available both on the driver and in tasks. */
 
 export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
+export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
 export { withArgumentCheck } from "@volley/engine/lib/argument-count.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
 export { INT32_MAX } from "@volley/engine/lib/int32.js";
@@ -11,7 +12,7 @@ export { typeOfKey } from "@volley/engine/lib/key-types.js";
 export { keysEqual } from "@volley/engine/lib/keys-equal.js";
 export { isRemote } from "@volley/engine/lib/locations.js";
 export { compareValues as compareKeys } from "@volley/engine/lib/ordering.js";
-export { isDate } from "@volley/engine/lib/plain-object.js";
+export { isDate, isPlainObject } from "@volley/engine/lib/plain-object.js";
 export { withRetries } from "@volley/engine/lib/retry.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/show-value.js";
 export { estimateSize } from "@volley/engine/lib/size-estimate.js";
