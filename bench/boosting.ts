@@ -1,5 +1,5 @@
 /**
- * npm run bench boosting -- [--trees=100] [--master=local[2]] [--params='[{"maxDepth":6}]']
+ * npm run bench ml boosting -- [--trees=100] [--master=local[2]] [--params='[{"maxDepth":6}]']
  *
  * Predicts which flights of the nycflights13 data leave over an hour late, from 3 categorical and 10 numeric features,
  * some of which have missing values. Compares the held-out AUC of `gbtClassifier` with that of scikit-learn's

@@ -1,10 +1,10 @@
 /**
- * `npm run bench core -- --workloads w2,w4` compares Volley with Apache Spark (Scala, local[2]), PySpark and plain Node. For
+ * `npm run bench compare -- --workloads w2,w4` compares Volley with Apache Spark (Scala, local[2]), PySpark and plain Node. For
  * each workload, the engines alternate (A B A B) and their results are checked against each other. Select workloads by
  * id or name; the default is all of them.
  *
- * - `--engines volley,spark,node`: also accepts `tuned` (hand-tuned Node, if available), `pyspark`, `duckdb` and
- *   `skale`. Install the engines other than Volley and Node with `npm run bench peers`.
+ * - `--engines volley,spark,node`: also accepts `tuned` (hand-tuned Node, if available), `pyspark` and
+ *   `duckdb`. Install the engines other than Volley and Node with `npm run bench peers`.
  * - `--runs 3`: processes per engine
  * - `--repeat 4`: runs per process (the first is a warm-up and is discarded)
  * - `--scale 0.1`: multiplier for data sizes
@@ -73,7 +73,6 @@ function commandOf(engine: string, workload: Workload): Command | undefined {
     case "pyspark":
       return pysparkCommand(run);
     case "duckdb":
-    case "skale":
       return nodePeerCommand(engine, run);
     case "volley":
     case "node":

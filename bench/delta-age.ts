@@ -1,5 +1,5 @@
 /**
- * `npm run bench delta-age`: the cost of a query for one id and of a streaming batch, in a table with a long generated log,
+ * `npm run bench delta age`: the cost of a query for one id and of a streaming batch, in a table with a long generated log,
  * next to a young table and to deltalake. Options: `--commits 50000 --batches 200`, and `--s3` for an S3 server in memory.
  * Each generated commit names two files that no query needs.
  */

@@ -1,7 +1,7 @@
 /**
  * Measures the driver with up to 1,000 executors. They are stand-ins in one child process, which speak the real protocol
  * over real sockets but run no tasks. Each size runs a shuffle with as many map and reduce partitions as executors, and
- * a job of ten empty tasks per executor. Pass other sizes as arguments: `npm run bench driver -- 100 2000`.
+ * a job of ten empty tasks per executor. Pass other sizes as arguments: `npm run bench cluster driver -- 100 2000`.
  */
 import { fork } from "node:child_process";
 import { randomBytes } from "node:crypto";

@@ -1,5 +1,5 @@
 /**
- * npm run bench near-duplicates
+ * npm run bench ml near-duplicates
  *
  * Removes near-duplicates from a tenth of WordNet's 117,000 definitions and from all of them. Reports the share of the
  * pairs with a Jaccard similarity above 0.8 that MinHash finds, and the CPU time of the removal in all processes.

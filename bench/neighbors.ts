@@ -1,5 +1,5 @@
 /**
- * npm run bench neighbors -- [--count=20000] [--size=384] [--k=10]
+ * npm run bench ml neighbors -- [--count=20000] [--size=384] [--k=10]
  *
  * Finds the nearest items of random queries by the cosine distance, with `nearestNeighborsJoin` and with the exact index
  * of faiss. Compares their CPU time and their results. Needs Python.

@@ -1,7 +1,7 @@
 /**
  * Measures how much the option `profile` slows down a job with a few long tasks, and one with many short tasks.
  *
- * Usage: npm run bench profiler -- [rounds]
+ * Usage: npm run bench ui profiler -- [rounds]
  */
 
 import { VolleyContext } from "volley";

@@ -1,5 +1,5 @@
 /**
- * `npm run bench spark-functions` measures what Spark's meaning costs: the CPU time of a typed function, relative to
+ * `npm run bench sql spark-functions` measures what Spark's meaning costs: the CPU time of a typed function, relative to
  * DuckDB's nearest one in `expr`. `--scale` (2) is in millions of rows.
  */
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,5 +1,5 @@
 /**
- * `npm run bench streaming-kafka`: the targets of a query that runs as a service, on two brokers. Options:
+ * `npm run bench streaming kafka`: the targets of a query that runs as a service, on two brokers. Options:
  * `--records 600000 --seconds 20`. Linux only.
  *
  * - Kafka to windows reaches two thirds of a plain consumer loop's records per CPU second.

@@ -1,5 +1,5 @@
 /**
- * `npm run bench streaming-state`: the cost of a batch of 10 rows with a thousand and with a million keys in the state. The
+ * `npm run bench streaming state`: the cost of a batch of 10 rows with a thousand and with a million keys in the state. The
  * target is a ratio of at most 2, in CPU time and in bytes written. Options: `--batches 150 --warmup 50`.
  *
  * The large state needs about 100,000 such batches to reach its next snapshot, so `amortizedBytes` applies the compaction

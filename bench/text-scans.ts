@@ -1,5 +1,5 @@
 /**
- * `npm run bench text-scans` measures what the checks of CSV and JSON cost in a SQL group-by, in CPU time: a zod schema
+ * `npm run bench sql text-scans` measures what the checks of CSV and JSON cost in a SQL group-by, in CPU time: a zod schema
  * relative to inferred types, and inferred types relative to another version of Volley.
  *
  * `--baseline <directory>` names a checkout of that version, after `npm run setup`. `--scale` (0.5) is in millions of rows.

@@ -1,5 +1,5 @@
 /**
- * Measures the web UI on one large job: the time that it adds, and how long pages take to paint. `npm run bench profiler` measures the profiler.
+ * Measures the web UI on one large job: the time that it adds, and how long pages take to paint. `npm run bench ui profiler` measures the profiler.
  *
  * Usage: npm run bench ui -- [tasks] [rounds]
  */

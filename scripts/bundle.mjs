@@ -55,7 +55,11 @@ const TIMERS = "setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,c
 const HEAD = `(function (exports, require, module, __filename, __dirname, __entryMeta, __timers) { const {${TIMERS}} = __timers;`;
 const TAIL = "})";
 
-/** Returns the esbuild options of every bundle. `bench/startup.mjs` measures with the same options. */
+/**
+ * Returns the esbuild options of every bundle. `bench/startup.mjs` measures with the same options.
+ *
+ * @returns {import("esbuild").BuildOptions}
+ */
 export function bundleOptions() {
   return {
     absWorkingDir: ROOT,

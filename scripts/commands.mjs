@@ -1,9 +1,13 @@
 /**
  * The commands of the npm scripts that take a name, as in `npm run bench sql`. Each has a tool of run-tool.mjs with its
- * arguments, and may set environment variables. docs/internals/HACKING.md describes their options.
+ * arguments, and may set environment variables. This is the only list of them: a script without a name prints its part.
+ * The options of a benchmark are at the top of its file.
  */
 
 const command = (about, line, env = {}) => ({ about, argv: line.split(" "), env });
+
+/** A command whose first argument may select one of its parts. The default is the first part. */
+const withParts = (parts) => ({ ...Object.values(parts)[0], parts });
 
 export const COMMANDS = {
   lint: {
@@ -19,80 +23,160 @@ export const COMMANDS = {
     site: command("the documentation site", "run-source scripts/site/build.ts"),
   },
   bench: {
-    core: command("the RDD workloads", "run bench/run.ts"),
     compare: command("all RDD workloads next to the other engines", "run bench/compare.ts"),
     loop: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop.ts"),
-    "spark-functions": command("typed SQL functions against DuckDB's", "run bench/spark-functions.ts"),
-    "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
-    scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     passes: command("the gain of each optimization", "run bench/passes.ts"),
-    startup: command("imports and a small script", "node bench/startup.mjs"),
-    "first-answer": command("the time from the tarball to a first answer", "run bench/first-answer.ts"),
+    scaling: command("the RDD workloads with one and two slots, and at ten times the size", "run bench/scaling.ts"),
+    scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/calls.ts"),
-    shipping: command("sending the AWS SDK to a cluster host", "run bench/shipping.ts"),
-    cluster: command("external executors and encryption", "run bench/cluster.ts"),
-    driver: command("the driver with 1,000 stand-in executors", "run bench/driver.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),
-    delta: command("appends, upserts and lookups in Delta tables", "run bench/delta.ts"),
-    "delta-age": command("queries and batches in a Delta table of many commits", "run bench/delta-age.ts"),
     graph: command("volley/graph next to GraphX", "run bench/graph.ts"),
     mapreduce: command("volley/mapreduce next to reduceByKey", "run bench/mapreduce.ts"),
-    ml: command("volley/ml next to Spark", "run bench/ml.ts"),
-    boosting: command("boosted trees next to scikit-learn and LightGBM", "run bench/boosting.ts"),
-    neighbors: command("the nearest-neighbor join next to faiss", "run bench/neighbors.ts"),
-    "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
-    sql: command("TPC-H next to DuckDB", "run bench/sql.ts"),
-    streaming: command("a streaming batch next to Spark", "run bench/streaming.ts"),
-    "streaming-state": command("a small batch with little and with much state", "run bench/streaming-state.ts"),
-    "streaming-kafka": command(
-      "connections, recovery, CPU time and latency with Kafka",
-      "run bench/streaming-kafka.ts",
-    ),
-    profiler: command("the cost of the option profile", "run bench/profiler.ts"),
-    ui: command("the cost of the web UI", "run bench/ui.ts"),
+    startup: withParts({
+      imports: command("imports and a small script", "node bench/startup.mjs"),
+      "first-answer": command("the time from the tarball to a first answer", "run bench/first-answer.ts"),
+    }),
+    cluster: withParts({
+      external: command("external executors and encryption", "run bench/cluster.ts"),
+      shipping: command("sending the AWS SDK to a cluster host", "run bench/shipping.ts"),
+      driver: command("the driver with 1,000 stand-in executors", "run bench/driver.ts"),
+    }),
+    delta: withParts({
+      writes: command("appends, upserts and lookups in Delta tables", "run bench/delta.ts"),
+      age: command("queries and batches in a Delta table of many commits", "run bench/delta-age.ts"),
+    }),
+    ml: withParts({
+      learners: command("volley/ml next to Spark", "run bench/ml.ts"),
+      boosting: command("boosted trees next to scikit-learn and LightGBM", "run bench/boosting.ts"),
+      neighbors: command("the nearest-neighbor join next to faiss", "run bench/neighbors.ts"),
+      "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
+    }),
+    sql: withParts({
+      tpch: command("TPC-H next to DuckDB", "run bench/sql.ts"),
+      "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
+      "spark-functions": command("typed SQL functions against DuckDB's", "run bench/spark-functions.ts"),
+    }),
+    streaming: withParts({
+      batch: command("a streaming batch next to Spark", "run bench/streaming.ts"),
+      state: command("a small batch with little and with much state", "run bench/streaming-state.ts"),
+      kafka: command("connections, recovery, CPU time and latency with Kafka", "run bench/streaming-kafka.ts"),
+    }),
+    ui: withParts({
+      pages: command("the cost of the web UI", "run bench/ui.ts"),
+      profiler: command("the cost of the option profile", "run bench/profiler.ts"),
+    }),
     peers: command("installs the other engines", "node bench/peers/setup.mjs"),
   },
   stress: {
-    all: command("every suite that needs no checkout of another project", "node scripts/stress-all.mjs"),
-    sim: command("the scheduler simulator", "run-source test/sim/run.ts"),
-    chaos: command("jobs whose processes are killed and paused", "run-source test/chaos/run.ts"),
-    network: command("jobs on a faulty network", "run-source test/network/run.ts"),
-    programs: command("the differential fuzzer", "run test/programs/run.ts"),
-    corpus: command("third-party functions passed to operators", "run-source test/corpus/run.ts"),
-    coverage: command("the library functions that no test runs, also in tasks", "run test/coverage/run.ts"),
-    backends: command("a real Kubernetes, Spark and Slurm", "run test/cluster/backends/run.ts"),
-    platforms: command("the packed package under Wine, on exFAT and as an unknown user", "run test/platforms/run.ts"),
-    "consensus-sim": command("the Raft and Paxos simulator", "run-source test/consensus/sim/run.ts"),
-    "consensus-histories": command("linearizability of real replicas", "run test/consensus/histories/run.ts"),
-    "consensus-tables": command("etcd's test tables", "run-source test/consensus/etcd-tables.ts"),
+    all: command(
+      "Runs every suite that needs no checkout of another project, continues after a failure, and prints one line per suite. `-- --quick` uses few seeds. A missing server or tool is a failure.",
+      "node scripts/stress-all.mjs",
+    ),
+    sim: command(
+      "Simulates the scheduler under faults. Options: `-- --seeds 10000`, or `--seed N` to replay one run.",
+      "run-source test/sim/run.ts",
+    ),
+    chaos: command(
+      "Kills and pauses real processes during 200 jobs. Options: `-- --runs=1 --seed=7`, and `--suite=` with `saves`, `ends`, `places`, `leaves` or `mixed`.",
+      "run-source test/chaos/run.ts",
+    ),
+    network: command(
+      "Runs 40 jobs through a proxy that delays, duplicates, truncates and drops messages. Options: `-- --runs=1 --seed=N`.",
+      "run-source test/network/run.ts",
+    ),
+    programs: command(
+      "Runs the differential fuzzer: 2,000 random programs on Volley, with and without optimizations, and on plain arrays.",
+      "run test/programs/run.ts",
+    ),
+    corpus: command(
+      "Passes about a thousand functions from `node_modules` to operators and compares with arrays. Options: `-- --seed 2 --count 5000`, or directories to take the functions from.",
+      "run-source test/corpus/run.ts",
+    ),
+    coverage: command(
+      "Lists the functions of `sql`, `streaming`, `formats` and `storage/src/commit` that no test runs, on the driver or in a task. For other code: `-- --source=packages/ml/src test/ml`. A callback that a library passes to an RDD operator runs from its source text, which V8 does not map to a file. Such a callback is marked if one of the same length ran, and is listed as never run if the stage compiler inlined it. No percentage is a gate.",
+      "run test/coverage/run.ts",
+    ),
+    backends: command(
+      "Tests and measures the cluster backends on a real Kubernetes, Spark and Slurm, which it installs. Needs Debian, Java 17 and root, and is not part of CI. Select with `-- kubernetes`, `spark`, `slurm` or `standalone`.",
+      "run test/cluster/backends/run.ts",
+    ),
+    platforms: command(
+      "Installs the tarball and runs its smoke test. Select with `-- native`, `wine`, `exfat` or `unknown-user`, and `--name=<pattern>`. All but `native` need Debian and root.",
+      "run test/platforms/run.ts",
+    ),
+    "consensus-sim": command(
+      "Simulates Raft and Multi-Paxos under faults, with 10,000 seeds each. Options: `-- --protocol=raft --seed=7 --seeds=1`.",
+      "run-source test/consensus/sim/run.ts",
+    ),
+    "consensus-histories": command(
+      "Checks the histories of killed, suspended and partitioned replicas for linearizability. Needs Go. Options: `-- --runs=1 --seconds=10`.",
+      "run test/consensus/histories/run.ts",
+    ),
+    "consensus-tables": command(
+      "Compares quorums and membership changes with etcd's test tables. Pass `-- <checkout of etcd-io/raft>`, or set `ETCD_RAFT_DIR`.",
+      "run-source test/consensus/etcd-tables.ts",
+    ),
     "file-corpus": command(
-      "the test files of Parquet and Arrow, compared with pyarrow",
+      "Compares the Parquet and Arrow readers with pyarrow on valid and damaged files. Pass `-- <checkout of apache/parquet-testing> <checkout of apache/arrow-testing>`, and `--verbose` to list the files that either rejects. Needs Python.",
       "run test/formats/corpus/run.ts",
     ),
-    "iceberg-corpus": command("the test tables of duckdb-iceberg", "run test/iceberg/corpus.ts"),
-    graphalytics: command("the validation cases of LDBC Graphalytics", "run test/graph/graphalytics.ts"),
-    sql: command("random queries compared with DuckDB", "vitest run test/sql/random-queries", { SQL_SEEDS: "1-1000" }),
-    routes: command("typed rows through RDDs, DataFrames and streams", "vitest run test/schema/routes", {
-      ROUTES_SEEDS: "1-500",
-    }),
-    commits: command("writers that are paused or killed before each request", "vitest run test/commits/commits.long", {
-      COMMITS: "all",
-    }),
-    tpcds: command("the 99 TPC-DS queries compared with DuckDB", "run test/sql/tpcds.ts"),
-    "streaming-model": command("random streaming programs compared with arrays", "vitest run test/streaming/model", {
-      STREAMING_SEEDS: "1-2000",
-    }),
-    "streaming-kills": command("streaming queries that are killed", "vitest run test/streaming -t kills", {
-      STREAMING_KILLS: "100",
-    }),
+    "iceberg-corpus": command(
+      "Reads every version of the test tables of duckdb/duckdb-iceberg as an RDD and with SQL, and compares with pyiceberg and with the results in its tests. Pass `-- <its checkout>`, and `--verbose` to list what is rejected. Needs Python.",
+      "run test/iceberg/corpus.ts",
+    ),
+    graphalytics: command(
+      "Runs the 24 validation cases of LDBC Graphalytics on `volley/graph`. Pass `-- <its validation-graphs directory>`.",
+      "run test/graph/graphalytics.ts",
+    ),
+    sql: command(
+      "Compares 1,000 random queries on `volley/sql` with plain DuckDB. To repeat one: `SQL_SEEDS=7 npm test -- test/sql/random-queries`.",
+      "vitest run test/sql/random-queries",
+      { SQL_SEEDS: "1-1000" },
+    ),
+    routes: command(
+      "Passes 500 tables of typed rows through RDDs, DataFrames, streams and formats, and has DuckDB and Python judge them. To repeat one: `ROUTES_SEEDS=7 npm test -- test/schema/routes`.",
+      "vitest run test/schema/routes",
+      {
+        ROUTES_SEEDS: "1-500",
+      },
+    ),
+    commits: command(
+      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits. It takes about an hour; `-- -t disk` selects tests by name.",
+      "vitest run test/commits/commits.long",
+      {
+        COMMITS: "all",
+      },
+    ),
+    tpcds: command(
+      "Compares the 99 TPC-DS queries with plain DuckDB, under both values of `distribute`. Options: `-- --scale=0.1`, `--queries=1,14`. Needs Python.",
+      "run test/sql/tpcds.ts",
+    ),
+    "streaming-model": command(
+      "Compares 2,000 random streaming programs, with random limits, partitions, sinks and crashes, with their answers on arrays. `STREAMING_SEEDS=7` or `1-100` selects the programs.",
+      "vitest run test/streaming/model",
+      {
+        STREAMING_SEEDS: "1-2000",
+      },
+    ),
+    "streaming-kills": command(
+      "Kills a streaming query's driver or executors 100 times per sink: local files, S3 and Kafka. `STREAMING_SEED` changes the moments. Needs Maven and Java 17.",
+      "vitest run test/streaming -t kills",
+      {
+        STREAMING_KILLS: "100",
+      },
+    ),
     "streaming-kafka": command(
-      "two secured Kafka brokers that restart and freeze",
+      "Runs queries against two Kafka brokers with SCRAM over TLS, through a leader election, a rolling restart, a frozen and a killed broker, an outage, a restart of PostgreSQL and retention, and reads the four codecs of Java's producer. Needs Maven and Java 17.",
       "vitest run test/streaming/kafka-cluster",
     ),
-    "streaming-endurance": command("10,000 streaming batches", "vitest run test/streaming/endurance", {
-      STREAMING_BATCHES: "10000",
-    }),
+    "streaming-endurance": command(
+      "Checks that memory, lineage and the checkpoint level off over 10,000 batches.",
+      "vitest run test/streaming/endurance",
+      {
+        STREAMING_BATCHES: "10000",
+      },
+    ),
   },
   release: {
     version: command("sets the version of every workspace", "node scripts/release/set-version.mjs"),
@@ -101,15 +185,39 @@ export const COMMANDS = {
     audit: command("known vulnerabilities of the bundled packages", "node scripts/release/audit.mjs"),
   },
   record: {
-    release: command("the files of this version that later ones must read", "run test/releases/record.ts"),
-    spark: command("Spark's answers for RDD programs", "run-source test/spark/ask-spark.ts"),
-    delta: command("Delta tables that Spark writes", "run-source test/delta/record.ts"),
+    release: command(
+      "Records the files of this version that later ones must read, in `test/releases/`.",
+      "run test/releases/record.ts",
+    ),
+    spark: command(
+      "Records Spark's results for `test/spark/cases/`, which `npm test -- test/spark` compares Volley with. Needs the peers. Select areas with `-- join sort`.",
+      "run-source test/spark/ask-spark.ts",
+    ),
+    delta: command(
+      "Writes the Delta tables of `test/delta` with Spark. Needs Python, Maven and a JDK 17.",
+      "run-source test/delta/record.ts",
+    ),
     dataframes: command("Spark's answers to DataFrame functions", "run-source test/sql/spark/record.ts"),
-    hadoop: command("Hadoop's files and counters", "run-source test/mapreduce/hadoop/record.ts"),
-    ml: command("the answers of spark.ml and scikit-learn", "run-source test/ml/oracle/record.ts"),
-    boosting: command("the answers of scikit-learn and LightGBM", "run test/ml/oracle/record-boosting.ts"),
-    checkpoint: command("streaming checkpoints in the current format", "run test/streaming/recorded/record.ts"),
-    streaming: command("the batches of Structured Streaming", "run-source test/streaming/spark/record.ts"),
+    hadoop: command(
+      "Records the files and counters of Hadoop's local runner for `test/mapreduce/hadoop.test.ts`. Needs Python and a JDK 17.",
+      "run-source test/mapreduce/hadoop/record.ts",
+    ),
+    ml: command(
+      "Records the answers of Spark and scikit-learn for `test/ml/cases.ts`. Needs Python and Java 17.",
+      "run-source test/ml/oracle/record.ts",
+    ),
+    boosting: command(
+      "Records the answers of scikit-learn and LightGBM for `test/ml/boosting-cases.ts`. Needs Python.",
+      "run test/ml/oracle/record-boosting.ts",
+    ),
+    checkpoint: command(
+      "Records streaming checkpoints in `test/streaming/recorded/`. Run it once for each new format.",
+      "run test/streaming/recorded/record.ts",
+    ),
+    streaming: command(
+      "Records Spark's batches for the scripts in `test/streaming/spark/`. Needs Python and Java 17.",
+      "run-source test/streaming/spark/record.ts",
+    ),
   },
 };
 

@@ -6,6 +6,9 @@ const CODE_OR_LINK =
 /**
  * Calls `targetOf` with the path of each relative link or image, and puts the result in its place. If that is undefined,
  * a link becomes its text, and an image is removed.
+ *
+ * @param {string} markdown
+ * @param {(path: string, isImage: boolean) => string | undefined} targetOf
  */
 export function rewriteLinks(markdown, targetOf) {
   return markdown.replace(CODE_OR_LINK, (all, bang, text, path, fragment = "") => {

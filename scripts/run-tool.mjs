@@ -44,23 +44,30 @@ const [first, ...rest] = process.argv.slice(2);
 process.exitCode = Object.hasOwn(COMMANDS, first) ? await runCommands(first, rest) : await runTool([first, ...rest]);
 
 /** Runs the named command of a script, or all of its default commands even if one fails. Returns the exit status. */
-async function runCommands(script, [name, ...args]) {
+async function runCommands(script, words) {
+  const [name, ...args] = words;
   const commands = COMMANDS[script];
   const names = name === undefined ? DEFAULTS[script] : [name];
   if (names === undefined || !Object.hasOwn(commands, names[0])) {
     if (name !== undefined) console.error(`There is no command "${name}".`);
     console.error(`Usage: npm run ${script} <name> [-- options]\n`);
-    for (const [known, { about }] of Object.entries(commands)) console.error(`  ${known.padEnd(22)}${about}`);
+    for (const [known, { parts = { "": commands[known] } }] of Object.entries(commands))
+      for (const [part, { about }] of Object.entries(parts))
+        console.error(`  ${`${known} ${part}`.padEnd(22)}${about}`);
     return name === undefined ? 0 : 2;
   }
   if (script === "stress") hideCloudCredentials();
   let status = 0;
-  for (const { argv, env } of names.map((each) => commands[each]))
-    status = (await runTool([...argv, ...args], env)) || status;
+  for (const command of names.map((each) => commands[each])) {
+    const isPart = Object.hasOwn(command.parts ?? {}, args[0]);
+    const { argv, env } = isPart ? command.parts[args[0]] : command;
+    status = (await runTool([...argv, ...args.slice(isPart ? 1 : 0)], env)) || status;
+  }
   return status;
 }
 
-async function runTool([name, ...args], env = {}) {
+async function runTool(words, env = {}) {
+  const [name, ...args] = words;
   const tool = TOOLS[name];
   if (tool === undefined) throw new Error(`Unknown tool "${name}". Use one of: ${Object.keys(TOOLS).join(", ")}`);
   await ensureReady({ build: tool.bundle });

@@ -20,7 +20,7 @@ try {
   process.exit(1);
 }
 // The example runs in this process, like a user's script. Node strips types by itself from version 22.18.
-if (!process.features.typescript) {
+if (!process.features["typescript"]) {
   const { register } = await import("node:module");
   register("./typescript-hook.mjs", import.meta.url);
   process.setSourceMapsEnabled(true);

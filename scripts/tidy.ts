@@ -1,78 +1,144 @@
 /**
- * Checks the project's own style rules: import direction, purity, leftovers, the lock file and documented scripts.
- * `npm run lint tidy` prints the findings, and `test/tidy.test.ts` fails if there are any.
+ * Checks the project's rules that Biome does not have: layers, clocks and promises in pure code, the lock file, and
+ * machine-specific paths. `npm run lint tidy` prints the findings, and `test/tidy.test.ts` fails if there are any.
  */
 import { readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { checkLock, checkScriptsDocumented } from "./tidy/dependencies.ts";
-import { type Finding, printFinding } from "./tidy/finding.ts";
-import { checkCycles, checkImports, type Manifest } from "./tidy/imports.ts";
-import { checkLayers } from "./tidy/layers.ts";
-import { checkLeftovers, checkText } from "./tidy/leftovers.ts";
-import { type Allowance, checkPurity } from "./tidy/purity.ts";
-import { isCode, listRepositoryFiles, parseSource, type SourceFile } from "./tidy/source-file.ts";
-import { LIBRARIES } from "./workspace.mjs";
+import { parseSync } from "vite";
+import { listRepositoryFiles } from "./repository-files.ts";
+import { LIBRARIES, ROOT } from "./workspace.mjs";
 
-export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "..");
-const ALLOWANCES = "scripts/tidy-allowances.json";
+/**
+ * The top-level directories of a package, lowest layer first. A directory may import only from those before it. Files
+ * directly in `src` are entry points, which may import from every directory.
+ */
+const LAYERS: Readonly<Record<string, string>> = {
+  engine: "lib wire columnar kernels closure lineage runtime analysis compiler operators plan rdd",
+  driver: "config core observe capture errors net ui runtime job cluster context",
+  executor: "core shared io blocks net shuffle calls slot pool",
+  formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
+  ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
+  sql: "base types logical planner task analysis spark sources execution api",
+  streaming: "core checkpoint state operators sources sinks records kafka query",
+};
 
-/** The workspaces whose package.json declares the packages they may import. */
-const MANIFESTS = [
-  "",
-  "packages/engine",
-  "packages/driver",
-  "packages/executor",
-  "packages/storage",
-  "packages/testkit",
-  "packages/volley",
-  "packages/cli",
-  ...LIBRARIES.map((name) => `packages/${name}`),
-  "examples",
-  "test",
-  "scripts/api-reference",
+/** Libraries import `volley` and `volley/extend`. This lists the other libraries that some of them may import. */
+const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = {
+  cluster: ["consensus"],
+  formats: ["schema"],
+  postgres: ["schema"],
+  sql: ["formats", "schema"],
+  streaming: ["formats", "schema", "sql"],
+};
+
+/** `engine` and every `core/` receive time, randomness and I/O as arguments, so that they can be simulated and replayed. */
+const PURE = /^packages\/(engine\/src|[^/]+\/src\/(.*\/)?core)\//;
+const CLOCKS = /\b(Date\.now|new Date\(\)|Math\.random|Atomics\.wait|crypto\.randomUUID)/;
+const PROMISES = /(?<![.#\w:])(async|await)\s+[\w([*#]|\bnew Promise\b|\bPromise\.|instanceof Promise/;
+/** Actions return promises, plans may need jobs, and user functions may be asynchronous. */
+const MAY_WAIT =
+  /^packages\/engine\/src\/(rdd|operators|runtime|lineage\/broadcast|closure\/global-paths|lib\/(retry|argument-count))\b/;
+/** It replaces `Math.random` with a seeded generator while a task runs. */
+const MAY_NAME_CLOCKS = "packages/engine/src/runtime/task-random.ts";
+
+const TEXT_FILE = /\.([cm]?[jt]sx?|json|md|txt|ya?ml)$|(^|\/)(\.[\w-]+|run|LICENSE|NOTICE)$/;
+/** Tests and fixtures may contain addresses and paths as data. */
+const HAS_TEST_DATA = /^test\/|\.test\.ts$|(^|\/)(fixtures|golden)\/|^scripts\/tidy\.ts$|^package-lock/;
+const FORBIDDEN_TEXT: readonly [RegExp, string][] = [
+  [/(?<![\w./-])\/(?:home|Users|root|work|workspace)\/[\w.-]+|[A-Z]:\\Users\\/, "a machine-specific path"],
+  [
+    /https?:\/\/(?!registry\.npmjs\.org)[\w.-]*(?:registry|artifactory|nexus|proxy|mirror)[\w.-]*[/:]/i,
+    "a registry's host",
+  ],
+  [/\b(?:10\.\d{1,3}|192\.168|172\.(?:1[6-9]|2\d|3[01]))(?:\.\d{1,3}){2}\b/, "a private address"],
+  [/(\/\/|\*).*\b(?:TODO|FIXME|XXX|HACK)\b/, "a comment about unfinished work"],
+  [/^\s*\} catch( \(\w+\))? \{\}/, "an empty catch block without a comment that says why"],
 ];
 
-const TEXT_FILE = /\.(ts|mts|cts|js|mjs|cjs|json|md|txt|yml|yaml)$|(^|\/)(\.[\w-]+|run|LICENSE|NOTICE)$/;
+/** Limits the packages that are bundled into `volley` or installed with it, so that it stays quick to audit. */
+const RUNTIME_PACKAGES_MAX = 110;
 
-/** Runs every rule on the repository at `root` and returns the violations. */
-export function tidy(root: string = ROOT): Finding[] {
-  const read = (path: string): string => readFileSync(join(root, path), "utf8");
-  const readJson = <T>(path: string): T => JSON.parse(read(path)) as T;
-  const manifests = new Map(
-    MANIFESTS.map((workspace) => [workspace, readJson<Manifest>(join(workspace, "package.json"))]),
-  );
-  const allowances = readJson<Allowance[]>(ALLOWANCES);
-  const findings: Finding[] = [];
-  const sources: SourceFile[] = [];
-  const textFiles = listRepositoryFiles(root).filter((path) => TEXT_FILE.test(path));
-  for (const path of textFiles) {
-    const text = read(path);
-    findings.push(...checkText(path, text));
-    if (isCode(path)) sources.push(parseSource(path, text));
+/** Returns the findings in one file. `path` is relative to the root. */
+export function checkFile(path: string, text: string): string[] {
+  if (path === "package-lock.json") return checkLock(text);
+  if (HAS_TEST_DATA.test(path)) return [];
+  const findings = FORBIDDEN_TEXT.flatMap(([pattern, what]) => matchingLines(path, text, pattern, what));
+  if (!/^packages\/(?!testkit)[^/]+\/src\/.*\.ts$/.test(path)) return findings;
+  for (const [, specifier = ""] of text.matchAll(
+    /(?:^(?:import|export|\})[^"\n]*from |^import |[^`"]\bimport\()"([^"]+)"/gm,
+  )) {
+    const problem = importProblem(path, specifier);
+    if (problem !== undefined) findings.push(`${path}: ${problem}`);
   }
-  for (const file of sources) {
-    findings.push(...checkImports(file, manifests), ...checkLayers(file));
-    findings.push(...checkPurity(file, allowances), ...checkLeftovers(file));
-  }
-  const known = new Set(textFiles);
-  for (const { file, what } of allowances) {
-    if (!known.has(file))
-      findings.push({
-        rule: "purity",
-        file,
-        message: `the allowance for ${what} refers to a file that does not exist`,
-      });
-  }
-  findings.push(...checkCycles(sources.filter((file) => file.path.startsWith("packages/") && !file.isTest)));
-  findings.push(...checkLock(read("package-lock.json")));
-  findings.push(...checkScriptsDocumented(readJson("package.json"), read("docs/internals/HACKING.md")));
+  if (!PURE.test(path)) return findings;
+  const code = withoutCommentsAndStrings(path, text);
+  if (path !== MAY_NAME_CLOCKS)
+    findings.push(...matchingLines(path, code, CLOCKS, "a clock or randomness in pure code"));
+  if (!MAY_WAIT.test(path)) findings.push(...matchingLines(path, code, PROMISES, "a promise in pure code"));
   return findings;
+}
+
+function matchingLines(path: string, text: string, pattern: RegExp, what: string): string[] {
+  return text.split("\n").flatMap((line, index) => (pattern.test(line) ? `${path}:${index + 1}: ${what}` : []));
+}
+
+function withoutCommentsAndStrings(path: string, text: string): string {
+  const blank = (part: string) => part.replace(/[^\n]/g, " ");
+  let code = text;
+  for (const { start, end } of parseSync(path, text).comments)
+    code = code.slice(0, start) + blank(code.slice(start, end)) + code.slice(end);
+  return code.replace(/"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g, blank);
+}
+
+/** Biome checks that a package imports only the packages that it declares. */
+function importProblem(path: string, specifier: string): string | undefined {
+  const locate = (file: string) => /^packages\/([^/]+)\/src\/(?:([^/]+)\/)?/.exec(file)?.slice(1) ?? [];
+  const [name = "", directory] = locate(path);
+  if (/^@volley\/\w+\/internal\//.test(specifier)) return `only tests and benchmarks may import ${specifier}`;
+  if (specifier.startsWith("volley/") && LIBRARIES.includes(name)) {
+    const isAllowed = ["extend", ...(MAY_IMPORT_LIBRARY[name] ?? [])].includes(specifier.slice("volley/".length));
+    return isAllowed ? undefined : `${name} may not import ${specifier}`;
+  }
+  if (!specifier.startsWith(".")) return undefined;
+  const target = posix.join(posix.dirname(path), specifier);
+  if (!target.startsWith(`packages/${name}/`)) return `${specifier} leaves the package`;
+  const layers = LAYERS[name]?.split(" ");
+  if (layers === undefined || directory === undefined) return undefined;
+  if (!layers.includes(directory)) return `add the directory ${directory} to LAYERS in scripts/tidy.ts`;
+  const isLower = layers.slice(0, layers.indexOf(directory) + 1).includes(locate(target)[1] ?? "");
+  return isLower ? undefined : `${directory}/ may not import ${specifier}, which is in a higher layer`;
+}
+
+/** The lock file names no hosts, every package has a hash, and no shipped package has an install script. */
+function checkLock(text: string): string[] {
+  const { packages } = JSON.parse(text) as { packages: Record<string, Record<string, unknown>> };
+  const findings: string[] = [];
+  let shipped = 0;
+  for (const [path, { link, resolved, integrity, dev, devOptional, optional, hasInstallScript }] of Object.entries(
+    packages,
+  )) {
+    if (!path.startsWith("node_modules/") || link) continue;
+    if (resolved !== undefined) findings.push(`${path} has a resolved address`);
+    if (integrity === undefined) findings.push(`${path} has no hash`);
+    // The only optional packages are the platform binaries and extras of optional peers.
+    if (dev || devOptional || optional) continue;
+    shipped++;
+    if (hasInstallScript) findings.push(`${path} runs a script at install`);
+  }
+  if (shipped > RUNTIME_PACKAGES_MAX)
+    findings.push(`${shipped} runtime packages exceed the limit of ${RUNTIME_PACKAGES_MAX}`);
+  return findings.map((finding) => `package-lock.json: ${finding}`);
+}
+
+export function tidy(): string[] {
+  return listRepositoryFiles(ROOT)
+    .filter((path) => TEXT_FILE.test(path))
+    .flatMap((path) => checkFile(path, readFileSync(join(ROOT, path), "utf8")));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const findings = tidy();
-  for (const finding of findings) console.log(printFinding(finding));
-  console.log(findings.length === 0 ? "tidy" : `${findings.length} findings`);
+  console.log(findings.length === 0 ? "tidy" : findings.join("\n"));
   process.exitCode = findings.length === 0 ? 0 : 1;
 }

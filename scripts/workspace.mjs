@@ -21,6 +21,11 @@ export const PUBLIC_LIBRARIES = LIBRARIES.filter((name) => name !== "formats" &&
 /** The source entry point of each library, by its name. */
 export const LIBRARY_ENTRIES = Object.fromEntries(LIBRARIES.map((name) => [name, `packages/${name}/src/index.ts`]));
 
+/**
+ * @template [T=any]
+ * @param {string} path relative to the root
+ * @returns {T}
+ */
 export function readJson(path) {
   return JSON.parse(readFileSync(resolve(ROOT, path), "utf8"));
 }

@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { COMMANDS } from "../scripts/commands.mjs";
 import { generatedDocs } from "../scripts/gen-docs.ts";
-import { listRepositoryFiles } from "../scripts/tidy/source-file.ts";
-import { ROOT } from "../scripts/tidy.ts";
+import { listRepositoryFiles } from "../scripts/repository-files.ts";
+import { ROOT } from "../scripts/workspace.mjs";
 
 describe("docs", () => {
   for (const [path, text] of generatedDocs()) {
@@ -42,7 +42,7 @@ describe("docs", () => {
     expect(named.filter((word) => !tests.some((path) => path.includes(word)))).toEqual([]);
   });
 
-  it("HACKING.md names every command, and no other", () => {
+  it("HACKING.md names every script, and no other", () => {
     const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
       scripts: Record<string, string>;
     };
@@ -50,24 +50,31 @@ describe("docs", () => {
     const named = [...page.matchAll(/^\| (`npm [^|]*)/gm)].flatMap(([, cell]) =>
       [...cell!.matchAll(/`npm (?:run )?([^`]+)`/g)].map((match) => match[1]),
     );
-    const commands = Object.entries(COMMANDS).flatMap(([script, names]) =>
-      Object.keys(names).map((name) => `${script} ${name}`),
-    );
-    const plain = Object.keys(scripts).filter((script) => !["bench", "stress", "release", "record"].includes(script));
-    expect(named.sort()).toEqual([...plain, ...commands].sort());
+    expect(named.sort()).toEqual(Object.keys(scripts).sort());
   });
 
-  it("the nightly workflow runs every stress suite, with a checkout if HACKING.md asks for one", () => {
-    const page = readFileSync(join(ROOT, "docs/internals/HACKING.md"), "utf8");
+  it("the pages name only commands that exist", () => {
+    const named = listRepositoryFiles(ROOT)
+      .filter((path) => /\.(md|yml)$/.test(path))
+      .flatMap((path) => [
+        ...readFileSync(join(ROOT, path), "utf8").matchAll(/npm run (bench|stress|record) ([a-z][\w-]*)/g),
+      ]);
+    const isKnown = ([, script, name]: string[]) => String(name) in COMMANDS[script as keyof typeof COMMANDS];
+    expect(named.filter((match) => !isKnown(match)).map(([text]) => text)).toEqual([]);
+  });
+
+  it("the nightly workflow runs every stress suite, with a checkout if its description asks for one", () => {
     const workflow = readFileSync(join(ROOT, ".github/workflows/nightly.yml"), "utf8");
     const namesIn = (text: string, pattern: RegExp) => Array.from(text.matchAll(pattern), (match) => match[1]!).sort();
-    const withCheckout = namesIn(page, /^\| `npm run stress ([\w-]+)` .*Pass `-- </gm);
+    const withCheckout = Object.entries(COMMANDS.stress)
+      .flatMap(([name, { about }]) => (about.includes("Pass `-- <") ? name : []))
+      .sort();
     expect(namesIn(workflow, /- suite: ([\w-]+)/g)).toEqual(withCheckout);
 
     const listed = execFileSync(process.execPath, [join(ROOT, "scripts/stress-all.mjs"), "--list"], {
       encoding: "utf8",
     });
-    expect(["all", ...JSON.parse(listed), ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress!).sort());
+    expect(["all", ...JSON.parse(listed), ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
   });
 
   it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {

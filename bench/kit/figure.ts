@@ -1,4 +1,4 @@
-/** A measurement and its goal. Scripts in `bench/figures/` print each one as a line of JSON. */
+/** A measurement and its goal. */
 export interface Figure {
   readonly name: string;
   readonly value: number;
@@ -6,10 +6,6 @@ export interface Figure {
   /** The maximum acceptable value. */
   readonly goal: number;
   readonly note?: string;
-}
-
-export function printFigure(figure: Figure): void {
-  console.log(JSON.stringify(figure));
 }
 
 export const FIGURE_HEADINGS = ["| figure | measured | goal | reached | |", "|---|---|---|---|---|"];

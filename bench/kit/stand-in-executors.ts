@@ -1,5 +1,5 @@
 /**
- * The child process of `npm run bench driver`. Its first message starts the executors, and every message is answered
+ * The child process of `npm run bench cluster driver`. Its first message starts the executors, and every message is answered
  * with the bytes of map output locations that they have downloaded.
  */
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";

@@ -30,8 +30,9 @@ function isLocalAddress(address, knownInterfaces) {
   if (local.check(address, family)) return true;
   for (const [name, addresses] of Object.entries(os.networkInterfaces()))
     for (const own of addresses) {
-      if (knownInterfaces.includes(name)) local.addAddress(own.address, own.family);
-      else local.addSubnet(own.address, Number(own.cidr.split("/")[1]), own.family);
+      const version = own.family === "IPv4" ? "ipv4" : "ipv6";
+      if (knownInterfaces.includes(name)) local.addAddress(own.address, version);
+      else local.addSubnet(own.address, Number(own.cidr.split("/")[1]), version);
     }
   return local.check(address, family);
 }
@@ -60,7 +61,7 @@ function guardConnections(setting) {
     };
     const fail = (error) => {
       // Writes wait for the connection instead of failing with an error of their own.
-      this.connecting = true;
+      Object.assign(this, { connecting: true });
       process.nextTick(() => this.destroy(error));
       return this;
     };
@@ -78,8 +79,8 @@ function guardConnections(setting) {
 
 /** Tests and executors choose the environments of their children, so the guard adds itself to each. */
 function guardChildren(setting) {
-  const { spawn } = ChildProcess.prototype;
-  ChildProcess.prototype.spawn = function guardedSpawn(options) {
+  const spawn = ChildProcess.prototype["spawn"];
+  ChildProcess.prototype["spawn"] = function guardedSpawn(options) {
     const pairs = options.envPairs ?? [];
     const nodeOptions = pairs.find((pair) => pair.startsWith("NODE_OPTIONS=")) ?? "NODE_OPTIONS=";
     const others = pairs.filter((pair) => pair !== nodeOptions);

@@ -6,6 +6,9 @@ import { readJson, VERSION } from "../workspace.mjs";
 
 export const IDENTITY = readJson("release.json");
 
+/** @typedef {{ packageName: string | null, repository: string | null, securityContact: string | null }} Identity */
+
+/** @type {Record<string, [RegExp, string]>} */
 const FIELDS = {
   packageName: [/^(?:@[a-z0-9][a-z0-9._-]*\/)?[a-z0-9][a-z0-9._-]*$/, "a name on npm that you own"],
   repository: [/^https:\/\/[^/\s]+\/[\w.-]+\/[\w.-]+(?<!\.git)$/, "the repository's web address, without .git"],

@@ -29,7 +29,10 @@ it.each([
   ["1.0.0", "latest", "volley@npm:@a/b"],
   ["1.0.0-rc.1", "next", "volley@npm:@a/b@next"],
 ])("%s is published as %s", (version, tag, specifier) => {
-  expect(publishedManifest({ version }, SET)).toMatchObject({ name: "@a/b", publishConfig: { tag } });
+  expect(publishedManifest({ version, devDependencies: {} }, SET)).toMatchObject({
+    name: "@a/b",
+    publishConfig: { tag },
+  });
   expect(installSpecifier(SET, version)).toBe(specifier);
 });
 

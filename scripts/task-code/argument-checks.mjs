@@ -18,10 +18,11 @@ function publicExports() {
   for (const [library, entry] of Object.entries(LIBRARY_ENTRIES)) {
     if (UNCHECKED.includes(library)) continue;
     const index = resolve(ROOT, entry);
-    for (const { source, specifiers, type } of parseSync(index, readFileSync(index, "utf8")).program.body) {
-      if (type !== "ExportNamedDeclaration" || !source) continue;
+    for (const statement of parseSync(index, readFileSync(index, "utf8")).program.body) {
+      if (statement.type !== "ExportNamedDeclaration" || !statement.source) continue;
+      const { source, specifiers } = statement;
       const file = resolve(dirname(index), source.value.replace(/\.js$/, ".ts"));
-      files.set(file, [...(files.get(file) ?? []), ...specifiers.map(({ local }) => local.name)]);
+      files.set(file, [...(files.get(file) ?? []), ...specifiers.map(({ local }) => local["name"])]);
     }
   }
   return files;
@@ -32,7 +33,8 @@ export function argumentChecksOf(path, isTaskCode) {
   fileToExports ??= publicExports();
   const names = fileToExports.get(resolve(path));
   if (names === undefined) return "";
-  const checks = parseSync(path, readFileSync(path, "utf8")).program.body.flatMap(({ declaration }) => {
+  const checks = parseSync(path, readFileSync(path, "utf8")).program.body.flatMap((statement) => {
+    const declaration = statement["declaration"];
     const name = declaration?.id?.name;
     if (!names.includes(name)) return [];
     if (declaration.type === "FunctionDeclaration") return `${name} = __check(${name});`;

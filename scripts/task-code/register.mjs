@@ -42,15 +42,16 @@ export function registrationOf(path, directories) {
   const imports = [`import { registerLibraryValues as __register } from "${REGISTRY}";`];
   const nameToVariable = new Map();
   for (const statement of parseSync(path, readFileSync(path, "utf8")).program.body) {
-    if (statement.exportKind === "type") continue;
+    if (statement["exportKind"] === "type") continue;
     for (const name of declaredNames(statement)) nameToVariable.set(name, name);
     if (statement.type !== "ExportNamedDeclaration") continue;
     for (const { exportKind, local, exported } of statement.specifiers) {
       if (exportKind === "type") continue;
+      const [localName, exportedName] = [local["name"], exported["name"]];
       // `export { a } from "b"` creates no variable.
-      const variable = statement.source ? `__export_${exported.name}` : local.name;
-      if (statement.source) imports.push(`import { ${local.name} as ${variable} } from ${statement.source.raw};`);
-      nameToVariable.set(exported.name, variable);
+      const variable = statement.source ? `__export_${exportedName}` : localName;
+      if (statement.source) imports.push(`import { ${localName} as ${variable} } from ${statement.source.raw};`);
+      nameToVariable.set(exportedName, variable);
     }
   }
   if (nameToVariable.size === 0) return undefined;

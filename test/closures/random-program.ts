@@ -4,7 +4,7 @@
  * program. Programs never read a variable before its initialization or use one name for two bindings in a function.
  */
 
-import { Random } from "../pipelines/values.ts";
+import { Random } from "../kit/random-choices.ts";
 
 type Kind = "variable" | "constant" | "class" | "unready";
 

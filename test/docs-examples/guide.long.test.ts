@@ -57,12 +57,10 @@ for (const program of programs.filter(({ page }) => !FAST_PAGES.includes(page)))
   }
 }
 
-it("the README's program prints the stated output, with the packages that the README installs", {
+it("the README's program prints the stated output, and needs no other package", {
   timeout: 180_000,
 }, async () => {
   const { stdout, stderr } = await new GuideProject().run(readmeProgram).ended;
   expect(stdout.trim(), stderr).toBe(readmeBlocks[1]!.text.trim());
-  const installed = readmeBlocks.flatMap(({ text }) => /^npm install .*/m.exec(text)?.[0].split(/[ ]|(?<=.)@\d/) ?? []);
-  const used = Array.from(readmeProgram.matchAll(/(?:from "|node_modules\/)(?!volley)([^"/]+)/g), ([, name]) => name);
-  expect(installed).toEqual(expect.arrayContaining([...used, "@duckdb/node-api"]));
+  expect(readmeProgram).not.toMatch(/(from "|node_modules\/)(?!volley["/])/);
 });

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { ROOT } from "../../scripts/tidy.ts";
+import { ROOT } from "../../scripts/workspace.mjs";
 
 const ITERATIONS = 10;
 const DAMPING = 0.85;

@@ -76,8 +76,6 @@ function followReadme(parent: string, major: number, manager: string): void {
     ${manager} add ${installSpecifier(identity)}; ${manager} exec volley init; ${manager} start`;
   assert.match(run(manager === "npm" ? block("sh", "volley init") : create, parent), /^\d+ word$/m);
 
-  const install = block("sh", "npm install --save-exact");
-  run(manager === "npm" ? install : install.replace("npm install --save-exact", `${manager} add -E`));
   run(`${manager} add -D typescript; cp main.ts first.ts`);
   writeFileSync(join(project, "main.ts"), block("ts", "VolleyContext"));
   const output = run(`${manager} start`);

@@ -7,6 +7,7 @@ const HELPERS: Readonly<Record<string, string>> = {
   Point: "class Point { constructor(x, y, z) { this.x = x; this.y = y; this.z = z; } }",
   hash: "const hash = (x) => (Math.floor(x % 9973) * 2654435761) % 1009;",
   same: "const same = (x) => x;",
+  text: 'function text(x) { return x instanceof Date ? "Date " + +x : typeof x !== "object" || x === null ? typeof x + String(x) : (Array.isArray(x) ? "[" : "{") + Object.keys(x).sort().map((name) => name + ":" + text(x[name])) + "]"; }',
   dot: "const dot = (a, b) => { let sum = 0; for (let d = 0; d < a.length; d++) sum += a[d] * Math.floor(b[d] % 5); return sum; };",
   total: "const total = (a) => a.reduce((sum, v) => sum + v, 0);",
   add: "const add = (a, b) => a.map((v, d) => v + b[d]);",

@@ -5,6 +5,7 @@ import type { Choices } from "./choices.ts";
 import { cache, chain, type Dataset, filter, map, mapTo, named, pure, type Step } from "./dataset.ts";
 import { allocatingAction, FOCUSED, mappingAction } from "./focused.ts";
 import { Functions } from "./functions.ts";
+import { keyedAction } from "./keyed.ts";
 import { NARROW_STEPS } from "./narrow-steps.ts";
 import { withPrelude } from "./prelude.ts";
 import { NUMBER, rowShape, type Shape, STRING } from "./shapes.ts";
@@ -90,8 +91,10 @@ const textProgram: Generator = (choices) => {
   return finish(f, [choices.oneIn(3) ? action(f, rdd) : chain(rdd.code, "collect()")]);
 };
 
+const keyedProgram: Generator = (choices) => finish(new Functions(choices), [keyedAction(choices)]);
+
 export const smallProgram: Generator = (choices) =>
-  choices.pick(freeProgram, freeProgram, freeProgram, focusedProgram, textProgram)(choices);
+  choices.pick(freeProgram, freeProgram, freeProgram, focusedProgram, textProgram, keyedProgram)(choices);
 
 /** A program over a 20 MB file in one partition, which is large enough for the engine to consider splitting it. */
 export const largeProgram: Generator = (choices) => {

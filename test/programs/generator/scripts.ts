@@ -75,7 +75,7 @@ class Script {
       this.#add(`${name}.${calls}`, { isOrdered: false, hasUnion: false, ...rest });
     const inOrder = (calls: string) => (isOrdered ? narrow(calls) : narrow("map(linked)"));
     const rank = choices.pick("options.direction * (a.amount - b.amount)", "(a.gross() % 7) - (b.gross() % 7)");
-    choices.oneOf(
+    choices.oneOf<unknown>(
       () => narrow(`map((order) => next(order, ${amount}))`),
       () => narrow(`map((order) => next(order, ${amount})).cache()`),
       () => narrow(`map((order) => linked(next(order, ${amount}))).cache()`),
@@ -97,7 +97,7 @@ class Script {
       () => {
         const other = this.#pick();
         if (other.isPlaced) return this.#join(other);
-        this.#add(`${name}.union(${other.name})`, { isOrdered: isOrdered && other.isOrdered, hasUnion: true });
+        return this.#add(`${name}.union(${other.name})`, { isOrdered: isOrdered && other.isOrdered, hasUnion: true });
       },
       () => {
         const saved = this.#add(`${name}.map((order) => next(order, ${amount}))`, { isOrdered, hasUnion });

@@ -3,6 +3,7 @@
  * output of a shuffle is one partition that is marked as unordered.
  */
 
+import { compareValues } from "@volley/engine/lib/ordering.js";
 import type { Any } from "../program.ts";
 import type { PlainRun, Segment, Task } from "./plain-run.ts";
 import { copyValue, describeValue } from "./values.ts";
@@ -101,7 +102,25 @@ export class PlainRdd {
     return this.#shuffle(sorted, options !== undefined);
   }
 
-  cogroup = (other: PlainRdd) => this.#shuffle(() => this.#groups(this.#rows(), other.#rows()));
+  /** Rows with equal keys are in no specified order, so programs read only the keys. */
+  sortByKey = ({ ascending }: { ascending: boolean }) =>
+    this.#shuffle(() => this.#rows().sort(([a], [b]) => (ascending ? 1 : -1) * compareValues(a, b)), true);
+
+  partitionBy = this.repartition;
+  repartitionAndSortWithinPartitions = this.repartition;
+  keyBy = (f: Fn) => this.map((row) => [f(row), row]);
+  mapAsync = (_identity: Fn) => this.map((row) => row);
+  zip = (other: PlainRdd) => this.#inOrder((rows) => other.#rows().map((right, at) => [rows[at], right]));
+  sliding = (size: number) => this.#inOrder((rows) => rows.slice(size - 1).map((_, at) => rows.slice(at, at + size)));
+  cartesian = (other: PlainRdd) => this.#shuffle(() => this.#rows().flatMap((a) => other.#rows().map((b) => [a, b])));
+  subtractByKey = (other: PlainRdd) => this.cogroup(other).flatMapValues(([a, b]) => (b.length === 0 ? a : []));
+  subtract = (other: PlainRdd) => this.keyBy(all).subtractByKey(other.keyBy(all)).keys();
+  intersection = (other: PlainRdd) => this.keyBy(all).join(other.keyBy(all)).keys().distinct();
+  combineByKey = (create: Fn, add: Fn) => this.#byKey(([first, ...rest]) => fold(rest, add, create(first)));
+  rightOuterJoin = (other: PlainRdd) => this.#join(other, orMissing, all);
+
+  cogroup = (...others: PlainRdd[]) =>
+    this.#shuffle(() => this.#groups(...[this, ...others].map((rdd) => rdd.#rows())));
   groupByKey = () => this.#byKey(all);
   groupBy = (f: Fn) => this.map((row) => [f(row), row]).groupByKey();
   distinct = () => this.groupBy((row) => row).keys();
@@ -128,6 +147,14 @@ export class PlainRdd {
   sum = () => this.aggregate(0, (a, b) => a + b);
   max = () => this.reduce(Math.max);
   top = (count: number, compare: Fn) => this.#action(() => this.#rows().sort(compare).reverse().slice(0, count));
+  takeOrdered = (count: number) => this.#action(() => this.#rows().sort().slice(0, count));
+  min = () => this.#action(() => this.#rows().sort()[0]);
+  isEmpty = () => this.#action(() => this.#rows().length === 0);
+  lookup = (key: Any) => this.#action(() => this.#groups([[key, 0]], this.#rows())[0]?.[1][1]);
+  collectAsMap = () => this.#action(() => new Map(this.#groups(this.#rows())));
+  async *[Symbol.asyncIterator]() {
+    yield* await this.#action(() => this.#rows());
+  }
   countByKey = () => this.#byKey((values) => values.length).collect();
   countByValue = () => this.map((row) => [row, 1]).countByKey();
 
@@ -165,6 +192,10 @@ export class PlainRdd {
   #shuffle(rows: () => Any[], isOrdered = false): PlainRdd {
     const output = once(rows);
     return this.#derive(1, () => output().map(this.#run.copy), isOrdered);
+  }
+
+  #inOrder(transform: (rows: Any[]) => Any[]): PlainRdd {
+    return this.#shuffle(() => transform(this.#rows()), true);
   }
 
   #groups(...sides: Any[][]): [key: Any, values: Any[][]][] {

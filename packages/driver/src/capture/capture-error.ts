@@ -64,7 +64,8 @@ function bundleHint(failed: GraphNode): string | undefined {
     name = /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(locationOf(node)?.file ?? "")?.[1] ?? name;
   }
   if (name !== undefined) return `It belongs to ${name}, which is bundled. ${KEEP_EXTERNAL}.`;
-  return functions > 1
+  const isLoader = typeof failed.value === "function" && failed.value.name === "require";
+  return functions > (isLoader ? 0 : 1)
     ? `It may belong to a bundled package, or to the bundler's own import(). ${KEEP_EXTERNAL}.`
     : undefined;
 }

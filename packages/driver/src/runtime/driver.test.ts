@@ -3,18 +3,34 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
 import { FakeExecutor, type FakeExecutorOptions, succeeded } from "@volley/testkit/driver/fake-executor.js";
-import { FifoCore } from "@volley/testkit/driver/fifo-core.js";
 import { afterEach, describe, expect, it } from "vitest";
+import { DriverCore } from "../core/driver-core.js";
+import type { CoreEvent } from "../core/events.js";
+import { DEFAULT_LIMITS } from "../core/limits.js";
 import { Driver, type DriverConfig } from "./driver.js";
 import type { ExecutorListener, ExecutorStartOptions } from "./executors/cluster-manager.js";
 import type { RunJobOptions } from "./running-job.js";
+
+/** The real scheduler, without retries. It records its events. */
+class RecordingCore extends DriverCore {
+  readonly events: CoreEvent[] = [];
+
+  constructor() {
+    super({ ...DEFAULT_LIMITS, taskFailuresMax: 1 });
+  }
+
+  override step(event: CoreEvent) {
+    this.events.push(...(event.type === "batch" ? event.events : [event]).filter(({ type }) => type !== "tick"));
+    return super.step(event);
+  }
+}
 
 const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-const config = (core: FifoCore): DriverConfig => ({
+const config = (core: RecordingCore): DriverConfig => ({
   applicationId: "app-test",
   appName: "test",
   master: "test",
@@ -26,8 +42,8 @@ const config = (core: FifoCore): DriverConfig => ({
   maxResultBytes: 1 << 20,
 });
 
-async function startDriver(maxResultBytes = 1 << 20): Promise<{ driver: Driver; core: FifoCore }> {
-  const core = new FifoCore();
+async function startDriver(maxResultBytes = 1 << 20): Promise<{ driver: Driver; core: RecordingCore }> {
+  const core = new RecordingCore();
   const driver = await Driver.start({ ...config(core), maxResultBytes });
   cleanups.push(() => driver.stop());
   return { driver, core };
@@ -448,7 +464,7 @@ describe("registration", () => {
   it("accepts only executors that the executor source started, if there is a source", async () => {
     const orders: ExecutorStartOptions[] = [];
     const watches: ExecutorListener[] = [];
-    const core = new FifoCore();
+    const core = new RecordingCore();
     const driver = await Driver.start({
       ...config(core),
       initialExecutors: 1,
@@ -484,7 +500,7 @@ describe("a port in use", () => {
   it("causes one clear error", async () => {
     const { driver } = await startDriver();
     const port = Number(new URL(driver.url).port);
-    await expect(Driver.start({ ...config(new FifoCore()), port })).rejects.toMatchObject({
+    await expect(Driver.start({ ...config(new RecordingCore()), port })).rejects.toMatchObject({
       code: "LISTEN_FAILED",
       message: `the driver cannot listen on 127.0.0.1:${port}: the port is in use`,
     });

@@ -180,3 +180,18 @@ export function depthOf(type: ColumnType): number {
   if (type.kind === "list") return 1 + depthOf(type.item);
   return type.kind === "struct" ? 1 + Math.max(0, ...type.fields.map((field) => depthOf(field.type))) : 0;
 }
+
+/** Whether values of this type are immutable, so they still match the column after user code has seen them. */
+export function isImmutable({ kind }: ColumnType): boolean {
+  switch (kind) {
+    case "null":
+    case "bool":
+    case "int32":
+    case "float64":
+    case "bigint":
+    case "utf8":
+      return true;
+    default:
+      return false;
+  }
+}

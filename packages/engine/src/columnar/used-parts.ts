@@ -1,7 +1,6 @@
 /** Describes the parts of a nested value that a job reads, so that a reader can leave out the others. */
 
-import type { ColumnType, ListType } from "./column-type.js";
-import { isImmutable } from "./take/picked-columns.js";
+import { type ColumnType, isImmutable, type ListType } from "./column-type.js";
 
 /**
  * The parts of a value that a job reads. `fields` applies only to a plain object and `item` only to an array. A value of

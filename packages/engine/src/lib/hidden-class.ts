@@ -6,6 +6,8 @@
  * are parsed only while a process-wide flag is set. The flag is restored at once, and only the versions of V8 that this
  * has been tested with are used.
  */
+// biome-ignore-all lint/correctness/noNodejsModules: V8's intrinsics are compiled through Node
+// biome-ignore-all lint/style/noRestrictedGlobals: the intrinsics depend on the version and the flags of V8
 import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { isMainThread } from "node:worker_threads";

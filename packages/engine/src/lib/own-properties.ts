@@ -2,6 +2,7 @@
  * Finds the own properties that a loop over elements or over `Object.keys` would miss. These checks run for every row
  * that is written to a block; docs/internals/decisions/0003-blocks.md lists what they cost.
  */
+// biome-ignore lint/correctness/noNodejsModules: it finds the named properties of a long array without listing its indices
 import { inspect } from "node:util";
 import { hasDescriptiveHiddenClass, hasHiddenClassOf } from "./hidden-class.js";
 import { TYPED_ARRAYS } from "./typed-arrays.js";

@@ -1,7 +1,7 @@
 /** Copies selected rows of a batch column by column, without materializing them. */
 
 import { ColumnBatch } from "../column-batch.js";
-import type { ColumnType } from "../column-type.js";
+import { type ColumnType, isImmutable } from "../column-type.js";
 import type { EncodedColumns } from "../encode/encode-column.js";
 import type { RowSource } from "../types.js";
 import { canGather, columnGather } from "./gather-columns.js";
@@ -29,19 +29,4 @@ export function pickedColumns(batch: RowSource, picked: readonly number[]): Pick
       return columns;
     },
   };
-}
-
-/** Whether values of this type are immutable, so they still match the column after user code has seen them. */
-export function isImmutable({ kind }: ColumnType): boolean {
-  switch (kind) {
-    case "null":
-    case "bool":
-    case "int32":
-    case "float64":
-    case "bigint":
-    case "utf8":
-      return true;
-    default:
-      return false;
-  }
 }

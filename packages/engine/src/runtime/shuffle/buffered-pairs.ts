@@ -14,6 +14,7 @@ import {
   type ColumnType,
   cloneType,
   depthOf,
+  isImmutable,
   mergeTypes,
   type StructType,
   TYPE_DEPTH_MAX,
@@ -31,7 +32,6 @@ import { hasSharing } from "../../columnar/encode/find-sharing.js";
 import { pairType, sharedKeyName } from "../../columnar/shared-keys.js";
 import type { ColumnGather, ColumnPiece, GatherOrder } from "../../columnar/take/column-pieces.js";
 import { canGather, columnGather } from "../../columnar/take/gather-columns.js";
-import { isImmutable } from "../../columnar/take/picked-columns.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { assert } from "../../lib/assert.js";
 import { sortByPartition } from "./sort-by-partition.js";

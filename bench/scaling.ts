@@ -3,12 +3,12 @@
  * and checks that time grows at most linearly with the row count.
  */
 import { VolleyContext } from "volley";
-import { dataPath, generateData } from "../kit/data-set.ts";
-import { printFigure } from "../kit/figure.ts";
-import { median } from "../kit/median.ts";
-import { PartTimer } from "../kit/part-timer.ts";
-import type { Workload } from "../kit/workload.ts";
-import { WORKLOADS } from "../workloads/list.ts";
+import { dataPath, generateData } from "./kit/data-set.ts";
+import { FIGURE_HEADINGS, type Figure, figureRow } from "./kit/figure.ts";
+import { median } from "./kit/median.ts";
+import { PartTimer } from "./kit/part-timer.ts";
+import type { Workload } from "./kit/workload.ts";
+import { WORKLOADS } from "./workloads/list.ts";
 
 const IDS = ["w2", "w3", "w4", "w5", "w6a", "w6b", "w7"];
 /**
@@ -49,6 +49,9 @@ async function timesOf(workload: Workload, settings: readonly Setting[]): Promis
   return sides.map(({ times }) => times);
 }
 
+const printFigure = (figure: Figure) => console.log(figureRow(figure));
+
+console.log(FIGURE_HEADINGS.join("\n"));
 for (const id of IDS) {
   const workload = WORKLOADS.find((candidate) => candidate.id === id);
   if (workload === undefined) throw new Error(`no workload ${id}`);

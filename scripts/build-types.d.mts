@@ -1,1 +1,0 @@
-export function buildTypes(dist?: string): number;

@@ -1,2 +1,0 @@
-/** Rebuilds the bundles if a source has changed. */
-export default function setup(): Promise<void>;

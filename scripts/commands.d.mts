@@ -1,1 +1,0 @@
-export const COMMANDS: Readonly<Record<string, Readonly<Record<string, unknown>>>>;

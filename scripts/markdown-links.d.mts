@@ -1,4 +1,0 @@
-export function rewriteLinks(
-  markdown: string,
-  targetOf: (path: string, isImage: boolean) => string | undefined,
-): string;

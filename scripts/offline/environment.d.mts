@@ -1,2 +1,0 @@
-export function recordSeparately(): void;
-export function requireNoRefusals(): void;

@@ -1,1 +1,0 @@
-export function installReason(root?: string): string | undefined;

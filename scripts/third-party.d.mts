@@ -1,1 +1,0 @@
-export function bundledPackages(files: readonly string[], notices?: object): { name: string; version: string }[];
