@@ -179,9 +179,15 @@ export const COMMANDS = {
     ),
   },
   release: {
-    version: command("sets the version of every workspace", "node scripts/release/set-version.mjs"),
+    version: command(
+      "sets the version of every workspace, as in `-- 0.2.0-rc.1`",
+      "node scripts/release/set-version.mjs",
+    ),
     pack: command("the tarball to publish", "node scripts/release/pack.mjs"),
-    rehearse: command("publishes on loopback, installs and runs the README", "run test/releases/rehearse.ts"),
+    rehearse: command(
+      "publishes on loopback, installs and runs the README. Select with `-- --node=24 --managers=npm`",
+      "run test/releases/rehearse.ts",
+    ),
     audit: command("known vulnerabilities of the bundled packages", "node scripts/release/audit.mjs"),
   },
   record: {

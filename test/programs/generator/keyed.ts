@@ -68,7 +68,7 @@ function keys(choices: Choices): string[] {
 export function keyedAction(choices: Choices): string {
   const pool = `[${keys(choices).join(", ")}]`;
   const pairs = (count: number, start = 0) =>
-    `vc.range(${start}, ${count}, 1, ${choices.pick(1, 2, 3)}).map((i) => [((all) => all[hash(i) % all.length])(${pool}), i % 5])`;
+    `vc.range(0, ${count}, 1, ${choices.pick(1, 2, 3)}).map((i) => i + ${start}).map((i) => [((all) => all[hash(i) % all.length])(${pool}), i % 5])`;
   const other = () => pairs(choices.pick(3, 6), choices.below(3));
   const n = () => choices.pick(1, 2, 5);
   const sum = "(a, b) => a + b";

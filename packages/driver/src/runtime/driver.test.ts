@@ -16,7 +16,7 @@ class RecordingCore extends DriverCore {
   readonly events: CoreEvent[] = [];
 
   constructor() {
-    super({ ...DEFAULT_LIMITS, taskFailuresMax: 1 });
+    super({ ...DEFAULT_LIMITS, taskFailuresMax: 1, prefetchFactor: 1 });
   }
 
   override step(event: CoreEvent) {
