@@ -17,7 +17,8 @@ export interface Program {
   readonly pool?: { rows(): unknown[]; chunk(rows: never[]): unknown[] };
 }
 
-export const [ORDERS, CLICKS, VECTORS] = [200_000, 500_000, 50_000];
+export const [ORDERS, CLICKS] = [200_000, 500_000];
+const VECTORS = 50_000;
 
 const generate = <T>(length: number, rowOf: (index: number) => T) => Array.from({ length }, (_, at) => rowOf(at));
 const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
@@ -150,7 +151,7 @@ export const PROGRAMS: readonly Program[] = [
   },
 ];
 
-/** The function that the threads of the pool run. */
+/** @public The threads of the pool load it by its name. */
 export function runChunk({ name, rows }: { name: string; rows: never[] }): unknown[] | undefined {
   return PROGRAMS.find((program) => program.name === name)?.pool?.chunk(rows);
 }

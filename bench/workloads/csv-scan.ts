@@ -13,7 +13,7 @@ interface Order {
   note: string;
 }
 
-export function parseOrder(line: string): Order {
+function parseOrder(line: string): Order {
   const [id, day, customer, country, quantity, price, note] = line.split(",") as [
     string,
     string,

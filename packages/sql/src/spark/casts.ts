@@ -19,7 +19,7 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
 const INTEGER = /^(u?(tiny|small|big|huge)?int(eger|\d+)?|short|long|signed)$/;
 const FRACTIONAL = /^(double( precision)?|real|float[48]?|(dec|decimal|numeric) ?\(.*\))$/;
 
-export const isText = (x: string) => `typeof(${x}) = 'VARCHAR'`;
+const isText = (x: string) => `typeof(${x}) = 'VARCHAR'`;
 export const isInstant = (x: string) => `typeof(${x}) LIKE 'TIMESTAMP%ZONE'`;
 export const isList = (x: string) => `typeof(${x}) LIKE '%]'`;
 export const isTemporal = (x: string) => `typeof(${x}) SIMILAR TO 'DATE|TIMESTAMP[A-Z_ ]*'`;
