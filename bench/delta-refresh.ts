@@ -1,5 +1,5 @@
 /**
- * `npm run bench delta-refresh`: the CPU time of refreshing a silver and a gold table, next to that of rebuilding them without
+ * `npm run bench delta refresh`: the CPU time of refreshing a silver and a gold table, next to that of rebuilding them without
  * partitions. Option: `--rows 12000000`, the larger of two histories.
  */
 

@@ -29,7 +29,9 @@ const SECTIONS = {
     "kafka-to-postgres",
     "debezium-to-postgres",
   ].map((name) => `recipes/${name}`),
-  "Write functions": ["closures", "tasks", "calls", "servers", "testing", "debugging"].map((name) => `guide/${name}`),
+  "Write functions": ["closures", "tasks", "calls", "servers", "deploying", "testing", "debugging"].map(
+    (name) => `guide/${name}`,
+  ),
   "Read and write data": [
     ...[
       "files",
@@ -42,6 +44,7 @@ const SECTIONS = {
       "schemas",
       "storage",
       "arrow",
+      "other-sources",
     ].map((name) => `guide/${name}`),
     "libraries/postgres",
   ],

@@ -5,6 +5,7 @@
  * @module
  */
 
+export type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 export { CallSite } from "@volley/engine/lib/call-site.js";
 export { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 export {
@@ -95,7 +96,7 @@ export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
 export { releaseRdd, retainRdd } from "./retain.js";
 /** @internal */
-export { nodeOf } from "./services-of.js";
+export { copyOfValue, nodeOf } from "./services-of.js";
 /** @internal */
 export type { ShuffleSlice } from "./shuffle-blocks.js";
 /** @internal */
@@ -113,11 +114,14 @@ export {
   formatRow,
   INT32_MAX,
   isDate,
+  isPlainObject,
   isRemote,
   joinPath,
   nullValueHint,
   parseDuration,
   parseIsoDate,
+  partsOfField,
+  partsOfItem,
   pathOfFileUrl,
   replaceThread,
   requireText,

@@ -27,6 +27,7 @@ import {
   splitFiles,
 } from "volley/extend";
 import {
+  copyOfData,
   declareRowType,
   type Field,
   onlyStatesTypes,
@@ -172,7 +173,7 @@ export function readDelta(
 ): RDD<unknown> {
   checkFormatOptions("read", "delta", options, "deltaTable");
   const { version, timestamp, allowedRoots, partitions } = options;
-  const log = { version, timestamp, allowedRoots, partitions };
+  const log = copyOfData({ version, timestamp, allowedRoots, partitions });
   return readTable(context, "deltaTable", options, minPartitionsFor, (planner) =>
     readDeltaSnapshot(context, path, log, (rdd) => planner.collect(rdd)),
   );

@@ -1,7 +1,7 @@
 /** Typed SQL expressions. A column only holds the recipe for its text; DuckDB binds it when an action runs. */
 
 import { VolleyError } from "volley";
-import type { ValueType } from "volley/schema";
+import { copyOfData, type ValueType } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { sparkCast, TRY_CAST } from "../spark/casts.js";
@@ -460,7 +460,8 @@ export function renderOperand(operand: unknown): Render {
   ) {
     throw invalidArgument("an expression", "columns and values (use null for NULL)", operand);
   }
-  return (builder) => builder.parameter(operand);
+  const value = copyOfData(operand);
+  return (builder) => builder.parameter(value);
 }
 
 /** Returns a column whose SQL `write` builds from the SQL of the operands. */

@@ -1,7 +1,7 @@
 import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
 import { CallSite, checkOptions, formatTable, requireInteger, requirePeer, withCallSite } from "volley/extend";
-import { declareRowType, isRecord } from "volley/schema";
+import { copyOfData, declareRowType, isRecord } from "volley/schema";
 import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
@@ -184,7 +184,7 @@ export class DataFrame<T = Row> {
         "a string, number, bigint, boolean or Date, or an object of them by column",
         given,
       );
-    const values = entries === undefined ? (given as FillValue) : new Map(entries as [string, FillValue][]);
+    const values = copyOfData(entries === undefined ? (given as FillValue) : new Map(entries as [string, FillValue][]));
     return this.#derive("fillna", (input, builder) => fillMissing(input, values, builder));
   }
 
@@ -239,15 +239,13 @@ export class DataFrame<T = Row> {
     if (!isValid || sumTo(weights.length) === 0)
       throw invalidArgument("randomSplit", "weights that are not negative and not all zero", weights);
     requireInteger(seed, "randomSplit", "the seed", Number.MIN_SAFE_INTEGER);
-    const bound = (index: number) => sumTo(index) / sumTo(weights.length);
     // Computing the input again for each part could give other rows, or lists in another order.
     const stored = this.#derive<T>("randomSplit", (input) => input).cache();
     stored.node.copyOf = this.node;
-    return weights.map((_, index) =>
-      stored.#derive("randomSplit", (input, builder) => {
-        return rowsWithDraw(input, { seed, from: bound(index), to: bound(index + 1) }, builder);
-      }),
-    );
+    return weights.map((_, index) => {
+      const range = { seed, from: sumTo(index) / sumTo(weights.length), to: sumTo(index + 1) / sumTo(weights.length) };
+      return stored.#derive("randomSplit", (input, builder) => rowsWithDraw(input, range, builder));
+    });
   }
 
   /**
@@ -540,7 +538,8 @@ export class DataFrame<T = Row> {
   }
 
   /**
-   * Yields the rows in order. The driver holds one partition at a time.
+   * Yields the rows in order. Like `RDD.toLocalIterator`, it computes a few partitions ahead of the reader, and leaving the
+   * loop cancels them.
    *
    * @example for await (const row of orders.toLocalIterator()) console.log(row)
    */
@@ -549,17 +548,26 @@ export class DataFrame<T = Row> {
   ): AsyncGenerator<RowWith<T, O>, void, undefined> {
     const site = new CallSite("toLocalIterator");
     const { bigints, signal } = rowOptions(options, site.operator);
+    const closed = new AbortController();
+    const stopped = signal === undefined ? closed.signal : AbortSignal.any([signal, closed.signal]);
     const start = () =>
-      this.session.run(this.node, { site, signal }, (query) =>
-        query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd.toLocalIterator({ signal }), { keepsRdd: true }),
+      this.session.run(this.node, { site, signal: stopped }, (query) =>
+        query.rows(bigints, (rdd: RDD<RowWith<T, O>>) => rdd.toLocalIterator({ signal: stopped }), { keepsRdd: true }),
       );
-    return (async function* () {
+    const rows = (async function* () {
       try {
         yield* await start();
       } catch (error) {
-        throw withCallSite(error, site);
+        if (!closed.signal.aborted) throw withCallSite(error, site);
       }
     })();
+    // A stream that is destroyed calls this while `next` is pending, and it would wait for that job.
+    const close = rows.return.bind(rows);
+    rows.return = (value) => {
+      closed.abort();
+      return close(value);
+    };
+    return rows;
   }
 
   /**

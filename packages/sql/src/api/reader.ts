@@ -9,7 +9,7 @@ import {
 } from "volley";
 import { CallSite, canonicalEncoding, type OptionRule, withoutSecrets } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
-import { isZodSchema } from "volley/schema";
+import { copyOfData, isZodSchema } from "volley/schema";
 import type { QueryNode } from "../execution/query-builder.js";
 import { countInLog, deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
@@ -242,7 +242,7 @@ export class DataFrameReader {
     const method = "read.delta";
     checkFormatOptions("read", "delta", options, method, { without: WITHOUT });
     const location = tablePath(path, method);
-    const log = { ...options };
+    const log = copyOfData({ ...options });
     return this.#readTable(method, location, options, {
       inSql: (action) => deltaTable(location, log, action),
       asRdd: () => this.#session.context.deltaTable(location, log),

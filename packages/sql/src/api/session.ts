@@ -1,6 +1,6 @@
 import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, requireInteger, withArgumentCheck } from "volley/extend";
-import { isRecord } from "volley/schema";
+import { CallSite, checkOptions, copyOfValue, requireInteger, withArgumentCheck } from "volley/extend";
+import { copyOfData, isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
@@ -226,8 +226,8 @@ export class SqlSession {
   createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema): DataFrame<unknown> {
     if (!Array.isArray(rows) && !(rows instanceof RDD))
       throw invalidArgument("createDataFrame", "an array or an RDD", rows);
-    const data = rows instanceof RDD ? rows : [...rows];
     const columns = givenSchema(schema, "createDataFrame");
+    const data = rows instanceof RDD ? rows : copyOfRows(this.#state.context, rows, columns?.kind === "zod");
     const site = new CallSite("createDataFrame");
     let table: Table | undefined;
     return new DataFrame(this.#state, {
@@ -251,7 +251,7 @@ export class SqlSession {
         return `(FROM subquery${index + 1})`;
       }
       const name = names[index] ?? `value${index + 1}`;
-      parameters[name] = requireParameter(value);
+      parameters[name] = copyOfData(requireParameter(value));
       return `$${name} `;
     });
     requireUnquotedValues(parts, "sql");
@@ -265,6 +265,11 @@ interface QueryText {
   readonly text: string;
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly subqueries: ReadonlyMap<string, QueryNode>;
+}
+
+/** The caller may change its rows after the call. A zod schema may ask for the instances that `toJSON` would replace. */
+function copyOfRows(context: VolleyContext, rows: readonly object[], hasZodSchema: boolean): readonly object[] {
+  return copyOfValue(context, hasZodSchema ? [...rows] : (rows.map(withJsonResults) as object[]));
 }
 
 /** The first rows nearly always have all fields, and an action corrects the names. */
@@ -295,7 +300,7 @@ export function fromText(text: string, parameters: unknown = {}): QueryText {
   if (!isRecord(parameters)) throw invalidArgument("sql", "an object of named parameters", parameters);
   for (const value of Object.values(parameters)) requireParameter(value);
   requireUnquotedParameters(text, Object.keys(parameters));
-  return { text, parameters: { ...parameters }, subqueries: new Map() };
+  return { text, parameters: copyOfData({ ...parameters }), subqueries: new Map() };
 }
 
 function requireParameter(value: unknown): unknown {
