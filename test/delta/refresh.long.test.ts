@@ -1,10 +1,12 @@
-/** Other engines read the tables that `refresh` writes. */
+/** Other engines read the tables that `refresh` writes, and `deltaSource` reads theirs. */
 
+import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
+import { deltaSource, foreachBatch, readStream } from "volley/streaming";
 import { startFixture } from "../formats/kit.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
-import { plainRows } from "./kit.ts";
+import { plainRows, unpackSparkTables } from "./kit.ts";
 import { askOracle } from "./oracles.ts";
 
 const { vc, newPath } = await startFixture();
@@ -30,3 +32,14 @@ it.each(["deltalake", "spark"] as const)(
   },
   INSTALL_TIMEOUT_MS,
 );
+
+it("streams the rows that Spark's deletion vectors delete", async () => {
+  const path = join(unpackSparkTables(newPath()), "deletion-vectors");
+  let net = 0;
+  const sink = foreachBatch<{ _change_type: string }>(async (rows) => {
+    net += await rows.map((row) => (row._change_type === "insert" ? 1 : -1)).sum();
+  });
+  const source = deltaSource(path, { changes: true, startingVersion: 0, columns: ["id"] });
+  await (await readStream(vc, source).writeStream({ sink, trigger: { availableNow: true } })).awaitTermination();
+  expect(net).toBe(await vc.deltaTable(path).count());
+});

@@ -1,21 +1,11 @@
 /** `deltaSource`, and what `deltaSink` and `fileSource` report instead of losing rows. model.test.ts has restarts. */
 
 import { mkdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import { expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
-import {
-  deltaSink,
-  deltaSource,
-  fileSource,
-  foreachBatch,
-  memorySink,
-  readStream,
-  type Sink,
-  type Source,
-} from "volley/streaming";
+import { deltaSink, deltaSource, fileSource, memorySink, readStream, type Sink, type Source } from "volley/streaming";
 import { z } from "zod";
-import { commitPath, unpackSparkTables } from "../delta/kit.ts";
+import { commitPath } from "../delta/kit.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows } from "./kit.ts";
@@ -76,16 +66,6 @@ it.each([1, 1000])(
     ]);
   },
 );
-
-it("reads the rows that Spark's deletion vectors delete", async () => {
-  const path = join(unpackSparkTables(newPath()), "deletion-vectors");
-  let net = 0;
-  const sum = foreachBatch<{ _change_type: string }>(async (rows) => {
-    net += await rows.map((row) => (row._change_type === "insert" ? 1 : -1)).sum();
-  });
-  await run(deltaSource(path, { changes: true, startingVersion: 0, columns: ["id"] }), sum);
-  expect(net).toBe(await vc.deltaTable(path).count());
-});
 
 it("never skips an expired commit, a vacuumed file or a replaced table", async () => {
   const [path, checkpoint] = [newPath(), newPath()];

@@ -25,6 +25,7 @@ import {
   packRanges,
   singleByteDecoder,
   splitFiles,
+  withoutSecrets,
 } from "volley/extend";
 import {
   copyOfData,
@@ -298,7 +299,7 @@ async function planPartitions(
   planner: Planner,
   listed: readonly InputFile[],
   { minPartitions, packedMin }: { readonly minPartitions: number; readonly packedMin: number },
-  { format, csv, type, isMultiLineJson }: ReadSettings,
+  { format, csv, type, isMultiLineJson, pathColumn }: ReadSettings,
 ): Promise<InputPartition[]> {
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
   const files = format === "csv" || format === "json" ? listed.filter(({ size }) => size > 0) : listed;
@@ -318,7 +319,13 @@ async function planPartitions(
         createSource(context, [files], findReference.bind(undefined, { format, csv }), { name: "readColumns" }),
       )
     : [];
-  return pack(ranges, files, packedMin).map((packed) => ({ ranges: packed, reference }));
+  const shownPathsOf = (packed: FileRange[]) =>
+    pathColumn === undefined ? undefined : new Map(packed.map(({ file }) => [file.path, withoutSecrets(file.path)]));
+  return pack(ranges, files, packedMin).map((packed) => ({
+    ranges: packed,
+    reference,
+    shownPaths: shownPathsOf(packed),
+  }));
 }
 
 function split(files: readonly InputFile[], minPartitions: number): FileRange[] {

@@ -1,7 +1,7 @@
 /** The part of `readRecords` that runs in tasks. */
 
 import { type BadRecord, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
-import { compiledSchema, type FileRange, type InputFile, type UsedParts, withoutSecrets } from "volley/extend";
+import { compiledSchema, type FileRange, type InputFile, type UsedParts } from "volley/extend";
 import { isRecord } from "volley/schema";
 import { arrowReader } from "../arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
@@ -33,6 +33,8 @@ export interface ReadSettings extends FormatSettings, RowOptions {
 export interface InputPartition {
   readonly ranges: readonly FileRange[];
   readonly reference: ReferenceColumns | undefined;
+  /** For `pathColumn`, the paths of the files without the secrets that a URL may have. */
+  readonly shownPaths?: ReadonlyMap<string, string> | undefined;
 }
 
 const READERS = { csv: csvReader, json: jsonReader, parquet: parquetReader, arrow: arrowReader };
@@ -68,7 +70,7 @@ export function* readPartitionWithBadRecords(settings: ReadSettings, input: Inpu
 
 function readRanges(
   settings: ReadSettings,
-  { ranges, reference }: InputPartition,
+  { ranges, reference, shownPaths }: InputPartition,
   badRecords: BadRecords,
   usedFields?: readonly string[],
   usedParts?: UsedParts,
@@ -76,7 +78,8 @@ function readRanges(
   const context = { ...readContext(settings, usedFields, usedParts), reference, badRecords };
   const readPlain = (range: FileRange) => readerOf(settings).read(range, context, settings.csv ?? settings);
   const { pathColumn } = settings;
-  const read = pathColumn === undefined ? readPlain : readWithPath.bind(undefined, readPlain, pathColumn, settings);
+  const read =
+    pathColumn === undefined ? readPlain : readWithPath.bind(undefined, readPlain, pathColumn, settings, shownPaths);
   function* readAll() {
     for (const range of ranges) yield* read(range);
   }
@@ -89,10 +92,11 @@ function* readWithPath(
   read: (range: FileRange) => Iterable<unknown>,
   name: string,
   { type }: ReadSettings,
+  shownPaths: InputPartition["shownPaths"],
   range: FileRange,
 ): Generator<unknown> {
   const { file } = range;
-  const path = withoutSecrets(file.path);
+  const path = shownPaths?.get(file.path) ?? file.path;
   if (type?.kind === "struct" && type.fields.some((field) => field.name === name))
     return yield* read({
       ...range,

@@ -73,7 +73,7 @@ function* hashRows(
 
 /** A Date has no microseconds, but a schema can read them as text. */
 function withAllDigits(column: Column<undefined>): Column<undefined> {
-  if (column.type !== "date") return column;
+  if (column.type !== "Date") return column;
   return { ...column, inline: undefined, reader: () => column.reader({ kind: "string", isNullable: true }) };
 }
 
