@@ -117,4 +117,5 @@ it("names a subdirectory that it does not read, and a pattern that does", async 
       { id: 2, file: `${landing}/b.json` },
     ]),
   );
+  expect(warnings).toHaveLength(1);
 });

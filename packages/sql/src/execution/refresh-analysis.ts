@@ -72,7 +72,8 @@ export async function describeQuery(
     JSON.stringify([columns, partitionColumns]),
     options.partitions,
   ]);
-  const definition = unabridged([text, parameters, settings.timeZone, partitionBy, revision, sources]);
+  const types = query.columns.map(({ name, type }) => [name, type.sql]);
+  const definition = unabridged([text, types, parameters, settings.timeZone, partitionBy, revision, sources]);
   return { inputs, definition, unversioned, callsFunction };
 }
 

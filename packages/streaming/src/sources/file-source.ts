@@ -237,7 +237,8 @@ class FileReader implements SourceReader<unknown> {
   /** A subdirectory may be an archive of files that were read, so entering it could repeat their rows. */
   #listNew(): Promise<InputFile[]> {
     return listDirectory(this.#query.context, this.#settings, true, (skipped) => {
-      if (this.#hasWarnedOfSubdirectory) return;
+      // Such a pattern matches the subdirectory itself.
+      if (this.#hasWarnedOfSubdirectory || this.#settings.path.includes("**")) return;
       this.#hasWarnedOfSubdirectory = true;
       this.#query.warn(
         `does not read the subdirectory ${skipped}. To read files at any depth, give fileSource a pattern such as ` +
