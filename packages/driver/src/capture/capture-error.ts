@@ -34,7 +34,7 @@ export function captureError(node: GraphNode, problem: CaptureProblem, options: 
   const subject = trail.path === "" ? given : `\`${trail.path}\`${trail.owner === undefined ? ` of ${given}` : ""}`;
   const within = trail.within === undefined ? "which" : `whose ${trail.within}`;
   const at = where.file === "" ? "" : ` at ${where.file}:${where.line}:${where.column}`;
-  const hint = bundleHint(node) ?? memberAccessHint(trail) ?? problem.hint;
+  const hint = bundleHint(node, problem) ?? memberAccessHint(trail) ?? problem.hint;
   const message =
     trail.path === "" || trail.owner === undefined
       ? `${subject} is ${problem.what} and cannot be sent to an executor${at}. ${hint}`
@@ -54,7 +54,7 @@ const KEEP_EXTERNAL =
   "Keep the packages that tasks use out of the bundle (Next.js: serverExternalPackages; esbuild and webpack: external)";
 
 /** A package in a bundle is copied like the user's own code, which fails for most clients. */
-function bundleHint(failed: GraphNode): string | undefined {
+function bundleHint(failed: GraphNode, { what }: CaptureProblem): string | undefined {
   let [name, functions]: [string | undefined, number] = [undefined, 0];
   for (let node = failed.from; node !== undefined; node = node.from) {
     const { fn } = node;
@@ -64,7 +64,7 @@ function bundleHint(failed: GraphNode): string | undefined {
     name = /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(locationOf(node)?.file ?? "")?.[1] ?? name;
   }
   if (name !== undefined) return `It belongs to ${name}, which is bundled. ${KEEP_EXTERNAL}.`;
-  const isLoader = typeof failed.value === "function" && failed.value.name === "require";
+  const isLoader = /\(require,/.test(what);
   return functions > (isLoader ? 0 : 1)
     ? `It may belong to a bundled package, or to the bundler's own import(). ${KEEP_EXTERNAL}.`
     : undefined;

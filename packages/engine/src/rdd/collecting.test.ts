@@ -52,14 +52,14 @@ test("cached rows are collected directly from their blocks, also through a union
   expect(await source.collect()).toEqual(rows);
 });
 
-test("an iterator computes a partition when its first row is requested", async () => {
+test("an iterator starts at its first row, and reads ahead by one partition per slot", async () => {
   const vc = new LocalContext();
   const rows = vc.range(0, 6, 1, 3).toLocalIterator();
   expect(vc.ran).toEqual([]);
   expect((await rows.next()).value).toBe(0);
-  expect(vc.ran).toHaveLength(1);
+  expect(vc.ran).toHaveLength(2);
   await rows.return();
-  expect(vc.ran).toHaveLength(1);
+  expect(vc.ran).toHaveLength(2);
   const all: number[] = [];
   for await (const row of vc.range(0, 6, 1, 3)) all.push(row);
   expect(all).toEqual([0, 1, 2, 3, 4, 5]);

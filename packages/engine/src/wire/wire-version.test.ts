@@ -48,6 +48,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   35: "b0d09335f56159ea",
   36: "cece155e79ac3fb6",
   37: "a4f12f3fa64e5e4a",
+  38: "14b772f4f5798eb5",
 };
 
 /**
