@@ -367,6 +367,7 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
   },
   delta(path) {
     const schema = z.object({ json: z.string() });
+    const parsed = schema.transform(({ json }) => JSON.parse(json) as Row);
     return {
       async write(rows, context) {
         // The first commit creates the table, even without rows.
@@ -376,9 +377,7 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
         }
       },
       read: (context, limit) =>
-        readStream(context, deltaSource(path, { schema, startingVersion: 0, maxCommitsPerTrigger: limit })).map(
-          ({ json }) => JSON.parse(json) as Row,
-        ),
+        readStream(context, deltaSource(path, { schema: parsed, startingVersion: 0, maxCommitsPerTrigger: limit })),
     };
   },
 };
