@@ -5,10 +5,11 @@
 
 import { createHash } from "node:crypto";
 import type { DeltaLogOptions } from "volley";
-import type { DeltaSnapshot, TableField } from "../table/table-snapshot.js";
+import type { TableField } from "../table/table-snapshot.js";
 import { type ChangedFiles, changesRows, FileCounts, readCommits } from "./changed-files.js";
 import type { DeltaTarget } from "./open-delta.js";
 import { type DeltaPlan, planTable } from "./plan-table.js";
+import type { LoggedSnapshot } from "./snapshot.js";
 import { readCommit, type TableDefinition } from "./table-log.js";
 import type { TableState } from "./table-state.js";
 import { requireWritable } from "./writer-features.js";
@@ -19,7 +20,7 @@ const HASH_BYTES = 6;
 
 /** A Delta table that a query reads, with the options of its reader. */
 export interface RefreshInput {
-  readonly snapshot: DeltaSnapshot;
+  readonly snapshot: LoggedSnapshot;
   readonly options: DeltaLogOptions;
 }
 
@@ -117,7 +118,7 @@ function recorded({ txns }: TableState, name: string): number | undefined {
 }
 
 /** Tells a commit from another one with the same version. Returns 0 if it has expired. */
-async function commitHash({ log }: DeltaSnapshot, version: number): Promise<number> {
+async function commitHash({ log }: LoggedSnapshot, version: number): Promise<number> {
   const actions = await readCommit(log.table, version);
   if (actions === undefined) return 0;
   return hashOf(JSON.stringify(actions.flatMap(({ add, remove }) => (add ?? remove)?.path ?? [])));

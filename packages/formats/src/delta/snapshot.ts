@@ -25,13 +25,18 @@ interface DeltaSnapshotOptions extends DeltaLogOptions {
   readonly withStatistics?: boolean | undefined;
 }
 
+/** A snapshot, and what is needed to read the commits that led to it. */
+export interface LoggedSnapshot extends DeltaSnapshot {
+  readonly log: { readonly table: TableAccess; readonly definition: TableDefinition };
+}
+
 /** Reads the log in a job that `collect` runs, and returns the schema and the files of a version, by default the latest. */
 export async function readDeltaSnapshot(
   context: VolleyContext,
   location: string,
   options: DeltaSnapshotOptions,
   collect: <T>(rdd: RDD<T>) => Promise<T[]>,
-): Promise<DeltaSnapshot> {
+): Promise<LoggedSnapshot> {
   const { allowedRoots = [], withStatistics = false } = options;
   const files = fileSystem(context);
   const { path } = files.directory(location);
@@ -62,7 +67,7 @@ export function snapshotOf(
   table: TableAccess,
   state: TableDefinition & Pick<TableState, "version" | "files">,
   options: DeltaSnapshotOptions = {},
-): DeltaSnapshot {
+): LoggedSnapshot {
   const { path } = table;
   const { version, metadata, columns, partitionColumns } = state;
   const selection = parseSelection("partitions", options.partitions, partitionColumns, "INVALID_ARGUMENT");

@@ -1,7 +1,6 @@
 /** One version of a Delta Lake or Iceberg table, as plain data. The scans of RDDs and of `volley/sql` read it. */
 
 import type { InputFile, InputListing } from "volley/extend";
-import type { TableAccess, TableDefinition } from "../delta/table-log.js";
 import type { RowRange } from "../read/format-reader.js";
 
 /**
@@ -156,8 +155,6 @@ export interface DeltaSnapshot extends TableSnapshot {
   /** The number of the last commit, or -1 if the table is being created. */
   readonly version: number;
   readonly open: NonNullable<TableSnapshot["open"]>;
-  /** What is needed to read the commits that led to this version. */
-  readonly log: { readonly table: TableAccess; readonly definition: TableDefinition };
   /**
    * A save to the same table learns from it which version to start from. It says that all of `files` are read, unless they
    * are packed: the scan must then record those that it reads.

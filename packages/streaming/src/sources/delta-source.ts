@@ -1,11 +1,9 @@
-import { fileURLToPath } from "node:url";
 import { type ReadDeltaOptions, type VolleyContext, VolleyError } from "volley";
 import { CallSite } from "volley/extend";
 import { checkFormatOptions, type DeltaOffset, latestDeltaOffset, readDeltaBatch } from "volley/formats";
 import { requireCount, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
-import { destinationOfPath } from "../sinks/sink.js";
-import { BuiltInSource, type ReaderContext, type SourceReader } from "./source.js";
+import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /**
  * The options of `deltaSource`. Those of the reader mean the same as in `deltaTable`.
@@ -85,7 +83,7 @@ class DeltaSource extends BuiltInSource<unknown> {
 
   constructor(path: string, options: DeltaSourceOptions<unknown>, site: CallSite) {
     super();
-    this.locations = [destinationOfPath(path.startsWith("file:") ? fileURLToPath(path) : path)];
+    this.locations = [locationOf(path)];
     this.#path = path;
     this.#options = options;
     this.#site = site;

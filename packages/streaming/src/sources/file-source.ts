@@ -1,5 +1,3 @@
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import {
   type BadRecord,
   type FileFormat,
@@ -18,7 +16,7 @@ import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../co
 import type { Offset } from "../core/log-records.js";
 import { badText } from "./bad-records.js";
 import { identify, type ReadFile, versionOf } from "./file-identity.js";
-import { BuiltInSource, type ReaderContext, type SourceReader } from "./source.js";
+import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
 export interface FileSourceOptions {
@@ -111,8 +109,7 @@ class FileSource extends BuiltInSource<unknown> {
 
   constructor(settings: Settings) {
     super();
-    const path = settings.path.startsWith("file:") ? fileURLToPath(settings.path) : settings.path;
-    this.locations = [path.includes("://") ? path.replace(/\/+$/, "") : resolve(path)];
+    this.locations = [locationOf(settings.path)];
     this.#settings = settings;
   }
 

@@ -1,3 +1,5 @@
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
 import type { RddLike, StorageDirectory } from "volley/extend";
 import type { Offset } from "../core/log-records.js";
@@ -107,6 +109,12 @@ export abstract class BuiltInSource<T> {
 
 /** Anything that `readStream` can read. */
 export type Source<T, O = unknown> = BuiltInSource<T> | CustomSource<T, O>;
+
+/** Returns the entry of `locations` for a directory. */
+export function locationOf(given: string): string {
+  const path = given.startsWith("file:") ? fileURLToPath(given) : given;
+  return path.includes("://") ? path.replace(/\/+$/, "") : resolve(path);
+}
 
 /** Distributes rows that the driver holds, without creating empty partitions. */
 export function distribute<T>({ context, numPartitions }: ReaderContext, rows: readonly T[]): RDD<T> {
