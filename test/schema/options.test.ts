@@ -197,6 +197,7 @@ const SAVE_CASES: Readonly<Record<Format, readonly SaveCase[]>> = {
     ...SAVE,
     { options: { mergeSchema: true }, shows: /"add"/ },
     { options: { overwriteSchema: true, mode: "overwrite" }, exists: true, shows: /"remove"/ },
+    { options: { idempotencyKey: "first-day" }, shows: /"first-day"/ },
     { options: { key: "city" }, shows: /"MERGE"/ },
     { options: { sequenceBy: "city", key: "city" }, shows: /"sequenceBy"/ },
     { options: { autoOptimize: false }, shows: /"add"/ },

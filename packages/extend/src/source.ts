@@ -17,7 +17,9 @@ import { readSplit, readSplitAsync } from "./task/splits.js";
 export type Splits<S> = readonly S[] | ((planner: Planner) => readonly S[] | PromiseLike<readonly S[]>);
 
 interface Params {
-  readonly splits: Splits<unknown>;
+  readonly splits: readonly unknown[] | ((planner: Planner, parallelism?: number) => unknown);
+  readonly isStable: boolean;
+  readonly parallelism?: number;
 }
 
 /** A source with one split per partition, so that each task fetches only its own. */
@@ -28,16 +30,17 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
   countsAtRunTime: true,
   codeParams: () => undefined,
   async prepare(node, tools) {
-    const { splits } = node.params;
-    const list = typeof splits === "function" ? await splits(plannerOf(tools)) : splits;
+    const { splits, parallelism } = node.params;
+    const list = typeof splits === "function" ? await splits(plannerOf(tools), parallelism) : splits;
     if (!Array.isArray(list)) throwInvalid(`${node.site}: the splits must be an array`);
     tools.putSource(
       node,
       list.map((split) => [split]),
     );
-    return list.length;
+    return [...list];
   },
-  partitions: (node, metadata) => metadata.prepared(node) as number,
+  partitions: (node, metadata) => metadata.prepared<unknown[]>(node).length,
+  withParallelism: (params, parallelism) => (params.isStable ? { ...params, parallelism } : undefined),
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
   emit: (e) => e.scanBatches(`t.blocks.splitBatches(${e.taskInput()})`),
 });
@@ -58,11 +61,22 @@ export function createSource<S, T>(
   {
     name = "createSource",
     prunesFields,
-  }: Pick<BatchOptions, "name"> & { readonly prunesFields?: boolean | undefined } = {},
+    ...internal
+  }: Pick<BatchOptions, "name"> & {
+    readonly prunesFields?: boolean | undefined;
+    /**
+     * The splits name the files and ranges that they read, so `durable` can compare them between applications. The
+     * function that returns them may get a default parallelism to use instead of the context's, as a second argument.
+     *
+     * @internal
+     */
+    readonly isStable?: boolean;
+  } = {},
 ): RDD<T> {
   requireAnyFunction(read, name);
   const f = (readSplit<S, Iterable<T>>).bind(undefined, read);
-  return applyToBatches(mapBatchesOperator.kind, splitsRdd(context, splits, name), { f, prunesFields }, name, {});
+  const source = splitsRdd(context, splits, name, internal.isStable);
+  return applyToBatches(mapBatchesOperator.kind, source, { f, prunesFields }, name, {});
 }
 
 /**
@@ -81,11 +95,11 @@ export function createSourceAsync<S, T>(
   return mapBatchesAsync(splitsRdd(context, splits, name), f as never, { name });
 }
 
-function splitsRdd(context: ContextOfRdds, splits: Splits<unknown>, name: string): RDD<unknown> {
+function splitsRdd(context: ContextOfRdds, splits: Splits<unknown>, name: string, isStable = false): RDD<unknown> {
   if (typeof splits !== "function" && !Array.isArray(splits))
     throwInvalid(`${name}: the splits must be an array or a function that returns one`);
   const services = servicesOf(context, name);
   services.assertRunning();
-  const params: Params = { splits: typeof splits === "function" ? splits : [...splits] };
+  const params: Params = { splits: typeof splits === "function" ? splits : [...splits], isStable };
   return new RDD(services, services.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
 }

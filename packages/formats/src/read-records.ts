@@ -67,7 +67,7 @@ export function readRecords(
   context: VolleyContext,
   format: FileFormat,
   paths: readonly string[],
-  minPartitionsFor: (totalBytes: number) => number,
+  minPartitionsFor: (totalBytes: number, slots: number) => number,
   options: object,
 ): RDD<unknown> {
   checkFormatOptions("read", format, options, `${format}File`);
@@ -118,20 +118,20 @@ function recordSource(
   context: VolleyContext,
   format: FileFormat,
   input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
-  minPartitionsFor: (totalBytes: number) => number,
+  minPartitionsFor: (totalBytes: number, slots: number) => number,
   options: ReadOptions & Pick<ReadSettings, "usedFields">,
 ): RDD<unknown> {
   const method = "files" in input ? input.method : `${format}File`;
   const settings = readSettings(context, format, method, options);
   let listed: readonly InputFile[] = [];
-  const plan = async (planner: Planner) => {
+  const plan = async (planner: Planner, slots = context.defaultParallelism) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
     if (!("files" in input)) declareListings(rows, [{ paths: input, subdirectories: "partitions", files: listed }]);
     if (settings.transcodedFrom !== undefined)
       listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
-    const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0));
+    const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0), slots);
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
-    const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, context.defaultParallelism);
+    const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, slots);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
   const rows: RDD<unknown> = createSource(
@@ -141,6 +141,7 @@ function recordSource(
     {
       name: method,
       prunesFields: true,
+      isStable: true,
     },
   );
   let type: ValueType | undefined;
@@ -156,7 +157,7 @@ function recordSource(
 export function readDelta(
   context: VolleyContext,
   path: string,
-  minPartitionsFor: (totalBytes: number) => number,
+  minPartitionsFor: (totalBytes: number, slots: number) => number,
   options: ReadDeltaOptions<unknown>,
 ): RDD<unknown> {
   checkFormatOptions("read", "delta", options, "deltaTable");
@@ -171,7 +172,7 @@ export function readDelta(
 export function readIceberg(
   context: VolleyContext,
   table: string,
-  minPartitionsFor: (totalBytes: number) => number,
+  minPartitionsFor: (totalBytes: number, slots: number) => number,
   options: ReadIcebergOptions<unknown>,
 ): RDD<unknown> {
   checkFormatOptions("read", "iceberg", options, "icebergTable");
@@ -185,24 +186,25 @@ function readTable(
   context: VolleyContext,
   method: string,
   options: ReadOptions,
-  minPartitionsFor: (totalBytes: number) => number,
+  minPartitionsFor: (totalBytes: number, slots: number) => number,
   readSnapshot: (planner: Planner) => Promise<TableSnapshot & { readonly listing?: InputListing }>,
 ): RDD<unknown> {
   const settings = readSettings(context, "parquet", method, options);
   let type: ValueType;
-  const plan = async (planner: Planner) => {
+  const plan = async (planner: Planner, slots = context.defaultParallelism) => {
     const { files: packed, open, columns, listing } = await readSnapshot(planner);
     const logged = unpackFiles(packed);
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
-    const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0));
+    const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0), slots);
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
-    const packedMin = Math.max(minPartitions, context.defaultParallelism);
+    const packedMin = Math.max(minPartitions, slots);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
   const rows: RDD<unknown> = createSource(context, plan, readTablePartition.bind(undefined, settings), {
     name: method,
     prunesFields: true,
+    isStable: true,
   });
   return declareRowType(
     rows,

@@ -97,7 +97,8 @@ export function plannerOfAction({ site, signal }: Action): Planner {
 }
 
 /** Returns the places in the inputs that the values at `path` come from, or none if a function has made them. */
-function originsOf({ kind, inputs }: RddNode, path: string): Place[] {
+function originsOf({ kind, inputs, params }: RddNode, path: string): Place[] {
+  if (kind === "durableFile") return [[(params as { origin: RddNode }).origin, path]];
   if (PASSES_ROWS.has(kind)) return inputs.map((input) => [input, path]);
   const first = inputs[0]!;
   if (kind === "subtractByKey") return [[first, path]];

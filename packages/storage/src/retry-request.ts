@@ -15,17 +15,35 @@ const INTERRUPTED_CODE = /^(ECONNRESET|EPIPE|ECONNABORTED|EAI_AGAIN|UND_ERR_(SOC
 /** The errors after which a request is repeated, with the number of attempts that each allows. */
 const errorToAttempts = new WeakMap<object, number>();
 
-/** Rejects with the last error if it is not temporary, the attempts are used up, or `signal` is aborted. */
-export function retryRequest<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+/** Limits the attempts of a request by time instead of by their number. */
+export interface RetryDeadline {
+  /** Is called after each temporary failure. Returns the time left, or undefined if the number of attempts applies. */
+  remainingMs(error: Error): number | undefined;
+  /** Returns the signals that end a delay early, because they shorten the time left. */
+  interruptions(): readonly AbortSignal[];
+}
+
+/** Rejects with the last error if it is not temporary, the attempts or the time are used up, or `signal` is aborted. */
+export function retryRequest<T>(request: () => Promise<T>, signal?: AbortSignal, deadline?: RetryDeadline): Promise<T> {
   let made = 0;
   let last: unknown;
+  let remainingMs: number | undefined;
   const when = (error: unknown) => {
     last = error;
-    return ++made < (errorToAttempts.get(error as object) ?? 0);
+    made++;
+    const attempts = errorToAttempts.get(error as object);
+    if (attempts === undefined) return false;
+    remainingMs = deadline?.remainingMs(error as Error);
+    return remainingMs === undefined ? made < attempts : remainingMs > 0;
   };
-  const sleep = (ms: number) =>
-    delay(Math.min(ms, DELAY_MS_MAX), undefined, { signal }).catch(() => Promise.reject(last));
-  return withRetries(request, { ...POLICY, when }, { sleep, random: Math.random });
+  const sleep = async (ms: number) => {
+    const ended = AbortSignal.any([signal ?? [], deadline?.interruptions() ?? []].flat());
+    await delay(Math.min(ms, remainingMs ?? DELAY_MS_MAX), undefined, { signal: ended }).catch(() => {
+      if (signal?.aborted === true) throw last;
+    });
+  };
+  const policy = { ...POLICY, attempts: Number.POSITIVE_INFINITY, when };
+  return withRetries(request, policy, { sleep, random: Math.random });
 }
 
 export function isTemporaryStatus(status: number): boolean {

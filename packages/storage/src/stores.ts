@@ -1,6 +1,6 @@
 import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
 import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
-import { CloudStore } from "./cloud/cloud-store.js";
+import { CloudStore, type StoreHooks } from "./cloud/cloud-store.js";
 import { driverSettings } from "./cloud/driver-settings.js";
 import type { VendedCredentials } from "./cloud/vended-credentials.js";
 import { httpStore } from "./http-store.js";
@@ -14,10 +14,10 @@ export class Stores {
   /** Only the driver of a context has them. */
   readonly vended: VendedCredentials | undefined;
 
-  constructor(settings: SettingsSource, vended?: VendedCredentials) {
+  constructor(settings: SettingsSource, vended?: VendedCredentials, hooks?: StoreHooks) {
     this.settings = settings;
     this.vended = vended;
-    this.cloud = new CloudStore(settings);
+    this.cloud = new CloudStore(settings, hooks);
   }
 
   /** Creates stores that find their credentials on this machine. */

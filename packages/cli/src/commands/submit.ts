@@ -57,6 +57,8 @@ async function submit(script: string, args: string[], flags: Flags): Promise<voi
   const isDynamic = (flags.dynamicAllocation ?? minExecutors ?? maxExecutors) !== undefined;
   const variables = Object.entries({
     VOLLEY_MASTER: flags.master,
+    // Without a terminal there is no progress line, and the log is all that is left of the job.
+    VOLLEY_LOG_LEVEL: process.env["VOLLEY_LOG_LEVEL"] || (process.stderr.isTTY ? undefined : "info"),
     VOLLEY_EXECUTORS: flags.executors,
     VOLLEY_EXECUTOR_CORES: flags.executorCores,
     VOLLEY_EXECUTOR_MEMORY_MIB: flags.executorMemory,

@@ -7,6 +7,8 @@ import { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 import { isNode } from "@volley/engine/analysis/syntax.js";
 import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/plain-object.js";
+import { Accumulator } from "@volley/engine/lineage/accumulator.js";
+import { Broadcast } from "@volley/engine/lineage/broadcast.js";
 import { EnvironmentValues } from "./environment-values.js";
 import { readVariable } from "./functions/bindings.js";
 import { boundParts } from "./functions/bound-functions.js";
@@ -47,6 +49,58 @@ export function fingerprintOf(root: unknown): string {
   return hash.digest("hex").slice(0, 8);
 }
 
+/** These fields of listed files and directories are valid for one application. */
+export const VOLATILE_FIELDS: ReadonlySet<string> = new Set(["signature", "credentialsId"]);
+
+/**
+ * Like `fingerprintOf`, but for any number of values, of which everything counts: all plain data with its types and keys,
+ * broadcast variables, and what the program has read from the environment.
+ */
+export function exactFingerprintOf(roots: Iterable<unknown>): string {
+  const hash = createHash("sha256");
+  const seen = new WeakSet<object>([process, process.env, globalThis]);
+  withInspector((inspector) => {
+    for (const root of roots) {
+      const values: Named[] = [["", root]];
+      // Whether two rows share an object can depend on how they were divided into partitions.
+      const visited = new Set<unknown>();
+      for (const [name, value] of values) {
+        hash.update(`${name}\0${typeof value}\0`);
+        if (typeof value !== "function" && (typeof value !== "object" || value === null)) hash.update(`${String(value)}\0`);
+        else if (seen.has(value) || visited.has(value) || types.isProxy(value)) continue;
+        else if (typeof value === "function") {
+          seen.add(value);
+          for (const part of partsOfFunction(value, inspector)) values.push(part);
+        } else if (ArrayBuffer.isView(value)) hash.update(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+        else {
+          visited.add(value);
+          const members = allMembersOf(value, inspector);
+          hash.update(`${members.length}\0`);
+          for (const member of members) values.push(member);
+        }
+      }
+    }
+  });
+  return hash.digest("hex").slice(0, 16);
+}
+
+function partsOfFunction(fn: Function, inspector: Inspector): Named[] {
+  if (fn.name.startsWith("bound ")) return boundParts(fn, inspector).map((part): Named => ["", part]);
+  if (!isOwn(fn, inspector)) return [["", registeredName(fn) ?? fn.name]];
+  return [["", syntaxOf(Function.prototype.toString.call(fn))], ...variablesOf(fn, inspector)];
+}
+
+function allMembersOf(object: object, inspector: Inspector): Named[] {
+  if (object instanceof Broadcast) return [["value", object.value]];
+  // An accumulator has the counts of this run.
+  if (object instanceof Accumulator) return [];
+  if (types.isDate(object)) return [["", object.getTime()]];
+  if (types.isRegExp(object) || object instanceof URL) return [["", String(object)]];
+  if (types.isMap(object) || types.isSet(object)) return Array.from(object as Iterable<unknown>, (item): Named => ["", item]);
+  const members = membersOf(object, inspector, Number.POSITIVE_INFINITY);
+  return "path" in object ? members.filter(([name]) => !VOLATILE_FIELDS.has(name)) : members;
+}
+
 /** The fields of a syntax tree that depend on the layout of the source. */
 const LAYOUT_FIELDS: ReadonlySet<string> = new Set(["start", "end", "loc", "range", "raw", "shorthand"]);
 /** The helper with which tsx keeps the names of functions. */
@@ -85,13 +139,13 @@ export function isOwn(fn: unknown, inspector: Inspector): boolean {
 }
 
 /** Returns the contents of plain data, or the fields and methods of an instance of one of the user's classes. */
-function membersOf(object: object, inspector: Inspector): Named[] {
+function membersOf(object: object, inspector: Inspector, countMax = VALUES_MAX): Named[] {
   if (types.isMap(object) && object.constructor === Map && object.size <= VALUES_MAX)
     return [...object].map(([key, value]): Named => [typeof key === "string" ? key : "", value]);
   const isInstance = !Array.isArray(object) && !isPlainObject(object);
   if (isInstance && !isOwn(object.constructor, inspector)) return [];
   const members = Object.keys(object)
-    .slice(0, VALUES_MAX)
+    .slice(0, countMax)
     .map((key): Named => [key, Object.getOwnPropertyDescriptor(object, key)?.value]);
   if (!isInstance) return members;
   const privates = inspector.privateFields(object).map(({ name, value }): Named => [name.slice(1), value]);

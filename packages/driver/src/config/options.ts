@@ -167,7 +167,7 @@ export const OPTIONS = {
     count(100).optional(),
     undefined,
     "VOLLEY_MAX_STAGE_ATTEMPTS",
-    "How many consecutive attempts of a stage may fail because of lost inputs before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher.",
+    "How many attempts of a stage may fail because of lost inputs, without any progress in between, before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher.",
   ),
   heartbeatIntervalMs: row(
     milliseconds(50),
@@ -204,6 +204,18 @@ export const OPTIONS = {
     1_800_000,
     "VOLLEY_LOCK_TIMEOUT_MS",
     "How long a save waits for another save to the same directory before it fails with OUTPUT_FAILED, in milliseconds.",
+  ),
+  storageRetryTimeoutMs: row(
+    z.number().int().min(1),
+    300_000,
+    "VOLLEY_STORAGE_RETRY_TIMEOUT_MS",
+    "How long requests to a cloud store are repeated while it is unreachable or reports temporary errors, in milliseconds. It applies once the store has answered, so a wrong address is still reported within seconds.",
+  ),
+  taskTimeoutMs: row(
+    z.number().int().min(1).optional(),
+    undefined,
+    "VOLLEY_TASK_TIMEOUT_MS",
+    "How long one attempt of a task may run, in milliseconds. A slower attempt is cancelled and counts as a failure with the code TASK_TIMEOUT. There is no limit by default, or while a debugger is attached.",
   ),
   speculation: row(
     z.boolean(),
@@ -382,7 +394,7 @@ export const OPTIONS = {
     z.enum(["silent", "error", "warn", "info", "debug"]),
     "warn",
     "VOLLEY_LOG_LEVEL",
-    "The minimum level of the log messages that Volley writes to stderr.",
+    "The minimum level of the log messages that Volley writes to stderr. `volley submit` defaults to `info` if stderr is not a terminal.",
   ),
 } as const satisfies Record<string, OptionRow<z.ZodType, unknown>>;
 

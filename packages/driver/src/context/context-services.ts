@@ -34,16 +34,17 @@ import {
 } from "@volley/engine/rdd/rdd-context.js";
 import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
 import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
+import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import { saveOutput } from "@volley/storage/commit/save-output.js";
 import { sweepCheckpoints } from "@volley/storage/commit/sweep-checkpoints.js";
 import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { absolutePath, joinPath } from "@volley/storage/listing/input-paths.js";
 import { RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
-import { Stores } from "@volley/storage/stores.js";
 import type * as Arrow from "apache-arrow";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import type { CaptureWarning } from "../capture/capture-warnings.js";
 import { fingerprintOf } from "../capture/fingerprint.js";
+import { asCancellation } from "../errors/job-errors.js";
 import { AddedCode } from "../job/added-code.js";
 import { Checkpoints } from "../job/checkpoints.js";
 import { ClassTable } from "../job/class-table.js";
@@ -51,6 +52,7 @@ import { Cleaner } from "../job/cleaner.js";
 import { collectGarbage } from "../job/collect-garbage.js";
 import { Computations } from "../job/computations.js";
 import { CursorSource, type RowSource } from "../job/cursor-source.js";
+import { makeDurable } from "../job/durable.js";
 import { GcScheduler } from "../job/gc-scheduler.js";
 import type { CaptureValues } from "../job/job-capture.js";
 import { type JobLabels, JobRunner } from "../job/job-runner.js";
@@ -63,7 +65,7 @@ import { type BroadcastStore, SharedVariables } from "../job/shared-variables.js
 import { SourceStore } from "../job/source-store.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
 import type { EventBody } from "../observe/events.js";
-import { formatBytes } from "../observe/units.js";
+import { formatBytes, formatCount } from "../observe/units.js";
 import { LargeValues } from "../runtime/blocks/large-values.js";
 import type { Driver } from "../runtime/driver.js";
 
@@ -126,7 +128,7 @@ export class ContextServices implements RddServices {
     this.context = context;
     this.driver = driver;
     this.fileSystem = new DriverFileSystem(
-      new Stores(driver.storeSettings, driver.vendedCredentials),
+      driver.stores,
       driver.config.cluster?.files,
       {
         lockTimeoutMs: driver.config.lockTimeoutMs,
@@ -516,24 +518,50 @@ export class ContextServices implements RddServices {
 
   async saveOutput(request: SaveRequest): Promise<void> {
     this.assertRunning();
+    const { path, site } = request;
+    const signal = request.options?.signal;
+    let hasBegunCommit = false;
     try {
       const checkCancelled = () => {
         this.assertRunning();
-        if (request.options?.signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
+        if (signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
       };
       const output =
         request.log === undefined
-          ? this.fileSystem.openOutput(request.path, request.mode, checkCancelled, request.singleFile)
-          : this.fileSystem.openTableOutput(request.path, request.log);
+          ? this.fileSystem.openOutput(path, request.mode, checkCancelled, request.singleFile)
+          : this.fileSystem.openTableOutput(path, request.log);
       const { cluster } = this.driver.config;
       const withdraw = cluster?.files.allowOutput(output.directory);
-      await saveOutput(request, (job) => this.runJob(job), output, {
-        isOnCluster: cluster !== undefined,
-        listAgain: (path, listing) => this.fileSystem.listAgain(path, listing),
-        warn: (message) => this.#post({ kind: "log", level: "warn", message }),
-      }).finally(withdraw);
+      const save = () =>
+        saveOutput(request, (job) => this.runJob(job), output, {
+          isOnCluster: cluster !== undefined,
+          listAgain: (listed, listing) => this.fileSystem.listAgain(listed, listing),
+          warn: (message) => this.#post({ kind: "log", level: "warn", message }),
+          runCommit: (files, commit) =>
+            this.driver.commit(path, async () => {
+              hasBegunCommit = true;
+              await commit();
+              const size = formatBytes(files.reduce((sum, { bytes }) => sum + bytes, 0));
+              const message = `${site} committed ${formatCount(files.length)} files (${size}) to ${path}`;
+              this.driver.events.append({ kind: "log", level: "info", message });
+            }),
+        });
+      await withStorageSignal(signal, save).finally(withdraw);
     } catch (error) {
-      throw withCallSite(error, request.site);
+      // The error of a commit says what has become of the output.
+      const isCancelled = signal?.aborted === true || this.driver.isStopped;
+      throw withCallSite(isCancelled && !hasBegunCommit ? asCancellation(error, site) : error, site);
+    }
+  }
+
+  async durable(request: Pick<JobRequest, "node" | "site" | "options">, path: string): Promise<RddNode> {
+    this.assertRunning();
+    const signal = request.options?.signal;
+    try {
+      return await withStorageSignal(signal, () => makeDurable(this, this.#metadata, request, path));
+    } catch (error) {
+      const isCancelled = signal?.aborted === true || this.driver.isStopped;
+      throw withCallSite(isCancelled ? asCancellation(error, request.site) : error, request.site);
     }
   }
 

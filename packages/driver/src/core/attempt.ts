@@ -1,5 +1,6 @@
 /** One attempt of a task. It exists from launch until its executor reports the outcome or is lost. */
 
+import type { Failure } from "@volley/engine/lib/errors.js";
 import type { TaskDescription } from "./events.js";
 import type { Executor } from "./executors.js";
 import type { Job } from "./job.js";
@@ -28,6 +29,8 @@ export interface Attempt {
   state: AttemptState;
   /** Whether the attempt runs in isolation, with no other task on its executor. */
   readonly isIsolated: boolean;
+  /** Set if the attempt was killed for running too long, which is reported as its failure. */
+  timeout: Failure | undefined;
   /** During speculation, the other running attempt of the same partition. */
   otherAttempt: Attempt | undefined;
 }

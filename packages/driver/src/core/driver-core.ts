@@ -386,6 +386,7 @@ export class DriverCore {
     }
     for (const executor of overdue(this.#state))
       this.#declareLost(executor, "decommissioned", "it did not shut down in time");
+    this.#ends.cancelOverdue();
     readmit(this.#state);
     this.#allocate();
     this.#replacements.tick();

@@ -24,10 +24,14 @@ export interface CoreLimits {
    */
   readonly unchargedLossesMax: number;
   /**
-   * Consecutive stage runs that may end in fetch failures (Spark's stage.maxConsecutiveAttempts). Prevents an
+   * Stage runs that may end in fetch failures without progress in between (Spark's stage.maxConsecutiveAttempts). Prevents an
    * unreadable shuffle from being recomputed forever.
    */
   readonly stageFetchFailuresMax: number;
+  /** The delays before the retries of a task whose function threw, in a stage that has had a success. The last one repeats. */
+  readonly userErrorDelaysMs: readonly number[];
+  /** How long an attempt may run. Undefined if there is no limit. */
+  readonly taskTimeoutMs?: number | undefined;
   /**
    * Time without a heartbeat before an executor is declared lost. The default is five missed 3 s heartbeats, longer
    * than any observed GC pause.
@@ -152,6 +156,7 @@ export const DEFAULT_LIMITS: CoreLimits = Object.freeze({
   taskFailuresMax: 4,
   unchargedLossesMax: 16,
   stageFetchFailuresMax: 4,
+  userErrorDelaysMs: Object.freeze([]),
   heartbeatTimeoutMs: 15_000,
   prefetchFactor: 2,
   queueTargetMs: 0,

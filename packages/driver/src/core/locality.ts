@@ -24,6 +24,7 @@ interface Retry {
   /** Index of the executor it failed on. */
   readonly failedOn: number;
   readonly avoidedHosts: readonly string[];
+  /** The earliest time of the retry. */
   readonly since: number;
 }
 
@@ -83,9 +84,9 @@ export class PendingTasks {
     if (this.#preferenceOf !== undefined) this.#addToLists(index, this.#preferenceOf(index));
   }
 
-  /** Queues a failed partition for retry, preferably on another executor and not on `avoidedHosts`. */
-  retry(index: number, failedOn: Executor, now: number, avoidedHosts: readonly string[] = []): void {
-    this.#retries.push({ index, failedOn: failedOn.index, avoidedHosts, since: now });
+  /** Queues a failed partition for a retry from the time `since`, preferably on another executor and not on `avoidedHosts`. */
+  retry(index: number, failedOn: Executor, since: number, avoidedHosts: readonly string[] = []): void {
+    this.#retries.push({ index, failedOn: failedOn.index, avoidedHosts, since });
   }
 
   /** Called when the executor gets no more tasks. Partitions that preferred it can then run anywhere. */
@@ -137,7 +138,7 @@ export class PendingTasks {
         continue;
       }
       const isElsewhere = retry.failedOn !== executor.index && !retry.avoidedHosts.includes(executor.host);
-      if (isOnly || isElsewhere || now - retry.since >= this.#limits.retryElsewhereMs) {
+      if (now - retry.since >= (isOnly || isElsewhere ? 0 : this.#limits.retryElsewhereMs)) {
         this.#retries.take(offset);
         return retry.index;
       }

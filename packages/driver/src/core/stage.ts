@@ -40,7 +40,9 @@ export interface Stage {
   run: number;
   /** Whether the current run has started (`stageStarted` was emitted) and not yet ended. */
   isStarted: boolean;
-  /** A description of each consecutive run that ended in a fetch failure. */
+  /** The most tasks that were done at once since the stage last finished. Only exceeding it counts as progress. */
+  mostDone: number;
+  /** A description of each run that ended in a fetch failure since the stage last made progress. */
   readonly fetchFailures: string[];
   /** Fetch failures from runs up to this one have already been counted. */
   fetchFailedUpTo: number;

@@ -169,6 +169,7 @@ export class StageGraph {
       nextAttempt: undefined,
       run: shuffle?.run ?? 0,
       isStarted: false,
+      mostDone: 0,
       fetchFailures: [],
       fetchFailedUpTo: -1,
       isQueued: false,
@@ -263,6 +264,7 @@ export class StageGraph {
     this.#endRun(stage);
     if (stage.shuffle !== undefined) stage.tasks = undefined;
     stage.fetchFailures.length = 0;
+    stage.mostDone = 0;
     if (hasRun)
       for (const [stageId, jobIds] of jobsByStageId(stage))
         this.#state.emit({ type: "stageFinished", stageId, jobIds });

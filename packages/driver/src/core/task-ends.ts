@@ -146,7 +146,7 @@ export class TaskEnds {
       if (charge === undefined && avoidedHosts === undefined) requeue(this.#state, stage, index);
       else {
         tasks.reopen(index);
-        tasks.pending.retry(index, executor, this.#state.now, avoidedHosts);
+        tasks.pending.retry(index, executor, this.#state.now + this.#backoffMs(attempt, charge), avoidedHosts);
         queueStage(this.#state, stage);
       }
     }
@@ -155,6 +155,28 @@ export class TaskEnds {
       if (failures >= this.#state.limits.taskFailuresMax) this.#graph.failStage(stage, exhausted(charge, failures));
     }
     if (stage.isBarrier) restart(this.#state, stage, "another task of its barrier stage ended without success");
+  }
+
+  /** Cancels the attempts that have run for longer than `taskTimeoutMs`, and counts a failure for each. */
+  cancelOverdue(): void {
+    const { limits, now, attempts } = this.#state;
+    if (limits.taskTimeoutMs === undefined) return;
+    for (const attempt of attempts.values()) {
+      if (attempt.state !== "launched" || attempt.startedAt < 0) continue;
+      if (now - attempt.startedAt < limits.taskTimeoutMs) continue;
+      const { order, executor } = attempt;
+      const message = `the task of partition ${order.partition} did not finish within ${limits.taskTimeoutMs} ms (taskTimeoutMs)`;
+      attempt.timeout = withTaskDetails({ code: "TASK_TIMEOUT", message, details: {} }, order, executor.executorId);
+      this.rerun(attempt, kill(this.#state, attempt, message), attempt.timeout);
+    }
+  }
+
+  /** An error in a stage that has worked may come from a service that needs time. One in every task is a bug. */
+  #backoffMs({ stage, index }: Attempt, failure: Failure | undefined): number {
+    const tasks = tasksOf(stage);
+    if (failure?.code !== "USER_FUNCTION_FAILED" || tasks.doneCount === 0) return 0;
+    const delays = this.#state.limits.userErrorDelaysMs;
+    return delays[Math.min(tasks.failureCount(index), delays.length - 1)] ?? 0;
   }
 
   #find(event: {
@@ -171,6 +193,11 @@ export class TaskEnds {
     const { shuffle } = stage;
     const tasks = tasksOf(stage);
     tasks.complete(index);
+    // Repeating tasks that were rolled back is no progress, or a stage could fail and roll back forever.
+    if (tasks.doneCount > stage.mostDone) {
+      stage.mostDone = tasks.doneCount;
+      stage.fetchFailures.length = 0;
+    }
     const { stageId, partition, taskId } = order;
     const jobIds = [...stage.members.keys()];
     this.#state.emit({
@@ -272,7 +299,7 @@ export class TaskEnds {
     return true;
   }
 
-  /** Counts at most one fetch failure per stage run, and aborts the stage after too many consecutive ones. */
+  /** Counts at most one fetch failure per stage run, and aborts the stage after too many without progress. */
   #countFetchFailure(attempt: Attempt, failure: Failure, fetch: Fetch): void {
     const { stage } = attempt;
     if (attempt.run <= stage.fetchFailedUpTo) return;

@@ -88,7 +88,8 @@ function locationOf(
 /** A thread or process that was killed or ran out of memory cannot report what it was running. */
 function diedSilently({ code, details, cause }: Failure): boolean {
   if (details.site !== undefined || details.place !== undefined) return false;
-  return code === "OUT_OF_MEMORY" || code === "EXECUTOR_LOST" || (code === "SLOT_LOST" && cause?.stack === undefined);
+  if (code === "SLOT_LOST") return cause?.stack === undefined;
+  return code === "OUT_OF_MEMORY" || code === "EXECUTOR_LOST" || code === "TASK_TIMEOUT";
 }
 
 function messageOf(

@@ -1,5 +1,6 @@
 /** Errors that an action rejects with when no task is at fault. */
 
+import type { CallSite } from "@volley/engine/lib/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 
@@ -17,6 +18,12 @@ export function cancelledError(plan: PlannedJob, reason: string): VolleyError {
 
 export function cancelledBySignal(plan: PlannedJob, signal: AbortSignal): VolleyError {
   return new VolleyError("CANCELLED", `${plan.description} was cancelled by its signal`, { cause: signal.reason });
+}
+
+/** A cancelled action stops waiting for an unavailable store, and the storage's error is then only a consequence. */
+export function asCancellation(error: unknown, site: CallSite): unknown {
+  if (!VolleyError.is(error, "FILE_UNREADABLE") && !VolleyError.is(error, "OUTPUT_FAILED")) return error;
+  return new VolleyError("CANCELLED", `${site} was cancelled`, { cause: error });
 }
 
 export function resultTooLarge(plan: PlannedJob, bytes: number, bytesMax: number): VolleyError {

@@ -107,6 +107,18 @@ export class JobCapture implements BindingScope {
     }
   }
 
+  /** Lets a copy of a lineage without shared nodes run with the values of the original. Its sources are captured now. */
+  includeCopy(root: RddNode, nodeToCopy: ReadonlyMap<RddNode, RddNode>): void {
+    const nodeToScope = new Map<RddNode, JobCapture>([[root, this]]);
+    for (const [node, outer] of nodeToScope) {
+      const scope = outer.#ownerOf(node);
+      for (const parent of node.inputs) nodeToScope.set(parent, scope);
+      const [copy, first] = [nodeToCopy.get(node)!, scope.#firstRoots.get(node)];
+      if (node.inputs.length === 0 || first === undefined) this.#captureOwners([copy]);
+      else this.#firstRoots.set(copy, first);
+    }
+  }
+
   /** Captures the classes of the rows that cursors have returned since the action was called. */
   includeSourceClasses(): void {
     this.#captureOwners([]);

@@ -18,6 +18,8 @@ import { PARTITIONER_BINDING, partitioningBindings } from "@volley/engine/operat
 import { type PlanRequest, planJob, planMapStage } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest, RddSettings } from "@volley/engine/rdd/rdd-context.js";
+import { withStorageSignal } from "@volley/storage/cloud/outage.js";
+import { asCancellation } from "../errors/job-errors.js";
 import { groupThenReduceAdvice } from "../observe/advice/code-advice.js";
 import { smallJoinSideAdvice } from "../observe/advice/join-advice.js";
 import type { Driver } from "../runtime/driver.js";
@@ -150,6 +152,12 @@ export class JobRunner {
         throw withCallSite(error, request.site);
       }),
     );
+  }
+
+  /** Captures the closures of an action synchronously, for the jobs that it will run later with the same `action`. */
+  capture(request: JobRequest & { readonly action: object }): Promise<JobCapture> {
+    this.wasUsed = true;
+    return this.#withCall(request, async ({ capture }) => capture);
   }
 
   /** Captures the request's closures before it returns, and runs `body` with them. */
@@ -322,7 +330,11 @@ export class JobRunner {
   async #prepare(request: JobRequest, call: Call): Promise<void> {
     const { metadata } = this.#dependencies;
     if (metadata.isPrepared(request.node)) return;
-    await metadata.prepareAll(request.node, this.#prepareTools(request, call));
+    try {
+      await withStorageSignal(call.signal, () => metadata.prepareAll(request.node, this.#prepareTools(request, call)));
+    } catch (error) {
+      throw call.signal.aborted ? asCancellation(error, request.site) : error;
+    }
     call.capture.includeSourceClasses();
   }
 

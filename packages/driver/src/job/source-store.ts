@@ -6,6 +6,7 @@
 import { closeSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { types } from "node:util";
+import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { CallSite } from "@volley/engine/lib/call-site.js";
@@ -45,6 +46,7 @@ export class SourceStore {
   readonly #encoder = new SliceEncoder();
   readonly #rddIdToSource = new Map<number, StoredSource>();
   readonly #rddIdToClasses = new Map<number, Set<Function>>();
+  readonly #rddIdToCopies = new Map<number, readonly StoredBlock[]>();
   #memoryBytes = 0;
 
   constructor(host: SourceStoreHost) {
@@ -61,6 +63,7 @@ export class SourceStore {
         return failing(error);
       }
     });
+    this.#rddIdToCopies.set(rddId, blocks);
     this.serve(rddId, blocks);
   }
 
@@ -76,6 +79,11 @@ export class SourceStore {
   serve(rddId: number, blocks: readonly StoredBlock[]): void {
     for (const [partition, block] of blocks.entries())
       this.#host.driver.putBlock({ kind: "source", rddId, partition }, block);
+  }
+
+  /** Decodes the rows of a source that `copy` has stored, one slice at a time. */
+  *rowsOf(rddId: number): Iterable<unknown> {
+    for (const block of this.#rddIdToCopies.get(rddId) ?? []) yield* decodeRows(block(), this.#host.classes);
   }
 
   /** Returns the registry to encode a source's rows with. It notes their classes, which each action captures again. */
@@ -150,6 +158,7 @@ export class SourceStore {
   remove(rddId: number): void {
     this.discard(rddId);
     this.#rddIdToClasses.delete(rddId);
+    this.#rddIdToCopies.delete(rddId);
     void this.#host.driver.removeSource(rddId);
   }
 }

@@ -126,6 +126,8 @@ export const EventSchema = z.discriminatedUnion("kind", [
     metrics: z.record(z.string(), z.number()),
     code: text.optional(),
     message: text.optional(),
+    /** The line of the user's code at which the task failed, such as `main.ts:12`. */
+    place: text.optional(),
   }),
   /** A detail event with text that tasks have printed. */
   z.object({ ...base, kind: z.literal("taskOutput"), executorId: text, text }),

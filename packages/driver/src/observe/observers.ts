@@ -5,6 +5,7 @@ import { StageAdvisor } from "./advice/stage-advisor.js";
 import { diagnosticsPublisher } from "./diagnostics-channels.js";
 import { EventLog } from "./event-log.js";
 import { EventLogFile, type Rotation } from "./event-log-file.js";
+import { JobLog, type JobLogOptions } from "./job-log.js";
 import { ListenerBus } from "./listener-bus.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
 import { StatusTracker } from "./status-tracker.js";
@@ -31,6 +32,7 @@ export interface ObserverOptions {
   readonly progress: boolean;
   /** The level of Volley's own log messages on stderr. */
   readonly logLevel: LogLevel;
+  readonly jobLog?: JobLogOptions | undefined;
   readonly onDefect: (error: unknown) => void;
 }
 
@@ -40,6 +42,7 @@ export class Observers {
   readonly status = new StatusTracker();
   readonly streamingQueries = new StreamingQueries();
   readonly listeners: ListenerBus;
+  readonly jobLog: JobLog;
   logLevel: LogLevel;
   /** Whether to post the events that only the web UI needs: the configuration, stage plans and closure contents. */
   readonly recordsDetails: boolean;
@@ -73,11 +76,25 @@ export class Observers {
     this.#uploader = options.uploader;
     this.logLevel = options.logLevel;
     this.recordsDetails = options.recordsDetails ?? false;
+    this.jobLog = new JobLog(options.jobLog ?? { isLocal: true, maxTaskAttempts: 1 }, (level, message) =>
+      this.#print(level, this.log.redactor.redact(message, "message"), true),
+    );
     this.log.subscribe((event) => {
-      if (event.kind !== "log" || LOG_LEVELS.indexOf(event.level) > LOG_LEVELS.indexOf(this.logLevel)) return;
-      writeStderr(`volley: ${event.level}: ${stripTerminalEscapes(event.message)}\n`);
+      // At the default level, a warning stands among the script's own output, and must name its source instead.
+      if (event.kind === "log") this.#print(event.level, event.message, this.#prints("info"));
+      else this.jobLog.add(event);
     });
     if (options.progress) void this.#startProgress();
+  }
+
+  #prints(level: LogLevel): boolean {
+    return LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(this.logLevel);
+  }
+
+  #print(level: LogLevel, message: string, hasTime: boolean): void {
+    if (!this.#prints(level)) return;
+    const head = hasTime ? `${new Date().toISOString().replace(/\.\d+/, "")} ${level}` : `volley: ${level}:`;
+    writeStderr(`${head} ${stripTerminalEscapes(message)}\n`);
   }
 
   /** Posts an `advice` event, once per rule and site, so that a loop does not repeat it. */

@@ -5,8 +5,8 @@
  */
 
 import type { VolleyEvent } from "./events.js";
-import { formatRows, RowProgress } from "./row-progress.js";
-import { formatDuration } from "./units.js";
+import { formatRows } from "./row-progress.js";
+import { StageProgress } from "./stage-progress.js";
 
 /** Stages that finish sooner are never shown. */
 const SHOW_AFTER_MS = 500;
@@ -21,16 +21,6 @@ export interface ProgressTerminal {
   write(text: string): unknown;
   /** Undefined or 0 if the terminal does not report its width. */
   readonly columns?: number;
-}
-
-interface StageProgress {
-  readonly stageId: number;
-  readonly name: string;
-  readonly tasks: number;
-  readonly startedMs: number;
-  readonly rows: RowProgress;
-  active: number;
-  done: number;
 }
 
 export class ProgressLine {
@@ -48,27 +38,13 @@ export class ProgressLine {
   /** The event log subscriber. It only updates counts; drawing runs on a timer. */
   add(event: VolleyEvent): void {
     if (event.kind === "stageSubmitted") {
-      this.#stages.set(event.stageId, {
-        stageId: event.stageId,
-        name: event.name,
-        tasks: event.tasks,
-        startedMs: event.timeMs,
-        rows: new RowProgress(event),
-        active: 0,
-        done: 0,
-      });
+      this.#stages.set(event.stageId, new StageProgress(event));
       this.#timer ??= setInterval(() => this.draw(), REDRAW_MS).unref();
     } else if (event.kind === "stageCompleted") {
       this.#stages.delete(event.stageId);
       if (this.#stages.size === 0) this.#pause();
-    } else if (event.kind === "taskProgress") {
-      this.#stages.get(event.stageId)?.rows.add(event);
-    } else if (event.kind === "taskStart" || event.kind === "taskEnd") {
-      const stage = this.#stages.get(event.stageId);
-      if (stage === undefined) return;
-      if (event.kind === "taskEnd") stage.rows.add(event);
-      stage.active += event.kind === "taskStart" ? 1 : -1;
-      if (event.kind === "taskEnd" && event.outcome === "succeeded") stage.done++;
+    } else if (event.kind === "taskStart" || event.kind === "taskProgress" || event.kind === "taskEnd") {
+      this.#stages.get(event.stageId)?.add(event);
     }
   }
 
@@ -96,22 +72,13 @@ export class ProgressLine {
   }
 }
 
-/** Returns the average rate in tasks, and the time left at that rate. */
-function formatEstimate({ tasks, done, startedMs }: StageProgress, now: number): string {
-  if (done === 0) return "";
-  const perSecond = done / ((now - startedMs) / 1_000);
-  const rate =
-    perSecond < 0.1 ? `${(perSecond * 60).toFixed(1)}/min` : `${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s`;
-  const seconds = Math.ceil(Math.max(0, tasks - done) / perSecond);
-  return `, ${rate}, ${seconds < 60 ? `${seconds} s` : formatDuration(seconds * 1_000)} left`;
-}
-
 function formatStage(stage: StageProgress, width: number, now: number): string {
   const { stageId, name, tasks, active, done } = stage;
   const rows = stage.rows.summary();
   // The rows of asynchronous calls say more than the tasks, and need the room of the bar.
   if (rows !== undefined) return `[Stage ${stageId}: ${formatRows(rows)}]`.slice(0, width);
-  const estimate = width < ESTIMATE_WIDTH_MIN ? "" : formatEstimate(stage, now);
+  const estimated = width < ESTIMATE_WIDTH_MIN ? undefined : stage.estimate(now);
+  const estimate = estimated === undefined ? "" : `, ${estimated.rate}, ${estimated.left}`;
   const tail = `(${done} + ${Math.max(0, active)}) / ${tasks}${estimate}]`;
   // Names come from user code, so replace control characters before writing to the terminal.
   const head = `[Stage ${stageId}: ${name.replaceAll(/\p{Cc}/gu, "?").slice(0, Math.max(0, width - tail.length - 24))} `;

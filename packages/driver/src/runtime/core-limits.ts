@@ -12,6 +12,8 @@ const LOCAL_START_BACKOFF_MS = 200;
 const QUEUE_TARGET_MS = 10;
 /** A cloud takes several minutes to start a node and to pull an image onto it. */
 const ADD_NODES_MS = 600_000;
+/** Half a minute in all, in which a database can restart. Someone usually watches a local job, so it does not wait. */
+const USER_ERROR_DELAYS_MS = [1_000, 5_000, 25_000];
 /** Spark's defaults for dynamic allocation. */
 const BACKLOG_MS = 1_000;
 const IDLE_TIMEOUT_MS = 60_000;
@@ -27,6 +29,8 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
     // A run reveals the losses of one executor, and a deleted temporary directory affects all local executors.
     stageFetchFailuresMax:
       options.maxStageAttempts ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, isLocal ? executors + 1 : 0),
+    userErrorDelaysMs: isLocal ? [] : USER_ERROR_DELAYS_MS,
+    taskTimeoutMs: options.taskTimeoutMs,
     heartbeatTimeoutMs: options.executorLossTimeoutMs,
     noExecutorsMs: options.noExecutorsTimeoutMs ?? DEFAULT_LIMITS.noExecutorsMs,
     pendingExecutorsMs: options.noExecutorsTimeoutMs ?? (canAddNodes ? ADD_NODES_MS : undefined),
@@ -67,6 +71,7 @@ function allocationLimits(options: ResolvedOptions, master: Master): AllocationL
 /** A debugger may hold any thread for any time, and must not make the scheduler fail or repeat its work. */
 export const DEBUGGING_LIMITS: Partial<CoreLimits> = {
   heartbeatTimeoutMs: Number.POSITIVE_INFINITY,
+  taskTimeoutMs: undefined,
   missingTaskMs: Number.POSITIVE_INFINITY,
   noExecutorsMs: Number.POSITIVE_INFINITY,
   startTimeoutMs: Number.POSITIVE_INFINITY,

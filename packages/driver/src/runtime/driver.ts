@@ -10,14 +10,16 @@
  */
 
 import { randomInt } from "node:crypto";
-import type { UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
+import { setMaxListeners } from "node:events";
+import { type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
-import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
+import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { driverSettings } from "@volley/storage/cloud/driver-settings.js";
 import { VendedCredentials } from "@volley/storage/cloud/vended-credentials.js";
+import { Stores } from "@volley/storage/stores.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { CachedBlock } from "../core/block-locations.js";
 import type { CoreEvent } from "../core/events.js";
@@ -89,6 +91,7 @@ export interface DriverConfig {
   readonly insecure?: boolean | undefined;
   readonly stores?: StoreOptions | undefined;
   readonly lockTimeoutMs?: number | undefined;
+  readonly storageRetryTimeoutMs?: number | undefined;
   readonly observers?: Observers | undefined;
   readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
 }
@@ -97,9 +100,8 @@ export class Driver {
   readonly config: DriverConfig;
   readonly secrets: ApplicationSecrets;
   readonly seed: number;
-  /** Resolves the settings and credentials for S3, for the driver and for executors. */
-  readonly storeSettings: SettingsSource;
-  readonly vendedCredentials: VendedCredentials;
+  /** The driver's own access to storage. It also resolves the settings and credentials for executors. */
+  readonly stores: Stores;
   /** The event log and its subscribers. */
   readonly observers: Observers;
   readonly events: EventLog;
@@ -112,6 +114,9 @@ export class Driver {
   readonly #clock = new LagFreeClock(() => performance.now(), CLOCK_STEP_MAX_MS);
   readonly #hold = new EventLoopHold();
   readonly #envelopes = new EnvelopeStore();
+  readonly #stopping = new AbortController();
+  /** The commits that have begun, with their targets. */
+  readonly #commitToPath = new Map<Promise<unknown>, string>();
   #ticker: NodeJS.Timeout | undefined;
   #server: DriverServer | undefined;
   #stopped: Promise<void> | undefined;
@@ -129,8 +134,15 @@ export class Driver {
     const post = (event: CoreEvent) => this.#loop.post(event);
     const { applicationId } = config;
     this.config = config;
-    this.vendedCredentials = new VendedCredentials(config.stores ?? {});
-    this.storeSettings = driverSettings(config.stores ?? {}, this.vendedCredentials);
+    const vended = new VendedCredentials(config.stores ?? {});
+    const settings = driverSettings(config.stores ?? {}, {
+      vended,
+      retryTimeoutMs: config.storageRetryTimeoutMs,
+      warn: (message) => this.events.append({ kind: "log", level: "warn", message }),
+    });
+    // Each request in progress listens to the signal.
+    setMaxListeners(0, this.#stopping.signal);
+    this.stores = new Stores(settings, vended, { onAnswer: settings.onAnswer, stopping: this.#stopping.signal });
     this.seed = config.seed ?? randomInt(2 ** 48 - 1);
     this.secrets = config.secrets ?? createSecrets();
     this.observers =
@@ -229,7 +241,7 @@ export class Driver {
                 "the driver keeps a store's credentials until a job reads or writes a URL in it, such as s3://bucket/key",
               ),
             )
-          : this.storeSettings(store),
+          : this.stores.settings(store),
       applicationId: config.applicationId,
       onDefect: (error) => this.#reportDefect(error),
     });
@@ -414,6 +426,18 @@ export class Driver {
 
   // --- shutdown -------------------------------------------------------------------------------------------------------------------
 
+  /** Runs the commit of a save, which `stop` then waits for, because other programs would read a half-finished one. */
+  async commit<T>(path: string, run: () => Promise<T>): Promise<T> {
+    if (this.isStopped) throw new VolleyError("CANCELLED", `the save to ${path} was cancelled: the context was stopped`);
+    const running = run();
+    this.#commitToPath.set(running, path);
+    try {
+      return await running;
+    } finally {
+      this.#commitToPath.delete(running);
+    }
+  }
+
   /** Stops all executors, rejects running jobs and closes the server. Repeated calls return the same promise. */
   stop(reason = "the context was stopped"): Promise<void> {
     if (this.#stopped === undefined) this.onStopping?.(reason);
@@ -422,14 +446,20 @@ export class Driver {
   }
 
   async #stop(reason: string): Promise<void> {
+    this.observers.jobLog.onStopping(reason);
+    this.#stopping.abort();
     this.#jobs.cancelWhere(() => true, reason);
     clearInterval(this.#ticker);
+    for (const path of this.#commitToPath.values())
+      this.events.append({ kind: "log", level: "warn", message: `waiting for the commit to ${path} before stopping` });
+    const commits = Promise.allSettled(this.#commitToPath.keys());
     const warnings = await this.#registry.stopAll(reason, this.config.cluster?.stopTimeoutMs);
     if (warnings.length > 0) {
       const message = pendingWorkWarning(warnings, this.config.cluster?.stopTimeoutMs);
       this.events.append({ kind: "log", level: "warn", message });
     }
     for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
+    await commits;
     await this.onStopped?.();
     await this.memos.close();
     this.#blocks.clear();

@@ -35,7 +35,7 @@ export class InstructionExecutor {
       measured: (taskId) => dependencies.loop.end(taskId),
       stage: (stageId, jobIds) => dependencies.jobs.stage(stageId, jobIds),
       job: (jobId) => dependencies.jobs.get(jobId)?.label(),
-      report: (jobId, failure) => dependencies.jobs.errorOf(jobId, failure)?.message,
+      errorOf: (jobId, failure) => dependencies.jobs.errorOf(jobId, failure),
       executor: (executorId) => dependencies.registry.get(executorId)?.identity,
     };
   }

@@ -1,4 +1,5 @@
-import type { Failure } from "@volley/engine/lib/errors.js";
+import { fileNameOf } from "@volley/engine/lib/call-site.js";
+import type { Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { CoreNotification } from "../core/events.js";
 import type { EventBody } from "../observe/events.js";
 import type { PendingTaskOutput } from "./task-end.js";
@@ -20,8 +21,8 @@ export interface NotificationContext {
         readonly computationId?: number | undefined;
       }
     | undefined;
-  /** Returns the message of the error that a failing job rejects with. */
-  readonly report: (jobId: number, failure: Failure) => string | undefined;
+  /** Returns the error that a job rejects with if this failure ends it. */
+  readonly errorOf: (jobId: number, failure: Failure) => VolleyError | undefined;
   readonly executor: (
     executorId: string,
   ) => { readonly host: string; readonly slots: number; readonly memoryBytes: number } | undefined;
@@ -106,7 +107,7 @@ function jobEnd({ jobId, failure }: JobNotification, context: NotificationContex
   if (failure === undefined) return { kind: "jobEnd", jobId, outcome: "succeeded" };
   const { code, message } = failure;
   const outcome = code === "CANCELLED" ? "cancelled" : "failed";
-  return { kind: "jobEnd", jobId, outcome, code, message, report: context.report(jobId, failure) };
+  return { kind: "jobEnd", jobId, outcome, code, message, report: context.errorOf(jobId, failure)?.message };
 }
 
 function stageSubmitted({ stageId, run, tasks, jobIds }: StageNotification, context: NotificationContext): EventBody {
@@ -129,7 +130,11 @@ function stageCompleted({ stageId, run, failure }: StageNotification): EventBody
 
 function taskEnd({ task, executorId, outcome, failure }: TaskEndNotification, context: NotificationContext): EventBody {
   const { runMs = 0, metrics = {}, frequentKey } = context.measured(task.taskId) ?? {};
-  const why = failure === undefined ? {} : { code: failure.code, message: failure.message };
+  const place = failure && outcome === "failed" ? context.errorOf(task.jobId, failure)?.details.place : undefined;
+  const why = {
+    ...(failure && { code: failure.code, message: failure.message }),
+    ...(place && { place: `${fileNameOf(place.file)}:${place.line}` }),
+  };
   return { kind: "taskEnd", ...task, executorId, outcome, runMs, metrics, ...why, ...(frequentKey && { frequentKey }) };
 }
 

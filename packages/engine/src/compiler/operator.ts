@@ -56,6 +56,11 @@ export interface RowFragments {
 export interface SourceOperator<P> extends OperatorBase<P> {
   readonly shape: "source";
   input(node: RddNode<P>, partition: number, metadata: PlanMetadata): TaskInput;
+  /**
+   * @internal Returns the parameters that the source would have under another `defaultParallelism`. Only a source whose
+   * partitions are the same in every application has this, and its prepared value or its bindings must describe them.
+   */
+  withParallelism?(params: P, parallelism: number): P | undefined;
   /** Returns the hosts that store this partition's data. */
   hosts?(node: RddNode<P>, partition: number, metadata: PlanMetadata): readonly string[];
   emit(e: OperatorEmitter<P>, next: EmitNext): void;

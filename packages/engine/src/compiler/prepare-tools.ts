@@ -11,6 +11,11 @@ import type { PlanMetadata } from "./plan-metadata.js";
  */
 export type MinPartitions = number | { readonly slots: number };
 
+/** Implements `SourceOperator.withParallelism` for the sources of files. */
+export function withSlots<P extends { readonly minPartitions: MinPartitions }>(params: P, slots: number): P {
+  return typeof params.minPartitions === "number" ? params : { ...params, minPartitions: { slots } };
+}
+
 export interface ListOptions {
   readonly minPartitions: MinPartitions;
   /** Read whole files and let small ones share a partition (wholeTextFiles). Nested directories are skipped. */

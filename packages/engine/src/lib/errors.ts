@@ -162,8 +162,9 @@ export const ERRORS = {
   BLOCK_CORRUPT: { blame: "environment", retry: true, doc: "A block's checksum does not match." },
   EXECUTOR_LOST: { blame: "environment", retry: true, doc: "An executor died, hung or disconnected." },
   SLOT_LOST: { blame: "user", retry: true, doc: "A task's worker thread crashed or called process.exit." },
+  TASK_TIMEOUT: { blame: "user", retry: true, doc: "A task ran for longer than `taskTimeoutMs`." },
   NO_EXECUTORS: { blame: "environment", retry: false, doc: "No executor could be started or kept running." },
-  STAGE_ABORTED: { blame: "engine", retry: false, doc: "A stage failed too many times in a row." },
+  STAGE_ABORTED: { blame: "engine", retry: false, doc: "A stage failed too many times without making progress." },
   NONDETERMINISTIC_OUTPUT: {
     blame: "user",
     retry: false,

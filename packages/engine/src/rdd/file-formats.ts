@@ -137,6 +137,11 @@ export interface SaveDeltaOptions extends SaveOptions {
    * `partitionBy`, which then defaults to none. It cannot be combined with `replaceWhere`. The default is false.
    */
   readonly overwriteSchema?: boolean | undefined;
+  /**
+   * Makes the save safe to repeat. The commit records this non-empty string as the `appId` of a `txn` action. If the table
+   * already has the key, the save writes nothing and returns the current version.
+   */
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** The result of a change to a Delta table. */
@@ -177,19 +182,19 @@ export interface Formats {
     context: ContextOfRdds,
     format: FileFormat,
     paths: readonly string[],
-    minPartitionsFor: (totalBytes: number) => number,
+    minPartitionsFor: (totalBytes: number, slots: number) => number,
     options: object,
   ): unknown;
   readDelta(
     context: ContextOfRdds,
     path: string,
-    minPartitionsFor: (totalBytes: number) => number,
+    minPartitionsFor: (totalBytes: number, slots: number) => number,
     options: object,
   ): unknown;
   readIceberg(
     context: ContextOfRdds,
     table: string,
-    minPartitionsFor: (totalBytes: number) => number,
+    minPartitionsFor: (totalBytes: number, slots: number) => number,
     options: object,
   ): unknown;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;

@@ -1,9 +1,12 @@
 /** Methods that store computed partitions: caching, persistence and checkpoints. */
 
+import { CallSite } from "../lib/call-site.js";
 import { StorageLevel, withDisk } from "../lineage/storage-level.js";
-import { throwInvalid } from "./arguments.js";
+import { requireActionOptions, throwInvalid } from "./arguments.js";
 import type { RDD } from "./rdd.js";
-import { RddBase } from "./rdd-base.js";
+import { derive, RddBase } from "./rdd-base.js";
+import type { ActionOptions } from "./rdd-context.js";
+import { directoryPath } from "./saving.js";
 
 function requireLevel(level: unknown): asserts level is StorageLevel {
   const known = Object.values(StorageLevel);
@@ -117,6 +120,27 @@ export abstract class Persistence<T> extends RddBase {
       this.services.onCheckpointRequested(this.node, wasMemoryOnly);
     }
     return this as unknown as RDD<T>;
+  }
+
+  /**
+   * Stores the rows in the directory `path`, and resolves with an RDD that reads them, with the same partitions and column
+   * types. If an earlier run of the program has stored some or all of them there, only the rest is computed. Rows follow
+   * the rules of `saveAsObjectFile`, and Volley never removes the directory. Not in Spark.
+   *
+   * Single partitions are kept if the RDD comes from files, tables, `range` or other durable RDDs without a shuffle. Any
+   * other RDD is stored whole or not at all. If a function or a value that it captures has changed, the stored rows are
+   * still used, after a warning. See docs/recipes/nightly-job.md.
+   *
+   * @example const squares = await vc.range(0, 100).map((x) => x * x).durable("out/squares")
+   * @throws OUTPUT_EXISTS if the directory has other files, or rows that come from other inputs or splits
+   * @experimental
+   */
+  async durable(path: string | URL, options: ActionOptions = {}): Promise<RDD<T>> {
+    const directory = directoryPath(path, "durable");
+    requireActionOptions(options, "durable");
+    const site = new CallSite("durable");
+    const stored = await this.services.durable({ node: this.node, site, options }, directory);
+    return derive(this, site, () => stored);
   }
 
   /**

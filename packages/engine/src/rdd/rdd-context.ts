@@ -242,6 +242,8 @@ export interface RddServices {
    * OUTPUT_EXISTS before any task runs if `path` exists.
    */
   saveOutput(request: SaveRequest): Promise<void>;
+  /** Implements `RDD.durable`, and resolves with the node that reads the directory. */
+  durable(request: Pick<JobRequest, "node" | "site" | "options">, path: string): Promise<RddNode>;
   /** Returns the bytes of each reduce partition of a shuffle, or undefined if a map output is missing. */
   shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined;
   /** Throws CONTEXT_STOPPED if the context has been stopped. */
@@ -277,4 +279,6 @@ export interface SaveRequest {
   readonly filesOf?: (result: readonly unknown[], partition: number) => readonly unknown[];
   readonly site: CallSite;
   readonly options?: ActionOptions | undefined;
+  /** See `JobRequest.action`. */
+  readonly action?: object | undefined;
 }

@@ -14,7 +14,8 @@ export interface SaveTextOptions extends SaveOptions {
   readonly compression?: "gzip" | undefined;
 }
 
-function directoryPath(path: string | URL, method: string): string {
+/** Throws INVALID_ARGUMENT unless `path` is a non-empty string or a URL. */
+export function directoryPath(path: string | URL, method: string): string {
   const text: unknown = path instanceof URL ? path.href : path;
   if (typeof text !== "string" || text === "") throwInvalid(`${method} takes the path of a directory`);
   return text;

@@ -32,7 +32,18 @@ export const S3OptionsSchema = z
   );
 export type S3Options = z.infer<typeof S3OptionsSchema>;
 
-const S3SettingsSchema = z.strictObject({
+const SharedSettingsSchema = z.strictObject({
+  /** Counts how often the driver has resolved the credentials again because the store had rejected them. */
+  generation: z.number().optional(),
+  /** The option `storageRetryTimeoutMs`. Without it, a request has a fixed number of attempts. */
+  retryTimeoutMs: z.number().optional(),
+  /** Whether the store has answered the driver, which shows that its address is right. */
+  hasAnswered: z.boolean().optional(),
+});
+/** The settings that all services have. */
+export type SharedSettings = z.infer<typeof SharedSettingsSchema>;
+
+const S3SettingsSchema = SharedSettingsSchema.extend({
   endpoint: text.optional(),
   region: text,
   forcePathStyle: z.boolean(),
@@ -45,7 +56,7 @@ export type S3Settings = z.infer<typeof S3SettingsSchema>;
 export const GcsOptionsSchema = z.strictObject({ endpoint: endpoint.optional(), projectId: text.optional() });
 export type GcsOptions = z.infer<typeof GcsOptionsSchema>;
 
-const GcsSettingsSchema = z.strictObject({
+const GcsSettingsSchema = SharedSettingsSchema.extend({
   endpoint: text.optional(),
   /** The headers that carry a short-lived access token. An emulator needs none. */
   headers: z.record(text, text),
@@ -62,7 +73,7 @@ export const AzureOptionsSchema = z.strictObject({
 export type AzureOptions = z.infer<typeof AzureOptionsSchema>;
 
 /** It has a shared access signature or a bearer token, and never the account's key. */
-const AzureSettingsSchema = z.strictObject({
+const AzureSettingsSchema = SharedSettingsSchema.extend({
   endpoint: text,
   sasToken: text.optional(),
   accessToken: text.optional(),
@@ -82,7 +93,12 @@ export const SETTINGS_SCHEMAS = { s3: S3SettingsSchema, gcs: GcsSettingsSchema, 
 export type CloudService = keyof typeof SETTINGS_SCHEMAS;
 export type SettingsOf<Service extends CloudService> = z.infer<(typeof SETTINGS_SCHEMAS)[Service]>;
 
-export const StoreRequestSchema = z.strictObject({ account: text.optional(), credentialsId: text.optional() });
+export const StoreRequestSchema = z.strictObject({
+  account: text.optional(),
+  credentialsId: text.optional(),
+  rejectedGeneration: z.number().optional(),
+  outage: text.optional(),
+});
 export const StoreUnavailableSchema = z.strictObject({ unavailable: z.string() });
 
 /** A store with credentials of its own. */
@@ -94,5 +110,15 @@ export interface StoreId<Service extends CloudService = CloudService> {
   readonly credentialsId?: string | undefined;
 }
 
-/** Is called when a store is first used, and again when its credentials are about to expire. */
-export type SettingsSource = <Service extends CloudService>(store: StoreId<Service>) => Promise<SettingsOf<Service>>;
+/** What a process tells the driver about a store when it asks for the settings. */
+export interface StoreReport {
+  /** The store has rejected the credentials of this generation, so the reply must have later ones. */
+  readonly rejectedGeneration?: number | undefined;
+  /** The last error of an outage that has lasted long enough for a warning. */
+  readonly outage?: string | undefined;
+}
+
+/** Is called when a store is first used, when its credentials are about to expire, and to report a problem. */
+export type SettingsSource = <Service extends CloudService>(
+  store: StoreId<Service> & StoreReport,
+) => Promise<SettingsOf<Service>>;

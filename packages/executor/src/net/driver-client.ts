@@ -44,6 +44,7 @@ import {
   SETTINGS_SCHEMAS,
   type SettingsOf,
   type StoreId,
+  type StoreReport,
   StoreUnavailableSchema,
 } from "@volley/engine/wire/store-settings.js";
 import { clientTls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
@@ -135,11 +136,10 @@ export class DriverClient {
 
   async storeSettings<Service extends CloudService>({
     service,
-    account,
-    credentialsId,
-  }: StoreId<Service>): Promise<SettingsOf<Service>> {
+    ...request
+  }: StoreId<Service> & StoreReport): Promise<SettingsOf<Service>> {
     const schema = StoreUnavailableSchema.or(SETTINGS_SCHEMAS[service as CloudService]);
-    const reply = await this.#postJson(`/v1/${service}`, { account, credentialsId }, schema).catch((cause: unknown) => {
+    const reply = await this.#postJson(`/v1/${service}`, request, schema).catch((cause: unknown) => {
       // The scheduler would interpret FETCH_FAILED as a lost map output.
       throw new VolleyError("FILE_UNREADABLE", "the driver did not provide the settings for a cloud store", { cause });
     });

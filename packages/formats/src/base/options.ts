@@ -140,6 +140,7 @@ const RULES = {
       replaceWhere: [(value) => isSelection(value) && Object.keys(value).length > 0, SELECTION],
       mergeSchema: FLAG,
       overwriteSchema: FLAG,
+      idempotencyKey: [(value) => typeof value === "string" && value !== "", "a non-empty string"],
     } satisfies Rules<SaveDeltaOptions>,
   },
 };

@@ -33,7 +33,11 @@ interface Attempt {
 }
 
 /** The `txn` actions of the commit. It conflicts with any commit that has one of their `appId`s. */
-export function txnsOf({ batch }: DeltaOperation): NonNullable<Action["txn"]>[] {
+export function txnsOf(operation: DeltaOperation): NonNullable<Action["txn"]>[] {
+  const { batch } = operation;
+  const key = operation.name === "WRITE" ? operation.options.idempotencyKey : undefined;
+  // Without `lastUpdated`, other engines never let the key expire.
+  if (key !== undefined) return [{ appId: key, version: 0 }];
   return batch === undefined ? [] : [{ appId: batch.queryId, version: batch.batchId, lastUpdated: batch.batchTimeMs }];
 }
 

@@ -70,13 +70,20 @@ export async function openAndWriteDelta<T, P>(
     const options = { name: call.site.operator, signal: call.signal, prepare, log: { begin, commit } };
     await saveFiles(rdd, accessOf(call).path, job.write, options);
   } catch (error) {
-    if (target?.options.mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
-    // The table may have been created while the tasks ran. A directory without a log is an error in every mode.
+    if (target === undefined || !mayBeDone(target, error)) throw error;
+    // The table may have been created, or have got the key, while the tasks ran.
+    // A directory without a log is an error in every mode.
     const latest = target.isDone ? target : await openDelta(call, target.operation);
     if (!latest.isDone) throw error;
     return currentVersion(latest);
   }
   return finish(plan, version);
+}
+
+/** Whether the error may only mean that another save has done this one's work. */
+function mayBeDone({ options: { mode, idempotencyKey } }: DeltaTarget, error: unknown): boolean {
+  if (VolleyError.is(error, "OUTPUT_EXISTS")) return mode === "ignore" || idempotencyKey !== undefined;
+  return VolleyError.is(error, "TABLE_CONFLICT") && idempotencyKey !== undefined;
 }
 
 /** Like `openAndWriteDelta`, for a table that is planned already. */
@@ -149,7 +156,8 @@ async function commitFiles(plan: DeltaPlan, files: readonly NewFile[], replaced:
   };
   await checkEarlierCommits(target, footprint);
   if (target.options.mode === "overwritePartitions") warnOfKeptPartitions(target, files, footprint);
-  if (files.length === 0 && pathToRemoved.size === 0 && definition === target.state) return undefined;
+  const changesNothing = files.length === 0 && pathToRemoved.size === 0 && definition === target.state;
+  if (changesNothing && target.options.idempotencyKey === undefined) return undefined;
   if (target.operation.name === "OPTIMIZE") requireSameRowCount(target, replaced.files, files);
 
   const removed = [...pathToRemoved.values()];

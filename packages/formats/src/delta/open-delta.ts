@@ -4,6 +4,7 @@
  */
 
 import { type DeltaCommit, type SaveDeltaOptions, VolleyError } from "volley";
+import { postEvent } from "volley/extend";
 import { accessOf, type TableAccess } from "./table-log.js";
 import { isSameName } from "./table-schema.js";
 import { readLatestState, type TableState } from "./table-state.js";
@@ -31,7 +32,7 @@ export interface DeltaTarget {
   readonly mustBeNew: boolean;
   /** Undefined if the table does not exist. */
   readonly state: TableState | undefined;
-  /** Whether the operation has nothing to do, because of its mode or because the table has its batch. */
+  /** Whether the operation has nothing to do, because of its mode or because the table has its batch or key. */
   readonly isDone: boolean;
 }
 
@@ -58,8 +59,15 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
   const detail = name === "WRITE" || name === "SET TBLPROPERTIES" ? detailOfSave : "statistics";
   const listed = await listLogOfTarget(table, detail, name === "WRITE" || name === "MERGE");
   if (listed === undefined) return { ...target, state: undefined, isDone: false };
-  if (mustBeNew && mode !== "ignore") throw tableExists(table.path);
+  const { idempotencyKey: key } = options;
+  if (mustBeNew && mode !== "ignore" && key === undefined) throw tableExists(table.path);
   const state = await readLatestState(table, detail, listed);
+  if (key !== undefined && state.txns.has(key)) {
+    const message = `${call.site} saves nothing, because ${table.path} already has the idempotencyKey ${JSON.stringify(key)}`;
+    postEvent(call.context, { kind: "log", level: "info", message });
+    return { ...target, state, isDone: true };
+  }
+  if (mustBeNew && mode !== "ignore") throw tableExists(table.path);
   if (mustBeNew) return { ...target, state, isDone: true };
   requireWritable(table.path, state, change);
   const names = state.partitionColumns.map(({ name }) => name);

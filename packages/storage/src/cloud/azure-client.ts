@@ -11,7 +11,7 @@ import { fileChanged } from "../file-errors.js";
 import { loadAzureSdk } from "./azure-settings.js";
 import { type CloudClient, type CloudEntry, keyPrefix, readBody, type VersionCondition } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
-import { Connection, type Failure } from "./connection.js";
+import { Connection, type ConnectionHooks, type Failure, type ResolveSettings } from "./connection.js";
 
 const COPY_POLL_MS = 200;
 /** Names of metadata must be C# identifiers. */
@@ -26,11 +26,11 @@ const quoted = (etag = "") => (etag.startsWith('"') ? etag : `"${etag}"`);
 const matching = ({ version }: VersionCondition) =>
   version === undefined ? { ifNoneMatch: "*" } : { ifMatch: version };
 
-export function azureClient(settings: () => Promise<AzureSettings>): CloudClient {
-  const connection = new Connection<BlobServiceClient>({
+export function azureClient(settings: ResolveSettings<AzureSettings>, hooks: ConnectionHooks = {}): CloudClient {
+  const connection = new Connection<BlobServiceClient, AzureSettings>(settings, hooks, {
     name: "Azure",
     bucketNoun: "container",
-    connect: async () => connect(await settings()),
+    connect,
     describe,
   });
 
@@ -123,7 +123,7 @@ export function azureClient(settings: () => Promise<AzureSettings>): CloudClient
             (await blobOf(azure, url).upload(toBuffer(bytes), bytes.length, { ...conditional, abortSignal })).etag,
           );
         },
-        onStatus: condition === undefined ? {} : { 404: undefined, 409: undefined, 412: undefined },
+        onStatus: condition === undefined ? {} : { 404: undefined, 412: undefined },
       }),
 
     async remove(path) {
@@ -185,7 +185,7 @@ export function azureClient(settings: () => Promise<AzureSettings>): CloudClient
           await copy.pollUntilDone();
           return true;
         },
-        onStatus: condition === undefined ? { 404: false } : { 404: false, 409: false, 412: false },
+        onStatus: condition === undefined ? { 404: false } : { 404: false, 412: false },
       }),
 
     close: () => connection.close(),
@@ -221,8 +221,10 @@ function unlessDirectoryHasFiles(error: Error): undefined {
 function describe(error: Error & { statusCode?: number; code?: string; details?: { errorCode?: string } }): Failure {
   const code = error.details?.errorCode ?? error.code;
   return {
-    status: error.statusCode ?? 0,
+    // Azure reports this failed condition with status 409.
+    status: /^(Blob|Path)AlreadyExists$/.test(code ?? "") ? 412 : (error.statusCode ?? 0),
     code,
+    isFinal: /PermissionMismatch|Immutable|InvalidBlobType|Archived|Rehydrated|Snapshots|PathConflict/.test(code ?? ""),
     isMissingBucket: code === "ContainerNotFound",
     // The SDK reports a body that was cut off in the first two ways.
     isTemporary:

@@ -9,31 +9,48 @@ import { readAhead } from "../read-ahead.js";
 import { azureClient } from "./azure-client.js";
 import type { CloudClient, CloudEntry, ListOptions, ObjectInfo, VersionedObject } from "./cloud-client.js";
 import { parseCloudUrl, storeKey } from "./cloud-url.js";
+import type { ConnectionHooks } from "./connection.js";
 import { gcsClient } from "./gcs-client.js";
 import { s3Client } from "./s3-client.js";
 
 /** The limit on concurrent requests for one operation on many objects. */
 export const CLOUD_REQUESTS_MAX = 16;
 
-const CLIENTS: Record<CloudService, (settings: SettingsSource, account: StoreId["account"]) => CloudClient> = {
-  s3: (settings) => s3Client(() => settings({ service: "s3" })),
-  gcs: (settings) => gcsClient(() => settings({ service: "gcs" })),
-  azure: (settings, account) => azureClient(() => settings({ service: "azure", account })),
+type CreateClient = (settings: SettingsSource, store: Omit<StoreId, "service">, hooks: ConnectionHooks) => CloudClient;
+
+const CLIENTS: Record<CloudService, CreateClient> = {
+  s3: (settings, store, hooks) => s3Client((report) => settings({ ...store, ...report, service: "s3" }), hooks),
+  gcs: (settings, store, hooks) => gcsClient((report) => settings({ ...store, ...report, service: "gcs" }), hooks),
+  azure: (settings, store, hooks) =>
+    azureClient((report) => settings({ ...store, ...report, service: "azure" }), hooks),
 };
+
+/** `ConnectionHooks` for all stores. */
+export interface StoreHooks extends Pick<ConnectionHooks, "stopping"> {
+  readonly onAnswer?: ((store: StoreId) => void) | undefined;
+}
 
 export class CloudStore implements ObjectStore {
   readonly #settings: SettingsSource;
+  readonly #hooks: StoreHooks;
+  readonly #credentialsId: string | undefined;
   readonly #keyToClient = new Map<string, CloudClient>();
   readonly #credentialsIdToStore = new Map<string, CloudStore>();
 
-  constructor(settings: SettingsSource) {
+  constructor(settings: SettingsSource, hooks: StoreHooks = {}, credentialsId?: string) {
     this.#settings = settings;
+    this.#hooks = hooks;
+    this.#credentialsId = credentialsId;
   }
 
   clientOf(path: string): CloudClient {
-    const url = parseCloudUrl(path);
-    const client = this.#keyToClient.get(storeKey(url)) ?? CLIENTS[url.service](this.#settings, url.account);
-    this.#keyToClient.set(storeKey(url), client);
+    const { service, account } = parseCloudUrl(path);
+    const store = { service, account, credentialsId: this.#credentialsId };
+    const { stopping, onAnswer } = this.#hooks;
+    const client =
+      this.#keyToClient.get(storeKey(store)) ??
+      CLIENTS[service](this.#settings, store, { stopping, onAnswer: () => onAnswer?.(store) });
+    this.#keyToClient.set(storeKey(store), client);
     return client;
   }
 
@@ -41,7 +58,7 @@ export class CloudStore implements ObjectStore {
   withCredentials(credentialsId: string | undefined): CloudStore {
     if (credentialsId === undefined) return this;
     const store =
-      this.#credentialsIdToStore.get(credentialsId) ?? new CloudStore((id) => this.#settings({ ...id, credentialsId }));
+      this.#credentialsIdToStore.get(credentialsId) ?? new CloudStore(this.#settings, this.#hooks, credentialsId);
     this.#credentialsIdToStore.set(credentialsId, store);
     return store;
   }

@@ -1,17 +1,20 @@
 /** Sends requests with a vendor's SDK: renews its credentials, repeats temporary failures and converts errors. */
 
-import { setMaxListeners } from "node:events";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { withoutSecrets } from "@volley/engine/lib/locations.js";
+import type { SharedSettings, StoreReport } from "@volley/engine/wire/store-settings.js";
 import { fileChanged, networkReason } from "../file-errors.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "../retry-request.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
+import { Outage } from "./outage.js";
 
 /** Credentials are renewed this long before they expire, which is after the vendors' own libraries have new ones. */
 const RENEW_BEFORE_MS = 90_000;
 /** The limits on one request, after which it is repeated. */
 const METADATA_TIMEOUT_MS = 20_000;
 const TRANSFER_TIMEOUT_MS = 300_000;
+/** The limit on any request while the application stops. Kubernetes allows 30 s for the whole shutdown. */
+const STOPPING_TIMEOUT_MS = 15_000;
 
 /** What an SDK's error says about the response. */
 export interface Failure {
@@ -23,16 +26,34 @@ export interface Failure {
   /** Set these if the status alone does not say so. */
   readonly isDenied?: boolean;
   readonly isTemporary?: boolean;
+  /** Set if neither another attempt nor newer credentials can help, although the status suggests that. */
+  readonly isFinal?: boolean;
 }
 
-export interface Vendor<Sdk> {
+/** Returns the settings of one store. */
+export type ResolveSettings<Settings> = (report?: StoreReport) => Promise<Settings>;
+
+/** What the driver adds to its own connections. */
+export interface ConnectionHooks {
+  /** Is called after the store's first answer. */
+  readonly onAnswer?: (() => void) | undefined;
+  /** Is aborted when the application begins to stop. */
+  readonly stopping?: AbortSignal | undefined;
+}
+
+interface Session<Sdk> {
+  readonly sdk: Sdk;
+  readonly expiresAt?: number | undefined;
+}
+
+export interface Vendor<Sdk, Settings> {
   /** The service's name in messages. */
   readonly name: string;
   readonly bucketNoun: "bucket" | "container";
   /** Whether the SDK notices a stalled connection itself. */
   readonly hasTimeouts?: boolean;
   /** It is called again shortly before `expiresAt`, in epoch milliseconds. */
-  connect(): Promise<{ readonly sdk: Sdk; readonly expiresAt?: number | undefined }>;
+  connect(settings: Settings, resolveAgain: () => Promise<Settings>): Session<Sdk>;
   describe(error: Error): Failure;
   destroy?(sdk: Sdk): void;
 }
@@ -49,21 +70,31 @@ export interface CloudRequest<Sdk, T, F> {
   send(sdk: Sdk, url: CloudUrl, signal: AbortSignal): Promise<T>;
   /** The results for HTTP statuses that are not failures, such as 404. A missing bucket always fails. */
   readonly onStatus?: Readonly<Record<number, F>>;
+  /** A further status that may stand for rejected credentials, because the response has no body to say so. */
+  readonly deniedStatus?: number;
 }
 
-export class Connection<Sdk> {
-  readonly #vendor: Vendor<Sdk>;
-  #connected: ReturnType<Vendor<Sdk>["connect"]> | undefined;
+type Connected<Sdk> = Promise<Session<Sdk> & { generation(): number }>;
+
+export class Connection<Sdk, Settings extends SharedSettings> {
+  readonly #vendor: Vendor<Sdk, Settings>;
+  readonly #settings: ResolveSettings<Settings>;
+  readonly #hooks: ConnectionHooks;
+  readonly #outage: Outage;
+  #connected: Connected<Sdk> | undefined;
   #closed = new AbortController();
 
-  constructor(vendor: Vendor<Sdk>) {
+  constructor(settings: ResolveSettings<Settings>, hooks: ConnectionHooks, vendor: Vendor<Sdk, Settings>) {
     this.#vendor = vendor;
+    this.#settings = settings;
+    this.#hooks = hooks;
+    // If the warning cannot be delivered, the request still reports its own error in the end.
+    this.#outage = new Outage(hooks.stopping, (outage) => void settings({ outage }).catch(() => {}));
   }
 
   request<T, F = never>(request: CloudRequest<Sdk, T, F>): Promise<T | F> {
-    // Each waiting request listens to the signal.
-    setMaxListeners(0, this.#closed.signal);
-    return retryRequest(() => this.#requestOnce(request), request.signal ?? this.#closed.signal);
+    const signal = request.signal ?? this.#closed.signal;
+    return retryRequest(() => this.#requestOnce(request, true), signal, this.#outage.deadline());
   }
 
   close(): void {
@@ -74,58 +105,95 @@ export class Connection<Sdk> {
     this.#connected = undefined;
   }
 
-  async #requestOnce<T, F>(request: CloudRequest<Sdk, T, F>): Promise<T | F> {
+  async #requestOnce<T, F>(request: CloudRequest<Sdk, T, F>, mayRenew: boolean): Promise<T | F> {
     const { path, isWrite = false, onStatus = {} } = request;
     const url = parseCloudUrl(path);
-    const sdk = await this.#sdk();
+    const connected = await this.#current();
     try {
-      return await this.#withTimeout((signal) => request.send(sdk, url, signal), request);
+      const result = await this.#withTimeout((signal) => request.send(connected.sdk, url, signal), request);
+      this.#onAnswer();
+      return result;
     } catch (error) {
       if (VolleyError.is(error)) throw error;
       const failure = this.#vendor.describe(error as Error);
-      if (failure.isMissingBucket !== true && failure.status in onStatus) return onStatus[failure.status] as F;
-      throw this.#requestError(error as Error, failure, path, isWrite);
+      const { status } = failure;
+      const isDenied = failure.isDenied === true || [401, 403, request.deniedStatus].includes(status);
+      if (isDenied && mayRenew && failure.isFinal !== true) {
+        if (this.#connected === connected.promise) this.#connect({ rejectedGeneration: connected.generation() });
+        return this.#requestOnce(request, false);
+      }
+      if (failure.isMissingBucket === true || !(status in onStatus))
+        throw this.#requestError(error as Error, { ...failure, isDenied }, path, isWrite);
+      this.#onAnswer();
+      return onStatus[status] as F;
     }
+  }
+
+  #onAnswer(): void {
+    if (!this.#outage.hasAnswered) this.#hooks.onAnswer?.();
+    this.#outage.onAnswer();
   }
 
   async #withTimeout<T>(
     send: (signal: AbortSignal) => Promise<T>,
     { signal: cancelled, isTransfer }: CloudRequest<Sdk, T, unknown>,
   ): Promise<T> {
-    const timeoutMs = isTransfer === true ? TRANSFER_TIMEOUT_MS : METADATA_TIMEOUT_MS;
+    const { stopping } = this.#hooks;
+    if (this.#outage.isAbandoned) throw new Error("the store is unavailable, and the application is stopping");
     const controller = new AbortController();
     const abort = () => controller.abort();
-    cancelled?.addEventListener("abort", abort);
-    let timer: NodeJS.Timeout | undefined;
+    const timers: NodeJS.Timeout[] = [];
+    let onStopping = () => {};
     const stalled = new Promise<never>((_, reject) => {
-      if (this.#vendor.hasTimeouts === true) return;
-      timer = setTimeout(() => {
-        reject(new Error(`the request did not end within ${timeoutMs / 1000} s`));
-        abort();
-      }, timeoutMs).unref();
+      const limit = (timeoutMs: number) => {
+        const expire = () => {
+          reject(new Error(`the request did not end within ${timeoutMs / 1000} s`));
+          abort();
+          // Not every request takes a signal, and its socket would keep the process alive.
+          if (stopping?.aborted === true) this.close();
+        };
+        timers.push(setTimeout(expire, timeoutMs).unref());
+      };
+      if (this.#vendor.hasTimeouts !== true) limit(isTransfer === true ? TRANSFER_TIMEOUT_MS : METADATA_TIMEOUT_MS);
+      onStopping = () => limit(STOPPING_TIMEOUT_MS);
     });
+    if (stopping?.aborted === true) onStopping();
+    stopping?.addEventListener("abort", onStopping);
+    cancelled?.addEventListener("abort", abort);
     try {
       cancelled?.throwIfAborted();
       return await Promise.race([send(controller.signal), stalled]);
     } finally {
-      clearTimeout(timer);
+      for (const timer of timers) clearTimeout(timer);
+      stopping?.removeEventListener("abort", onStopping);
       cancelled?.removeEventListener("abort", abort);
     }
   }
 
-  async #sdk(): Promise<Sdk> {
-    const current = this.#connected ?? this.#connect();
-    const { sdk, expiresAt = Number.POSITIVE_INFINITY } = await current;
-    if (expiresAt - Date.now() > RENEW_BEFORE_MS) return sdk;
-    return (await (this.#connected === current || this.#connected === undefined ? this.#connect() : this.#connected))
-      .sdk;
+  /** Returns the session, with the promise that identifies it, and replaces one whose credentials are about to expire. */
+  async #current() {
+    let promise = this.#connected ?? this.#connect();
+    const { expiresAt = Number.POSITIVE_INFINITY } = await promise;
+    if (expiresAt - Date.now() <= RENEW_BEFORE_MS)
+      promise = this.#connected === promise || this.#connected === undefined ? this.#connect() : this.#connected;
+    return { ...(await promise), promise };
   }
 
-  #connect() {
-    this.#connected = this.#vendor.connect().catch((error: unknown) => {
-      this.#connected = undefined;
-      throw error;
-    });
+  #connect(report?: StoreReport): Connected<Sdk> {
+    let generation = 0;
+    const resolve = async (given?: StoreReport) => {
+      const settings = await this.#settings(given);
+      generation = settings.generation ?? 0;
+      this.#outage.timeoutMs = settings.retryTimeoutMs;
+      this.#outage.hasAnswered ||= settings.hasAnswered === true;
+      return settings;
+    };
+    this.#connected = resolve(report)
+      .then((settings) => ({ ...this.#vendor.connect(settings, () => resolve()), generation: () => generation }))
+      .catch((error: unknown) => {
+        this.#connected = undefined;
+        throw error;
+      });
     return this.#connected;
   }
 
@@ -140,7 +208,7 @@ export class Connection<Sdk> {
       return new VolleyError("FILE_NOT_FOUND", message, { details });
     }
     const response = `${name} responded with status ${status}${code === undefined ? "" : ` (${code})`}`;
-    if (status === 401 || status === 403 || failure.isDenied === true) {
+    if (failure.isDenied === true) {
       const message = `${action}: ${response}. Check the credentials and their permissions`;
       return new VolleyError("UNAUTHORIZED", message, { details });
     }
@@ -149,8 +217,10 @@ export class Connection<Sdk> {
     const reason =
       status === 0 ? networkReason(error) : `${response}: ${withoutSecrets(error.message.split("\n")[0]!)}`;
     const result = new VolleyError(isWrite ? "OUTPUT_FAILED" : "FILE_UNREADABLE", `${action}: ${reason}`, { details });
-    // A successful status fails if the body is cut off.
-    if (failure.isTemporary === true || (status > 0 && status < 300) || isTemporaryStatus(status))
+    if (failure.isFinal === true) return result;
+    // A successful status fails if the body is cut off. Status 409 means that another write was in progress, and says
+    // nothing about the request's condition.
+    if (failure.isTemporary === true || (status > 0 && status < 300) || status === 409 || isTemporaryStatus(status))
       return temporary(result);
     return status === 0 ? unanswered(result, error) : result;
   }

@@ -11,11 +11,12 @@ import { createHash, randomUUID } from "node:crypto";
 import { STATUS_CODES } from "node:http";
 import { buffer } from "node:stream/consumers";
 import type { GcsSettings } from "@volley/engine/wire/store-settings.js";
+import { crc32c } from "../crc32c.js";
 import { fileChanged } from "../file-errors.js";
 import { httpClient } from "../http-client.js";
 import { type CloudClient, keyPrefix, type ObjectInfo, readBody, type VersionCondition } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
-import { Connection, type Failure } from "./connection.js";
+import { Connection, type ConnectionHooks, type Failure, type ResolveSettings } from "./connection.js";
 
 /** The service's limit on the sources of one request. */
 const COMPOSED_MAX = 32;
@@ -49,14 +50,11 @@ const objectOf = (url: CloudUrl) => `${objectsOf(url)}/${encodeURIComponent(url.
 /** Generation 0 stands for an object that does not exist. */
 const matching = (condition?: VersionCondition) => ({ ifGenerationMatch: condition && (condition.version ?? 0) });
 
-export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
-  const connection = new Connection<GcsSettings>({
+export function gcsClient(settings: ResolveSettings<GcsSettings>, hooks: ConnectionHooks = {}): CloudClient {
+  const connection = new Connection<GcsSettings, GcsSettings>(settings, hooks, {
     name: "Google Cloud Storage",
     bucketNoun: "bucket",
-    async connect() {
-      const current = await settings();
-      return { sdk: current, expiresAt: current.expiresAt };
-    },
+    connect: (current) => ({ sdk: current, expiresAt: current.expiresAt }),
     describe,
   });
 
@@ -113,8 +111,11 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
         signal,
         isTransfer: true,
         async send(gcs, url, aborted) {
-          const { body } = await download(gcs, url, aborted, version, `bytes=${start}-${start + length - 1}`);
-          return (await readBody(body, length)) ?? Promise.reject(fileChanged(path));
+          const { body, headers } = await download(gcs, url, aborted, version, `bytes=${start}-${start + length - 1}`);
+          const read = await readBody(body, length);
+          if (read === undefined) throw fileChanged(path);
+          const isWhole = start === 0 && String(headers["content-range"] ?? `/${length}`).endsWith(`/${length}`);
+          return isWhole ? verified(read, headers["x-goog-hash"]) : read;
         },
         // A generation that has been replaced no longer exists.
         onStatus: version === undefined ? {} : { 404: undefined },
@@ -130,7 +131,7 @@ export function gcsClient(settings: () => Promise<GcsSettings>): CloudClient {
           const { body, headers } = await download(gcs, url, aborted);
           const { "x-goog-generation": version, "last-modified": modified } = headers;
           return {
-            bytes: new Uint8Array(await buffer(body)),
+            bytes: verified(new Uint8Array(await buffer(body)), headers["x-goog-hash"]),
             version: String(version),
             modifiedMs: timeOf(modified?.toString()),
           };
@@ -208,6 +209,18 @@ function download(gcs: GcsSettings, url: CloudUrl, signal: AbortSignal, generati
   return request(gcs, objectOf(url), signal, { query: { alt: "media", generation }, headers });
 }
 
+/** Checks a whole object against its stored hash. A composed object has only a CRC-32C, which is slower to compute. */
+function verified(bytes: Uint8Array, header: string | string[] | undefined): Uint8Array {
+  const stored = (name: string) => new RegExp(`\\b${name}=([^,\\s]+)`).exec(String(header))?.[1];
+  const [md5, crc] = [stored("md5"), stored("crc32c")];
+  const isIntact =
+    md5 === undefined
+      ? crc === undefined || Buffer.from(crc, "base64").readUInt32BE() === crc32c(bytes)
+      : md5 === createHash("md5").update(bytes).digest("base64");
+  if (isIntact) return bytes;
+  throw Object.assign(new Error("the downloaded bytes do not match the object's checksum"), { status: 200 });
+}
+
 async function requestJson<T>(gcs: GcsSettings, path: string, signal: AbortSignal, options: GcsRequest = {}) {
   return (await (await request(gcs, path, signal, options)).body.json()) as T;
 }
@@ -253,5 +266,7 @@ function missingBucket(error: Error & Partial<Failure>): never {
 
 function describe({ status = 0, isMissingBucket = false, message }: Error & Partial<Failure>): Failure {
   // An upload that was damaged on its way can be sent again.
-  return { status, isMissingBucket, isTemporary: status === 400 && message.includes("MD5") };
+  const isTemporary = status === 400 && message.includes("MD5");
+  // A token that has expired gets status 401.
+  return { status, isMissingBucket, isTemporary, isFinal: status === 403 };
 }

@@ -5,30 +5,31 @@ import type { S3Settings } from "@volley/engine/wire/store-settings.js";
 import { fileChanged } from "../file-errors.js";
 import { type CloudClient, keyPrefix, type OpenUpload, readBody, type VersionCondition } from "./cloud-client.js";
 import type { CloudUrl } from "./cloud-url.js";
-import { Connection, type Failure } from "./connection.js";
+import { Connection, type ConnectionHooks, type Failure, type ResolveSettings } from "./connection.js";
 import { createClient } from "./s3-settings.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 120_000;
 const TAG = "volley-write";
+/** The names that saves and table logs use, whose absence decides a commit. */
+const OWN_KEY = /\/(?:_temporary|_delta_log)\/|\/(?:_SUCCESS|_plan|part-\d+[^/]*)$/;
 
 const objectOf = ({ bucket, key }: CloudUrl) => ({ Bucket: bucket, Key: key });
 const matching = ({ version }: VersionCondition) =>
   version === undefined ? { IfNoneMatch: "*" } : { IfMatch: version };
 const jobName = (directory: string) => directory.slice(directory.lastIndexOf("/") + 1);
 
-export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
+export function s3Client(settings: ResolveSettings<S3Settings>, hooks: ConnectionHooks = {}): CloudClient {
   let hasCustomEndpoint = false;
   let encryption: Pick<PutObjectRequest, "ServerSideEncryption" | "SSEKMSKeyId"> = {};
-  const connection = new Connection<S3>({
+  const connection = new Connection<S3, S3Settings>(settings, hooks, {
     name: "S3",
     bucketNoun: "bucket",
     hasTimeouts: true,
-    async connect() {
-      const resolved = await settings();
+    connect(resolved, resolveAgain) {
       hasCustomEndpoint = resolved.endpoint !== undefined;
       encryption = { ServerSideEncryption: resolved.serverSideEncryption, SSEKMSKeyId: resolved.sseKmsKeyId };
-      return { sdk: connect(resolved, settings) };
+      return { sdk: connect(resolved, resolveAgain) };
     },
     describe,
     destroy: (s3) => s3.destroy(),
@@ -42,8 +43,9 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
           const { ContentLength = 0, ETag = "", LastModified, Metadata } = await s3.headObject(objectOf(url));
           return { size: ContentLength, version: ETag, modifiedMs: LastModified?.getTime(), tag: Metadata?.[TAG] };
         },
-        // Some servers do not allow every key.
-        onStatus: { 400: undefined, 404: undefined },
+        // Status 400 is the answer to an expired token, and that of some servers to a key that they do not allow.
+        deniedStatus: 400,
+        onStatus: OWN_KEY.test(path) ? { 404: undefined } : { 400: undefined, 404: undefined },
       }),
 
     listPage: (path, { isDeep, limit, after }, ContinuationToken) =>
@@ -94,7 +96,7 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
           const conditional = condition && { ...matching(condition), Metadata: { [TAG]: condition.tag } };
           return (await s3.putObject({ ...objectOf(url), ...conditional, ...encryption, Body })).ETag ?? "";
         },
-        onStatus: condition === undefined ? {} : { 404: undefined, 409: undefined, 412: undefined },
+        onStatus: condition === undefined ? {} : { 404: undefined, 412: undefined },
       }),
 
     async remove(path) {
@@ -133,7 +135,7 @@ export function s3Client(settings: () => Promise<S3Settings>): CloudClient {
             throw Object.assign(new Error("the upload was not completed"), { $metadata: reply.$metadata });
           return reply.ETag;
         },
-        onStatus: { 404: undefined, 409: undefined, 412: undefined },
+        onStatus: { 404: undefined, 412: undefined },
       });
       return completed !== undefined || (await client.head(path))?.tag === jobName(directory);
     },
@@ -204,5 +206,6 @@ function describe({ name, $metadata }: Error & { $metadata?: { httpStatusCode?: 
     isDenied: /^(Expired|Invalid)Token/.test(name),
     // S3 reports an upload that stalled with status 400.
     isTemporary: name === "RequestTimeout",
+    isFinal: name === "AccessDenied" || name === "XMinioObjectExistsAsDirectory",
   };
 }

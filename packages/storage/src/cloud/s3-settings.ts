@@ -40,7 +40,9 @@ export function createClient(given: S3ClientConfig): S3 {
 export function s3SettingsResolver(options: S3Options = {}): () => Promise<S3Settings> {
   let defaults: S3["config"] | undefined;
   return async () => {
-    defaults ??= createClient(options.region === undefined ? {} : { region: options.region }).config;
+    // The SDK would otherwise read a credentials file only once in the life of the process.
+    const config = { ignoreCache: true, ...(options.region !== undefined && { region: options.region }) };
+    defaults ??= createClient(config).config;
     const { env } = process;
     const configured = env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"];
     const endpoint = options.endpoint ?? (configured || (await defaults.serviceConfiguredEndpoint?.()) || undefined);

@@ -107,6 +107,12 @@ export class VendedCredentials {
     return entry.credentials.then(({ settings }) => settings() as Promise<SettingsOf<Service>>);
   }
 
+  /** Makes the next request for these credentials ask the catalog for new ones. */
+  expire(store: StoreId): void {
+    const entry = this.#storeToEntry.get(storeKey(store));
+    if (entry !== undefined) entry.renewAt = 0;
+  }
+
   async #renew(entry: Entry): Promise<Credentials> {
     const { directory, renew } = entry.access;
     // Concurrent requests share this renewal. If it fails, the next request tries again.

@@ -10,6 +10,8 @@ import { basename } from "../paths.js";
 
 export const SUCCESS_NAME = "_SUCCESS";
 export const TEMPORARY_NAME = "_temporary";
+/** Describes the RDD in a directory of `durable`, which is incomplete until it also has `_SUCCESS`. */
+export const PLAN_NAME = "_plan";
 
 /** A manifest line is under 200 bytes: room for half a million parts, and a bound on what a reader loads. */
 export const MANIFEST_BYTES_MAX = 100 * 1024 * 1024;

@@ -20,6 +20,8 @@ interface SaveTools {
   readonly isOnCluster: boolean;
   readonly listAgain: ListAgain;
   readonly warn: (message: string) => void;
+  /** Runs the commit of the files, together with its undoing if it fails. */
+  readonly runCommit?: ((files: readonly PartFile[], commit: () => Promise<void>) => Promise<void>) | undefined;
 }
 
 /**
@@ -27,37 +29,42 @@ interface SaveTools {
  * TABLE_CONFLICT or the job's error, and then leaves nothing behind.
  */
 export async function saveOutput(
-  { node, path, mode, sink, filesOf, site, options }: SaveRequest,
+  { node, path, mode, sink, filesOf, site, options, action }: SaveRequest,
   runJob: RunJob,
   output: Output,
-  { isOnCluster, listAgain, warn }: SaveTools,
+  { isOnCluster, listAgain, warn, runCommit = (_, commit) => commit() }: SaveTools,
 ): Promise<void> {
   if (mode === "overwritePartitions" && filesOf === undefined)
     throwInvalid(`${site.operator} writes no partition directories, so its mode cannot be "overwritePartitions"`);
   const begun = output.begin();
+  let isUndone = false;
+  const fail = async (error: unknown): Promise<never> => {
+    if (isUndone) throw error;
+    isUndone = true;
+    const reason = await reasonOf(error, output);
+    await undo(output);
+    throw reason;
+  };
   try {
     // Submit the job synchronously, so that captured variables are read now. `after` makes it wait for the directory.
     const root = typeof node === "function" ? node(output.directory) : node;
-    const results = await runJob({ node: root, sink: sink(output.directory), site, options, after: begun });
+    const results = await runJob({ node: root, sink: sink(output.directory), site, options, action, after: begun });
     await begun;
     const files = results.flatMap(filesOf ?? ((rows) => rows)).map((row) => partFile(row, output.directory));
     if (isOnCluster && !isRemote(output.directory)) rejectModules(files);
     const rewrite = new Rewrite(path, removesFiles(mode) ? listingsOf(root) : [], listAgain);
-    const { leftover } = await output.commit(files, (isReplaced) => rewrite.check(isReplaced));
+    await runCommit(files, async () => {
+      const { leftover } = await output.commit(files, (isReplaced) => rewrite.check(isReplaced)).catch(fail);
+      if (leftover !== undefined)
+        process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
+    });
     rewrite.committed(files);
     const warning = mode === "overwritePartitions" ? rewrite.partitionsWarning(files) : undefined;
     if (warning !== undefined) warn(warning);
-    if (leftover !== undefined)
-      process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
   } catch (error) {
     const [start] = await Promise.allSettled([begun]);
-    if (start.status === "rejected") {
-      if (mode === "ignore" && VolleyError.is(error, "OUTPUT_EXISTS")) return;
-      throw error;
-    }
-    const reason = await reasonOf(error, output);
-    await undo(output);
-    throw reason;
+    if (start.status === "fulfilled") return fail(error);
+    if (mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
   }
 }
 
@@ -91,7 +98,8 @@ function rejectModules(files: readonly PartFile[]): void {
   );
 }
 
-function partFile(row: unknown, directory: string): PartFile {
+/** Checks the description of a file that a task has returned. */
+export function partFile(row: unknown, directory: string): PartFile {
   assert(Array.isArray(row) && row.length >= 4, "an output task describes a file as [file, bytes, crc32, rows]");
   const [file, bytes, crc32, rows, given] = row as [string, number, number, number, string?];
   const name = given ?? committedName(directory, acceptedOutputName(file));

@@ -3,6 +3,7 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/locations.js";
 import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { claimPath } from "../commit/cloud-claim.js";
 import { isMixture, readJournals } from "../commit/cloud-commit.js";
 import { isOwnerAlive } from "../commit/lease.js";
@@ -11,12 +12,15 @@ import {
   isPartitioned,
   MANIFEST_BYTES_MAX,
   type Manifest,
+  PLAN_NAME,
   SUCCESS_NAME,
   TEMPORARY_NAME,
 } from "../commit/manifest.js";
 import { parseOwnerName } from "../commit/owner.js";
 import { errorCode, type ListingStore } from "../file-store.js";
+import { dirname } from "../paths.js";
 import { joinPath } from "./input-paths.js";
+import { type ListedLogs, tableRoot, unlessDenied } from "./table-logs.js";
 
 const NAMED_MAX = 3;
 
@@ -33,6 +37,8 @@ export async function checkComplete(
     const manifest = await readManifest(joinPath(directory, SUCCESS_NAME), store);
     // A table may have started without rows, or with a version of Volley that listed its partitions.
     if (manifest !== undefined && !isPartitioned(directory, manifest.files)) compare(directory, manifest, files);
+  } else if (names.includes(PLAN_NAME)) {
+    throw unfinished(directory);
   } else if (hasSaves && !isCloudUrl(directory)) {
     await rejectUnfinished(directory, store);
   }
@@ -81,7 +87,33 @@ async function rejectUnfinishedInCloud(
   const isCommitting = (await readJournals(directory, store)).some((journal) => isMixture(listed, journal));
   const isNew = files.length === 0 && !names.includes(SUCCESS_NAME);
   if (!isCommitting && !(isNew && (await store.occupied(claimPath(directory))))) return;
-  throw new VolleyError("INPUT_INCOMPLETE", `${directory} is not finished: its save is running or was interrupted`, {
+  throw unfinished(directory);
+}
+
+/**
+ * Rejects with INPUT_INCOMPLETE if files that a pattern or a partition directory selects in a cloud store belong to two
+ * states of their table. All of them are below `start`.
+ */
+export async function rejectMixtures(
+  start: string,
+  files: readonly InputFile[],
+  listed: ListedLogs,
+  store: ListingStore,
+): Promise<void> {
+  const paths = new Set(files.map(({ path }) => path));
+  const targets = new Set([start, ...Array.from(paths, (path) => dirname(path))]);
+  for (const directory of targets) if (tableRoot(directory) !== directory) targets.add(dirname(directory));
+  const suspects = [...targets].filter((directory) => listed.get(directory)?.includes(TEMPORARY_NAME) ?? true);
+  await mapBounded(suspects, LOOKUPS_MAX, async (target) => {
+    for (const journal of (await readJournals(target, store).catch(unlessDenied)) ?? []) {
+      const uploads = journal.uploads.filter(({ path }) => path.startsWith(`${start}/`));
+      if (isMixture(paths, { ...journal, uploads })) throw unfinished(target);
+    }
+  });
+}
+
+function unfinished(directory: string): VolleyError {
+  return new VolleyError("INPUT_INCOMPLETE", `${directory} is not finished: its save is running or was interrupted`, {
     details: { path: directory },
   });
 }

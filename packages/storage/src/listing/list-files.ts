@@ -20,7 +20,7 @@ import { describeHttpFile } from "../http-store.js";
 import { localFileStore } from "../local-file-store.js";
 import { basename, splitAtRoot } from "../paths.js";
 import { findBatches, withoutUncommittedBatches } from "./batch-directories.js";
-import { checkComplete } from "./check-complete.js";
+import { checkComplete, rejectMixtures } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
 import { isGlob } from "./glob.js";
 import { isHidden, walkGlob } from "./glob-walk.js";
@@ -115,9 +115,15 @@ async function piecesOf(written: string, store: ListingStore): Promise<readonly 
 async function filesOf(piece: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
   if (isHttpUrl(piece)) return [await describeHttpFile(piece)];
   const logs: ListedLogs = new Map();
-  const found = await pathsOf(piece, notingLogs(store, logs));
+  const noting = notingLogs(store, logs);
+  const found = await pathsOf(piece, noting);
   if (options.subdirectories !== "skip") await unreadable(piece, rejectPartsOfTables(piece, found, logs, store));
-  const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, store))).flat();
+  const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, noting))).flat();
+  if (isCloudUrl(piece) && options.isUnchecked !== true) {
+    const start = await startOf(piece, found, store);
+    const isPart = found.some(({ path, stat }) => path !== start || (stat?.kind === "directory" && tableRoot(path) !== path));
+    if (isPart) await rejectMixtures(start, files, logs, store);
+  }
   // A pattern can match both a directory and a file in it.
   const distinct = [...new Map(files.map((file) => [file.path, file])).values()];
   if (!entersSubdirectories(options)) return distinct;
@@ -133,11 +139,16 @@ async function rejectPartsOfTables(
   store: ListingStore,
 ): Promise<void> {
   for (const [table, names] of logs)
-    if (found.some(({ path }) => path.startsWith(`${table}/`))) await rejectLoggedInput(table, names, store);
-  const path = absolutePath(piece);
-  const isPattern = found.some((other) => other.path !== path);
-  const start = isPattern ? (await splitAtPattern(piece, store)).directory : path;
+    if (names.length > 0 && found.some(({ path }) => path.startsWith(`${table}/`)))
+      await rejectLoggedInput(table, names, store);
+  const start = await startOf(piece, found, store);
   if (tableRoot(start) !== start) await rejectLoggedRoot(tableRoot(start), store);
+}
+
+/** Returns the directory in which a pattern starts, or else the path itself. */
+async function startOf(piece: string, found: readonly FoundPath[], store: ListingStore): Promise<string> {
+  const path = absolutePath(piece);
+  return found.some((other) => other.path !== path) ? (await splitAtPattern(piece, store)).directory : path;
 }
 
 function entersSubdirectories({ subdirectories }: FindOptions): boolean {

@@ -4,6 +4,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { TEMPORARY_NAME } from "../commit/manifest.js";
 import { errorCode, type ListingStore } from "../file-store.js";
 import { basename, dirname } from "../paths.js";
 import { joinPath } from "./input-paths.js";
@@ -19,8 +20,9 @@ const LOG_TO_TABLE: Readonly<Record<string, string>> = {
 };
 
 const LOG_NAMES = [...Object.keys(LOG_TO_TABLE), "metadata"];
+const NOTED_NAMES = [...LOG_NAMES, TEMPORARY_NAME];
 
-/** The directories that may have a log, with the names that suggest it. */
+/** The listed directories, with those of their names that suggest a log or the journal of a save. */
 export type ListedLogs = Map<string, string[]>;
 
 /** Returns a store that adds to `logs` while it lists, so that finding the logs costs no requests. */
@@ -33,8 +35,7 @@ export function notingLogs(store: ListingStore, logs: ListedLogs): ListingStore 
     read: (path, bytesMax) => store.read(path, bytesMax),
     async list(directory) {
       const names = await store.list(directory);
-      const found = LOG_NAMES.filter((name) => names.includes(name));
-      if (found.length > 0) logs.set(directory, found);
+      logs.set(directory, NOTED_NAMES.filter((name) => names.includes(name)));
       return names;
     },
   };
@@ -103,7 +104,7 @@ function loggedTarget(path: string, table: string, kind: string): VolleyError {
 }
 
 /** A policy may grant access to only one partition of a table. */
-function unlessDenied(error: unknown): undefined {
+export function unlessDenied(error: unknown): undefined {
   if (VolleyError.is(error, "UNAUTHORIZED") || errorCode(error) === "EACCES") return undefined;
   throw error;
 }

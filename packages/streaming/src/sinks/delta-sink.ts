@@ -67,7 +67,7 @@ export function deltaSink<T = unknown>(
 ): Sink<T> & { readonly acceptsTables?: true } {
   requirePath(path, `${METHOD}: the table`);
   checkFormatOptions("save", "delta", options, METHOD, {
-    without: ["mode", "signal", "replaceWhere", "overwriteSchema"],
+    without: ["mode", "signal", "replaceWhere", "overwriteSchema", "idempotencyKey"],
     own: {
       key: [areNames, "the name of a column, or an array of them"],
       sequenceBy: [(value) => typeof value === "string" && value !== "", "the name of a column"],

@@ -85,6 +85,10 @@ export class LocalContext implements RddServices {
   /** Nothing is checkpointed here: files and cached blocks belong to executors. */
   onCheckpointRequested(): void {}
 
+  durable(): never {
+    throw new Error("durable needs a real context");
+  }
+
   openMemo(): never {
     throw new Error("memoize needs a real context");
   }

@@ -227,17 +227,19 @@ export class VolleyContext {
    * @example vc.range(0, 10, 2) // 0, 2, 4, 6, 8
    * @see Spark's SparkContext.range
    */
-  range(start: number, end?: number, step = 1, numSlices: number = this.defaultParallelism): RDD<number> {
+  range(start: number, end?: number, step = 1, numSlices?: number): RDD<number> {
+    const hasDefaultSlices = numSlices === undefined;
+    const slices = hasDefaultSlices ? this.defaultParallelism : numSlices;
     const [from, until] = end === undefined ? [0, start] : [start, end];
     for (const [name, value] of Object.entries({ start: from, end: until, step })) {
       requireNumber(value, "range", name, -Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
     }
     if (step === 0) throwInvalid("range: step must not be 0");
-    requirePartitions(numSlices, "range");
+    requirePartitions(slices, "range");
     const count = Math.max(0, Math.ceil((until - from) / step));
     if (!Number.isSafeInteger(count))
       throwInvalid(`range: ${count} rows are more than numbers can count; take a larger step`);
-    return this.#source("range", (make) => range(make, { start: from, step, count, numSlices }));
+    return this.#source("range", (make) => range(make, { start: from, step, count, numSlices: slices, hasDefaultSlices }));
   }
 
   /**
@@ -370,9 +372,9 @@ export class VolleyContext {
     return given;
   }
 
-  #minPartitionsFor(given: number | undefined, method: string): (totalBytes: number) => number {
+  #minPartitionsFor(given: number | undefined, method: string): (totalBytes: number, slots: number) => number {
     const wanted = this.#minPartitions(given, method);
-    return (totalBytes) => (typeof wanted === "number" ? wanted : defaultSplitCount(totalBytes, wanted.slots));
+    return typeof wanted === "number" ? () => wanted : defaultSplitCount;
   }
 
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {

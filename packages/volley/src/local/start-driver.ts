@@ -53,6 +53,7 @@ export async function startDriver(
     seed: options.seed,
     stores: storeOptions(options),
     lockTimeoutMs: options.lockTimeoutMs,
+    storageRetryTimeoutMs: options.storageRetryTimeoutMs,
     speculation: options.speculation,
     insecure: options.insecure,
     observers,
@@ -109,6 +110,7 @@ async function createObservers(options: ResolvedOptions, applicationId: string):
     recordsDetails: (options.uiPort ?? options.eventLogDir ?? options.reportFile) !== undefined,
     progress: options.progress ?? (process.stderr.isTTY === true && process.env.CI === undefined),
     logLevel: options.logLevel,
+    jobLog: { isLocal: options.master.startsWith("local"), maxTaskAttempts: options.maxTaskAttempts, eventLogDir },
     eventLogRotation: rotation,
     onDefect: (error) => process.emitWarning(error instanceof Error ? error : String(error), { code: "VOLLEY_DEFECT" }),
   });

@@ -4,7 +4,7 @@ import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, SourceOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
-import type { ListOptions, MinPartitions } from "../../compiler/prepare-tools.js";
+import { type ListOptions, type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
@@ -24,6 +24,7 @@ function filesSource<P extends FilesParams>(
   return {
     shape: "source",
     countsAtRunTime: true,
+    withParallelism: withSlots,
     prepare: ({ params }, tools) =>
       tools.listFiles(params.paths, { minPartitions: params.minPartitions, combineSmall: false, ...list }),
     partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
@@ -82,6 +83,9 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
     ...filesSource<FilesParams>({ raw: true, minPartitions: 0 }),
     kind,
     label,
+    codeParams: () => undefined,
+    // Each application has its own checkpoints.
+    withParallelism: (params) => (keepsClasses ? undefined : params),
     emit: (e: OperatorEmitter<FilesParams>) =>
       e.scanBatches(`t.files.objectBatches(${e.taskInput()}, ${keepsClasses})`),
   });
@@ -90,6 +94,8 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
 const savedObjects = objectFileOperator("objectFile", "MapPartitionsRDD", false);
 /** A checkpoint is read by the application that wrote it, so the classes of its rows are known. */
 const checkpointed = objectFileOperator("checkpointFile", "ReliableCheckpointRDD", true);
+
+const durable = objectFileOperator("durableFile", "DurableRDD", false);
 
 /** The lines of text files with a custom encoding or line separator. */
 export function delimitedTextFile(make: NodeFactory, params: DelimitedTextParams): RddNode {
@@ -119,4 +125,9 @@ export function objectFile(make: NodeFactory, paths: readonly string[]): RddNode
 /** Reads the files of a checkpoint, one partition per file. */
 export function checkpointFile(make: NodeFactory, path: string): RddNode {
   return make(checkpointed.kind, [], { paths: [path], minPartitions: 0 });
+}
+
+/** Reads the directory of `durable`, one partition per file. Writers take the column types from `origin`. */
+export function durableFile(make: NodeFactory, path: string, origin: RddNode): RddNode {
+  return make(durable.kind, [], { paths: [path], minPartitions: 0, origin });
 }

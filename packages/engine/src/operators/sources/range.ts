@@ -7,6 +7,8 @@ export interface RangeParams {
   /** The total number of elements. */
   readonly count: number;
   readonly numSlices: number;
+  /** Whether `numSlices` is the default parallelism because none was given. */
+  readonly hasDefaultSlices?: boolean;
 }
 
 /** For 0, 1, 2, ... the loop variable itself is the row, which is about 20% faster in short loops. */
@@ -19,6 +21,7 @@ const rangeOperator = defineOperator<RangeParams>({
   mayRunAhead: true,
   bindings: ({ start, step, count, numSlices }) => [start, step, count, numSlices],
   codeParams: isCount,
+  withParallelism: (params, numSlices) => (params.hasDefaultSlices === true ? { ...params, numSlices } : params),
   partitions: (node) => node.params.numSlices,
   input: (_, partition) => ({ kind: "partition", partition }),
   emit(e, next) {

@@ -1,6 +1,6 @@
 import type { SourceOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
-import type { MinPartitions } from "../../compiler/prepare-tools.js";
+import { type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task-io.js";
 
@@ -14,6 +14,7 @@ const COMMON = {
   shape: "source",
   mayRunAhead: true,
   countsAtRunTime: true,
+  withParallelism: withSlots,
   prepare: (node, tools) =>
     tools.listFiles(node.params.paths, { minPartitions: node.params.minPartitions, combineSmall: false }),
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,

@@ -1,0 +1,228 @@
+/**
+ * Turns events into the log lines of a job that nobody watches: stages, progress, lost executors and failed attempts.
+ * It prints only fields of events, which have already been redacted.
+ */
+
+import { Runtimes } from "../core/speculation.js";
+import type { EventOf, VolleyEvent } from "./events.js";
+import { formatRows } from "./row-progress.js";
+import { StageProgress } from "./stage-progress.js";
+import { formatDuration } from "./units.js";
+
+const PROGRESS_INTERVAL_MS = 60_000;
+const TICK_MS = 1_000;
+/** An iterative job has thousands of stages. After this many, only those that take a while are logged. */
+const STAGES_ALWAYS_LOGGED = 100;
+const SHORT_STAGE_MS = 1_000;
+/** The limit on the lines about failed attempts, and on those about slow tasks, in one run of a stage. */
+const LINES_PER_STAGE_MAX = 5;
+const SLOW_TASK_MS = 300_000;
+const SLOW_TASK_MEDIANS = 10;
+const MESSAGE_LENGTH_MAX = 300;
+/** The reasons for which Volley or the cluster removes an executor on purpose. */
+const PLANNED_REMOVALS = ["stopped", "decommissioned"];
+
+export interface JobLogOptions {
+  /** With a local master, failed attempts are no warnings, so that a plain bug prints only its error. */
+  readonly isLocal: boolean;
+  readonly maxTaskAttempts: number;
+  readonly eventLogDir?: string | undefined;
+}
+
+type WriteLine = (level: "info" | "warn", message: string) => void;
+
+interface LoggedStage {
+  readonly progress: StageProgress;
+  readonly runtimes: Runtimes;
+  readonly partitionToFailures: Map<number, number>;
+  isAnnounced: boolean;
+  reportedMs: number;
+  failures: number;
+  slowTasks: number;
+}
+
+interface LoggedExecutor {
+  readonly host: string;
+  readonly slots: number;
+  /** In the order of their launch, so the first `slots` are running and the others are queued. */
+  readonly tasks: Map<number, { readonly start: EventOf<"taskStart">; runningSinceMs?: number; isReported?: true }>;
+}
+
+export class JobLog {
+  readonly #options: JobLogOptions;
+  readonly #write: WriteLine;
+  readonly #stages = new Map<number, LoggedStage>();
+  readonly #executors = new Map<string, LoggedExecutor>();
+  /** The loss of an executor is followed, in the same turn, by events about what it held. */
+  #loss: { tasks: number; outputs: number } | undefined;
+  #stageCount = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #isStopping = false;
+
+  constructor(options: JobLogOptions, write: WriteLine) {
+    this.#options = options;
+    this.#write = write;
+  }
+
+  /** The event log subscriber. */
+  add(event: VolleyEvent): void {
+    switch (event.kind) {
+      case "applicationStart":
+        return this.#onStart(event);
+      case "executorAdded":
+        this.#executors.set(event.executorId, { host: event.host, slots: event.slots, tasks: new Map() });
+        return;
+      case "executorRemoved":
+        return this.#onExecutorRemoved(event);
+      case "mapOutputLost":
+        if (this.#loss !== undefined) this.#loss.outputs += event.mapPartitions.length;
+        return;
+      case "stageSubmitted":
+        return this.#onStageStart(event);
+      case "stageCompleted":
+        return this.#onStageEnd(event);
+      case "taskStart":
+      case "taskEnd":
+        return this.#onTask(event);
+      case "taskProgress":
+        return this.#stages.get(event.stageId)?.progress.add(event);
+    }
+  }
+
+  onStopping(reason: string): void {
+    this.#isStopping = true;
+    clearInterval(this.#timer);
+    this.#write("info", `the application is stopping: ${reason}`);
+  }
+
+  #onStart({ applicationId, appName, master }: EventOf<"applicationStart">): void {
+    const { eventLogDir } = this.#options;
+    const eventLog = eventLogDir === undefined ? "no event log" : `its event log in ${eventLogDir}`;
+    this.#write("info", `application ${applicationId} (${appName}) started on ${master}, with ${eventLog}`);
+    this.#timer = setInterval(() => this.#tick(Date.now()), TICK_MS).unref();
+  }
+
+  #onExecutorRemoved({ executorId, reason, detail }: EventOf<"executorRemoved">): void {
+    const name = `executor ${executorId} on ${this.#executors.get(executorId)?.host}`;
+    this.#executors.delete(executorId);
+    if (this.#isStopping) return;
+    const loss = { tasks: 0, outputs: 0 };
+    this.#loss = loss;
+    queueMicrotask(() => {
+      this.#loss = undefined;
+      const isPlanned = PLANNED_REMOVALS.includes(reason);
+      const what = `${name} was ${isPlanned ? "removed" : "lost"} (${firstLine(detail) || reason})`;
+      const repeated = `${counted(loss.tasks, "task")} and ${counted(loss.outputs, "map output")} run again`;
+      this.#write(isPlanned ? "info" : "warn", `${what}: ${repeated}`);
+    });
+  }
+
+  #onStageStart(event: EventOf<"stageSubmitted">): void {
+    const stage: LoggedStage = {
+      progress: new StageProgress(event),
+      runtimes: new Runtimes(),
+      partitionToFailures: new Map(),
+      isAnnounced: false,
+      reportedMs: event.timeMs,
+      failures: 0,
+      slowTasks: 0,
+    };
+    this.#stages.set(event.stageId, stage);
+    this.#stageCount++;
+    if (this.#stageCount <= STAGES_ALWAYS_LOGGED) this.#announce(stage);
+  }
+
+  #announce(stage: LoggedStage): void {
+    stage.isAnnounced = true;
+    this.#write("info", `${nameOf(stage)} started: ${counted(stage.progress.tasks, "task")}`);
+  }
+
+  #onStageEnd({ stageId, outcome, message = "", timeMs }: EventOf<"stageCompleted">): void {
+    const stage = this.#stages.get(stageId);
+    this.#stages.delete(stageId);
+    if (stage === undefined) return;
+    const { startedMs, done, tasks } = stage.progress;
+    const unlogged = stage.failures - LINES_PER_STAGE_MAX;
+    if (unlogged > 0) this.#write(this.#failureLevel, `stage ${stageId}: ${counted(unlogged, "more attempt")} failed`);
+    const duration = formatDuration(timeMs - startedMs);
+    if (outcome === "failed") this.#write("info", `${nameOf(stage)} failed after ${duration}: ${firstLine(message)}`);
+    else if (done < tasks) this.#write("info", `${nameOf(stage)} was interrupted after ${done} of ${tasks} tasks`);
+    else if (stage.isAnnounced || timeMs - startedMs >= SHORT_STAGE_MS)
+      this.#write("info", `${nameOf(stage)} finished in ${duration}`);
+  }
+
+  #onTask(event: EventOf<"taskStart" | "taskEnd">): void {
+    const stage = this.#stages.get(event.stageId);
+    stage?.progress.add(event);
+    const tasks = this.#executors.get(event.executorId)?.tasks;
+    if (event.kind === "taskStart") {
+      tasks?.set(event.taskId, { start: event });
+      return;
+    }
+    tasks?.delete(event.taskId);
+    if (event.outcome === "lost" && this.#loss !== undefined) this.#loss.tasks++;
+    if (event.outcome === "succeeded") stage?.runtimes.add(event.runMs);
+    if (event.outcome === "failed" && stage !== undefined) this.#onFailure(stage, event);
+  }
+
+  #onFailure(stage: LoggedStage, { stageId, partition, code, place, message = "" }: EventOf<"taskEnd">): void {
+    stage.failures++;
+    if (stage.failures > LINES_PER_STAGE_MAX) return;
+    let what = "could not read its input";
+    // Such a failure does not use up one of the task's attempts.
+    if (code !== "FETCH_FAILED") {
+      const failures = (stage.partitionToFailures.get(partition) ?? 0) + 1;
+      stage.partitionToFailures.set(partition, failures);
+      what = `attempt ${failures} of ${this.#options.maxTaskAttempts} failed${place === undefined ? "" : ` at ${place}`}`;
+    }
+    this.#write(this.#failureLevel, `stage ${stageId}, partition ${partition}, ${what}: ${firstLine(message)}`);
+  }
+
+  get #failureLevel(): "info" | "warn" {
+    return this.#options.isLocal ? "info" : "warn";
+  }
+
+  #tick(now: number): void {
+    for (const stage of this.#stages.values()) {
+      const { startedMs, done, tasks, rows } = stage.progress;
+      if (!stage.isAnnounced && now - startedMs >= SHORT_STAGE_MS) this.#announce(stage);
+      if (now - stage.reportedMs < PROGRESS_INTERVAL_MS) continue;
+      stage.reportedMs = now;
+      const calls = rows.summary();
+      const estimate = calls === undefined ? stage.progress.estimate(now)?.left : formatRows(calls);
+      const figures = [`${done} of ${tasks} tasks`, counted(this.#executors.size, "executor"), estimate ?? []];
+      this.#write("info", `${nameOf(stage)}: ${figures.flat().join(", ")}`);
+    }
+    for (const executor of this.#executors.values()) this.#findSlowTasks(executor, now);
+  }
+
+  #findSlowTasks({ tasks, slots }: LoggedExecutor, now: number): void {
+    for (const task of [...tasks.values()].slice(0, slots)) {
+      task.runningSinceMs ??= now;
+      const { stageId, partition, executorId } = task.start;
+      const stage = this.#stages.get(stageId);
+      if (stage === undefined || task.isReported || stage.runtimes.count === 0) continue;
+      const [runMs, medianMs] = [now - task.runningSinceMs, stage.runtimes.medianMs()];
+      if (runMs < Math.max(SLOW_TASK_MS, SLOW_TASK_MEDIANS * medianMs)) continue;
+      task.isReported = true;
+      stage.slowTasks++;
+      if (stage.slowTasks > LINES_PER_STAGE_MAX) continue;
+      this.#write(
+        "warn",
+        `stage ${stageId}, partition ${partition} has run for ${formatDuration(runMs)} on executor ${executorId}, but the median is about ${formatDuration(medianMs)}`,
+      );
+    }
+  }
+}
+
+function nameOf({ progress: { stageId, name } }: LoggedStage): string {
+  return `stage ${stageId} (${firstLine(name)})`;
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function firstLine(text: string): string {
+  return text.split(/[\r\n]/, 1)[0]!.slice(0, MESSAGE_LENGTH_MAX);
+}

@@ -1,0 +1,74 @@
+/**
+ * Decides how long the requests to one store are repeated. The time counts from the start of the outage, so that a
+ * task's next attempt, or the cleanup after a failed save, does not wait all over again.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { RetryDeadline } from "../retry-request.js";
+
+const WARN_AFTER_MS = 10_000;
+/** The limit on an outage after a cancellation. A commit still outlasts a short fault, and the process ends soon. */
+const CANCELLED_TIMEOUT_MS = 5_000;
+/** Waiting requests fail more often than this, so a failure after such a pause belongs to a new outage. */
+const PAUSE_MS_MAX = 30_000;
+
+const actionSignal = new AsyncLocalStorage<AbortSignal | undefined>();
+
+/** Runs `body`, whose requests stop waiting for an unavailable store soon after `signal` is aborted. */
+export function withStorageSignal<T>(signal: AbortSignal | undefined, body: () => T): T {
+  return actionSignal.run(signal, body);
+}
+
+export class Outage {
+  /** How long an outage may last. It applies once the store has answered, because until then its address may be wrong. */
+  timeoutMs: number | undefined;
+  hasAnswered = false;
+  readonly #stopping: AbortSignal | undefined;
+  readonly #warn: (reason: string) => void;
+  #current: { readonly startedAt: number; failedAt: number; hasWarned: boolean } | undefined;
+
+  constructor(stopping: AbortSignal | undefined, warn: (reason: string) => void) {
+    this.#stopping = stopping;
+    this.#warn = warn;
+  }
+
+  onAnswer(): void {
+    this.hasAnswered = true;
+    this.#current = undefined;
+  }
+
+  /** Whether the application is stopping, and has already waited long enough for this store. */
+  get isAbandoned(): boolean {
+    const { startedAt = 0, failedAt = 0 } = this.#current ?? {};
+    return this.#stopping?.aborted === true && failedAt - startedAt >= CANCELLED_TIMEOUT_MS;
+  }
+
+  /** Returns the deadline of a request that starts now. */
+  deadline(): RetryDeadline {
+    const requestedAt = performance.now();
+    const signals = [this.#stopping ?? [], actionSignal.getStore() ?? []].flat();
+    let firstFailedAt: number | undefined;
+    return {
+      interruptions: () => signals.filter((signal) => !signal.aborted),
+      remainingMs: (error) => {
+        if (!this.hasAnswered || this.timeoutMs === undefined) return undefined;
+        const now = performance.now();
+        const isCancelled = signals.some((signal) => signal.aborted);
+        // After a cancellation, the time that the request has spent without an answer counts too.
+        firstFailedAt ??= isCancelled ? requestedAt : now;
+        if (this.#current === undefined || now - this.#current.failedAt > PAUSE_MS_MAX)
+          this.#current = { startedAt: isCancelled ? firstFailedAt : now, failedAt: now, hasWarned: false };
+        const outage = this.#current;
+        outage.failedAt = now;
+        // One request may keep failing while the store answers others.
+        const waitedMs = now - Math.min(firstFailedAt, outage.startedAt);
+        const remainingMs = Math.min(this.timeoutMs, isCancelled ? CANCELLED_TIMEOUT_MS : this.timeoutMs) - waitedMs;
+        if (outage.hasWarned || remainingMs <= 0) return remainingMs;
+        if (waitedMs < WARN_AFTER_MS) return Math.min(remainingMs, WARN_AFTER_MS - waitedMs);
+        outage.hasWarned = true;
+        this.#warn(error.message);
+        return remainingMs;
+      },
+    };
+  }
+}
