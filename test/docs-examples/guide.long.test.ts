@@ -15,8 +15,9 @@ const programs = programsOf(guideBlocks());
 const readmeBlocks = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"));
 const readmeProgram = readmeBlocks[0]!.text;
 
-it("all programs compile against the published types", { timeout: 300_000 }, () => {
+it("all programs compile against the published types", { timeout: INSTALL_TIMEOUT_MS }, () => {
   const project = new GuideProject();
+  project.addClients();
   // The packaging test rewrites the package's own copy of the types, possibly at the same time.
   buildTypes(project.directory);
   const files = programs.map(({ name }) => `${name.replaceAll(/[/:]/g, "-")}.mts`);
@@ -56,12 +57,10 @@ for (const program of programs.filter(({ page }) => !FAST_PAGES.includes(page)))
   }
 }
 
-it("the README's program prints the stated output, with the packages that the README installs", {
+it("the README's program prints the stated output, and needs no other package", {
   timeout: 180_000,
 }, async () => {
   const { stdout, stderr } = await new GuideProject().run(readmeProgram).ended;
   expect(stdout.trim(), stderr).toBe(readmeBlocks[1]!.text.trim());
-  const installed = readmeBlocks.flatMap(({ text }) => /^npm install .*/m.exec(text)?.[0].split(/[ ]|(?<=.)@\d/) ?? []);
-  const used = Array.from(readmeProgram.matchAll(/(?:from "|node_modules\/)(?!volley)([^"/]+)/g), ([, name]) => name);
-  expect(installed).toEqual(expect.arrayContaining([...used, "@duckdb/node-api"]));
+  expect(readmeProgram).not.toMatch(/(from "|node_modules\/)(?!volley["/])/);
 });

@@ -1,6 +1,6 @@
 /** Classifies the values in rows. Every writer uses these rules, so that all of them accept the same values. */
 
-import { isDate } from "volley/extend";
+import { isDate, isPlainObject } from "volley/extend";
 
 export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "bytes" | "list" | "struct" | "map";
 
@@ -72,4 +72,24 @@ export function childPath(parent: string, name: string): string {
 export function reorderedKeys(keys: readonly string[]): string[] {
   const isNumbering = [0, 1].some((first) => keys.every((key, index) => key === String(first + index)));
   return keys.length === 1 || isNumbering ? [] : keys.filter((key) => /^(?:0|[1-9]\d{0,9})$/.test(key));
+}
+
+/**
+ * Copies the Dates, bytes, collections and plain objects of an argument that is used later, so that the caller may change
+ * them meanwhile. Other instances, such as a schema or a signal, are kept.
+ */
+export function copyOfData<T>(value: T, copies = new Map<unknown, unknown>()): T {
+  const kind = kindOf(value);
+  if (typeof value !== "object" || kind === undefined) return value;
+  // A cycle is kept for the code that reports it.
+  if (copies.has(value)) return copies.get(value) as T;
+  copies.set(value, value);
+  const copy = (part: unknown) => copyOfData(part, copies);
+  const entries = () => (entriesOf(value) ?? []).map(([key, part]) => [copy(key), copy(part)] as const);
+  if (kind === "date" || kind === "bytes" || ArrayBuffer.isView(value)) copies.set(value, structuredClone(value));
+  else if (kind === "list")
+    copies.set(value, Array.isArray(value) ? value.map(copy) : new Set([...(value as Set<unknown>)].map(copy)));
+  else if (kind === "map") copies.set(value, new Map(entries()));
+  else if (isPlainObject(value as object)) copies.set(value, Object.fromEntries(entries()));
+  return copies.get(value) as T;
 }

@@ -3,8 +3,9 @@
 import { action } from "./actions.ts";
 import type { Choices } from "./choices.ts";
 import { cache, chain, type Dataset, filter, map, mapTo, named, pure, type Step } from "./dataset.ts";
-import { allocatingAction, FOCUSED } from "./focused.ts";
+import { allocatingAction, FOCUSED, mappingAction } from "./focused.ts";
 import { Functions } from "./functions.ts";
+import { keyedAction } from "./keyed.ts";
 import { NARROW_STEPS } from "./narrow-steps.ts";
 import { withPrelude } from "./prelude.ts";
 import { NUMBER, rowShape, type Shape, STRING } from "./shapes.ts";
@@ -76,6 +77,7 @@ const focusedProgram: Generator = (choices) => {
   const f = new Functions(choices);
   // Arrays are reused only after a few hundred rows, and one partition fixes the order of a fold.
   if (choices.oneIn(5)) return finish(f, [allocatingAction(f, numbers({ count: 700, partitions: 1 }))]);
+  if (choices.oneIn(10)) return finish(f, [mappingAction(f, numbers({ count: 1300, partitions: 1 }))]);
   const size = randomSize(choices);
   const { code } = choices.pick(...FOCUSED)(f, numbers(size), size.count);
   return finish(f, [chain(code, choices.pick("collect()", "collect()", "collect()", "count()"))]);
@@ -89,8 +91,10 @@ const textProgram: Generator = (choices) => {
   return finish(f, [choices.oneIn(3) ? action(f, rdd) : chain(rdd.code, "collect()")]);
 };
 
+const keyedProgram: Generator = (choices) => finish(new Functions(choices), [keyedAction(choices)]);
+
 export const smallProgram: Generator = (choices) =>
-  choices.pick(freeProgram, freeProgram, freeProgram, focusedProgram, textProgram)(choices);
+  choices.pick(freeProgram, freeProgram, freeProgram, focusedProgram, textProgram, keyedProgram)(choices);
 
 /** A program over a 20 MB file in one partition, which is large enough for the engine to consider splitting it. */
 export const largeProgram: Generator = (choices) => {

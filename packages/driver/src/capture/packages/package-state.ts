@@ -10,12 +10,15 @@ import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { Inspector } from "../inspector/inspector.js";
+import { urlOf } from "../inspector/function-urls.js";
+import { type Inspector, withInspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
 import { requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
+  entriesOf,
   entryRef,
+  exportsOfFile,
   isPackageFile,
   nearestPackage,
   packageDirectory,
@@ -23,8 +26,15 @@ import {
   packageRoot,
   requirableSpecifier,
 } from "../modules/module-refs.js";
+import { isGlobalName } from "../values/globals.js";
 import { isNative } from "../values/unserializable.js";
-import { ConfigurationError, configurationError, FETCH_PACKAGE, lostConfigurations } from "./configuration-check.js";
+import {
+  ConfigurationError,
+  configurationError,
+  FETCH_PACKAGE,
+  lostConfigurations,
+  lostStateWarning,
+} from "./configuration-check.js";
 import { isAddedByLoading } from "./loaded-additions.js";
 import { innerClassRef } from "./package-classes.js";
 import { programConfiguration } from "./package-configuration.js";
@@ -234,14 +244,56 @@ export function checkNamedPackages(
     const { target, loader, isCopyable, roots } = lost;
     if (isExcused(target) || isExcused(lost.root)) continue;
     if (!isCopyable || !named.has(target) || states.has(target) || isAlwaysNamed(target) || loader !== target) {
-      const error = configurationError(lost, program);
-      if (lost.access.isByName !== true) throw error;
-      current?.warn?.(`judging by the name of a property, ${error.message}`);
+      if (lost.access.isByName !== true) throw configurationError(lost, program);
+      current?.warnOnce?.(
+        target,
+        () => `judging by the name of a property, ${configurationError(lost, program).message}`,
+      );
       continue;
     }
     for (const root of roots) if (!states.has(root)) states.set(root, "tried");
     throw new RetryByValue(target);
   }
+}
+
+/**
+ * Warns if a task calls a function of a configured package that will lack the configuration. An error tracker then drops
+ * its reports. That happens if the function comes from a dependency and is loaded by name, or if it is copied but the
+ * package keeps its state in the global object. `nodes` are the values of the closure.
+ */
+export function warnOfLostState(
+  nodes: readonly { value: unknown; fn?: SentFunction | undefined }[],
+  hasNamed: boolean,
+): void {
+  if (current?.isSetup === true) return;
+  const needsGlobalState = used.size > 0 && readsAddedGlobal(nodes);
+  if (!hasNamed && !needsGlobalState) return;
+  const functions = nodes.flatMap(({ value, fn }) =>
+    typeof value === "function" && (fn === undefined || needsGlobalState) ? value : [],
+  );
+  const program = programConfiguration();
+  for (const root of program.imported) {
+    if (isAlwaysNamed(root) || isExcused(root)) continue;
+    const isForeign = (fn: Function) =>
+      !withInspector((inspector) => scriptPath(urlOf({ inspector }, fn))).startsWith(root);
+    const fn = functions.find(
+      (one) => entriesOf(root).some((entry) => exportsOfFile(entry)?.has(one)) && (needsGlobalState || isForeign(one)),
+    );
+    if (fn === undefined) continue;
+    const call = program
+      .of(root)
+      .find(
+        (one) => one.isDeliberate && one.root === root && one.access.kind === "call" && one.access.runs !== "either",
+      );
+    if (call !== undefined) current?.warnOnce?.(root, () => lostStateWarning(fn, call));
+  }
+}
+
+/** Whether a closure holds the global object in a variable, and names a property that the process has added to it. */
+function readsAddedGlobal(nodes: readonly { value: unknown; fn?: SentFunction | undefined }[]): boolean {
+  if (!nodes.some(({ value }) => value === globalThis)) return false;
+  const added = Object.keys(globalThis).filter((name) => !isGlobalName(name));
+  return nodes.some(({ fn }) => added.some((name) => fn?.text.includes(`.${name}`)));
 }
 
 interface SentFunction {
