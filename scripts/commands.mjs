@@ -29,6 +29,7 @@ export const COMMANDS = {
     scaling: command("the RDD workloads with one and two slots, and at ten times the size", "run bench/scaling.ts"),
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/calls.ts"),
+    durable: command("durable next to saveAsObjectFile, and a rerun", "run bench/durable.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),
     graph: command("volley/graph next to GraphX", "run bench/graph.ts"),
@@ -142,10 +143,17 @@ export const COMMANDS = {
       },
     ),
     commits: command(
-      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits. It takes about an hour; `-- -t disk` selects tests by name.",
-      "vitest run test/commits/commits.long",
+      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits, and injects status 409, an expired token, an outage and a stop at each request. It takes about an hour; `-- -t disk` selects tests by name.",
+      "vitest run test/commits/commits.long test/commits/faults.long",
       {
         COMMITS: "all",
+      },
+    ),
+    nightly: command(
+      'Runs the job of the recipe "A nightly job" on MinIO through six killed executors, an outage of 20 s, rotated credentials and two killed drivers.',
+      "vitest run test/operations/nightly.long",
+      {
+        NIGHTLY_OUTAGE_MS: "20000",
       },
     ),
     tpcds: command(

@@ -22,6 +22,7 @@ const SECTIONS = {
   ],
   Recipes: [
     "daily-table",
+    "nightly-job",
     "log-analysis",
     "calling-an-api",
     "near-duplicates",

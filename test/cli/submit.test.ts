@@ -6,6 +6,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { freePort } from "../kit/free-port.ts";
 import { runVolley, startVolley } from "../kit/volley-command.ts";
 
+/** Without a terminal, the log level is `info`. */
+const ONLY_INFO = expect.stringMatching(/^(\S+Z info .*\n)+$/);
 const root = mkdtempSync(join(tmpdir(), "submit-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
@@ -71,7 +73,7 @@ describe("volley submit", () => {
   it("runs TypeScript with the project's tsx", async () => {
     const cwd = project("tsx", ["volley", "tsx"], TYPESCRIPT);
     const result = await runVolley(["submit", "--master", "local", "main.ts"], { cwd });
-    expect(result).toEqual({ status: 0, stdout: "local 135\n", stderr: "" });
+    expect(result).toEqual({ status: 0, stdout: "local 135\n", stderr: ONLY_INFO });
   });
 
   it("runs TypeScript without tsx, on an executor that was started before its driver", async () => {
@@ -85,7 +87,7 @@ describe("volley submit", () => {
     ]);
     expect(results).toEqual([
       { status: 0, stdout: "", stderr: "" },
-      { status: 0, stdout: "external 135\n", stderr: "" },
+      { status: 0, stdout: "external 135\n", stderr: ONLY_INFO },
     ]);
   });
 

@@ -7,6 +7,7 @@ import { type Engine, inProcess, onMaster } from "./engines.ts";
 import { fuzz } from "./fuzz.ts";
 import { largeProgram, smallProgram } from "./generator/program.ts";
 import { script } from "./generator/scripts.ts";
+import { rerun, startRerunCheck } from "./reruns.ts";
 import type { Batch, BatchMessage } from "./run.ts";
 import { startScriptCheck } from "./scripts.ts";
 
@@ -19,6 +20,7 @@ const local = [inProcess(false), inProcess(true)];
 const withoutOne = OPTIMIZATION_NAMES.map((name) => inProcess({ disable: [name] }));
 const real = [await onMaster(master, false), await onMaster(master, true)];
 const scripts = await startScriptCheck(master);
+const reruns = await startRerunCheck();
 try {
   if (file === undefined) await checkSeeds();
   else {
@@ -26,7 +28,7 @@ try {
     await send({ outcome: difference?.kind ?? "agreed", report: difference?.details, applied: [] });
   }
 } finally {
-  for (const engine of [...real, scripts]) await engine.stop();
+  for (const engine of [...real, scripts, reruns]) await engine.stop();
 }
 process.disconnect();
 
@@ -46,7 +48,9 @@ async function checkSeeds(): Promise<void> {
     const options = { shrinks: failures < shrinks && !isLarge };
     const ofProgram = await fuzz(seed, isLarge ? largeProgram : smallProgram, engines, options);
     const ofScript = await fuzz(seed, script, scripts.check, options);
-    const { oracle, difference, report, applied = [] } = ofScript.difference === undefined ? ofProgram : ofScript;
+    const ofRerun = seed % every === 0 ? await fuzz(seed, rerun, reruns.check, options) : undefined;
+    const failed = [ofScript, ofRerun].find((result) => result?.difference !== undefined);
+    const { oracle, difference, report, applied = [] } = failed ?? ofProgram;
     if (difference !== undefined) failures++;
     await send({ outcome: difference?.kind ?? `agreed (oracle: ${oracle})`, report, applied });
   }

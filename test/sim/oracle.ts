@@ -46,6 +46,9 @@ export class Oracle {
     misuses: new Set(),
     cancelled: new Set(),
   };
+  readonly #jobIdToMostResults = new Map<number, number>();
+  /** The fetch failures that the driver has seen since a result stage last had more results than ever before. */
+  readonly #stageIdToStalledFetches = new Map<number, number>();
   readonly #memo = new Map<ShuffleWork, readonly Value[]>();
   readonly outcomes = new Map<number, string>();
 
@@ -82,6 +85,9 @@ export class Oracle {
       const results = this.#results.get(jobId) ?? new Map<number, Value>();
       assert(!results.has(order.partition), `partition ${order.partition} of job ${jobId} is delivered once`);
       this.#results.set(jobId, results.set(order.partition, value));
+      if (results.size <= (this.#jobIdToMostResults.get(jobId) ?? 0)) continue;
+      this.#jobIdToMostResults.set(jobId, results.size);
+      this.#stageIdToStalledFetches.delete(order.stageId);
     }
   }
 
@@ -99,6 +105,10 @@ export class Oracle {
     if (failure.fetch !== undefined) for (const jobId of jobs) count(this.#reasons.fetchFailures, jobId);
     else if (failure.code === "USER_FUNCTION_FAILED" || failure.code === "OUT_OF_MEMORY") this.charge(order);
     else for (const jobId of jobs) this.#reasons.misuses.add(jobId);
+  }
+
+  fetchFailed({ stageId }: TaskDescription): void {
+    count(this.#stageIdToStalledFetches, stageId);
   }
 
   charge(order: TaskDescription): void {
@@ -139,8 +149,12 @@ export class Oracle {
         return this.#reasons.cancelled.has(jobId);
       case "NOT_A_PAIR":
         return this.#reasons.misuses.has(jobId);
-      case "STAGE_ABORTED":
+      case "STAGE_ABORTED": {
+        // A stage that makes progress survives any number of losses.
+        const stageId = failure.details.stageId as number;
+        if (this.stage(stageId).shuffle === undefined) return (this.#stageIdToStalledFetches.get(stageId) ?? 0) >= 4;
         return (this.#reasons.fetchFailures.get(jobId) ?? 0) >= 4;
+      }
       case "NONDETERMINISTIC_OUTPUT":
         return this.#hasNondeterminism && this.#cannotRetract(jobId);
       case "NO_EXECUTORS":

@@ -189,6 +189,8 @@ export class World implements ProcessWorld {
 
   /** Even if its clock jumps, the driver must not remove an executor as silent just after hearing from it. */
   #onNotification(notification: CoreNotification): void {
+    if (notification.kind === "taskEnded" && notification.failure?.fetch !== undefined)
+      this.oracle.fetchFailed(notification.task);
     if (notification.kind !== "executorRemoved" || notification.reason !== "silent") return;
     const process = this.#byExecutorId.get(notification.executorId);
     // The notification concerns the incarnation that was just fenced, not the process of another incarnation.

@@ -130,7 +130,10 @@ function recordSource(
     if (!("files" in input)) declareListings(rows, [{ paths: input, subdirectories: "partitions", files: listed }]);
     if (settings.transcodedFrom !== undefined)
       listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
-    const minPartitions = minPartitionsFor(listed.reduce((sum, { size }) => sum + size, 0), slots);
+    const minPartitions = minPartitionsFor(
+      listed.reduce((sum, { size }) => sum + size, 0),
+      slots,
+    );
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, slots);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
@@ -197,7 +200,10 @@ function readTable(
     const logged = unpackFiles(packed);
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
-    const minPartitions = minPartitionsFor(files.reduce((sum, { size }) => sum + size, 0), slots);
+    const minPartitions = minPartitionsFor(
+      files.reduce((sum, { size }) => sum + size, 0),
+      slots,
+    );
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
     const packedMin = Math.max(minPartitions, slots);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));

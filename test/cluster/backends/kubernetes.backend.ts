@@ -164,6 +164,48 @@ describe("the k8s master", () => {
     await expect.poll(objects, POLLING).toEqual([]);
   });
 
+  it("the shipped CronJob continues after a killed driver, and appends its rows once", async () => {
+    const data = join(system.directory, "nightly");
+    mkdirSync(data);
+    chmodSync(data, 0o777);
+    writeFileSync(
+      join(data, "main.mjs"),
+      `import { existsSync, readdirSync, writeFileSync } from "node:fs";
+      import { VolleyContext } from "/app/packages/volley/dist/index.js";
+      const vc = await VolleyContext.create();
+      const isFirst = !existsSync("/data/started");
+      writeFileSync("/data/started", "");
+      const dieHalfway = () => readdirSync("/data/scores").includes("part-00010") && process.kill(process.pid, "SIGKILL");
+      if (isFirst) vc.addListener({ onTaskEnd: dieHalfway });
+      const scores = await vc.range(0, 1000, 1, 40).map((id) => ({ id })).durable("/data/scores");
+      await scores.saveAsDeltaTable("/data/table", { mode: "append", idempotencyKey: "night" });
+      console.log("the table has", await vc.deltaTable("/data/table").count(), "rows");
+      await vc.stop();`,
+    );
+    const claims = ["app", "nightly"].map((name) => `{ name: ${name}, persistentVolumeClaim: { claimName: ${name} } }`);
+    const mounts = ["{ name: app, mountPath: /app }", "{ name: nightly, mountPath: /data }"];
+    const manifest = readFileSync(join(DEPLOY, "kubernetes/cron-job.yaml"), "utf8")
+      .replace("my-project:latest", `node:${Number.parseInt(process.versions.node, 10)}`)
+      .replace('--executors, "20", main.js', '--executors, "1", --executor-memory, "512", /data/main.mjs')
+      .replace("s3://my-bucket/volley-logs", "/data/logs")
+      .replace("10Gi", "10Mi")
+      .replace(
+        /^( +- ).*mountPath.*\n/m,
+        (line, indent) => line + mounts.map((mount) => `${indent}${mount}\n`).join(""),
+      )
+      .concat(...claims.map((claim) => `            - ${claim}\n`), claimOf("app", PROJECT), claimOf("nightly", data));
+    writeFileSync(join(system.directory, "cron-job.yaml"), manifest);
+    await kubectl("label", "nodes", "--all", "karpenter.sh/capacity-type=spot");
+    await kubectl("apply", "-f", join(system.directory, "cron-job.yaml"));
+    await kubectl("create", "job", "tonight", "--from=cronjob/volley-nightly");
+    await kubectl("wait", "--for", "condition=Complete", "job/tonight", `--timeout=${TIMEOUT_MS}ms`);
+    const log = await kubectl("logs", "-l", "job-name=tonight", "--tail=-1");
+    expect(log).toMatch(/Z info durable .* reuses [1-3]\d of 40 partitions/);
+    expect(log).toContain("the table has 1000 rows");
+    await kubectl("delete", "cronjob/volley-nightly", "job/tonight", "--ignore-not-found");
+    await expect.poll(objects, POLLING).toEqual([]);
+  });
+
   it("a Job that is killed at random moments of a save is completed by its retry", async () => {
     const data = await applyJob(
       "retried",

@@ -66,12 +66,14 @@ export function exactFingerprintOf(roots: Iterable<unknown>): string {
       const visited = new Set<unknown>();
       for (const [name, value] of values) {
         hash.update(`${name}\0${typeof value}\0`);
-        if (typeof value !== "function" && (typeof value !== "object" || value === null)) hash.update(`${String(value)}\0`);
+        if (typeof value !== "function" && (typeof value !== "object" || value === null))
+          hash.update(`${String(value)}\0`);
         else if (seen.has(value) || visited.has(value) || types.isProxy(value)) continue;
         else if (typeof value === "function") {
           seen.add(value);
           for (const part of partsOfFunction(value, inspector)) values.push(part);
-        } else if (ArrayBuffer.isView(value)) hash.update(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+        } else if (ArrayBuffer.isView(value))
+          hash.update(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
         else {
           visited.add(value);
           const members = allMembersOf(value, inspector);
@@ -96,7 +98,8 @@ function allMembersOf(object: object, inspector: Inspector): Named[] {
   if (object instanceof Accumulator) return [];
   if (types.isDate(object)) return [["", object.getTime()]];
   if (types.isRegExp(object) || object instanceof URL) return [["", String(object)]];
-  if (types.isMap(object) || types.isSet(object)) return Array.from(object as Iterable<unknown>, (item): Named => ["", item]);
+  if (types.isMap(object) || types.isSet(object))
+    return Array.from(object as Iterable<unknown>, (item): Named => ["", item]);
   const members = membersOf(object, inspector, Number.POSITIVE_INFINITY);
   return "path" in object ? members.filter(([name]) => !VOLATILE_FIELDS.has(name)) : members;
 }

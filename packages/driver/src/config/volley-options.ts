@@ -32,7 +32,7 @@ export interface VolleyOptions {
   readonly localDir?: string | undefined;
   /** How many times a task is attempted before its job fails. Default: `4`. */
   readonly maxTaskAttempts?: number | undefined;
-  /** How many consecutive attempts of a stage may fail because of lost inputs before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher. */
+  /** How many attempts of a stage may fail because of lost inputs, without any progress in between, before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher. */
   readonly maxStageAttempts?: number | undefined;
   /** The interval between an executor's heartbeats, in milliseconds. Default: `1000`. */
   readonly heartbeatIntervalMs?: number | undefined;
@@ -46,6 +46,10 @@ export interface VolleyOptions {
   readonly noExecutorsTimeoutMs?: number | undefined;
   /** How long a save waits for another save to the same directory before it fails with OUTPUT_FAILED, in milliseconds. Default: `1800000`. */
   readonly lockTimeoutMs?: number | undefined;
+  /** How long requests to a cloud store are repeated while it is unreachable or reports temporary errors, in milliseconds. It applies once the store has answered, so a wrong address is still reported within seconds. Default: `300000`. */
+  readonly storageRetryTimeoutMs?: number | undefined;
+  /** How long one attempt of a task may run, in milliseconds. A slower attempt is cancelled and counts as a failure with the code TASK_TIMEOUT. There is no limit by default, or while a debugger is attached. */
+  readonly taskTimeoutMs?: number | undefined;
   /** Start a second attempt of any task that runs much longer than the others in its stage, and use the first result. The side effects of such a task can happen twice. Default: `false`. */
   readonly speculation?: boolean | undefined;
   /** Makes `Math.random` in tasks, and sampling without an explicit seed, reproducible across runs. By default each application has a random seed. */
@@ -104,6 +108,6 @@ export interface VolleyOptions {
   readonly profileFile?: string | undefined;
   /** Show a progress line on stderr. By default it is shown only on a terminal and outside CI. */
   readonly progress?: boolean | undefined;
-  /** The minimum level of the log messages that Volley writes to stderr. Default: `"warn"`. */
+  /** The minimum level of the log messages that Volley writes to stderr. `volley submit` defaults to `info` if stderr is not a terminal. Default: `"warn"`. */
   readonly logLevel?: "silent" | "error" | "warn" | "info" | "debug" | undefined;
 }

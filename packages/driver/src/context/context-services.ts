@@ -129,14 +129,10 @@ export class ContextServices implements RddServices {
     this.importArrow = importArrow;
     this.context = context;
     this.driver = driver;
-    this.fileSystem = new DriverFileSystem(
-      driver.stores,
-      driver.config.cluster?.files,
-      {
-        lockTimeoutMs: driver.config.lockTimeoutMs,
-        warn: (message) => this.#post({ kind: "log", level: "warn", message }),
-      },
-    );
+    this.fileSystem = new DriverFileSystem(driver.stores, driver.config.cluster?.files, {
+      lockTimeoutMs: driver.config.lockTimeoutMs,
+      warn: (message) => this.#post({ kind: "log", level: "warn", message }),
+    });
     this.#isContext = isContext;
     this.defaultParallelism = defaultParallelism;
     this.optimizations = enabledOptimizations(optimize);

@@ -78,7 +78,8 @@ export function close(state: CoreState, attempt: Attempt, to: AttemptState, outc
   state.attempts.delete(attempt.order.taskId);
   state.executors.takeBack(attempt.executor, attempt, state.now);
   state.freed.add(attempt.executor);
-  const end = attempt.timeout === undefined ? { outcome, failure } : ({ outcome: "failed", failure: attempt.timeout } as const);
+  const end =
+    attempt.timeout === undefined ? { outcome, failure } : ({ outcome: "failed", failure: attempt.timeout } as const);
   state.notify({ kind: "taskEnded", task: attempt.order, executorId: attempt.executor.executorId, ...end });
 }
 

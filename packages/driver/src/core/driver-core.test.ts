@@ -315,3 +315,20 @@ describe("a job that fails", () => {
     ]).toEqual([true, true, false]);
   });
 });
+
+it("delays the retry of a user's error only in a stage that has had a success", () => {
+  const core = new DriverCore({ userErrorDelaysMs: [1_000, 5_000] });
+  const executor = { executorId: "a", incarnation: "a" };
+  const launches = (event: CoreEvent) => core.step(event).flatMap((each) => (each.type === "launch" ? each.tasks : []));
+  const failure = { code: "USER_FUNCTION_FAILED", message: "too many connections", details: {} } as const;
+  const fail = ([task]: TaskDescription[], now: number) =>
+    launches({ type: "taskFailed", ...executor, taskId: task!.taskId, failure, now });
+  core.step({ type: "executorRegistered", ...executor, slots: 2, host: "a", now: 0 });
+  const stages = [{ stageId: 0, parentShuffleIds: [], partitions: [0, 1], cachedBlocks: () => [] }];
+  const first = launches({ type: "jobSubmitted", job: { jobId: 0, stages, pool: "default", tags: [] } });
+  const second = fail(first, 0);
+  expect(second).toHaveLength(1);
+  core.step({ type: "taskSucceeded", ...executor, taskId: first[1]!.taskId, runMs: 1, now: 0 });
+  expect([fail(second, 0), launches({ type: "tick", now: 4_999 })]).toEqual([[], []]);
+  expect(launches({ type: "tick", now: 5_000 })).toMatchObject([{ partition: 0, attempt: 2 }]);
+});

@@ -165,7 +165,11 @@ class DurableRun {
       );
     if (total !== undefined) this.#log("info", `${site} reuses ${total - missing} of ${total} partitions in ${path}`);
     else if (isReused) this.#log("info", `${site} reuses all partitions in ${path}`);
-    else this.#log("info", `${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`);
+    else
+      this.#log(
+        "info",
+        `${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`,
+      );
   }
 
   async #compute(root: RddNode, missing: readonly number[], fingerprint: string): Promise<void> {
@@ -184,7 +188,9 @@ class DurableRun {
     // Each of these chains publishes one file at a time.
     const chains = Array.from({ length: CLOUD_REQUESTS_MAX }, () => Promise.resolve());
     const publish = (partition: number, [row]: readonly unknown[]) => {
-      const published = chains.shift()!.then(() => (failed.signal.aborted ? undefined : directory.publish(partition, row)));
+      const published = chains
+        .shift()!
+        .then(() => (failed.signal.aborted ? undefined : directory.publish(partition, row)));
       chains.push(published.catch((error: unknown) => failed.abort(error)));
     };
     await directory.openJob();

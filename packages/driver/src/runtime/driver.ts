@@ -428,7 +428,8 @@ export class Driver {
 
   /** Runs the commit of a save, which `stop` then waits for, because other programs would read a half-finished one. */
   async commit<T>(path: string, run: () => Promise<T>): Promise<T> {
-    if (this.isStopped) throw new VolleyError("CANCELLED", `the save to ${path} was cancelled: the context was stopped`);
+    if (this.isStopped)
+      throw new VolleyError("CANCELLED", `the save to ${path} was cancelled: the context was stopped`);
     const running = run();
     this.#commitToPath.set(running, path);
     try {

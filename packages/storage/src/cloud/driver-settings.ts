@@ -1,5 +1,11 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { CloudService, SettingsOf, SettingsSource, StoreId, StoreOptions } from "@volley/engine/wire/store-settings.js";
+import type {
+  CloudService,
+  SettingsOf,
+  SettingsSource,
+  StoreId,
+  StoreOptions,
+} from "@volley/engine/wire/store-settings.js";
 import { AZURE_PACKAGE, azureSettingsResolver } from "./azure-settings.js";
 import { storeKey } from "./cloud-url.js";
 import { gcsSettingsResolver } from "./gcs-settings.js";

@@ -28,3 +28,21 @@ it.each([undefined, "17"])("composes an object on the condition that its generat
   });
   expect(requests).toEqual([requests[1], requests[1]]);
 });
+
+// These are the check values of the two algorithms.
+it.each(["crc32c=4waSgw==", "crc32c=4waSgw==,md5=JfnnlDI7RTiF9RgfG2JNCw=="])(
+  "downloads an object again if it does not match %s",
+  async (hash) => {
+    let requests = 0;
+    const server = createServer((_, response) =>
+      response.writeHead(200, { "x-goog-hash": hash }).end(requests++ % 2 === 0 ? "123456780" : "123456789"),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => server.close().closeAllConnections());
+    const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const client = gcsClient(async () => ({ endpoint, headers: {} }));
+    const path = "gs://test/digits";
+    const reads = [(await client.read(path))!.bytes, await client.readRange({ path, size: 9 }, 0, 9)];
+    expect(reads.map((bytes) => Buffer.from(bytes).toString())).toEqual(["123456789", "123456789"]);
+  },
+);

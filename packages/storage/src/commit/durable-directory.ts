@@ -12,8 +12,8 @@ import { mapBounded } from "../bounded-concurrency.js";
 import { CLOUD_REQUESTS_MAX } from "../cloud/cloud-store.js";
 import { abortUpload, completeUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
 import { errorCode } from "../file-store.js";
-import { rejectLoggedTarget, rejectTargetInLog } from "../listing/table-logs.js";
 import { CloudListing } from "../listing/cloud-listing.js";
+import { rejectLoggedTarget, rejectTargetInLog } from "../listing/table-logs.js";
 import { localFileStore } from "../local-file-store.js";
 import type { ObjectStore } from "../object-store.js";
 import type { Stores } from "../stores.js";
@@ -108,7 +108,10 @@ export class DurableDirectory {
   async publish(partition: number, row: unknown): Promise<void> {
     const { file, name, bytes } = partFile(row, this.jobDirectory);
     if (Number(PART.exec(name)?.[1]) !== partition)
-      throw new VolleyError("OUTPUT_FAILED", `a task reported ${name}, which is not the file of partition ${partition}`);
+      throw new VolleyError(
+        "OUTPUT_FAILED",
+        `a task reported ${name}, which is not the file of partition ${partition}`,
+      );
     const path = `${this.path}/${name}`;
     if (!isRemote(path)) return outputStep(path, () => link(`${this.jobDirectory}/${file}`, path, bytes));
     const { cloud } = this.#stores;

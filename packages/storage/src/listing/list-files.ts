@@ -125,7 +125,9 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
   const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, noting))).flat();
   if (isCloudUrl(piece) && options.isUnchecked !== true) {
     const start = await startOf(piece, found, store);
-    const isPart = found.some(({ path, stat }) => path !== start || (stat?.kind === "directory" && tableRoot(path) !== path));
+    const isPart = found.some(
+      ({ path, stat }) => path !== start || (stat?.kind === "directory" && tableRoot(path) !== path),
+    );
     if (isPart) await rejectMixtures(start, files, logs, store);
   }
   // A pattern can match both a directory and a file in it.

@@ -35,7 +35,10 @@ export function notingLogs(store: ListingStore, logs: ListedLogs): ListingStore 
     read: (path, bytesMax) => store.read(path, bytesMax),
     async list(directory) {
       const names = await store.list(directory);
-      logs.set(directory, NOTED_NAMES.filter((name) => names.includes(name)));
+      logs.set(
+        directory,
+        NOTED_NAMES.filter((name) => names.includes(name)),
+      );
       return names;
     },
   };

@@ -6,7 +6,7 @@ metadata:
   name: volley-driver
 spec:
   # Raise this to retry a killed driver, if the script saves with the mode "overwrite" or "ignore". A retry after a
-  # finished "append" would add the rows again.
+  # finished "append" would add the rows again, unless it is to a Delta table and has an `idempotencyKey`.
   backoffLimit: 0
   # Deleting the driver's pod also deletes its executors, should it have been killed before it could do so.
   ttlSecondsAfterFinished: 3600

@@ -239,7 +239,9 @@ export class VolleyContext {
     const count = Math.max(0, Math.ceil((until - from) / step));
     if (!Number.isSafeInteger(count))
       throwInvalid(`range: ${count} rows are more than numbers can count; take a larger step`);
-    return this.#source("range", (make) => range(make, { start: from, step, count, numSlices: slices, hasDefaultSlices }));
+    return this.#source("range", (make) =>
+      range(make, { start: from, step, count, numSlices: slices, hasDefaultSlices }),
+    );
   }
 
   /**

@@ -1,0 +1,50 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import type { VolleyEvent } from "./events.js";
+import { JobLog } from "./job-log.js";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function startStage() {
+  const lines: string[] = [];
+  const log = new JobLog({ isLocal: false, maxTaskAttempts: 4 }, (level, message) => lines.push(`${level} ${message}`));
+  const post = (kind: VolleyEvent["kind"], fields: object) =>
+    log.add({ kind, timeMs: Date.now(), stageId: 3, executorId: "7", metrics: {}, ...fields } as VolleyEvent);
+  post("applicationStart", {});
+  post("executorAdded", { host: "10.0.3.4", slots: 1 });
+  post("stageSubmitted", { name: "join at main.ts:10", tasks: 4 });
+  lines.length = 0;
+  return { lines, post };
+}
+
+it("reports progress every minute, and a slow task once, but not the one that is queued after it", () => {
+  const { lines, post } = startStage();
+  for (const taskId of [0, 1, 2]) post("taskStart", { taskId, partition: taskId });
+  post("taskEnd", { taskId: 0, outcome: "succeeded", runMs: 1_000 });
+  vi.advanceTimersByTime(420_000);
+  expect(lines[0]).toBe("info stage 3 (join at main.ts:10): 1 of 4 tasks, 1 executor, 3 min 0 s left");
+  expect(lines.filter((line) => line.startsWith("info"))).toHaveLength(7);
+  expect(lines.filter((line) => line.startsWith("warn"))).toEqual([
+    expect.stringContaining("partition 1 has run for 5 min"),
+  ]);
+});
+
+it("logs five failed attempts of a stage, and counts the others", () => {
+  const { lines, post } = startStage();
+  for (let partition = 0; partition < 8; partition++)
+    post("taskEnd", { partition, outcome: "failed", place: "main.ts:12", message: "too many connections\nand more" });
+  post("stageCompleted", { outcome: "failed" });
+  expect(lines.slice(4, 6)).toEqual([
+    "warn stage 3, partition 4, attempt 1 of 4 failed at main.ts:12: too many connections",
+    "warn stage 3: 3 more attempts failed",
+  ]);
+});
+
+it("says what the loss of an executor costs", async () => {
+  const { lines, post } = startStage();
+  post("executorRemoved", { reason: "exited", detail: "pod evicted" });
+  post("taskEnd", { outcome: "lost" });
+  post("mapOutputLost", { mapPartitions: [1, 2] });
+  await Promise.resolve();
+  expect(lines).toEqual(["warn executor 7 on 10.0.3.4 was lost (pod evicted): 1 task and 2 map outputs run again"]);
+});
