@@ -106,15 +106,21 @@ describe("durable", () => {
 
   it("keeps the column types of a DataFrame, and reuses its rows without a warning", async () => {
     const path = newPath();
+    const input = newPath();
+    writeFileSync(input, '{"id":1}\n');
     const warnings = warningsOf(other);
     for (const context of [vc, other]) {
       const [session, copy] = [await SqlSession.create(context), newPath()];
-      const rows = await session.sql`select 1::smallint as n, date '2026-01-05' as due`.rdd();
+      const rows =
+        await session.sql`select 1::smallint as n, date '2026-01-05' as due from ${session.read.json(input)} group by all`.rdd();
       await (await rows.durable(path)).saveAsParquetFile(copy);
       const types = session.sql`select typeof(n) as n, typeof(due) as due from ${session.read.parquet(copy)}`;
       expect(await types.collect()).toEqual([{ n: "SMALLINT", due: "DATE" }]);
     }
     expect(warnings).toEqual([]);
+    appendFileSync(input, '{"id":2}\n');
+    const changed = await (await SqlSession.create(vc)).read.json(input).rdd();
+    await expect(changed.durable(path)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
   });
 });
 

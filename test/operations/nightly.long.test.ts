@@ -43,7 +43,7 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
   const old = { accessKeyId: "the-old-key", secretAccessKey: "the-old-secret-7b1d" };
   writeKeys(old.secretAccessKey, old.accessKeyId);
   let driver: ChildProcess;
-  let published = 0;
+  const published = new Set<string>();
   let expired = 0;
   const proxy = createServer((incoming, response) => {
     const request = `${incoming.method} ${incoming.url}`;
@@ -54,12 +54,13 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
       return;
     }
     forwardRequest(minio.options.endpoint, incoming, response, (reply) => {
-      if (PUBLISHES_SCORES.test(request)) published++;
-      if (PUBLISHES_SCORES.test(request) && published === 5) {
+      const isNew = PUBLISHES_SCORES.test(request) && reply.statusCode === 200 && !published.has(request);
+      if (isNew) published.add(request);
+      if (isNew && published.size === 5) {
         proxy.close().closeAllConnections();
         setTimeout(() => proxy.listen(port, "127.0.0.1"), OUTAGE_MS);
       }
-      if (COMMITS.test(request) || (PUBLISHES_SCORES.test(request) && published === 25)) driver.kill("SIGKILL");
+      if (COMMITS.test(request) || (isNew && published.size === 25)) driver.kill("SIGKILL");
       reply.pipe(response.writeHead(reply.statusCode!, reply.headers));
     });
   });

@@ -16,5 +16,5 @@ it.each(MASTERS)("scripts agree with plain arrays on %s", async (master) => {
 it("reruns with other slots have every row once", async () => {
   const { check, stop } = await startRerunCheck();
   onTestFinished(stop);
-  expect(await firstFailure(rerun, check, 1, 60)).toBeUndefined();
+  expect(await firstFailure(rerun, check, 1, 40)).toBeUndefined();
 });

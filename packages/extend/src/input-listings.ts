@@ -1,14 +1,22 @@
-import { type InputListing, isListedBefore, listingsOf, setListings } from "@volley/engine/lineage/input-listings.js";
+import {
+  type InputListing,
+  isListedBefore,
+  listingsOf,
+  setListings,
+  setQuery,
+} from "@volley/engine/lineage/input-listings.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 
 /**
  * Records the listings from which an RDD is computed. A save of its rows then fails with TABLE_CONFLICT instead of
- * replacing files that have changed since.
+ * replacing files that have changed since. If the RDD is the plan of a query, `durable` compares `query` between runs
+ * instead of the functions in its lineage.
  *
  * @example declareListings(rows, [{ paths: ["sales"], subdirectories: "partitions", files }])
  */
-export function declareListings(rdd: RDD<unknown>, listings: readonly InputListing[]): void {
+export function declareListings(rdd: RDD<unknown>, listings: readonly InputListing[], query?: unknown): void {
+  if (query !== undefined) setQuery(baseOf(rdd).node, query);
   setListings(baseOf(rdd).node, listings);
 }
 

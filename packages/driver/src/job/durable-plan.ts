@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { bindingsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
-import type { InputListing } from "@volley/engine/lineage/input-listings.js";
+import { type InputListing, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { z } from "zod";
 import { VOLATILE_FIELDS } from "../capture/fingerprint.js";
@@ -35,8 +35,13 @@ export function parsePlan(text: string): DurablePlan | undefined {
   }
 }
 
+/** A query counts as a source, because its lineage is a plan that differs between runs. */
+export function parentsOf(node: RddNode): readonly RddNode[] {
+  return queryOf(node) === undefined ? node.inputs : [];
+}
+
 export function lineageOf(root: RddNode): RddNode[] {
-  return parentsFirst([root], (node) => node.inputs);
+  return parentsFirst([root], parentsOf);
 }
 
 /** Returns the parameters of a source under this default parallelism, or undefined if its partitions cannot be repeated. */
@@ -67,7 +72,7 @@ export function findObstacle(nodes: readonly RddNode[]): RddNode | undefined {
 
 function keepsPartitionsApart(node: RddNode): boolean {
   const operator = operatorOf(node);
-  if (operator.shape === "source") return isStableSource(node);
+  if (parentsOf(node).length === 0) return isStableSource(node);
   if (operator.prepare !== undefined) return false;
   if (operator.shape === "row" || REGROUPING_KINDS.includes(node.kind)) return true;
   return operator.shape === "partition" && operator.inputs === undefined && operator.barrier !== true;

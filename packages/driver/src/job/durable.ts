@@ -9,7 +9,7 @@ import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
 import { bindingsOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { listingsOf } from "@volley/engine/lineage/input-listings.js";
+import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { saveObjects } from "@volley/engine/operators/actions/save-objects.js";
 import { durableFile } from "@volley/engine/operators/sources/files.js";
@@ -28,6 +28,7 @@ import {
   lineageOf,
   PLAN_FORMAT,
   paramsFor,
+  parentsOf,
   parsePlan,
   withRegrouping,
 } from "./durable-plan.js";
@@ -102,7 +103,9 @@ class DurableRun {
     const counts = (node: RddNode, value: unknown) =>
       typeof value !== "number" || (node.inputs.length > 0 && !isExchange(node));
     return exactFingerprintOf(
-      this.#nodes.map((node) => [node.kind, ...bindingsOf(node).filter((value) => counts(node, value))]),
+      this.#nodes.map(
+        (node) => queryOf(node) ?? [node.kind, ...bindingsOf(node).filter((value) => counts(node, value))],
+      ),
     );
   }
 
@@ -140,7 +143,7 @@ class DurableRun {
   async #describe(root: RddNode): Promise<Pick<DurablePlan, "inputs" | "splits">> {
     const host = this.#host;
     const nodes = lineageOf(root);
-    const sources = nodes.filter(({ inputs }) => inputs.length === 0);
+    const sources = nodes.filter((node) => parentsOf(node).length === 0);
     const stable = sources.filter(isStableSource);
     const isWhole = this.#obstacle !== undefined;
     for (const node of isWhole ? stable : [root]) await host.jobs.numPartitions({ ...this.#request, node });

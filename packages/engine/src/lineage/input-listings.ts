@@ -49,6 +49,18 @@ export function setListings(node: RddNode, listings: readonly InputListing[]): v
   for (const listing of listings) if (!listingToNodeId.has(listing)) listingToNodeId.set(listing, node.id);
 }
 
+const nodeToQuery = new WeakMap<RddNode, unknown>();
+
+/** Records the query that a library has planned as this node. The plan's lineage depends on the slots, but the query does not. */
+export function setQuery(node: RddNode, query: unknown): void {
+  nodeToQuery.set(node, query);
+}
+
+/** Returns what `setQuery` has recorded, which is plain data, or undefined for any other node. */
+export function queryOf(node: RddNode): unknown {
+  return nodeToQuery.get(node);
+}
+
 /** Whether a node that was created before the one with this id has had the listing. */
 export function isListedBefore(listing: InputListing, nodeId: number): boolean {
   return listingToNodeId.get(listing)! < nodeId;

@@ -236,7 +236,7 @@ export class BoundQuery {
         ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)
         : select;
     const rdd = runner.toRdd<T>(result.fragments, items, output);
-    declareListings(rdd, this.#builder.listings());
+    declareListings(rdd, this.#builder.listings(), this.#builder.definitionOf(this.#sql));
     try {
       const value = await this.#builder.action.site.attribute(() => use(rdd, taskCount(result)));
       if (runner.metricsOf() !== undefined) post(result);

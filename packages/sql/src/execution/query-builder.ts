@@ -314,6 +314,11 @@ export class QueryBuilder {
     return namesOf(this.#tables.get(table)!.columns);
   }
 
+  /** Returns the whole text of a query, and the values of its parameters. */
+  definitionOf(sql: string): unknown[] {
+    return [this.withShared(sql), ...Array.from(this.#parameters.values(), ({ value }) => value)];
+  }
+
   /** Returns a function that hides the values of parameters in the plan of a query. */
   parametersHider(sql: string): (plan: string) => string {
     const values = Array.from(this.#parameters.values(), ({ value }) => value);
