@@ -67,6 +67,7 @@ export interface QueryNode {
 }
 
 const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
+const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
 
 export class QueryBuilder {
@@ -314,9 +315,11 @@ export class QueryBuilder {
     return namesOf(this.#tables.get(table)!.columns);
   }
 
-  /** Returns the whole text of a query, and the values of its parameters. */
+  /** Returns the whole text of a query and the values of its parameters, without the ids that depend on earlier queries. */
   definitionOf(sql: string): unknown[] {
-    return [this.withShared(sql), ...Array.from(this.#parameters.values(), ({ value }) => value)];
+    const ids = [...this.#tables.keys()];
+    const text = this.withShared(sql).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
+    return [this.restoreNames(text), ...Array.from(this.#parameters.values(), ({ value }) => value)];
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */
