@@ -11,7 +11,7 @@ function startStage() {
   const post = (kind: VolleyEvent["kind"], fields: object) =>
     log.add({ kind, timeMs: Date.now(), stageId: 3, executorId: "7", metrics: {}, ...fields } as VolleyEvent);
   post("applicationStart", {});
-  post("executorAdded", { host: "10.0.3.4", slots: 1 });
+  post("executorAdded", { host: "node-4", slots: 1 });
   post("stageSubmitted", { name: "join at main.ts:10", tasks: 4 });
   lines.length = 0;
   return { lines, post };
@@ -46,5 +46,5 @@ it("says what the loss of an executor costs", async () => {
   post("taskEnd", { outcome: "lost" });
   post("mapOutputLost", { mapPartitions: [1, 2] });
   await Promise.resolve();
-  expect(lines).toEqual(["warn executor 7 on 10.0.3.4 was lost (pod evicted): 1 task and 2 map outputs run again"]);
+  expect(lines).toEqual(["warn executor 7 on node-4 was lost (pod evicted): 1 task and 2 map outputs run again"]);
 });
