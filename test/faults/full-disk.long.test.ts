@@ -84,6 +84,32 @@ say("left", readdirSync(disk("local")), free() > 39 << 20);
     ]);
   }, 120_000);
 
+  it("warns that a cache has no room, fails a cursor, and keeps the rows of an array in memory", async () => {
+    const output = await onDisks(
+      { local: "size=3m" },
+      `
+const vc = await start({ localDir: disk("local") });
+const warnings = [];
+vc.addListener({ onEvent: ({ kind, level, message }) => kind === "log" && level === "warn" && warnings.push(message) });
+const warned = (pattern) => warnings.filter((message) => pattern.test(message)).length;
+const cached = vc.range(0, 200_000, 1, 8).map(text).persist(StorageLevel.MEMORY_AND_DISK);
+say("cache", await cached.count(), await cached.count());
+await cached.unpersist();
+function* rows() { for (let x = 0; x < 200_000; x++) yield text(x); }
+say("cursor", await outcome(vc.fromAsyncIterable(rows).count()));
+say("array", await vc.parallelize([...rows()], 8).count());
+await vc.stop();
+say("warnings", warned(/cached partitions cannot be written/), warned(/stay in the driver's memory/));
+`,
+    );
+    expect(output).toEqual([
+      ["cache", 200_000, 200_000],
+      ["cursor", "OUTPUT_FAILED named"],
+      ["array", 200_000],
+      ["warnings", 1, 1],
+    ]);
+  }, 120_000);
+
   it("fails a save and a checkpoint and leaves no partial files", async () => {
     const output = await onDisks(
       { out: "size=3m" },
