@@ -107,8 +107,10 @@ class FaultInjector {
   onLine(line: VictimLine, script: ScriptProcess): void {
     if (line.kind === "executors") for (const pid of line.pids) this.pids.add(pid);
     else if (line.kind === "lost") this.lost.push(line.reason);
-    else if (line.kind === "outputsLost") this.outputsLost += line.count;
-    else if (line.kind === "answer") {
+    else if (line.kind === "outputsLost") {
+      // After the job, `stop` ends the other executors, and so takes away the time to migrate.
+      if (this.outcome === undefined) this.outputsLost += line.count;
+    } else if (line.kind === "answer") {
       this.outcome = "answer";
       this.digest = line.digest;
     } else if (line.kind === "error") {

@@ -122,6 +122,18 @@ describe("durable", () => {
     const changed = await (await SqlSession.create(vc)).read.json(input).rdd();
     await expect(changed.durable(path)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
   });
+
+  it.each(["array", "RDD"])("warns only if the %s of a DataFrame has changed", async (kind) => {
+    await using context = await VolleyContext.create({ master: "local[1]" });
+    const [path, warnings, session] = [newPath(), warningsOf(context), await SqlSession.create(context)];
+    const counts: number[] = [];
+    for (const id of [1, 1, 2]) {
+      const frame = session.createDataFrame(kind === "array" ? [{ id }] : context.range(0, 1).map(() => ({ id })));
+      await (await frame.rdd()).durable(path);
+      counts.push(warnings.length);
+    }
+    expect(counts).toEqual([0, 0, 1]);
+  });
 });
 
 describe("idempotencyKey", () => {

@@ -13,6 +13,7 @@ import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { saveObjects } from "@volley/engine/operators/actions/save-objects.js";
 import { durableFile } from "@volley/engine/operators/sources/files.js";
+import { baseOf, RddBase } from "@volley/engine/rdd/rdd-base.js";
 import type { JobRequest, RddServices } from "@volley/engine/rdd/rdd-context.js";
 import { CLOUD_REQUESTS_MAX } from "@volley/storage/cloud/cloud-store.js";
 import { type DurableContents, DurableDirectory } from "@volley/storage/commit/durable-directory.js";
@@ -102,11 +103,18 @@ class DurableRun {
     // The numbers that sources and shuffles bind may be the default parallelism, which a rerun is free to change.
     const counts = (node: RddNode, value: unknown) =>
       typeof value !== "number" || (node.inputs.length > 0 && !isExchange(node));
-    return exactFingerprintOf(
-      this.#nodes.map(
-        (node) => queryOf(node) ?? [node.kind, ...bindingsOf(node).filter((value) => counts(node, value))],
-      ),
-    );
+    const { sources } = this.#host;
+    // The rows of an array count as an input, unless they are hidden in a query.
+    function* partsOf(nodes: readonly RddNode[], isInQuery: boolean): Generator<unknown> {
+      for (const node of nodes) {
+        const query = queryOf(node);
+        if (query === undefined) yield [node.kind, ...bindingsOf(node).filter((value) => counts(node, value))];
+        if (isInQuery) yield* sources.rowsOf(node.id);
+        for (const part of [query ?? []].flat())
+          yield* part instanceof RddBase ? partsOf(lineageOf(baseOf(part).node), true) : [part];
+      }
+    }
+    return exactFingerprintOf(partsOf(this.#nodes, false));
   }
 
   /** Creates or checks `_plan`. Returns the node to compute, which has the partitions of the first run. */

@@ -56,7 +56,7 @@ export function setQuery(node: RddNode, query: unknown): void {
   nodeToQuery.set(node, query);
 }
 
-/** Returns what `setQuery` has recorded, which is plain data, or undefined for any other node. */
+/** Returns what `setQuery` has recorded, or undefined for any other node. */
 export function queryOf(node: RddNode): unknown {
   return nodeToQuery.get(node);
 }

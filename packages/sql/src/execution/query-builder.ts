@@ -315,11 +315,16 @@ export class QueryBuilder {
     return namesOf(this.#tables.get(table)!.columns);
   }
 
-  /** Returns the whole text of a query and the values of its parameters, without the ids that depend on earlier queries. */
+  /** Returns the text, parameters, functions and JavaScript inputs of a query, without the ids that depend on earlier queries. */
   definitionOf(sql: string): unknown[] {
     const ids = [...this.#tables.keys()];
     const text = this.withShared(sql).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
-    return [this.restoreNames(text), ...Array.from(this.#parameters.values(), ({ value }) => value)];
+    return [
+      this.restoreNames(text),
+      ...Array.from(this.#parameters.values(), ({ value }) => value),
+      ...Array.from(this.#definitions, ({ f }) => f),
+      ...Array.from(this.#tables.values(), ({ origin }) => origin),
+    ];
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */

@@ -157,5 +157,5 @@ export async function rowsTable(
     bytes,
     distributedFor,
   });
-  return { ...table, mayVary: !isArray || schema?.kind === "zod" };
+  return { ...table, origin: given, mayVary: !isArray || schema?.kind === "zod" };
 }

@@ -40,6 +40,8 @@ export interface Table {
   readonly estimatedRows: number;
   /** Whether two scans may return different rows. */
   readonly mayVary?: boolean;
+  /** The array or the RDD that the rows come from, which `durable` compares between runs. */
+  readonly origin?: object;
   scan(request: ScanRequest): Promise<TableScan>;
   /** How one task reads all of the table, or else the reason for which a query of it is distributed. */
   readonly whole: WholeTable | string;
