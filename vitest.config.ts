@@ -31,7 +31,7 @@ const FAST = [
   "test/operations/monitoring.test.ts",
   "test/oracle/operators.test.ts",
   "test/package/bundles.test.ts",
-  "test/programs/programs.test.ts",
+  "test/fuzz/programs.test.ts",
   "test/sql/data-frame.test.ts",
   "test/storage/local.test.ts",
   "test/streaming/query.test.ts",
@@ -53,7 +53,7 @@ const ISOLATED_UNITS = [
   "packages/executor/src/shared/collect-in-steps.test.ts",
 ];
 /** These tests use internal modules together with a context, so `volley` must resolve to the same sources. */
-const INTERNAL = ["test/{closures,corpus,golden,network,programs,sim,stage-compiler}/**/*.test.ts"];
+const INTERNAL = ["test/{closures,corpus,fuzz,golden,network,sim,stage-compiler}/**/*.test.ts"];
 
 // Node itself gets these conditions, so "module" would select builds that only a bundler can load.
 const conditions = ["volley-source", "node", "development|production"];

@@ -88,7 +88,7 @@ export const COMMANDS = {
     ),
     programs: command(
       "Runs the differential fuzzer: 2,000 random programs on Volley, with and without optimizations, and on plain arrays.",
-      "run test/programs/run.ts",
+      "run test/fuzz/run.ts",
     ),
     corpus: command(
       "Passes about a thousand functions from `node_modules` to operators and compares with arrays. Options: `-- --seed 2 --count 5000`, or directories to take the functions from.",

@@ -1,4 +1,4 @@
-/** An RDD keeps its rows while the script goes on. test/programs/scripts.test.ts draws further scripts. */
+/** An RDD keeps its rows while the script goes on. test/fuzz/scripts.test.ts draws further scripts. */
 
 import { readFileSync } from "node:fs";
 import { serialize } from "node:v8";
