@@ -36,6 +36,9 @@ interface Attempt {
 export function txnsOf(operation: DeltaOperation): NonNullable<Action["txn"]>[] {
   if (operation.name === "REFRESH") return [...operation.txns];
   const { batch } = operation;
+  const key = operation.name === "WRITE" ? operation.options.idempotencyKey : undefined;
+  // Without `lastUpdated`, other engines never let the key expire.
+  if (key !== undefined) return [{ appId: key, version: 0 }];
   return batch === undefined ? [] : [{ appId: batch.queryId, version: batch.batchId, lastUpdated: batch.batchTimeMs }];
 }
 

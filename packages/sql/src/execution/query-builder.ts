@@ -70,6 +70,7 @@ export interface QueryNode {
 }
 
 const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
+const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
 
 export class QueryBuilder {
@@ -331,6 +332,18 @@ export class QueryBuilder {
   /** Returns the names of the columns of the table that a scan reads. */
   namesOfTable({ table }: ScanNode): string[] {
     return namesOf(this.#tables.get(table)!.columns);
+  }
+
+  /** Returns the text, parameters, functions and JavaScript inputs of a query, without the ids that depend on earlier queries. */
+  definitionOf(sql: string): unknown[] {
+    const ids = [...this.#tables.keys()];
+    const text = this.withShared(sql).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
+    return [
+      this.restoreNames(text),
+      ...Array.from(this.#parameters.values(), ({ value }) => value),
+      ...Array.from(this.#definitions, ({ f }) => f),
+      ...Array.from(this.#tables.values(), ({ origin }) => origin),
+    ];
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */
