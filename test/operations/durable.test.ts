@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { VolleyContext } from "volley";
+import { type RDD, VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
 import { warningsOf } from "../kit/warnings.ts";
 
@@ -121,6 +121,42 @@ describe("durable", () => {
     appendFileSync(input, '{"id":2}\n');
     const changed = await (await SqlSession.create(vc)).read.json(input).rdd();
     await expect(changed.durable(path)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+  });
+
+  it.each(["csvFile", "jsonFile"] as const)("keeps single partitions of %s", async (method) => {
+    const [input, path] = [newPath(), newPath()];
+    mkdirSync(input);
+    for (const id of [0, 1, 2, 3])
+      writeFileSync(join(input, `${id}.txt`), method === "csvFile" ? `id\n${id}\n` : `{"id":${id}}\n`);
+    const run = async (context: VolleyContext) => {
+      const calls = context.longAccumulator();
+      const rows = context[method as "jsonFile"]<{ id: unknown }>(input).map(({ id }) => {
+        calls.add(1);
+        return Number(id);
+      });
+      return [await (await rows.durable(path)).sum(), calls.value];
+    };
+    expect(await run(vc)).toEqual([6, 4]);
+    for (const name of ["part-00002", "_SUCCESS"]) rmSync(join(path, name));
+    expect(await run(other)).toEqual([6, 1]);
+  });
+
+  it.each<[string, (pairs: RDD<[number, number]>, isChanged: boolean) => RDD<unknown>]>([
+    ["join", (pairs, isChanged) => (isChanged ? pairs.leftOuterJoin(pairs) : pairs.join(pairs))],
+    ["direction", (pairs, isChanged) => pairs.sortByKey({ ascending: !isChanged })],
+    ["zero", (pairs, isChanged) => pairs.foldByKey(isChanged ? 1 : 0, Math.max)],
+  ])("warns of another %s, but not of other slots", async (_, build) => {
+    const [path, warnings] = [newPath(), warningsOf(other)];
+    const run = (context: VolleyContext, isChanged: boolean) =>
+      build(
+        context.range(0, 4).map((id) => [id, id]),
+        isChanged,
+      ).durable(path);
+    await run(vc, false);
+    await run(other, false);
+    expect(warnings).toEqual([]);
+    await run(other, true);
+    expect(warnings).toHaveLength(1);
   });
 
   it.each(["array", "RDD"])("warns only if the %s of a DataFrame has changed", async (kind) => {

@@ -26,6 +26,9 @@ export type DurablePlan = z.infer<typeof PlanSchema>;
 /** The operators that regroup partitions, and still pass each of them to exactly one of their own. */
 const REGROUPING_KINDS = ["union", "coalesce", "zip", "zipPartitions"];
 
+/** The readers of records are built from these, which read the same partition of each parent. */
+const BATCH_KINDS = ["mapBatches", "mapBatchesAsync"];
+
 export function parsePlan(text: string): DurablePlan | undefined {
   try {
     return PlanSchema.parse(JSON.parse(text));
@@ -42,6 +45,13 @@ export function parentsOf(node: RddNode): readonly RddNode[] {
 
 export function lineageOf(root: RddNode): RddNode[] {
   return parentsFirst([root], parentsOf);
+}
+
+/** Returns what tells apart two calls with the same functions, such as the type of a join or the direction of a sort. */
+export function settingsOf({ kind, site, params, inputs }: RddNode): unknown[] {
+  const given = inputs.length === 0 ? [] : Object.values(Object(params));
+  const nested = given.flatMap((value) => (typeof value === "object" ? Object.values(value ?? {}) : value));
+  return [kind, site.operator, ...nested.filter((value) => typeof value === "boolean" || typeof value === "string")];
 }
 
 /** Returns the parameters of a source under this default parallelism, or undefined if its partitions cannot be repeated. */
@@ -74,7 +84,7 @@ function keepsPartitionsApart(node: RddNode): boolean {
   const operator = operatorOf(node);
   if (parentsOf(node).length === 0) return isStableSource(node);
   if (operator.prepare !== undefined) return false;
-  if (operator.shape === "row" || REGROUPING_KINDS.includes(node.kind)) return true;
+  if (operator.shape === "row" || [...REGROUPING_KINDS, ...BATCH_KINDS].includes(node.kind)) return true;
   return operator.shape === "partition" && operator.inputs === undefined && operator.barrier !== true;
 }
 

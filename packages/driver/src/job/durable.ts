@@ -31,6 +31,7 @@ import {
   paramsFor,
   parentsOf,
   parsePlan,
+  settingsOf,
   withRegrouping,
 } from "./durable-plan.js";
 import type { JobCapture } from "./job-capture.js";
@@ -101,14 +102,15 @@ class DurableRun {
   /** It runs synchronously, so that it sees the values that have just been captured. */
   async #fingerprint(): Promise<string> {
     // The numbers that sources and shuffles bind may be the default parallelism, which a rerun is free to change.
-    const counts = (node: RddNode, value: unknown) =>
-      typeof value !== "number" || (node.inputs.length > 0 && !isExchange(node));
+    const counts = (node: RddNode, value: unknown, index: number) =>
+      typeof value !== "number" || (node.inputs.length > 0 && !(isExchange(node) && index === 0));
     const { sources } = this.#host;
     // The rows of an array count as an input, unless they are hidden in a query.
     function* partsOf(nodes: readonly RddNode[], isInQuery: boolean): Generator<unknown> {
       for (const node of nodes) {
         const query = queryOf(node);
-        if (query === undefined) yield [node.kind, ...bindingsOf(node).filter((value) => counts(node, value))];
+        if (query === undefined)
+          yield [...settingsOf(node), ...bindingsOf(node).filter((value, index) => counts(node, value, index))];
         if (isInQuery) yield* sources.rowsOf(node.id);
         for (const part of [query ?? []].flat())
           yield* part instanceof RddBase ? partsOf(lineageOf(baseOf(part).node), true) : [part];

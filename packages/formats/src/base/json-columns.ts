@@ -20,10 +20,19 @@ export function isJsonColumn(type: ValueType): boolean {
 export function jsonTextOf(value: unknown): string | undefined {
   const large = new Set<string>();
   if (!isJsonValue(value, 0, large)) return undefined;
+  if (typeof value === "string" && isJsonOfContainer(value))
+    warnOnce(
+      "a string that holds JSON is stored in a JSON column as a string, and not as the object or array that it describes. " +
+        "A DataFrame returns such a column as text. Parse it with JSON.parse, or write the DataFrame itself",
+    );
   const text = toJsonText(value, (_path, _value, problem) => new VolleyError("INVALID_DATA", problem));
   // Without an exponent, a double beyond 2^53 would be read as a bigint.
   const withExponent = (token: string) => (large.has(token) ? Number(token).toExponential() : token);
   return large.size === 0 ? text : text.replace(STRING_OR_NUMBER, withExponent);
+}
+
+function isJsonOfContainer(text: string): boolean {
+  return /^[[{]/.test(text) && parseDeclaredJson(text) !== text;
 }
 
 /** Adds the digits of each double beyond 2^53 to `large`. */

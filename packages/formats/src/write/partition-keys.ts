@@ -9,6 +9,8 @@ export interface PartitionKey {
   readonly name: string;
   /** Undefined if the key can have any value. */
   readonly type: "date" | "timestamp" | "integer" | undefined;
+  /** The existing values that are numbers in another form than JavaScript's, such as Spark's `2024.0`, by that form. */
+  readonly spellings?: Readonly<Record<string, string>>;
 }
 
 /** In the order in which they are tried. */
@@ -26,7 +28,12 @@ export function inferPartitionKey(name: string, values: readonly (string | null 
   // Other writers spell null as an empty value or as NULL.
   const strings = [...new Set(values)].filter((text): text is string => Boolean(text) && text !== "NULL");
   const types = strings.length === 0 ? [] : (Object.keys(TYPES) as (keyof typeof TYPES)[]);
-  return { name, type: types.find((type) => strings.every(TYPES[type].fits)) };
+  const decimals = strings.filter((text) => /^-?\d+\.\d+(E-?\d+)?$/i.test(text) && String(Number(text)) !== text);
+  return {
+    name,
+    type: types.find((type) => strings.every(TYPES[type].fits)),
+    spellings: Object.fromEntries(decimals.map((text) => [Number(text), text])),
+  };
 }
 
 /**
@@ -35,7 +42,14 @@ export function inferPartitionKey(name: string, values: readonly (string | null 
  *
  * @example checkPartitionValue({ name: "day", type: "date" }, "2026-01-05", true)
  */
-export function checkPartitionValue({ name, type }: PartitionKey, text: string, isText: boolean): void {
+export function checkPartitionValue({ name, type, spellings }: PartitionKey, text: string, isText: boolean): void {
+  // A second directory for the same number would split its rows, and an overwrite would keep the old ones.
+  const existing = isText || text === "" ? undefined : spellings?.[Number(text)];
+  if (existing !== undefined && existing !== text)
+    throw new VolleyError(
+      "INVALID_DATA",
+      `cannot save the partition value ${text}: the table has this number as ${name}=${existing}. Convert the key to a string of that form`,
+    );
   if (type === undefined || text === "" || TYPES[type].fits(text)) return;
   if (type !== "integer" || !isText)
     throw new VolleyError(

@@ -312,7 +312,11 @@ export class Column<out T = unknown> {
   }
 
   /** `IN`. Without values, the result is false. */
-  isin<A, O extends Comparable<A>[]>(this: Column<A>, ...values: O): Result<boolean, A, O[number]> {
+  isin<A, O extends Comparable<A>[]>(this: Column<A>, ...values: O): Result<boolean, A, O[number]>;
+  /** As in PySpark, a single array is the list of values. */
+  isin<A, O extends Comparable<A>>(this: Column<A>, values: readonly O[]): Result<boolean, A, O>;
+  isin(...given: unknown[]): Column {
+    const values: unknown[] = given.length === 1 && Array.isArray(given[0]) ? given[0] : given;
     if (values.length === 0) return compose([this], () => "FALSE", CONDITION);
     return compose([this, ...values], (value, ...list) => `(${value} IN (${list.join(", ")}))`, CONDITION);
   }
@@ -445,6 +449,7 @@ export class Column<out T = unknown> {
     markUsed(this);
     return new Column((builder) => this.#finish(`${this.#call(builder)} OVER (${window.render(builder)})`), {
       declared: this.declared,
+      kind: "window",
     });
   }
 }

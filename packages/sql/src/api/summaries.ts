@@ -27,7 +27,7 @@ export async function findPivot(source: QueryNode, column: string, { action }: Q
     async build(builder) {
       const input = await builder.resolve(source);
       const values = `SELECT DISTINCT ${itemsOf(input, [column])[0]![1]} AS v FROM (${input.sql})`;
-      const sql = `SELECT ${displayedText("v")} AS text FROM (${values}) ORDER BY v LIMIT ${MAX_PIVOT_VALUES + 1}`;
+      const sql = `SELECT ${displayedText("v")} AS text FROM (${values}) ORDER BY v NULLS FIRST LIMIT ${MAX_PIVOT_VALUES + 1}`;
       return { sql, names: ["text"] };
     },
   };
@@ -80,11 +80,15 @@ export async function describeColumns(
   const lists = positions.map((position): Item => {
     const [name, { type }] = [input.names[position]!, columns[position]!];
     const value = quoteName(name);
+    // As in Spark, text counts where it is a number.
+    const isText = type.id === "VARCHAR";
+    const number = isText ? `TRY_CAST(${value} AS DOUBLE)` : value;
     // DuckDB's stddev fails on a value that is not finite.
-    const deviation = isFloat(type)
-      ? `CASE WHEN bool_and(isfinite(${value})) IS FALSE THEN CAST('nan' AS DOUBLE) ELSE stddev(CASE WHEN isfinite(${value}) THEN ${value} END) END`
-      : `stddev(${value})`;
-    const moments = isNumeric(type) ? [`avg(${value})`, deviation] : ["NULL", "NULL"];
+    const deviation =
+      isFloat(type) || isText
+        ? `CASE WHEN bool_and(isfinite(${number})) IS FALSE THEN CAST('nan' AS DOUBLE) ELSE stddev(CASE WHEN isfinite(${number}) THEN ${number} END) END`
+        : `stddev(${number})`;
+    const moments = isNumeric(type) || isText ? [`avg(${number})`, deviation] : ["NULL", "NULL"];
     const statistics = [`count(${value})`, ...moments, `min(${value})`, `max(${value})`];
     return [name, `[${statistics.map((sql) => `CAST(${sql} AS VARCHAR)`).join(", ")}]`];
   });

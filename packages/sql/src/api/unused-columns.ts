@@ -7,7 +7,7 @@ import { VolleyError } from "volley";
 import type { QueryBuilder } from "../execution/query-builder.js";
 
 /** "condition" is the result of a boolean operator. Whether the others are boolean is known only once the query binds. */
-export type ColumnKind = "condition" | "reference" | "expression" | "generator";
+export type ColumnKind = "condition" | "reference" | "expression" | "generator" | "window";
 
 interface Renderable {
   readonly render: (builder: QueryBuilder) => string;
@@ -19,11 +19,13 @@ export type UnusedCheck = (from: string, builder: QueryBuilder) => Promise<void>
 /** The columns of the running callback that are not yet part of another column or of its result. */
 let unused: Map<Renderable, ColumnKind> | undefined;
 
-/** The number of generators, such as `explode`, that the running callback has built. */
+/** The number of generators, such as `explode`, and of window functions that the running callback has built. */
 let generators = 0;
+let windows = 0;
 
 export function markBuilt(column: Renderable, kind: ColumnKind): void {
   if (kind === "generator") generators++;
+  if (kind === "window") windows++;
   unused?.set(column, kind);
 }
 
@@ -35,10 +37,10 @@ export function markUsed(column: Renderable): void {
  * Calls `evaluate`, which runs a callback and marks the columns of its result as used. A callback that is not a
  * condition may ignore the columns that it has only named.
  *
- * @throws INVALID_ARGUMENT if the result of a boolean operator is unused, or if there are two generators
+ * @throws INVALID_ARGUMENT if the result of a boolean operator is unused, or if a generator is next to another or to a window
  */
 export function trackColumns<T>(method: string, result: "condition" | "columns", evaluate: () => T): [T, UnusedCheck] {
-  const [outer, outerGenerators] = [unused, generators];
+  const [outer, outerGenerators, outerWindows] = [unused, generators, windows];
   const own = new Map<Renderable, ColumnKind>();
   unused = own;
   let value: T;
@@ -49,11 +51,17 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
         "INVALID_ARGUMENT",
         `the function given to ${method} calls explode twice. For all combinations of the elements, use one withColumn for each list`,
       );
+    // Spark computes the window after it has exploded the rows, and DuckDB before.
+    if (generators > outerGenerators && windows > outerWindows)
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        `the function given to ${method} has both explode and a window function. Use one withColumn for each, in the order that you mean`,
+      );
   } finally {
-    [unused, generators] = [outer, outerGenerators];
+    [unused, generators, windows] = [outer, outerGenerators, outerWindows];
   }
   if ([...own.values()].includes("condition")) throw unusedCondition(method);
-  const suspects = [...own].filter(([, kind]) => kind === "expression" || result === "condition");
+  const suspects = [...own].filter(([, kind]) => kind === "expression" || kind === "window" || result === "condition");
   const check: UnusedCheck = async (from, builder) => {
     for (const [{ render }] of suspects) {
       if (await builder.isBoolean(render(builder), from)) throw unusedCondition(method);

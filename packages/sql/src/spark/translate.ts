@@ -80,6 +80,7 @@ class Translator {
   readonly #bound: { name: string; value: unknown }[] = [];
   /** The number of generators in the current SELECT. */
   #generators = 0;
+  #hasWindow = false;
   /** What tells whether the text refers to a column of VALUES by its default name. */
   readonly #seen = new Set<"values" | "column list" | "default name">();
 
@@ -107,8 +108,9 @@ class Translator {
 
   #terms(tokens: readonly Token[]): Term[] {
     const [rest, terms, outer] = [[...tokens], [] as Term[], this.#generators];
+    const hadWindow = this.#hasWindow;
     while (rest.length > 0) terms.push(this.#term(rest, terms.at(-1)));
-    if (terms.some(({ keyword }) => keyword === "select")) this.#generators = outer;
+    if (terms.some(({ keyword }) => keyword === "select")) [this.#generators, this.#hasWindow] = [outer, hadWindow];
     guardConcatenation(terms);
     escapeLikePatterns(terms);
     orderNulls(terms);
@@ -142,7 +144,7 @@ class Translator {
       return this.#regexMatch(rest, previous);
     if (!KEYWORDS.has(word) || (word === "rlike" && next?.kind === "(")) return this.#operand(rest, previous);
     if (word === "regexp") throw unsupported("the function regexp");
-    if (word === "select") this.#generators = 0;
+    if (word === "select") [this.#generators, this.#hasWindow] = [0, false];
     if (word === "values") this.#seen.add("values");
     rest.shift();
     return { sql: token.text, keyword: word };
@@ -274,6 +276,9 @@ class Translator {
       throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
     if (is(rest[0], "filter") && rest[1]?.kind === "(")
       clauses.push("FILTER", this.#sequence(rest.splice(0, 2).slice(1)));
+    this.#hasWindow ||= is(rest[0], "over");
+    // Spark computes the window after it has exploded the rows, and DuckDB before.
+    if (this.#hasWindow && this.#generators > 0) throw unsupported("a generator and a window function in one SELECT");
     if (is(rest[0], "over")) clauses.push("OVER", this.#sequence(rest.splice(0, 2).slice(1)));
     const sql = entry.finish?.(clauses.join(" ")) ?? clauses.join(" ");
     if (entry.kind === "generator") return { sql, columnName: "col" };
