@@ -119,6 +119,13 @@ export class CursorSource {
     }
   }
 
+  #warnOfReuse(): void {
+    const { store, site } = this.#options;
+    store.warn(
+      `the source of ${site} yields the same object twice in a row. If it changes that object, earlier rows change too. Yield a copy`,
+    );
+  }
+
   async #readBlocks(classes: ClassRegistry, add: AddBlock, signal: AbortSignal): Promise<Block[]> {
     const cursor = this.#start === undefined ? this.#unread : await open(this.#start, signal);
     this.#unread = undefined;
@@ -130,10 +137,14 @@ export class CursorSource {
     const newWriter = () => new BlockWriter(classes, { batchRows: BATCH_ROWS });
     let writer = newWriter();
     let isInSource = true;
+    let previous: unknown;
     try {
       for await (const row of cursor.rows) {
         isInSource = false;
         signal.throwIfAborted();
+        // The writer encodes a batch at a time, so every reference would get the object's last contents.
+        if (typeof row === "object" && row !== null && row === previous) this.#warnOfReuse();
+        previous = row;
         writer.push(row);
         if (writer.encodedBytes >= BLOCK_BYTES) {
           blocks.push(add(writer.finish(), writer.rowCount));

@@ -166,6 +166,11 @@ export class SourceStore {
     rmSync(source.file.path, { force: true });
   }
 
+  /** Logs a message, unless it has been logged before. */
+  warn(message: string): void {
+    this.#host.warn(message);
+  }
+
   close(): void {
     for (const rddId of this.#rddIdToSource.keys()) this.discard(rddId);
   }

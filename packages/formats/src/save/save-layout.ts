@@ -52,7 +52,7 @@ function savedKey(key: PartitionKey, field: ValueType, files: readonly InputFile
   // A schema can state that a key whose values have been whole numbers so far may have fractions.
   const allowsFractions = key.type === "integer" && schema !== undefined && field.kind === "number";
   const isNewDate = files.length === 0 && dateStyle === "day";
-  return { name: key.name, dateStyle, type: allowsFractions ? undefined : isNewDate ? ("date" as const) : key.type };
+  return { ...key, dateStyle, type: allowsFractions ? undefined : isNewDate ? ("date" as const) : key.type };
 }
 
 export function storedColumns({ fields }: StructType, { format, partitionBy }: SaveSettings, method: string): Field[] {
