@@ -87,8 +87,10 @@ function start(cwd: string, args: readonly string[], variables: Record<string, s
 async function startServer(cwd: string, entry: string, variables: Record<string, string>) {
   const PORT = String(await freePort());
   const { output } = start(cwd, [entry], { ...variables, PORT, HOSTNAME: "127.0.0.1" });
-  const request = (path: string) => fetch(`http://127.0.0.1:${PORT}/${path}`);
-  await vi.waitFor(() => request("missing").catch(() => Promise.reject(new Error(output.stderr))), {
+  const request = (path: string, init?: RequestInit) => fetch(`http://127.0.0.1:${PORT}/${path}`, init);
+  // Next.js may never answer a request that arrives while it starts.
+  const probe = () => request("missing", { signal: AbortSignal.timeout(10_000) });
+  await vi.waitFor(() => probe().catch(() => Promise.reject(new Error(output.stderr))), {
     timeout: 120_000,
     interval: 200,
   });

@@ -55,7 +55,8 @@ const scanRequiredFiles = memoizePerCapture(() => {
 
 /** A larger source was not written by hand. */
 const WRITTEN_CHARS_MAX = 1 << 20;
-const BUNDLER_RUNTIME = /\b(?:__commonJS|__webpack_require__|__turbopack_context__|TURBOPACK)\b|^module\.exports=\[/;
+const BUNDLER_RUNTIME =
+  /\b(?:__commonJS|__webpack_require__|__turbopack_context__|TURBOPACK)\b|^.{0,20}module\.exports=\[/;
 
 /** Whether a source is the output of a bundler, which may contain whole packages. */
 export function isBundle(source: string): boolean {
