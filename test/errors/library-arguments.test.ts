@@ -52,7 +52,7 @@ async function expectChecks(target: object): Promise<void> {
 }
 
 it("covers every library whose exports are for programs", () => {
-  expect([...Object.keys(ENTRIES), "extend", "formats"].sort()).toEqual([...LIBRARIES].sort());
+  expect([...Object.keys(ENTRIES), "extend", "formats", "schema"].sort()).toEqual([...LIBRARIES].sort());
 });
 
 it.each(Object.entries(ENTRIES))("every export of %s rejects a surplus argument", (_, entry) =>

@@ -182,7 +182,10 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
       await duckDb.run(`COPY (SELECT ${row}) TO '${path}/k=${k}/0.parquet'`);
     }
     session.read.parquet(path).createOrReplaceTempView("mixed");
-    await duckDb.run(`CREATE OR REPLACE VIEW mixed AS FROM '${path}/*/*.parquet'`);
+    // Only the first file has z, and the oracle reads every column of a view.
+    await duckDb.run(
+      `CREATE OR REPLACE VIEW mixed AS SELECT * REPLACE (n::INTEGER AS n) FROM read_parquet('${path}/*/*.parquet', union_by_name = true)`,
+    );
     await measure(session, "select x, s.b from mixed where k > 0");
     await measure(session, "select n from mixed where k < 2");
     expect((await errorOf(session.sql("select n from mixed").collect())).message).toContain("would round");

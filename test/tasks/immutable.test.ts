@@ -186,6 +186,13 @@ describe("rows that are graphs", () => {
     return node;
   }
 
+  /** V8 serializes an array that may have holes in another way. */
+  function repeat(value: unknown, count: number): unknown[] {
+    const values: unknown[] = [];
+    while (values.length < count) values.push(value);
+    return values;
+  }
+
   it("keep their references, and take about as many bytes as structuredClone needs", async () => {
     await using vc = await VolleyContext.create({ master: "local" });
     const source = readFileSync("scripts/setup.mjs", "utf8");
@@ -193,8 +200,8 @@ describe("rows that are graphs", () => {
     const customer = { orders: [] as object[] };
     customer.orders = Array.from({ length: 5000 }, (_, amount) => ({ amount, customer }));
     let chain: object = { end: true };
-    for (let level = 0; level < 6; level++) chain = { next: [...Array(20).fill(chain)] };
-    const square = [...Array(6000).fill([...Array(6000).fill(0)])];
+    for (let level = 0; level < 6; level++) chain = { next: repeat(chain, 20) };
+    const square = repeat(repeat(0, 6000), 6000);
 
     for (const row of [treeOf(), withParents(treeOf()), customer, chain, square]) {
       const cached = vc

@@ -183,7 +183,8 @@ export class ContextServices implements RddServices {
     });
     driver.onStopping = (reason) => {
       this.#warnIfNoActionRan();
-      this.jobs.cancelInProgress(() => true, reason);
+      // An action that was merely not awaited fails before this turn ends, with an error that says so.
+      setImmediate(() => this.jobs.cancelInProgress(() => true, reason));
       for (const rows of this.#rddIdToCursor.values()) rows.deref()?.closeUnread();
     };
     driver.onStopped = () => {

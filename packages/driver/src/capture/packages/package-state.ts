@@ -226,6 +226,8 @@ export function checkNamedPackages(
     for (const root of named) setups?.packages.add(root);
     return;
   }
+  // Such a job runs no code that could miss the configuration.
+  if (functions.length === 0 && named.size === 0) return;
   const all = new Set([...named, ...(setups?.packages ?? [])]);
   const copied = new Set([...used].filter((what) => typeof what === "string"));
   const uses = (name: string) => functions.some(({ analysis }) => analysis.free?.names.has(name) === true);

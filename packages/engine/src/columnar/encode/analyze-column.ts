@@ -224,7 +224,7 @@ class Analyzer {
       const row = values[i];
       if (Array.isArray(row)) {
         total += row.length;
-        if (total > LIST_ITEMS_MAX && count > 1) throw new BatchTooLarge();
+        if (total > LIST_ITEMS_MAX && this.#budget.rowCount > 1) throw new BatchTooLarge();
         if (total > LIST_ROW_MAX) return undefined;
       }
       offsets[i + 1] = total;

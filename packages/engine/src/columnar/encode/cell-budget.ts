@@ -18,13 +18,13 @@ export class NotATable extends Error {}
 
 export class CellBudget {
   readonly #rows: readonly unknown[];
-  readonly #count: number;
+  readonly rowCount: number;
   #left: number;
   #isMeasured = false;
 
   constructor(rows: readonly unknown[], count: number) {
     this.#rows = rows;
-    this.#count = count;
+    this.rowCount = count;
     this.#left = FIRST_CELLS + FIRST_CELLS_PER_ROW * count;
   }
 
@@ -38,7 +38,7 @@ export class CellBudget {
     this.#left -= cells;
     if (this.#left < 0 && !this.#isMeasured) {
       this.#isMeasured = true;
-      for (let i = 0; i < this.#count; i++) this.#left += CELLS_PER_VALUE * valuesIn(this.#rows[i], new Set(), 0);
+      for (let i = 0; i < this.rowCount; i++) this.#left += CELLS_PER_VALUE * valuesIn(this.#rows[i], new Set(), 0);
     }
     if (this.#left < 0) throw new NotATable();
   }
