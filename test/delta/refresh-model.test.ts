@@ -51,12 +51,12 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     const rows = Array.from({ length: count }, (_, index) => {
       const day = `2026-0${1 + (base >> 1)}-0${1 + base + random.nextInt(2)}`;
       const [id, time] = [2 * base + random.nextInt(3), `'${day} ${pick(["00:00:00", "23:59:59.999999"])}+00'`];
-      const texts = [
+      const strings = [
         pick(["'x'", "'X'", "'y'", "''"]),
         pick(["'1'", "'2'", "'two'"]),
         pick(["'0'", "'-0'", "'nan'", "'1.5'"]),
       ];
-      return `(${[firstSeq + index, ...[String(id), `'${day}'`, time, String(random.nextInt(5)), ...texts].map(orNull)]})`;
+      return `(${[firstSeq + index, ...[String(id), `'${day}'`, time, String(random.nextInt(5)), ...strings].map(orNull)]})`;
     });
     seq = Math.max(seq, firstSeq + count);
     return `select seq::int as seq, id::int as id, d::date as day, ts::timestamptz as ts, v::int as v, s::varchar as s,
@@ -98,11 +98,11 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     return versions[name] > before;
   }
 
-  const texts = (rows: readonly object[]) => rows.map((row) => JSON.stringify(Object.values(row))).sort();
-  const rowsOf = async (query: string) => texts((await duckdb.runAndReadAll(asText(`(${query})`))).getRows());
+  const strings = (rows: readonly object[]) => rows.map((row) => JSON.stringify(Object.values(row))).sort();
+  const rowsOf = async (query: string) => strings((await duckdb.runAndReadAll(asText(`(${query})`))).getRows());
   const stored = async () => {
     session.read.delta(pathOf("result")).createOrReplaceTempView("result");
-    return texts(await session.sql(asText("result")).collect());
+    return strings(await session.sql(asText("result")).collect());
   };
   async function refresh(signal?: AbortSignal) {
     // Nothing of the earlier DataFrames is reused, as after a restart.

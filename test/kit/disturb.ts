@@ -19,6 +19,8 @@ export async function killExecutor(vc: VolleyContext): Promise<void> {
     .range(0, 1, 1, 1)
     .map(() => process.pid)
     .first();
+  // An idle context does not keep the process alive.
+  const keepAlive = setInterval(() => {}, 1000);
   await new Promise((resolve) => {
     const listener = {
       onExecutorRemoved() {
@@ -29,4 +31,5 @@ export async function killExecutor(vc: VolleyContext): Promise<void> {
     vc.addListener(listener);
     process.kill(pid, "SIGKILL");
   });
+  clearInterval(keepAlive);
 }

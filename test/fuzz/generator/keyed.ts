@@ -90,10 +90,10 @@ export function keyedAction(choices: Choices): string {
     return chain(source, choices.pick(zipped, `sliding(${n()})`), "map(text)", "collect()");
   }
   const rdd = chain(source, ...choices.list(choices.pick(1, 1, 2), step));
-  const texts = chain(rdd, "map(text)");
+  const strings = chain(rdd, "map(text)");
   return choices.oneOf(
-    () => chain(texts, "collect()"),
-    () => chain(texts, "collect()"),
+    () => chain(strings, "collect()"),
+    () => chain(strings, "collect()"),
     () =>
       chain(
         rdd,
@@ -102,10 +102,10 @@ export function keyedAction(choices: Choices): string {
         "map(text)",
         "collect()",
       ),
-    () => chain(texts, choices.pick("takeOrdered(3)", "isEmpty()", 'union(vc.parallelize(["~"], 1)).min()')),
+    () => chain(strings, choices.pick("takeOrdered(3)", "isEmpty()", 'union(vc.parallelize(["~"], 1)).min()')),
     () => chain(rdd, `lookup(${pool}[0] ?? null)`, "then((values) => values.sort())"),
     () => chain(rdd, "collectAsMap()", "then((map) => map.size)"),
     () =>
-      `(async () => { const rows = []; for await (const row of ${texts}) rows.push(row); return [rows.sort().join()]; })()`,
+      `(async () => { const rows = []; for await (const row of ${strings}) rows.push(row); return [rows.sort().join()]; })()`,
   );
 }
