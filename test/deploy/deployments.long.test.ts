@@ -150,10 +150,8 @@ it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () 
     ...flags.split(" "),
     "src/main.ts",
   );
-  const { get, output } = await startServer(await deployTraced(project, "dist/main.js"), "dist/main.js", {
-    DATABASE_URL,
-    SENTRY_DSN,
-  });
+  // A Nest application is deployed with its node_modules. File tracers miss some of Express's dependencies.
+  const { get, output } = await startServer(await deploy(project, "."), "dist/main.js", { DATABASE_URL, SENTRY_DSN });
 
   expect(await get("valid")).toBe("[1,2]");
   expectClearErrors(await get("mistakes"), /vc\.setup/);

@@ -49,6 +49,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   36: "cece155e79ac3fb6",
   37: "a4f12f3fa64e5e4a",
   38: "14b772f4f5798eb5",
+  39: "ac19938074592c9b",
 };
 
 /**
