@@ -402,23 +402,33 @@ it("deltaSink skips a batch that the log has, and detects a restored checkpoint"
   const path = newPath();
   const sink = deltaSink<object>(path, { mergeSchema: true });
   const source = memorySource<object>();
-  const query = readStream(vc, source).writeStream({
-    checkpointLocation: newPath(),
-    sink: {
-      async addBatch(rdd, batchId, context) {
-        for (const _ of [1, 2]) await sink.addBatch(rdd, batchId, context);
-        if (batchId === 2) await sink.addBatch(rdd, 1, context);
+  const checkpointLocation = newPath();
+  const written = new Set<number>();
+  // Each batch fails once after its write, so that a restart passes it again. The last one returns with an older id.
+  const start = () =>
+    readStream(vc, source).writeStream({
+      checkpointLocation,
+      sink: {
+        async addBatch(rdd, batchId, context) {
+          if (written.has(batchId)) return sink.addBatch(rdd, Math.min(batchId, 1), context);
+          await sink.addBatch(rdd, batchId, context);
+          written.add(batchId);
+          throw new Error("failed after the write");
+        },
       },
-    },
-  });
-  const started = await query;
+    });
+  const failure = async () => (await failureOf((await start()).awaitTermination())).message;
   for (const rows of [[{ id: 1 }], [{ id: 2 }, { id: 3, note: "x" }]]) {
     source.addData(rows);
-    await started.processAllAvailable();
+    expect(await failure()).toContain("failed after the write");
+    const restarted = await start();
+    await restarted.processAllAvailable();
+    await restarted.stop();
   }
   expect(await read(path)).toEqual(plainRows([1, 2, 3].map((id) => ({ id, note: id === 3 ? "x" : null }))));
   source.addData([{ id: 4 }]);
-  expect((await failureOf(started.awaitTermination())).message).toMatch(/restore/);
+  expect(await failure()).toContain("failed after the write");
+  expect(await failure()).toMatch(/restore/);
 });
 
 it("enforces NOT NULL inside a struct", async () => {

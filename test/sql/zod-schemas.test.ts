@@ -243,10 +243,11 @@ describe("createDataFrame", () => {
     const row = await orders
       .select((c) => ({
         previous: coalesce(lag(c.id).over(Window.orderBy(c.id)), 0),
-        part: explode(c.parts),
+        parts: c.parts,
         price: when(c.note.isNotNull(), c.price),
         note: upper(c.note),
       }))
+      .select((c) => ({ previous: c.previous, part: explode(c.parts), price: c.price, note: c.note }))
       .first();
     expectTypeOf(row).toEqualTypeOf<{ previous: bigint; part: bigint; price: string | null; note: string | null }>();
     expect(row).toEqual({ previous: 2n, part: 1n, price: "0.10", note: "A" });

@@ -15,6 +15,7 @@
 
 import { constants } from "node:os";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isInspectorOpen } from "../capture/inspector/is-debugged.js";
 import { writeStderr } from "../observe/write-stderr.js";
 import { handleSignalsByDefault } from "./default-signal-handler.js";
 
@@ -96,7 +97,8 @@ function raise(signal: NodeJS.Signals): void {
   uninstall();
   stoppingForSignal = false;
   process.off("uncaughtException", onUncaught);
-  // Windows cannot raise a signal, so the process exits with the status that a shell would report.
-  if (process.platform === "win32") process.exit(128 + constants.signals[signal]);
+  // Windows cannot raise a signal, and Node would wait forever for a monitor's inspector session to disconnect. In both
+  // cases the process exits with the status that a shell would report.
+  if (process.platform === "win32" || isInspectorOpen()) process.exit(128 + constants.signals[signal]);
   process.kill(process.pid, signal);
 }
