@@ -42,6 +42,7 @@ it("a table with JSON columns is unchanged when it is rewritten from itself, by 
         .saveAsDeltaTable(path, { ...overwrite, mergeSchema: true }),
     () => vc.deltaTable(path, { schema: asText }).saveAsDeltaTable(path, overwrite),
     () => session.read.delta(path).write.delta(path, overwrite),
+    () => session.read.delta(path).write.delta(path, { ...overwrite, overwriteSchema: true }),
     async () => (await session.read.delta(path).rdd()).saveAsDeltaTable(path, overwrite),
     () => session.createDataFrame(vc.deltaTable(path)).write.delta(path, overwrite),
     () => tableOf(path).upsert(vc.deltaTable(path), { key: "id" }),
@@ -52,8 +53,30 @@ it("a table with JSON columns is unchanged when it is rewritten from itself, by 
     await rewrite();
     expect(await read(path), String(rewrite)).toEqual(rows);
   }
-  await session.read.delta(path).write.delta(path, { ...overwrite, overwriteSchema: true });
+  const source = session.read.delta(path);
+  const copies = [
+    (to: string) => source.write.delta(to),
+    (to: string) => session.sql`select * from ${source} order by id`.write.delta(to),
+    async (to: string) => (await source.rdd()).saveAsDeltaTable(to),
+    (to: string) => tableOf(to).upsert(source, { key: "id" }),
+    (to: string) => tableOf(to).refresh(source, { by: "id" }),
+  ];
+  for (const copy of copies) {
+    const to = newPath();
+    await copy(to);
+    expect(await read(to), String(copy)).toEqual(rows);
+  }
+  await session.sql`select "in"::struct(v varchar) as "in" from ${source}`.write.delta(path, { ...overwrite, overwriteSchema: true });
   expect(warnings).toContainEqual(expect.stringMatching(/JSON in the column "in" .* plain text/));
+});
+
+it("text that is not JSON in a marked column is a string by both routes", async () => {
+  const [path, copy] = [newPath(), newPath()];
+  await rdd({ id: 1, v: {} }, { id: 2, v: null }).saveAsDeltaTable(path);
+  await session.sql("select 3 as id, 'plain' as v").write.delta(path, { mode: "append" });
+  await session.read.delta(path).write.delta(copy);
+  for (const table of [path, copy])
+    expect(await read(table)).toEqual([{}, null, "plain"].map((v, at) => ({ id: at + 1, v })));
 });
 
 it("a text column without the mark still takes declared JSON and {}, and returns text", async () => {

@@ -27,6 +27,8 @@ export { readsOfTable } from "./delta/conflicts.js";
 /** @internal */
 export { deltaHistory } from "./delta/history.js";
 /** @internal */
+export { hasJson } from "./delta/new-columns.js";
+/** @internal */
 export { currentVersion, type DeltaTarget, openDelta } from "./delta/open-delta.js";
 /** @internal */
 export { partitionOfStrings } from "./delta/partition-values.js";

@@ -1,7 +1,8 @@
 /** Compares the typed functions, the translator and the guide's rows with the answers that Spark gave to record.ts. */
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { DuckDBInstance } from "@duckdb/node-api";
 import { describe, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import * as F from "volley/sql";
@@ -9,7 +10,7 @@ import { SPARK_FUNCTIONS } from "../../../packages/sql/src/spark/function-table.
 import { startFixture } from "../fixture.ts";
 import { ANSWERS, compareWithSpark, plain } from "./compare.ts";
 import { AGGREGATES, QUERIES, SCALARS } from "./expressions.ts";
-import { CALLS, DIFFERENCES, tableUnder } from "./guide-rows.ts";
+import { CALLS, DIFFERENCES, SESSION_CALLS, tableUnder } from "./guide-rows.ts";
 import { FILES } from "./tables.ts";
 
 const { vc, directory: root } = await startFixture();
@@ -36,14 +37,20 @@ describe("the guide for users of Spark", async () => {
   df?.createOrReplaceTempView("df");
   const isNull = F.udf((text) => text === null, { args: ["varchar"], returns: "boolean" });
   const twice = F.udf((a) => (a === null ? 0 : 2 * a), { args: ["bigint"], returns: "bigint", passNulls: true });
-  const scope = { F, vc, session, df, other, names, root, path: join(root, "data.csv"), isNull, twice };
+  const legacyFile = join(root, "legacy.parquet");
+  const instance = await DuckDBInstance.create();
+  const metadata = "kv_metadata {'org.apache.spark.legacyDateTime': ''}";
+  await (await instance.connect()).run(`copy (select date '1000-01-06' d) to '${legacyFile}' (${metadata})`);
+  instance.closeSync();
+  const path = join(root, "data.csv");
+  const scope = { F, vc, session, df, other, names, root, path, legacyFile, isNull, twice, readdirSync };
 
   async function run(code: string): Promise<unknown> {
     const result = await new Function(...Object.keys(scope), `return (async () => ${code})()`)(...Object.values(scope));
     return plain(result instanceof F.DataFrame ? await result.collect() : result);
   }
 
-  it.each(CALLS)("ports %s", async (python, code) => {
+  it.each([...CALLS, ...Object.values(SESSION_CALLS)])("ports %s", async (python, code) => {
     const [actual, expected] = [await run(code), ANSWERS[python]];
     const canonical = (row: unknown) => JSON.stringify(row, Object.keys(row as object).sort());
     const sorted = (rows: unknown) =>
@@ -63,13 +70,9 @@ describe("the guide for users of Spark", async () => {
     }
   });
 
-  it("has a program for each difference that does not need old files or another machine", () => {
-    const unchecked = tableUnder("DataFrames and files")
-      .map(([name = ""]) => name)
-      .filter((name) => !(name in DIFFERENCES));
-    expect(unchecked).toEqual([
-      "Parquet dates in the legacy calendar, before 1582-10-15",
-      "A timestamp without a zone",
-    ]);
+  it("has a program for each difference, and a row for each program", () => {
+    const namesUnder = (heading: string) => tableUnder(heading).map(([name]) => name);
+    expect(Object.keys(DIFFERENCES).sort()).toEqual(namesUnder("DataFrames and files").sort());
+    expect(namesUnder("Sessions, schemas and tables")).toEqual(expect.arrayContaining(Object.keys(SESSION_CALLS)));
   });
 });

@@ -24,6 +24,27 @@ export const CALLS = tableUnder("DataFrames").map(
   (cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string],
 );
 
+/** For the rows about sessions and files, by their first cell, programs with the same answer. test/delta has those of tables. */
+export const SESSION_CALLS: Record<string, [python: string, code: string]> = {
+  '`spark.conf.set("spark.sql.session.timeZone", zone)`': [
+    "(lambda s: s.conf.set('spark.sql.session.timeZone', 'Asia/Tokyo') or s.sql('select from_unixtime(0) v'))(spark.newSession())",
+    "(await F.SqlSession.create(vc, { timeZone: 'Asia/Tokyo' })).sparkSql('select from_unixtime(0) v')",
+  ],
+  "`StructType([...])`": [
+    "spark.read.json(root + '/df.json', schema='b string, a int, missing timestamp')",
+    "session.read.json(root + '/df.json', { schema: { b: 'varchar', a: 'integer', missing: 'timestamptz' } })",
+  ],
+  "`df.rdd`, `rdd.toDF()`": ["names.rdd.toDF()", "session.createDataFrame(await names.rdd())"],
+  '`df.write.mode("append").partitionBy("day").parquet(path)`': [
+    "[df.write.mode('append').partitionBy('b').parquet(root + '/by') for _ in 'ab'] and [{'name': name, 'rows': spark.read.parquet(root + '/by/' + name).count()} for name in os.listdir(root + '/by') if '=' in name]",
+    "{ for (const _ of 'ab') await df.write.parquet(root + '/by', { mode: 'append', partitionBy: 'b' }); return Promise.all(readdirSync(root + '/by').filter((name) => name.includes('=')).map(async (name) => ({ name: decodeURIComponent(name), rows: await session.read.parquet(root + '/by/' + name).count() }))); }",
+  ],
+  "`df.coalesce(1).write.csv(path, header=True)`": [
+    "df.select('k', 'a', 'b').coalesce(1).write.csv(root + '/one', header=True) or spark.read.text(root + '/one')",
+    "{ await df.write.csv(root + '/one.csv', { singleFile: true }); return session.read.text(root + '/one.csv'); }",
+  ],
+};
+
 type Side = readonly [code: string, answer: unknown];
 
 const query = (text: string, spark: unknown, volley: unknown, method = "sparkSql"): [Side, Side] => [
@@ -148,6 +169,62 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
     [
       ["spark.read.csv(path, sep=';').first()[0]", "id"],
       ["(await session.read.csv(path, { sep: ';' }).first()).id", 1],
+    ],
+  ],
+  "An empty text field in CSV: quoted, or unquoted with another `nullValue`": [
+    [
+      ["spark.read.csv(root + '/empty.csv', header=True)", [{ a: null, b: "NA", c: null }]],
+      ["session.read.csv(root + '/empty.csv', { emptyValue: '' })", [{ a: "", b: "NA", c: null }]],
+    ],
+    [
+      ["spark.read.csv(root + '/empty.csv', header=True, nullValue='NA')", [{ a: "", b: null, c: null }]],
+      ["session.read.csv(root + '/empty.csv', { nullValue: 'NA', emptyValue: '' })", [{ a: "", b: null, c: "" }]],
+    ],
+  ],
+  "Digits with leading zeros in CSV": [
+    [
+      ["spark.read.csv(root + '/zip.csv', header=True, inferSchema=True).first().zip", 1234],
+      ["(await session.read.csv(root + '/zip.csv').first()).zip", "01234"],
+    ],
+  ],
+  "A blank line in a CSV file of one column": [
+    [
+      ["spark.read.csv(root + '/zip.csv', header=True).count()", 2],
+      ["session.read.csv(root + '/zip.csv').count()", 3],
+    ],
+  ],
+  "Text where a number is needed, also on one side of a `union`": [
+    query("'1' + 1", 2, "error"),
+    [
+      ["other.select('a').union(other.select(F.lit('7').alias('a')))", [{ a: 9 }, { a: 7 }]],
+      ["other.select('a').union(other.select(() => ({ a: F.lit('7') })))", "error"],
+    ],
+  ],
+  "`explode` beside a window function in one `select`": [
+    [
+      ["other.select(F.explode(F.array('a', 'a')), F.row_number().over(Window.orderBy('a'))).count()", 2],
+      [
+        "other.select((c) => ({ x: F.explode(F.array(c.a, c.a)), n: F.rowNumber().over(F.Window.orderBy(c.a)) }))",
+        "error",
+      ],
+    ],
+  ],
+  "Parquet dates in the legacy calendar, before 1582-10-15": [
+    [
+      [
+        "spark.conf.set('spark.sql.parquet.datetimeRebaseModeInWrite', 'LEGACY') or spark.sql(\"select date '1000-01-01' d\").write.parquet(root + '/old') or spark.read.parquet(root + '/old')",
+        [{ d: "1000-01-01T00:00:00.000Z" }],
+      ],
+      ["session.read.parquet(legacyFile)", "error"],
+    ],
+  ],
+  "A timestamp without a zone": [
+    [
+      [
+        "spark._jvm.java.util.TimeZone.setDefault(spark._jvm.java.util.TimeZone.getTimeZone('Asia/Tokyo')) or spark.newSession().sql(\"select unix_timestamp('1970-01-01 09:00:00')\").first()[0]",
+        0,
+      ],
+      ["(await session.sparkSql(\"select unix_timestamp('1970-01-01 09:00:00') v\").first()).v", 32400],
     ],
   ],
   "A quote inside a quoted CSV field": [

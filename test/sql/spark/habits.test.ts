@@ -8,6 +8,12 @@ import { z } from "zod";
 import { errorOf, startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
+const warnings: string[] = [];
+vc.addListener({
+  onEvent(event) {
+    if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
+  },
+});
 const INVALID = expect.objectContaining({ code: "INVALID_ARGUMENT" });
 
 describe.each(["auto", "always"] as const)("with distribute %s", async (distribute) => {
@@ -69,6 +75,58 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
       message: expect.stringMatching(/b\.csv.*header: false/),
     });
     expect(await read(true)).toBe(2);
+  });
+
+  it("warns of empty strings in CSV, which Spark reads as nulls, unless emptyValue decides", async () => {
+    const warningsOf = async (rows: F.DataFrame<unknown>) => {
+      warnings.length = 0;
+      await rows.collect();
+      return warnings.filter((message) => message.includes("emptyValue"));
+    };
+    const schemas = [
+      undefined,
+      { n: "integer", "a, b": "varchar", c: "varchar" },
+      z.object({ c: z.string().nullable(), "a, b": z.string().nullable() }),
+    ];
+    for (const [index, schema] of schemas.entries()) {
+      const path = file(`empty-${index}.csv`, '"n","a, b","c"\n"","x","y"\n"1","","y"\n');
+      const read = (options: F.CsvOptions) => session.read.csv(path, { ...options, schema } as F.CsvOptions);
+      expect(await warningsOf(read({}))).toEqual([expect.stringContaining('"a, b"')]);
+      for (const emptyValue of ["", null] as const) {
+        expect(await warningsOf(read({ emptyValue }))).toEqual([]);
+        expect((await read({ emptyValue }).collect()).map((row) => row["a, b"])).toEqual(["x", emptyValue]);
+      }
+    }
+    const plain = file("plain.csv", 'a,b,n\n,"say ""hi""",""\nx,y,1\n');
+    expect(await warningsOf(session.read.csv(plain))).toEqual([]);
+    expect(await warningsOf(session.read.csv(file("na.csv", "a,b\nNA,\nx,y\n"), { nullValue: "NA" }))).toHaveLength(1);
+  });
+
+  it("does not turn numbers into text in a union", async () => {
+    const numbers = session.sql("select 10 as v, [{a: 1}] as list");
+    const others = ["select '9' as v, [{a: 1}] as list", "select 9 as v, [{a: '1'}] as list"].map((text) =>
+      session.sql(text),
+    );
+    for (const other of others)
+      for (const rows of [
+        numbers.union(other),
+        other.except(numbers),
+        numbers.unionByName(other, { allowMissingColumns: true }),
+      ])
+        expect(await errorOf(rows.collect())).toMatchObject({
+          code: "SQL_ANALYSIS",
+          message: expect.stringContaining("Cast one of them"),
+        });
+    const text = one.select("text");
+    expect(await text.union(one.select(() => ({ text: F.lit(null) }))).count()).toBe(2);
+    expect(await session.sql<{ text: string }>("select null as text").union(text).count()).toBe(2);
+  });
+
+  it("gives a cell of a pivot without rows the aggregates of no rows, if one of them is a list", async () => {
+    const cells = one.groupBy("id").pivot("text", ["less  is", "more"]);
+    expect(await cells.agg((c) => ({ n: F.count(), ids: F.collectList(c.id) })).collect()).toEqual([
+      { id: 7, "less  is_n": 1, "less  is_ids": [7], more_n: 0, more_ids: [] },
+    ]);
   });
 
   it("writes whole numbers as the writers of RDDs do", async () => {

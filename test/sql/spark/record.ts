@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { installPython } from "../../kit/install.ts";
 import { AGGREGATES, QUERIES, SCALARS } from "./expressions.ts";
-import { CALLS, DIFFERENCES } from "./guide-rows.ts";
+import { CALLS, DIFFERENCES, SESSION_CALLS } from "./guide-rows.ts";
 import { COLUMNS, FILES, ROWS, TIME_ZONES } from "./tables.ts";
 
 const python = join(installPython("pyspark", "pyspark==4.3.0", "numpy", "scikit-learn"), "python");
@@ -19,7 +19,7 @@ const questions = {
   aggregates: AGGREGATES.map(([text]) => text),
   queries: QUERIES.map(([text]) => text),
   programs: [
-    ...CALLS.map(([code]) => code),
+    ...[...CALLS, ...Object.values(SESSION_CALLS)].map(([code]) => code),
     ...Object.values(DIFFERENCES).flatMap((probes) => probes.map(([[code]]) => code)),
   ],
 };

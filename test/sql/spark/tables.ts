@@ -81,6 +81,8 @@ export const FILES = {
   "names.json": '{"k":"p","name":{"first":"Ada","last":"Byron"}}\n',
   "data.csv": "id;sex;price\n1;F;2.5\n2;F;\n",
   "quotes.csv": '"say \\"hi\\""\n',
+  "empty.csv": 'a,b,c\n"",NA,\n',
+  "zip.csv": "zip\n01234\n\n99999\n",
   "tree/top.csv": "1\n",
   "tree/inner/deep.csv": "2\n",
   "parts/year=2024/part.csv": "1\n",

@@ -441,7 +441,15 @@ export class DataFrame<T = Row> {
     if (typeof allowMissingColumns !== "boolean")
       throw invalidArgument("unionByName", "true or false as allowMissingColumns", allowMissingColumns);
     if (!allowMissingColumns) return this.#setOperation("unionByName", "UNION ALL", other);
-    return this.#combine("unionByName", other, sql.unionWithMissing, sql.unitedNames);
+    return this.#combine(
+      "unionByName",
+      other,
+      async (left, right, builder) => {
+        await sql.requireSameKinds("unionByName", left, right, builder);
+        return sql.unionWithMissing(left, right);
+      },
+      sql.unitedNames,
+    );
   }
 
   /** Returns the distinct rows that both DataFrames have. Columns are matched by name, and null equals null. */
@@ -781,7 +789,10 @@ export class DataFrame<T = Row> {
   }
 
   #setOperation<U, R>(method: string, operator: string, other: DataFrame<R>): DataFrame<U> {
-    return this.#combine(method, other, (left, right) => sql.setOperation(left, operator, right));
+    return this.#combine(method, other, async (left, right, builder) => {
+      await sql.requireSameKinds(method, left, right, builder);
+      return sql.setOperation(left, operator, right);
+    });
   }
 
   #group<Keys>(method: string, names: readonly string[], grouping: sql.Grouping): GroupedData<T, Keys> {
@@ -869,7 +880,10 @@ export class GroupedData<T, Keys> {
   }
 }
 
-/** Groups whose aggregates become one column for each value of a pivot column. A group without that value has null. */
+/**
+ * Groups whose aggregates become one column for each value of a pivot column. A group without that value has null.
+ * As in Spark, if an aggregate is not a number or a boolean, that group has the aggregates of no rows, such as 0 and `[]`.
+ */
 export class PivotedData<T, Keys> {
   readonly #aggregate: Aggregate;
 

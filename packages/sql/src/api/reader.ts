@@ -10,6 +10,7 @@ import {
 import { CallSite, canonicalEncoding, type OptionRule, withoutSecrets } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { copyOfData, isZodSchema } from "volley/schema";
+import { jsonValue } from "../execution/delta-values.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { countInLog, deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
@@ -26,6 +27,7 @@ import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./argume
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
+import { itemsOf, selectFrom } from "./transformations.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 
@@ -35,6 +37,7 @@ const WITHOUT = ["columns", "minPartitions"];
 const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
 
 const BOOLEAN: OptionRule = [(value) => typeof value === "boolean", "true or false"];
+const EMPTY_VALUE: OptionRule = [(value) => value === "" || value === null, '"" or null'];
 const STRPTIME: OptionRule = [
   (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
   'a strptime format such as "%m/%d/%Y"',
@@ -82,6 +85,11 @@ export interface CsvOptions extends TextOptions {
   readonly escape?: string | undefined;
   /** The text of a null value. The default is the empty field. */
   readonly nullValue?: string | undefined;
+  /**
+   * What an empty text field is if it is not `nullValue`, because it is quoted or `nullValue` is another text. The default is
+   * the empty string, with a warning if the start of the first file has one that Spark would read as null.
+   */
+  readonly emptyValue?: "" | null | undefined;
   /** False promises that no quoted field has a line break. With a zod schema, that saves one pass over files that are split. */
   readonly multiLine?: boolean | undefined;
   /** The `strptime` format of dates, such as "%m/%d/%Y". The default is ISO 8601. Not for a zod schema. */
@@ -101,6 +109,13 @@ export interface ZodReadOptions<T> {
 interface TableSchemaOptions {
   readonly schema?: RowSchema | undefined;
   readonly badRecords?: BadRecordsOption | undefined;
+}
+
+/** What a reader does besides scanning its table. */
+interface Steps {
+  readonly count?: QueryNode["count"];
+  /** Returns the SQL of a column as the DataFrame has it. */
+  readonly convert?: ((sql: string, index: number, table: Table) => string) | undefined;
 }
 
 interface SchemaOptions extends TextOptions {
@@ -192,6 +207,7 @@ export class DataFrameReader {
     const isZod = isZodSchema(options?.schema);
     const own = {
       ...TEXT_ROUTE.own,
+      emptyValue: EMPTY_VALUE,
       dateFormat: STRPTIME,
       timestampFormat: STRPTIME,
       ...(!isZod && { sep: DUCKDB_SEP, inferSchema: BOOLEAN }),
@@ -210,10 +226,19 @@ export class DataFrameReader {
           `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
         );
     }
-    const { inferSchema } = options;
-    const isHeaderAssumed = options.header === undefined;
-    const dialect = { ...characters, header, isHeaderAssumed, inferSchema, dateFormat, timestampFormat };
-    return this.#read(options.sep === undefined ? csvOrTsvFormat(dialect) : csvFormat(dialect), paths, options);
+    const { emptyValue, ...others } = options;
+    const dialect = {
+      ...characters,
+      header,
+      isHeaderAssumed: options.header === undefined,
+      isEmptyAssumed: emptyValue === undefined,
+      goesByName: isZod,
+      inferSchema: options.inferSchema,
+      dateFormat,
+      timestampFormat,
+    };
+    const format = options.sep === undefined ? csvOrTsvFormat(dialect) : csvFormat(dialect);
+    return this.#read(format, paths, others, emptyValue === null ? withoutEmptyStrings : undefined);
   }
 
   /**
@@ -247,6 +272,7 @@ export class DataFrameReader {
       inSql: (action) => deltaTable(location, log, action),
       asRdd: () => this.#session.context.deltaTable(location, log),
       count: (action) => countInLog(location, log, action),
+      convert: withJsonTypes,
     });
   }
 
@@ -278,16 +304,12 @@ export class DataFrameReader {
     method: string,
     location: string,
     options: TableSchemaOptions,
-    {
-      inSql,
-      asRdd,
-      count,
-    }: { inSql(action: Action): Promise<Table>; asRdd(): RDD<unknown>; count?: QueryNode["count"] },
+    { inSql, asRdd, ...steps }: Steps & { inSql(action: Action): Promise<Table>; asRdd(): RDD<unknown> },
   ): DataFrame<unknown> {
     const schema = givenSchema(options.schema, method);
     if (schema !== undefined) return this.#fromRdd(method, [location], schema, asRdd);
     rejectBadRecords(options, method);
-    return this.#frame(method, [location], schema, inSql, count);
+    return this.#frame(method, [location], schema, inSql, steps);
   }
 
   #fromRdd<T>(
@@ -311,7 +333,7 @@ export class DataFrameReader {
     paths: readonly (string | URL)[],
     schema: GivenSchema | undefined,
     table: (action: Action) => Promise<Table>,
-    count?: QueryNode["count"],
+    { count, convert }: Steps = {},
   ): DataFrame<T> {
     return new DataFrame(this.#session, {
       site: new CallSite(method),
@@ -319,11 +341,21 @@ export class DataFrameReader {
       origin: describeRead(method, paths),
       readsStorage: true,
       count,
-      build: async (builder) => builder.table(await table(builder.action)),
+      async build(builder) {
+        const source = await table(builder.action);
+        const rows = await builder.table(source);
+        const items = itemsOf(rows);
+        const values = items.map(([, sql], index) => convert?.(sql, index, source) ?? sql);
+        if (items.every(([, sql], index) => sql === values[index])) return rows;
+        return selectFrom(
+          items.map(([name, sql, declared], index) => [name, values[index] ?? sql, declared]),
+          `(${rows.sql})`,
+        );
+      },
     });
   }
 
-  #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions): DataFrame<T> {
+  #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions, convert?: Steps["convert"]): DataFrame<T> {
     const method = `read.${format.name}`;
     const list = pathList(paths, method);
     const { pathColumn } = options;
@@ -348,8 +380,19 @@ export class DataFrameReader {
       table = (action) => source.table(action);
     }
     // The names are left to an action if the schema may lack one.
-    return this.#frame(method, list, pathColumn === undefined ? schema : undefined, table);
+    return this.#frame(method, list, pathColumn === undefined ? schema : undefined, table, { convert });
   }
+}
+
+function withoutEmptyStrings(sql: string, index: number, { columns }: Table): string {
+  const column = columns[index];
+  return column?.type.sql === "VARCHAR" && column.notNull !== true ? `nullif(${sql}, '')` : sql;
+}
+
+/** A query carries the mark of a JSON column in its type, so that a copy of the table has the mark too. */
+function withJsonTypes(sql: string, index: number, { delta }: Table): string {
+  const column = delta?.snapshot.columns[index];
+  return column === undefined ? sql : jsonValue(sql, column.type);
 }
 
 function pathList(paths: Paths, method: string): (string | URL)[] {

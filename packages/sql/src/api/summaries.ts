@@ -1,7 +1,7 @@
 /** The SQL of `pivot` and `describe`. */
 
 import { VolleyError } from "volley";
-import { displayedText, quoteName } from "../base/sql-text.js";
+import { displayedText, GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
 import { isFloat, isInteger, type SqlType } from "../types/sql-type.js";
@@ -19,6 +19,7 @@ export interface Pivot {
 
 /** More values are nearly always a mistake, and DuckDB would take minutes to plan their columns. */
 const MAX_PIVOT_VALUES = 1000;
+const EMPTY = `${GENERATED_PREFIX}empty_`;
 
 /** Runs a query for the distinct values of a column, and returns them in ascending order. */
 export async function findPivot(source: QueryNode, column: string, { action }: QueryBuilder): Promise<Pivot> {
@@ -51,18 +52,32 @@ export async function pivot(
   builder: QueryBuilder,
 ): Promise<Resolved> {
   const grouped = aggregate(input, [...keys, column], "", aggregates);
-  const { type } = (await builder.describe(input.sql))[positionOf(column, input)]!;
+  const columns = await builder.describe(input.sql);
+  const { type } = columns[positionOf(column, input)]!;
+  const results = (await builder.describe(grouped.sql)).slice(keys.length + 1);
+  // Spark moves only numbers and booleans. With any other aggregate, it computes each cell, also from no rows.
+  const fillsCells = results.some((result) => !isNumeric(result.type) && result.type.id !== "BOOLEAN");
   const items = values.flatMap((value) => {
     // As a DOUBLE, 0.1 equals no FLOAT.
     const constant =
       isText || type.id === "FLOAT" ? `CAST(${builder.parameter(value)} AS ${type.sql})` : builder.parameter(value);
     const isValue = `${quoteName(column)} IS NOT DISTINCT FROM ${constant}`;
-    return aggregates.map(([name, , declared]): Item => {
+    return aggregates.map(([name, , declared], index): Item => {
       const label = aggregates.length === 1 ? String(value) : `${value}_${name}`;
-      return [label || "(empty)", `first(${quoteName(name)}) FILTER (WHERE ${isValue})`, declared];
+      const cell = `first(${quoteName(name)}) FILTER (WHERE ${isValue})`;
+      const filled = `CASE WHEN bool_or(${isValue}) THEN ${cell} ELSE first(${EMPTY}${index}) END`;
+      return [label || "(empty)", fillsCells ? filled : cell, declared];
     });
   });
-  return aggregate(grouped, keys, "", items);
+  if (!fillsCells) return aggregate(grouped, keys, "", items);
+  const nulls = columns.map(({ type }, index) => `CAST(NULL AS ${type.sql}) AS ${quoteName(input.names[index] ?? "")}`);
+  const cells = aggregates.map(([, sql], index) => `${sql} AS ${EMPTY}${index}`);
+  const empty = `SELECT ${cells.join(", ")} FROM (SELECT ${nulls.join(", ")} WHERE FALSE)`;
+  return aggregate({ ...grouped, sql: `SELECT * FROM (${grouped.sql}), (${empty})` }, keys, "", items);
+}
+
+function isNumeric(type: SqlType): boolean {
+  return isFloat(type) || isInteger(type) || type.id === "DECIMAL";
 }
 
 /** `names` are the columns to describe. Without any, those are the numeric and the text columns. */
@@ -72,7 +87,6 @@ export async function describeColumns(
   builder: QueryBuilder,
 ): Promise<Resolved> {
   const columns = await builder.describe(input.sql);
-  const isNumeric = (type: SqlType) => isFloat(type) || isInteger(type) || type.id === "DECIMAL";
   const positions =
     names.length > 0
       ? names.map((name) => positionOf(name, input))

@@ -12,7 +12,8 @@ import {
   wrongSeparatorHint,
 } from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
-import type { Field } from "../types/sql-type.js";
+import { anyScalar } from "../types/changed-values.js";
+import { type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import type { Column } from "./column.js";
 import type { JoinType } from "./row-types.js";
@@ -111,6 +112,25 @@ export function setOperation(left: Resolved, operator: string, right: Resolved):
   const others = operator === "UNION ALL" ? (right.declared ?? []) : [];
   const declared = new Map([...others, ...(left.declared ?? [])]);
   return { sql: `(${left.sql}) ${operator} (${reordered.sql})`, names: left.names, declared };
+}
+
+/** DuckDB would turn numbers and dates into text if the other side has text, and Spark would parse the text. */
+export async function requireSameKinds(method: string, left: Resolved, right: Resolved, builder: QueryBuilder) {
+  const typesOf = async ({ sql, names }: Resolved) =>
+    structType((await builder.describe(sql)).map(({ type }, index) => ({ name: names[index] ?? "", type })));
+  const isText = ({ id }: SqlType) => id === "VARCHAR" || id === "ENUM";
+  const isParsed = ({ id }: SqlType) => /INT$|^(INTEGER|FLOAT|DOUBLE|DECIMAL|BOOLEAN|DATE|TIMESTAMP)/.test(id);
+  const differs = (_: string, one: SqlType, other: SqlType) =>
+    (isText(one) && isParsed(other)) || (isParsed(one) && isText(other)) ? "TRUE" : undefined;
+  const others = await typesOf(right);
+  for (const { name, type } of (await typesOf(left)).children) {
+    const other = fieldType(others, [name]);
+    if (other === undefined || anyScalar("", type, other, differs) === undefined) continue;
+    throw new VolleyError(
+      "SQL_ANALYSIS",
+      `${method}: the column "${name}" is a ${type.sql} on one side and a ${other.sql} on the other. Cast one of them, or read both with one schema`,
+    );
+  }
 }
 
 /** Appends the rows of the right side. A column that a side lacks is null there. */

@@ -1,6 +1,6 @@
 /** Writes the SQL that converts the values of a query to those of a Delta table. No value is rounded or dropped. */
 
-import type { DeltaFileLayout, TableField, TableType } from "volley/formats";
+import { type DeltaFileLayout, hasJson, type TableField, type TableType } from "volley/formats";
 import { childPath } from "volley/schema";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
@@ -55,6 +55,21 @@ export function tableValue(sql: string, from: SqlType, type: TableType, path: st
   return isDateOrTimestamp(from) && isDateOrTimestamp(to)
     ? `CASE WHEN isinf(${sql}) THEN ${cannotHold} ELSE ${cast} END`
     : cast;
+}
+
+/** Gives the marked text in a value of the table the type JSON. As in an RDD, text that is not JSON is a string. */
+export function jsonValue(sql: string, type: TableType, depth = 0): string {
+  const item = `json${depth}`;
+  if (type.kind === "primitive" && type.isJson === true)
+    return `CASE WHEN json_valid(${sql}) THEN CAST(${sql} AS JSON) ELSE to_json(${sql}) END`;
+  if (!hasJson(type)) return sql;
+  if (type.kind === "array") return list(sql, item, jsonValue(item, type.element, depth + 1));
+  if (type.kind === "map") return map(sql, item, (part, value) => jsonValue(value, type[part], depth + 1));
+  const items = (type.kind === "struct" ? type.fields : []).map(
+    (field, index) =>
+      `${quoteName(field.name)} := ${jsonValue(`struct_extract_at(${sql}, ${index + 1})`, field.type, depth)}`,
+  );
+  return struct(sql, items);
 }
 
 export function nullOf(type: TableType): string {

@@ -114,6 +114,7 @@ export class FileSource {
     }
     const declaredInFiles = declared?.filter(({ name }) => find(partitionColumns, name) === undefined);
     const description = await this.#format.describe(files, declaredInFiles, action);
+    if (files[0] !== undefined) await this.#format.warnOfSample?.(files[0], description.columns, action);
     if (this.#pathColumn !== undefined && find(description.columns, this.#pathColumn) !== undefined)
       throw new VolleyError(
         "INVALID_DATA",

@@ -7,18 +7,28 @@ import { linesOf } from "../task/text-file.js";
 
 const SKIP = 'pass a zod schema and badRecords: "skip"';
 
-/** @throws FILE_DAMAGED for the first record with a stray quote, or with another number of fields than the first one */
-export function requireRegularRecords(sample: Uint8Array, { path }: InputFile, quoting: Quoting): void {
+/** Stands for the quotes of a field. No dialect has this character. */
+export const QUOTED = "\0";
+
+/** Splits a sample into fields, roughly: a quoted field begins with `QUOTED`, and loses the separators in it. */
+export function sampleRecords(sample: Uint8Array, quoting: Quoting) {
   const { sep, quote } = quoting;
   const [q, e, s] = [quote, quoting.escape, sep].map((text) => text.replace(/\W/g, "\\$&"));
   const inside = e === "" || e === q ? `[^${q}]*(?:${q}${q}[^${q}]*)*` : `[^${q}${e}]*(?:${e}[^][^${q}${e}]*)*`;
-  const quoted = new RegExp(`(?<=^\ufeff?|${s}) *${q}${inside}${q} *(?=$|${s})`, "g");
-  const records = [...recordsOf(linesOf([sample]), quoting)]
+  const quoted = new RegExp(`(?<=^\ufeff?|${s}) *${q}(${inside})${q} *(?=$|${s})`, "g");
+  const unquoted = (_: string, text: string) => QUOTED + text.replaceAll(sep, " ");
+  return [...recordsOf(linesOf([sample]), quoting)]
     .filter(({ text }) => text !== "")
     .map((record) => ({
       ...record,
-      fields: (quote === "" ? record.text : record.text.replace(quoted, "")).split(sep),
+      fields: (quote === "" ? record.text : record.text.replace(quoted, unquoted)).split(sep),
     }));
+}
+
+/** @throws FILE_DAMAGED for the first record with a stray quote, or with another number of fields than the first one */
+export function requireRegularRecords(sample: Uint8Array, { path }: InputFile, quoting: Quoting): void {
+  const { sep, quote } = quoting;
+  const records = sampleRecords(sample, quoting);
   const damaged = ({ line, text }: { line: number; text: string }, problem: string) =>
     new VolleyError("FILE_DAMAGED", `${path}, line ${line}: ${showValue(text.split("\n")[0])} ${problem}`, {
       details: { path },

@@ -19,10 +19,10 @@ import { CsvScanner, NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
 import { requireJsonLines } from "../task/stage-json.js";
 import { firstLine, readHead } from "../task/text-file.js";
 import { withText } from "../types/changed-values.js";
-import { type Field, structType } from "../types/sql-type.js";
+import { type Field, structType, type TableColumn } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
-import { requireRegularRecords } from "./irregular-csv.js";
+import { QUOTED, requireRegularRecords, sampleRecords } from "./irregular-csv.js";
 import type { Action } from "./table.js";
 import { typesThatHold, withMixedScalarsAsText } from "./types-that-hold.js";
 
@@ -31,6 +31,10 @@ export interface CsvDialect extends Quoting {
   readonly isHeaderAssumed?: boolean;
   readonly inferSchema?: boolean | undefined;
   readonly nullValue: string;
+  /** Whether the user has not said what an empty field that differs from `nullValue` is. */
+  readonly isEmptyAssumed?: boolean;
+  /** Whether a header decides which field belongs to which column. */
+  readonly goesByName?: boolean;
   readonly dateFormat?: string | undefined;
   readonly timestampFormat?: string | undefined;
 }
@@ -112,6 +116,8 @@ export function csvOrTsvFormat(dialect: CsvDialect): FileFormat {
         });
       return description;
     },
+
+    warnOfSample: async (file, ...others) => formatOf(file).warnOfSample?.(file, ...others),
 
     namesOverDirectories: (file, action) => formatOf(file).namesOverDirectories(file, action),
 
@@ -196,6 +202,27 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
         columns,
         bytesPerRow,
       };
+    },
+
+    async warnOfSample(file, columns, action) {
+      const isText = (column?: TableColumn) => column?.type.sql === "VARCHAR" && column.notNull !== true;
+      if (dialect.isEmptyAssumed !== true || !columns.some(isText)) return;
+      const sample = Buffer.from(await readSample(file, { quoting: dialect }, action));
+      if (nullValue === "" && (quote === "" || !sample.includes(quote + quote))) return;
+      const records = sampleRecords(sample, dialect).map(({ fields }) => fields);
+      const names = header
+        ? records.shift()?.map((name) => name.replace(/^\ufeff/, "").replace(QUOTED, ""))
+        : undefined;
+      const empty = nullValue === "" ? QUOTED : "";
+      const column = columns.find((each, position) => {
+        const index = dialect.goesByName === true && names !== undefined ? names.indexOf(each.name) : position;
+        return isText(each) && records.some((fields) => fields[index] === empty);
+      });
+      if (column === undefined) return;
+      const message =
+        `the column "${column.name}" of ${file.path} has empty strings, which Spark would read as nulls. ` +
+        'Pass emptyValue: null for nulls, or emptyValue: "" to keep them';
+      postEvent(action.context, { kind: "log", level: "warn", message });
     },
 
     async namesOverDirectories(file, action) {
