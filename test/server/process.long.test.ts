@@ -81,6 +81,42 @@ console.log(counts() === before);`);
   });
 });
 
+describe("with a monitor that pauses at every exception, as Sentry does", () => {
+  const MONITOR = `import inspector from "node:inspector";
+import { Worker } from "node:worker_threads";
+inspector.open(0, "127.0.0.1");
+const pauses = new Int32Array(new SharedArrayBuffer(4));
+const monitor = new Worker(\`
+  const { parentPort, workerData } = require("node:worker_threads");
+  const session = new (require("node:inspector").Session)();
+  session.connectToMainThread();
+  session.on("Debugger.paused", () => { Atomics.add(workerData, 0, 1); session.post("Debugger.resume"); });
+  session.post("Debugger.enable");
+  session.post("Debugger.setPauseOnExceptions", { state: "all" }, () => parentPort.postMessage("ready"));
+  setInterval(() => {}, 1000);\`, { eval: true, execArgv: [], workerData: pauses });
+await new Promise((resolve) => monitor.once("message", resolve));
+const vc = await VolleyContext.create({ master: "local", debug: false });`;
+
+  it("a capture does not pause, and the monitor still sees later exceptions", async () => {
+    const { lines } = await runScript(`${MONITOR}
+const pausesOf = (run) => { const before = pauses[0]; run(); return pauses[0] - before; };
+const owner = { step: 2, add() { return (n) => n + this.step; } };
+const module = await import("node:path");
+const rows = vc.range(0, 3).map(owner.add()).map((n) => module.join("a", String(n)));
+let action;
+console.log(pausesOf(() => { action = rows.collect(); }), (await action).join());
+console.log(pausesOf(() => { try { throw new Error("seen"); } catch {} }));
+await vc.stop();
+process.exit(0);`);
+    expect(lines).toEqual(["0 a/2,a/3,a/4", "1"]);
+  });
+
+  it("SIGTERM ends the process", async () => {
+    const end = await runScript(`${MONITOR} console.log("ready");`, (_, child) => child.kill("SIGTERM"));
+    expect(end).toMatchObject({ code: 143, left: [] });
+  });
+});
+
 describe("when the driver is killed, it takes down", () => {
   /** Starts a grandchild that ignores polite signals and reports both process ids to the driver. */
   const PROGRAM = `const program = ["-c", 'trap "" TERM HUP; exec >/dev/null 2>&1; sleep 100 & echo "$$ $!" > "$0.tmp"; mv "$0.tmp" "$0"; wait', file];`;

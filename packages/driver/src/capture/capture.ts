@@ -29,6 +29,7 @@ import { InstancePrivates } from "./functions/instance-privates.js";
 import { shareVariables } from "./functions/variable-cells.js";
 import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
+import { withoutExceptionPauses } from "./inspector/exception-pauses.js";
 import { describeWholeModule } from "./modules/module-nodes.js";
 import { builtinRef } from "./modules/module-refs.js";
 import { memberNames } from "./modules/module-values.js";
@@ -89,7 +90,7 @@ function captureOnce(roots: readonly unknown[], options: CaptureOptions, parts: 
       run.close();
     }
   };
-  return withCaptureMemo(() => withPackages(capture, options));
+  return withoutExceptionPauses(() => withCaptureMemo(() => withPackages(capture, options)));
 }
 
 class Capture {

@@ -8,6 +8,7 @@
  *
  * On SIGINT, SIGTERM or SIGHUP, the contexts are stopped and the signal is re-raised, so that the exit status reflects
  * it. Running actions reject with CANCELLED; if the script does not catch that, it still exits silently by the signal.
+ * On Windows, and while the inspector is open, it exits with 128 plus the signal's number instead.
  * If the script has its own handler for the signal, Volley leaves the signal to it.
  *
  * Nothing runs here after SIGKILL. Executors detect it through their IPC channel.

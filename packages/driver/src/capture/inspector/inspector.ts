@@ -10,6 +10,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import type { OwnKey } from "@volley/engine/lib/own-properties.js";
 import { Breakpoints, type ScriptLocation } from "./breakpoints.js";
+import { withoutExceptionPauses } from "./exception-pauses.js";
 import { frameEntry } from "./frame-entry.js";
 import { connectedSession, postSync } from "./inspector-session.js";
 import type { RemoteObject, RemoteProperty } from "./remote-objects.js";
@@ -245,7 +246,7 @@ function locationFrom(internal: readonly RemoteProperty[]): ScriptLocation | und
 export function withInspector<T>(use: (inspector: Inspector) => T): T {
   const inspector = Inspector.open();
   try {
-    return use(inspector);
+    return withoutExceptionPauses(() => use(inspector));
   } finally {
     inspector.close();
   }
