@@ -107,13 +107,13 @@ let action;
 console.log(pausesOf(() => { action = rows.collect(); }), (await action).join());
 console.log(pausesOf(() => { try { throw new Error("seen"); } catch {} }));
 await vc.stop();
-process.exit(0);`);
+await monitor.terminate();`);
     expect(lines).toEqual(["0 a/2,a/3,a/4", "1"]);
   });
 
   it("SIGTERM ends the process", async () => {
     const end = await runScript(`${MONITOR} console.log("ready");`, (_, child) => child.kill("SIGTERM"));
-    expect(end).toMatchObject({ code: 143, left: [] });
+    expect(end).toMatchObject({ signal: "SIGTERM", left: [] });
   });
 });
 

@@ -8,12 +8,12 @@
  *
  * On SIGINT, SIGTERM or SIGHUP, the contexts are stopped and the signal is re-raised, so that the exit status reflects
  * it. Running actions reject with CANCELLED; if the script does not catch that, it still exits silently by the signal.
- * On Windows, and while the inspector is open, it exits with 128 plus the signal's number instead.
  * If the script has its own handler for the signal, Volley leaves the signal to it.
  *
  * Nothing runs here after SIGKILL. Executors detect it through their IPC channel.
  */
 
+import { spawnSync } from "node:child_process";
 import { constants } from "node:os";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isInspectorOpen } from "../capture/inspector/is-debugged.js";
@@ -98,8 +98,9 @@ function raise(signal: NodeJS.Signals): void {
   uninstall();
   stoppingForSignal = false;
   process.off("uncaughtException", onUncaught);
-  // Windows cannot raise a signal, and Node would wait forever for a monitor's inspector session to disconnect. In both
-  // cases the process exits with the status that a shell would report.
-  if (process.platform === "win32" || isInspectorOpen()) process.exit(128 + constants.signals[signal]);
+  // Windows cannot raise a signal, so the process exits with the status that a shell would report.
+  if (process.platform === "win32") process.exit(128 + constants.signals[signal]);
+  // Before it exits or signals itself, Node waits for a monitor's inspector session to disconnect, which may never happen.
+  if (isInspectorOpen()) spawnSync(process.execPath, ["-e", `process.kill(${process.pid}, "${signal}")`], { env: {} });
   process.kill(process.pid, signal);
 }

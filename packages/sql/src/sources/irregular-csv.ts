@@ -10,13 +10,13 @@ const SKIP = 'pass a zod schema and badRecords: "skip"';
 /** Stands for the quotes of a field. No dialect has this character. */
 export const QUOTED = "\0";
 
-/** Splits a sample into fields, roughly: a quoted field begins with `QUOTED`, and loses the separators in it. */
+/** Splits a sample into fields. A quoted field begins with `QUOTED`, and has it in place of each separator. */
 export function sampleRecords(sample: Uint8Array, quoting: Quoting) {
   const { sep, quote } = quoting;
   const [q, e, s] = [quote, quoting.escape, sep].map((text) => text.replace(/\W/g, "\\$&"));
   const inside = e === "" || e === q ? `[^${q}]*(?:${q}${q}[^${q}]*)*` : `[^${q}${e}]*(?:${e}[^][^${q}${e}]*)*`;
   const quoted = new RegExp(`(?<=^\ufeff?|${s}) *${q}(${inside})${q} *(?=$|${s})`, "g");
-  const unquoted = (_: string, text: string) => QUOTED + text.replaceAll(sep, " ");
+  const unquoted = (_: string, text: string) => QUOTED + text.replaceAll(sep, QUOTED);
   return [...recordsOf(linesOf([sample]), quoting)]
     .filter(({ text }) => text !== "")
     .map((record) => ({

@@ -210,9 +210,8 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       const sample = Buffer.from(await readSample(file, { quoting: dialect }, action));
       if (nullValue === "" && (quote === "" || !sample.includes(quote + quote))) return;
       const records = sampleRecords(sample, dialect).map(({ fields }) => fields);
-      const names = header
-        ? records.shift()?.map((name) => name.replace(/^\ufeff/, "").replace(QUOTED, ""))
-        : undefined;
+      const nameOf = (field: string) => field.replace(/^\ufeff/, "").replace(QUOTED, "").replaceAll(QUOTED, sep);
+      const names = header ? records.shift()?.map(nameOf) : undefined;
       const empty = nullValue === "" ? QUOTED : "";
       const column = columns.find((each, position) => {
         const index = dialect.goesByName === true && names !== undefined ? names.indexOf(each.name) : position;
