@@ -6,14 +6,15 @@
  * - `--engines volley,spark,node`: also accepts `tuned` (hand-tuned Node, if available), `pyspark` and
  *   `duckdb`. Install the engines other than Volley and Node with `npm run bench peers`.
  * - `--runs 3`: processes per engine
- * - `--repeat 4`: runs per process (the first is a warm-up and is discarded)
+ * - `--against path/to/checkout`: another built checkout, whose Volley takes turns with this one
+ * - `--repeat 4`: runs per process, of which the first is cold and the others are warm
  * - `--scale 0.1`: multiplier for data sizes
  * - `--write`: also writes `bench/results/compare-<scale>.md`
  */
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, loadavg, totalmem } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { type DataSet, dataPath, generateData } from "./kit/data-set.ts";
@@ -30,11 +31,13 @@ const SAMPLE_INTERVAL_MS = 50;
 interface Command {
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string;
 }
 
 /** The measurements of one engine on one workload. Each list has one entry per run or process. */
 interface Measured {
   readonly timingsByPart: Map<string, Timing[]>;
+  readonly coldByPart: Map<string, Timing[]>;
   readonly answers: string[];
   readonly peakBytes: number[];
   readonly cpuSeconds: number[];
@@ -45,6 +48,7 @@ const { values: options, positionals } = parseArgs({
   options: {
     workloads: { type: "string", default: "" },
     engines: { type: "string", default: "volley,spark,node" },
+    against: { type: "string" },
     runs: { type: "string", default: "3" },
     repeat: { type: "string", default: "4" },
     scale: { type: "string", default: "1" },
@@ -74,6 +78,11 @@ function commandOf(engine: string, workload: Workload): Command | undefined {
       return pysparkCommand(run);
     case "duckdb":
       return nodePeerCommand(engine, run);
+    case "against": {
+      const own = options.against === undefined ? undefined : commandOf("volley", workload);
+      const cwd = resolve(options.against ?? "", "bench");
+      return own && { command: own.command.map((word) => word.replace(HERE, cwd)), cwd };
+    }
     case "volley":
     case "node":
     case "tuned": {
@@ -92,11 +101,11 @@ function commandOf(engine: string, workload: Workload): Command | undefined {
 }
 
 /** Runs one process to completion, periodically sampling the resource usage of its process tree. */
-async function runOnce(workload: Workload, { command, env }: Command, into: Measured): Promise<void> {
+async function runOnce(workload: Workload, { command, env, cwd = HERE }: Command, into: Measured): Promise<void> {
   const [program, ...args] = command;
   if (program === undefined) throw new Error("empty command");
   const start = performance.now();
-  const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"], cwd: HERE, env: { ...process.env, ...env } });
+  const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"], cwd, env: { ...process.env, ...env } });
   const output: string[] = [];
   const errorOutput: string[] = [];
   child.stdout.setEncoding("utf8").on("data", (text: string) => output.push(text));
@@ -118,18 +127,23 @@ async function runOnce(workload: Workload, { command, env }: Command, into: Meas
     .join("")
     .split("\n")
     .findLast((text) => text.startsWith('{"times"'));
-  if (workload.process !== undefined) return addTimes(into, [{ "": { wall, cpu: cpuSeconds * 1000 } }]);
+  if (workload.process !== undefined) return addRuns(into, [{ "": { wall, cpu: cpuSeconds * 1000 } }]);
   if (line === undefined) throw new Error(`${command.join(" ")}: no result\n${errorOutput.join("")}`);
   const { times, answer } = JSON.parse(line) as { times: Record<string, Timing>[]; answer: string };
   into.answers.push(answer);
-  addTimes(into, times.length > 1 ? times.slice(1) : times);
+  addRuns(into, times);
 }
 
-function addTimes(into: Measured, times: readonly Record<string, Timing>[]): void {
+function addRuns(into: Measured, times: readonly Record<string, Timing>[]): void {
+  addTimes(into.coldByPart, times.slice(0, 1));
+  addTimes(into.timingsByPart, times.length > 1 ? times.slice(1) : times);
+}
+
+function addTimes(partToTimings: Map<string, Timing[]>, times: readonly Record<string, Timing>[]): void {
   for (const parts of times) {
     for (const [part, spent] of Object.entries(parts)) {
-      const list = into.timingsByPart.get(part) ?? [];
-      into.timingsByPart.set(part, list);
+      const list = partToTimings.get(part) ?? [];
+      partToTimings.set(part, list);
       list.push(spent);
     }
   }
@@ -140,10 +154,16 @@ async function compare(workload: Workload): Promise<Map<string, Measured>> {
   // A whole process is one measurement, so it needs more processes for as many measurements.
   const rounds = workload.process === undefined ? runs : runs * Math.max(1, repeat - 1);
   for (let round = 0; round < rounds; round++) {
-    for (const engine of engines) {
+    for (const engine of [...engines, "against"]) {
       const command = commandOf(engine, workload);
       if (command === undefined) continue;
-      const measured = results.get(engine) ?? { timingsByPart: new Map(), answers: [], peakBytes: [], cpuSeconds: [] };
+      const measured = results.get(engine) ?? {
+        timingsByPart: new Map(),
+        coldByPart: new Map(),
+        answers: [],
+        peakBytes: [],
+        cpuSeconds: [],
+      };
       try {
         await runOnce(workload, command, measured);
         results.set(engine, measured);
@@ -195,8 +215,18 @@ function rows({ title, goal }: Workload, results: ReadonlyMap<string, Measured>)
     const ms = engines.map((engine) => cell(of(engine), (of(engine) ?? 10) < 10 ? 1 : 0)).join(" | ");
     const cpu = engines.map((engine) => cell(of(engine, "cpu"))).join(" / ");
     const ranges = engines.map((engine) => rangeCell(results.get(engine)?.timingsByPart.get(part))).join(" / ");
+    const coldOf = (engine: string) =>
+      results
+        .get(engine)
+        ?.coldByPart.get(part)
+        ?.map(({ wall }) => wall);
+    const cold = engines.map((engine) => medianCell(coldOf(engine), 1)).join(" | ");
     const name = part === "" ? title : `${title}: ${part}`;
-    return `| ${name} | ${ms} | ${ratio("spark")} | ${most ?? ""} | ${ratio("node")} | ${ranges} | ${cpu} | ${ratio("spark", "cpu")} | ${index === 0 ? memory : ""} |`;
+    if (results.has("against"))
+      console.log(
+        `${name}: ${ratio("against")} of the other checkout's time, and ${ratio("against", "cpu")} of its CPU time`,
+      );
+    return `| ${name} | ${ms} | ${cold} | ${ratio("spark")} | ${most ?? ""} | ${ratio("node")} | ${ranges} | ${cpu} | ${ratio("spark", "cpu")} | ${index === 0 ? memory : ""} |`;
   });
 }
 
@@ -209,11 +239,11 @@ async function main(): Promise<void> {
   const chosen = WORKLOADS.filter(
     ({ id, name }) => wanted.length === 0 || wanted.includes(id) || wanted.includes(name),
   );
-  const heads = engines.map((engine) => `${engine} ms`).join(" | ");
+  const heads = ["ms", "cold ms"].flatMap((unit) => engines.map((engine) => `${engine} ${unit}`)).join(" | ");
   const all = engines.join(" / ");
   const lines = [
     `| workload | ${heads} | Volley / Spark | goal | Volley / Node | range of the runs in ms, ${all} | CPU ms, ${all} | CPU, Volley / Spark | peak MiB of the tree, ${all} |`,
-    `|---|${"---|".repeat(engines.length)}---|---|---|---|---|---|---|`,
+    `|---|${"---|".repeat(2 * engines.length)}---|---|---|---|---|---|---|`,
   ];
   for (const line of lines) console.log(line);
   const loadBefore = loadavg()[0]!;
@@ -235,7 +265,7 @@ function loadText(before: number): string {
 
 function writeResults(lines: readonly string[], loadBefore: number): void {
   const machine = `${cpus().length} cores, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}, Spark 4.3.0 on Java 17`;
-  const how = `The data is generated by \`bench/workloads\`, at scale ${scale}. Medians of ${runs} processes per engine, interleaved, each with ${repeat} runs, of which the first is discarded. CPU time is per run; memory is for whole processes. A goal is the ratio to Spark that the project aims for, and not a measurement.`;
+  const how = `The data is generated by \`bench/workloads\`, at scale ${scale}. Medians of ${runs} processes per engine, interleaved, each with ${repeat} runs. The first run of a process is cold, and is timed after the engine has started; all other figures are of the warm runs. The engine \`node\` is a plain loop on one thread. CPU time is per run; memory is for whole processes. A goal is the ratio to Spark that the project aims for, and not a measurement.`;
   mkdirSync(join(HERE, "results"), { recursive: true });
   writeFileSync(
     join(HERE, `results/compare-${scale}.md`),

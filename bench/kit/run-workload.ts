@@ -13,10 +13,15 @@ const [engine, name, runs, scale] = process.argv.slice(2);
 const workload = WORKLOADS.find((candidate) => candidate.name === name);
 if (workload === undefined) throw new Error(`unknown workload ${name}`);
 
-function jobOf({ volley, node, tuned, memoryMiB }: Workload): { run(bench: Bench): unknown; stop?(): Promise<void> } {
+interface Job {
+  run(bench: Bench): unknown;
+  stop?(): Promise<void>;
+}
+
+async function jobOf({ volley, node, tuned, memoryMiB }: Workload): Promise<Job> {
   if (engine === "volley") {
-    const vc = VolleyContext.create({ master: "local[2]", ...(memoryMiB && { executorMemoryMiB: memoryMiB }) });
-    return { run: async (bench) => volley({ ...bench, vc: await vc }), stop: async () => (await vc).stop() };
+    const vc = await VolleyContext.create({ master: "local[2]", ...(memoryMiB && { executorMemoryMiB: memoryMiB }) });
+    return { run: (bench) => volley({ ...bench, vc }), stop: () => vc.stop() };
   }
   const run = engine === "node" ? node : tuned;
   if (run === undefined) throw new Error(`${name} has no version for ${engine}`);
@@ -30,7 +35,7 @@ function cpuNow(): number {
   return (user + system) / 1000;
 }
 
-const job = jobOf(workload);
+const job = await jobOf(workload);
 const times: Record<string, Timing>[] = [];
 let answer: unknown;
 for (let run = 0; run < Number(runs); run++) {

@@ -66,7 +66,10 @@ it("a table with JSON columns is unchanged when it is rewritten from itself, by 
     await copy(to);
     expect(await read(to), String(copy)).toEqual(rows);
   }
-  await session.sql`select "in"::struct(v varchar) as "in" from ${source}`.write.delta(path, { ...overwrite, overwriteSchema: true });
+  await session.sql`select "in"::struct(v varchar) as "in" from ${source}`.write.delta(path, {
+    ...overwrite,
+    overwriteSchema: true,
+  });
   expect(warnings).toContainEqual(expect.stringMatching(/JSON in the column "in" .* plain text/));
 });
 

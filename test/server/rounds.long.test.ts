@@ -45,5 +45,5 @@ it("the driver and a slot stop growing during 1,000 rounds", { timeout: 600_000 
   expect.soft(end.slot - middle.slot).toBeLessThan(growth);
   // Resident memory also varies with the allocator.
   expect.soft(end.executor - middle.executor).toBeLessThan(8 * growth);
-  process.stderr.write(`${JSON.stringify(samples)}\n`);
+  process.stderr.write(`Bytes after 500 and 1,000 rounds: ${JSON.stringify(samples)}\n`);
 });

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { serialize } from "node:v8";
 import { parseSync } from "vite";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type RDD, VolleyContext } from "volley";
 import { evictCached, killExecutor } from "../kit/disturb.ts";
 import { onEveryMaster } from "../kit/masters.ts";
@@ -160,6 +160,24 @@ onEveryMaster("a script that goes on", (context) => {
     partitions[0] = 2;
     expect(await pending).toEqual([[1], [6], [1]]);
     expect([(await folded.collect()).sort(), await ranged.collect()]).toEqual([[[1], [2], [3]], [1]]);
+  });
+
+  it("warns if an environment variable that a cache has read changes", async () => {
+    const vc = context();
+    const warnings = warningsOf(vc);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv("TAX_RATE", "1");
+    const rates = vc
+      .range(0, 2)
+      .map(() => process.env.TAX_RATE)
+      .cache();
+    await rates.count();
+    vi.stubEnv("UNRELATED_NAME", "1");
+    await rates.count();
+    expect(warnings).toEqual([]);
+    vi.stubEnv("TAX_RATE", "2");
+    expect(await rates.collect()).toEqual(["1", "1"]);
+    expect(warnings).toEqual([expect.stringContaining("process.env.TAX_RATE has changed")]);
   });
 
   it("warns once where shared memory is captured or becomes a row", async () => {

@@ -5,15 +5,10 @@ import { dirname, join } from "node:path";
 import { describe, expect, expectTypeOf, it, vi } from "vitest";
 import * as F from "volley/sql";
 import { z } from "zod";
+import { warningsOf } from "../../kit/warnings.ts";
 import { errorOf, startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
-const warnings: string[] = [];
-vc.addListener({
-  onEvent(event) {
-    if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
-  },
-});
 const INVALID = expect.objectContaining({ code: "INVALID_ARGUMENT" });
 
 describe.each(["auto", "always"] as const)("with distribute %s", async (distribute) => {
@@ -78,7 +73,8 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   });
 
   it("warns of empty strings in CSV, which Spark reads as nulls, unless emptyValue decides", async () => {
-    const warningsOf = async (rows: F.DataFrame<unknown>) => {
+    const warnings = warningsOf(vc);
+    const warnedBy = async (rows: F.DataFrame<unknown>) => {
       warnings.length = 0;
       await rows.collect();
       return warnings.filter((message) => message.includes("emptyValue"));
@@ -91,15 +87,15 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     for (const [index, schema] of schemas.entries()) {
       const path = file(`empty-${index}.csv`, '"n","a, b","c"\n"","x","y"\n"1","","y"\n');
       const read = (options: F.CsvOptions) => session.read.csv(path, { ...options, schema } as F.CsvOptions);
-      expect(await warningsOf(read({}))).toEqual([expect.stringContaining('"a, b"')]);
+      expect(await warnedBy(read({}))).toEqual([expect.stringContaining('"a, b"')]);
       for (const emptyValue of ["", null] as const) {
-        expect(await warningsOf(read({ emptyValue }))).toEqual([]);
+        expect(await warnedBy(read({ emptyValue }))).toEqual([]);
         expect((await read({ emptyValue }).collect()).map((row) => row["a, b"])).toEqual(["x", emptyValue]);
       }
     }
     const plain = file("plain.csv", 'a,b,n\n,"say ""hi""",""\nx,y,1\n');
-    expect(await warningsOf(session.read.csv(plain))).toEqual([]);
-    expect(await warningsOf(session.read.csv(file("na.csv", "a,b\nNA,\nx,y\n"), { nullValue: "NA" }))).toHaveLength(1);
+    expect(await warnedBy(session.read.csv(plain))).toEqual([]);
+    expect(await warnedBy(session.read.csv(file("na.csv", "a,b\nNA,\nx,y\n"), { nullValue: "NA" }))).toHaveLength(1);
   });
 
   it("does not turn numbers into text in a union", async () => {

@@ -81,6 +81,7 @@ export class JobCapture implements BindingScope {
   include(root: RddNode, sink: Sink): void {
     const { metadata, kept, rowClassesOf } = this.#host;
     const classes = new Set<Function>();
+    const caches = new Map<RddNode, JobCapture>();
     const parentsOf = (node: RddNode): readonly RddNode[] => {
       if (this.#firstRoots.has(node)) return [];
       const owner = this.#inherited.get(node) ?? kept.inherit(node, this);
@@ -90,6 +91,7 @@ export class JobCapture implements BindingScope {
       if (ofSource !== undefined) this.#sourceClasses.add(ofSource);
       const checkpoint = metadata.checkpoint(node);
       if (checkpoint !== undefined) return [checkpoint];
+      if (owner !== undefined && this.#isStoredAsRows(node)) caches.set(node, owner);
       return owner !== undefined && (isExchange(node) || this.#isStoredAsRows(node)) ? [] : node.inputs;
     };
     const isNew = (node: RddNode) =>
@@ -98,6 +100,7 @@ export class JobCapture implements BindingScope {
     this.#captureOwners([...nodes, sink], classes);
     // After the capture, which finds the variables that the functions name.
     this.#environment ??= this.#host.environment();
+    for (const [node, owner] of caches) this.#warnOfChangedEnvironment(node, owner);
     for (const node of nodes) {
       const owner = this.#inherited.get(node);
       if (owner === undefined) this.#claim(node);
@@ -122,6 +125,21 @@ export class JobCapture implements BindingScope {
   /** Captures the classes of the rows that cursors have returned since the action was called. */
   includeSourceClasses(): void {
     this.#captureOwners([]);
+  }
+
+  /** A task has one `process.env`, so a cached partition that it computes again cannot see the earlier one. */
+  #warnOfChangedEnvironment(node: RddNode, owner: JobCapture): void {
+    const [before, now] = [owner.environment.variables, this.environment.variables];
+    const bytes = owner.#firstRoots.get(node)?.envelope.bytes;
+    if (before === now || bytes === undefined) return;
+    const code = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const changed = Object.keys({ ...before, ...now }).filter((name) => before[name] !== now[name]);
+    const name = changed.find((each) => code.includes(each));
+    if (name === undefined) return;
+    this.#host.warn(
+      `process.env.${name} has changed since the RDD of ${node.site} was cached, and a partition that is computed again ` +
+        "would see the new value. Read it into a variable outside the function, or call unpersist()",
+    );
   }
 
   #isStoredAsRows(node: RddNode): boolean {

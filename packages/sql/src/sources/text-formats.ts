@@ -210,7 +210,11 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       const sample = Buffer.from(await readSample(file, { quoting: dialect }, action));
       if (nullValue === "" && (quote === "" || !sample.includes(quote + quote))) return;
       const records = sampleRecords(sample, dialect).map(({ fields }) => fields);
-      const nameOf = (field: string) => field.replace(/^\ufeff/, "").replace(QUOTED, "").replaceAll(QUOTED, sep);
+      const nameOf = (field: string) =>
+        field
+          .replace(/^\ufeff/, "")
+          .replace(QUOTED, "")
+          .replaceAll(QUOTED, sep);
       const names = header ? records.shift()?.map(nameOf) : undefined;
       const empty = nullValue === "" ? QUOTED : "";
       const column = columns.find((each, position) => {
