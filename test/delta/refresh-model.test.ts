@@ -10,6 +10,7 @@ import { afterAll, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { startFixture } from "../formats/kit.ts";
+import { warningsOf } from "../kit/warnings.ts";
 import { QUERIES, WRAPPERS } from "./refresh-queries.ts";
 
 const { vc, newPath } = await startFixture({ master: "local[1]", maxTaskAttempts: 1 });
@@ -31,7 +32,8 @@ const asText = (from: string) => `select coalesce(columns(*)::varchar, 'null') f
 it.each(seeds)("the history of the seed %i has the rows of a full computation", async (seed) => {
   const random = Prng.fromParts(seed, 0);
   const pick = <T>(items: readonly T[]) => items[random.nextInt(items.length)] as T;
-  const [inner, traced] = QUERIES[(seed - 1) % QUERIES.length]!;
+  const warnings = warningsOf(vc);
+  const [inner, traced, obstacle] = QUERIES[(seed - 1) % QUERIES.length]!;
   const sql = pick(WRAPPERS)(inner);
   const read = INPUTS.filter((name) => new RegExp(`(from|join) ${name}\\b`).test(inner));
   const settings = { distribute: pick(["auto", "auto", "always"] as const), timeZone: pick(["UTC", "America/Lima"]) };
@@ -161,4 +163,5 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     expect(changed.every(isTraced) ? modes : ["untraced"], description).toContain(result.reason ?? result.mode);
     steps.push("refresh");
   }
+  if (obstacle !== undefined) expect(warnings.join("\n"), sql).toMatch(new RegExp(`through .*${obstacle}`));
 });

@@ -1,17 +1,17 @@
 /**
  * The queries of the refresh model. They read the tables `a` and `b`, and their column `key` is passed as `by`. Each
- * condition in trace-key.ts has a query that it stops, so removing the condition changes the reported mode.
+ * condition in trace-key.ts has a query that it stops, so removing the condition changes the reported mode or obstacle.
  */
 
-/** The SQL, and the tables whose changes must be applied incrementally. */
-export const QUERIES: readonly (readonly [sql: string, traced: "" | "a" | "b" | "ab"])[] = [
+/** The SQL, the tables whose changes must be applied incrementally, and what the warning says has stopped the key. */
+export const QUERIES: readonly (readonly [sql: string, traced: "" | "a" | "b" | "ab", obstacle?: string])[] = [
   [
     "select id as key, * from (from a qualify row_number() over (partition by id order by seq desc) = 1) where v <> 3",
     "a",
   ],
   ["select ts::date as key, s, median(v) as m, sum(v) as total from a group by all", "a"],
   ["select a.day as key, a.seq, b.v from a left join b on a.day = b.day and a.v < b.v", "ab"],
-  ["select a.day as key, count(*) as n from a join b on a.s = b.s group by all", "a"],
+  ["select a.day as key, count(*) as n from a join b on a.s = b.s group by all", "a", "a join on other columns"],
   ["select s as key, v from a union all select s || '_1', v from b union all select 'x', 0", "ab"],
   ["select day as key, v from a union all select ts::date, v from a", "a"],
   ["select text::int as key, seq from a where regexp_full_match(text, '[0-9]+')", "a"],
@@ -31,29 +31,41 @@ export const QUERIES: readonly (readonly [sql: string, traced: "" | "a" | "b" | 
   ["select {'s': s, 'n': list_transform([1], lambda x: x + id)} as key, seq from a", "a"],
   ["select 'all' as key, count(*) as n from a", "a"],
   ["select day as key, case when v > 100 then error('too large') else v end as v from a", "a"],
-  ["select id as key from a union all (select id from b order by seq limit 3)", "a"],
+  ["select id as key, v from a union all (select id, v from b order by seq limit 3)", "a", "a limit"],
   ["select id as key, v in (select v from b) as known, id in (select id from b) as same from a", "a"],
-  ["select id as key, id in (select id from b) as known from a", "a"],
+  ["select id as key, id in (select id from b) as known from a", "a", "a join on other columns"],
   ["select b.id as key, a.seq from a left join b on a.id = b.id", ""],
   ["select a.id as key, b.seq from a right join b on a.id = b.id", ""],
   ["select a.id as key, b.seq from a full join b on a.id = b.id", ""],
   ["select b.id as key, a.seq from a full join b on a.id = b.id", ""],
-  ["select b.v as key, a.seq from a asof join b on a.id = b.id and a.seq >= b.seq", ""],
-  ["select a.v + b.v as key from a join b on a.id = b.id", ""],
-  ["select a.f::varchar as key, b.seq from a join b on a.f = b.f", "a"],
-  ["select count(*) as key, s from a group by s", ""],
-  ["select s as key, count(*) as n from a group by rollup (s)", ""],
-  ["select day as key, seq, sum(v) over (partition by s) as total from a", ""],
-  ["select distinct on (s) id as key, s from a order by s, seq", ""],
-  ["select f + 0 = 0 as key, count(*) as n from a group by f", ""],
-  ["select f = 0 as key from (select f from a intersect select f from b)", ""],
-  ["select i is null as key, count(*) as n from (select to_days(v) as i from a) group by i", ""],
-  ["select distinct length(s) as key from (select distinct s collate nocase as s from a)", ""],
-  ["select unnest([id, v]) as key from a", ""],
-  ["select case when v > 100 then error('too large') else id end as key from a", ""],
-  ["select id as key, seq from a order by seq desc limit 5", ""],
+  ["select b.v as key, a.seq from a asof join b on a.id = b.id and a.seq >= b.seq", "", "an as-of join"],
+  ["select a.v + b.v as key from a join b on a.id = b.id", "", "a join of the type inner"],
+  ["select a.f::varchar as key, b.seq from a join b on a.f = b.f", "a", "floating-point"],
+  ["select count(*) as key, s from a group by s", "", "an aggregation by other columns"],
+  ["select s as key, count(*) as n from a group by rollup (s)", "", "grouping sets"],
+  ["select day as key, seq, rank() over (partition by s order by v) as r from a", "", "a window"],
+  ["select distinct on (s) id as key, s from a order by s, seq", "", "a DISTINCT ON"],
+  ["select f + 0 = 0 as key, count(*) as n from a group by f", "", "floating-point"],
+  ["select f = 0 as key from (select f from a intersect all select f from b)", "", "floating-point"],
+  [
+    "select i is null as key from (select to_days(v) as i from a intersect all select to_days(id) from a)",
+    "",
+    "intervals",
+  ],
+  [
+    "select length(s) as key from (select s collate nocase as s from a intersect all select s from a)",
+    "",
+    "a collation",
+  ],
+  ["select unnest([id, v]) as key from a", "", "unnest"],
+  ["select case when v > 100 then error('too large') else id end as key from a", "", "a volatile"],
+  ["select id as key, seq from a order by seq desc limit 5", "", "a limit"],
   ["select id as key, seq from a where v > (select avg(v) from a)", ""],
-  ["with recursive r(key) as (select id from a union select key + 1 from r where key < 3) from r", ""],
+  [
+    "with recursive r(key) as (select id from a union select key + 1 from r where key < 3) from r",
+    "",
+    "a recursive query",
+  ],
 ];
 
 /** Operators that keep a key, around a query. */
