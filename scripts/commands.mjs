@@ -24,7 +24,10 @@ export const COMMANDS = {
   },
   bench: {
     compare: command("all RDD workloads next to the other engines", "run bench/compare.ts"),
-    loop: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop.ts"),
+    loop: withParts({
+      programs: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop.ts"),
+      cursor: command("a cursor of 1 GB, and a streamed result next to collect", "run bench/cursor.ts"),
+    }),
     passes: command("the gain of each optimization", "run bench/passes.ts"),
     scaling: command("the RDD workloads with one and two slots, and at ten times the size", "run bench/scaling.ts"),
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
