@@ -100,7 +100,7 @@ async function startServer(cwd: string, entry: string, variables: Record<string,
     expect(response.status, output.stderr).toBe(200);
     return text;
   };
-  return { get, output };
+  return { get };
 }
 
 function expectClearErrors(outcomes: string, advice: RegExp): void {
@@ -151,16 +151,17 @@ it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () 
     "src/main.ts",
   );
   // A Nest application is deployed with its node_modules. File tracers miss some of Express's dependencies.
-  const { get, output } = await startServer(await deploy(project, "."), "dist/main.js", { DATABASE_URL, SENTRY_DSN });
+  const { get } = await startServer(await deploy(project, "."), "dist/main.js", { DATABASE_URL, SENTRY_DSN });
 
   expect(await get("valid")).toBe("[1,2]");
   expectClearErrors(await get("mistakes"), /vc\.setup/);
   expect(await get("totals")).toBe("[19.99,5.01]");
   expect(await get("report")).toBe('[{"total":"25.00"}]');
-  await get("errors");
-  expect(output.stderr).toMatch(/@sentry\/node.*vc\.setup\(\(\) => import\("\.\/instrument\.js"\)\)/);
+  expect(await get("errors")).toMatch(/@sentry\/node.*vc\.setup\(\(\) => import\("\.\/instrument\.js"\)\)/);
   expect(reports).toContain('"value":"with setup"');
-  expect(reports).not.toContain("POST /v1/");
+  const traced = new Set(reports.match(/(?<="transaction":")[^"]*/g));
+  expect(traced).toContain("GET /valid");
+  expect([...traced].filter((name) => name.includes("/v1/"))).toEqual([]);
 });
 
 it("a function that esbuild has bundled runs a job and a query, and explains missing files", SLOW, async () => {

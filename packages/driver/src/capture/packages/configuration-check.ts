@@ -102,10 +102,16 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   const through = lost.loader === lost.target ? "" : `, through ${nameOfPackage(lost.loader)},`;
   const module = lost.author !== undefined ? nameOfPackage(lost.author) : kind === "import" ? specifier : undefined;
   const statement = lost.access.result === "awaited" ? `async () => { await ${quote}; }` : `() => { ${quote}; }`;
-  const setup = kind === "decorator" ? `() => import("./${basename(source.path)}")` : statement;
+  const ofFile = `() => import("./${basename(source.path)}")`;
+  let setups = [statement];
+  if (module !== undefined) setups = [`() => import("${module}")`];
+  else if (kind === "decorator") setups = [ofFile];
+  // A file that does not use Volley itself can be loaded as a whole.
+  else if (!/["']volley["'/]/.test(source.source)) setups = quote === whole ? [statement, ofFile] : [ofFile];
+  const advice = setups.map((setup) => `\`await vc.setup(${setup})\``).join(" or ");
   return new ConfigurationError(
     "CLOSURE_CAPTURE",
-    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write \`await vc.setup(${module === undefined ? setup : `() => import("${module}")`})\` instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
+    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write ${advice} instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
   );
 }
 
