@@ -31,6 +31,12 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   },
   {
     direction: "read",
+    options: ["emptyValue"],
+    notIn: ["RDDs", "streams"],
+    why: "It serves programs that are ported from Spark's DataFrames. Use a zod transform.",
+  },
+  {
+    direction: "read",
     options: ["mergeSchema"],
     notIn: ["RDDs", "streams"],
     why: "Use a schema with optional fields.",

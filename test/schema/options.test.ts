@@ -89,6 +89,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     { options: { nullValue: "NA" }, text: "city,note\nOslo,a;b\nRome,NA\n" },
     { options: { multiLine: false } },
     { options: { inferSchema: false }, text: "zip\n7\n", rows: [{ zip: "7" }] },
+    { options: { emptyValue: null }, text: 'a,b\n"",x\n', rows: [{ a: null, b: "x" }] },
     { options: { dateFormat: "%d/%m/%Y" }, text: "due\n05/01/2026\n", rows: [{ due: new Date("2026-01-05") }] },
     {
       options: { timestampFormat: "%d/%m/%Y %H.%M" },

@@ -113,6 +113,8 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
           code: "SQL_ANALYSIS",
           message: expect.stringContaining("Cast one of them"),
         });
+    const nulls = session.sql("select null as v, null as list");
+    expect(await errorOf(nulls.union(numbers, ...others).collect())).toMatchObject({ code: "SQL_ANALYSIS" });
     const text = one.select("text");
     expect(await text.union(one.select(() => ({ text: F.lit(null) }))).count()).toBe(2);
     expect(await session.sql<{ text: string }>("select null as text").union(text).count()).toBe(2);

@@ -441,15 +441,7 @@ export class DataFrame<T = Row> {
     if (typeof allowMissingColumns !== "boolean")
       throw invalidArgument("unionByName", "true or false as allowMissingColumns", allowMissingColumns);
     if (!allowMissingColumns) return this.#setOperation("unionByName", "UNION ALL", other);
-    return this.#combine(
-      "unionByName",
-      other,
-      async (left, right, builder) => {
-        await sql.requireSameKinds("unionByName", left, right, builder);
-        return sql.unionWithMissing(left, right);
-      },
-      sql.unitedNames,
-    );
+    return this.#combine("unionByName", other, sql.ofSameKinds("unionByName", sql.unionWithMissing), sql.unitedNames);
   }
 
   /** Returns the distinct rows that both DataFrames have. Columns are matched by name, and null equals null. */
@@ -789,10 +781,8 @@ export class DataFrame<T = Row> {
   }
 
   #setOperation<U, R>(method: string, operator: string, other: DataFrame<R>): DataFrame<U> {
-    return this.#combine(method, other, async (left, right, builder) => {
-      await sql.requireSameKinds(method, left, right, builder);
-      return sql.setOperation(left, operator, right);
-    });
+    const combine = sql.ofSameKinds(method, (left, right) => sql.setOperation(left, operator, right));
+    return this.#combine(method, other, combine);
   }
 
   #group<Keys>(method: string, names: readonly string[], grouping: sql.Grouping): GroupedData<T, Keys> {

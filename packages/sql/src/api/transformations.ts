@@ -114,23 +114,39 @@ export function setOperation(left: Resolved, operator: string, right: Resolved):
   return { sql: `(${left.sql}) ${operator} (${reordered.sql})`, names: left.names, declared };
 }
 
-/** DuckDB would turn numbers and dates into text if the other side has text, and Spark would parse the text. */
-export async function requireSameKinds(method: string, left: Resolved, right: Resolved, builder: QueryBuilder) {
-  const typesOf = async ({ sql, names }: Resolved) =>
-    structType((await builder.describe(sql)).map(({ type }, index) => ({ name: names[index] ?? "", type })));
-  const isText = ({ id }: SqlType) => id === "VARCHAR" || id === "ENUM";
-  const isParsed = ({ id }: SqlType) => /INT$|^(INTEGER|FLOAT|DOUBLE|DECIMAL|BOOLEAN|DATE|TIMESTAMP)/.test(id);
-  const differs = (_: string, one: SqlType, other: SqlType) =>
-    (isText(one) && isParsed(other)) || (isParsed(one) && isText(other)) ? "TRUE" : undefined;
-  const others = await typesOf(right);
-  for (const { name, type } of (await typesOf(left)).children) {
-    const other = fieldType(others, [name]);
-    if (other === undefined || anyScalar("", type, other, differs) === undefined) continue;
-    throw new VolleyError(
-      "SQL_ANALYSIS",
-      `${method}: the column "${name}" is a ${type.sql} on one side and a ${other.sql} on the other. Cast one of them, or read both with one schema`,
-    );
-  }
+/** For the results of set operations, a side's type of each column. Binding every link of a chain would take quadratic time. */
+const resultToColumns = new WeakMap<Resolved, SqlType>();
+
+/** Adds a check to a set operation. DuckDB would turn numbers and dates into text if the other side has text. */
+export function ofSameKinds(method: string, combine: (left: Resolved, right: Resolved) => Resolved) {
+  return async (left: Resolved, right: Resolved, builder: QueryBuilder): Promise<Resolved> => {
+    const result = combine(left, right);
+    const columnsOf = async (side: Resolved) =>
+      resultToColumns.get(side) ??
+      structType(
+        (await builder.describe(side.sql)).map(({ type }, index) => ({ name: side.names[index] ?? "", type })),
+      );
+    const sides = [await columnsOf(left), await columnsOf(right)];
+    const columns = result.names.map((name) => {
+      const [one, other = one] = sides.flatMap((side) => fieldType(side, [name]) ?? []) as [SqlType, SqlType?];
+      if (anyScalar("", one, other, isTextAndNumber) !== undefined)
+        throw new VolleyError(
+          "SQL_ANALYSIS",
+          `${method}: the column "${name}" is a ${one.sql} on one side and a ${other.sql} on the other. Cast one of them, or read both with one schema`,
+        );
+      return { name, type: one.id === "SQLNULL" ? other : one };
+    });
+    resultToColumns.set(result, structType(columns));
+    return result;
+  };
+}
+
+/** Booleans and times count as numbers. */
+function isTextAndNumber(_: string, ...types: SqlType[]): string | undefined {
+  const has = (ids: RegExp) => types.some(({ id }) => ids.test(id));
+  return has(/^(VARCHAR|ENUM)$/) && has(/INT$|^(INTEGER|FLOAT|DOUBLE|DECIMAL|BOOLEAN|DATE|TIMESTAMP)/)
+    ? "TRUE"
+    : undefined;
 }
 
 /** Appends the rows of the right side. A column that a side lacks is null there. */
