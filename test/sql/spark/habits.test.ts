@@ -120,6 +120,40 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     expect(await session.sql<{ text: string }>("select null as text").union(text).count()).toBe(2);
   });
 
+  it("reports a set operation of text and numbers in SQL text", async () => {
+    const warnings = warningsOf(vc);
+    one.createOrReplaceTempView("one");
+    const mixed = [
+      "select id from one union all select text from one",
+      "select null as v union all select 10 union all select '9'",
+      "select count(*) from (select text from one except select id from one)",
+      "with a as (select id from one), b as (select * from a union select text from one) select * from b",
+      "with one as (select id, text from one intersect select id, id from one) select * from one",
+      "select (select max(v) from (select 10 as v union all select '9')) as most",
+    ];
+    const onlyDuckDb = [
+      "select id, text from one union all by name select id as text from one",
+      "select [{a: 1}] union all select [{a: '1'}]",
+    ];
+    for (const text of [...mixed, ...onlyDuckDb]) {
+      await session.sql(text).collect();
+      expect(warnings.splice(0), text).toEqual([expect.stringContaining("Cast one of them")]);
+    }
+    for (const text of mixed)
+      expect(await errorOf(session.sparkSql(text).collect()), text).toMatchObject({
+        code: "SQL_ANALYSIS",
+        message: expect.stringContaining("Cast one of them"),
+      });
+    const plain = [
+      "select id::varchar from one union all select text from one union all select null union all select $word",
+      "select id, text from one union all by name select text, 1.5 as id from one",
+      "select (select max(v) from (select id as v union all select 1)) from one",
+      "with recursive r(n) as (select 1 union all (select n + 1 from r where n < 3 except select 5)) select * from r",
+    ];
+    for (const text of plain) await session.sql(text, text.includes("$") ? { word: "a" } : {}).collect();
+    expect(warnings).toEqual([]);
+  });
+
   it("gives a cell of a pivot without rows the aggregates of no rows, if one of them is a list", async () => {
     const cells = one.groupBy("id").pivot("text", ["less  is", "more"]);
     expect(await cells.agg((c) => ({ n: F.count(), ids: F.collectList(c.id) })).collect()).toEqual([

@@ -4,6 +4,7 @@ import { VolleyError } from "volley";
 import type { ValueType } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName, quoteString } from "../base/sql-text.js";
+import { mixedColumn } from "../execution/mixed-columns.js";
 import {
   declaredIn,
   declaredTypes,
@@ -12,7 +13,6 @@ import {
   wrongSeparatorHint,
 } from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
-import { anyScalar } from "../types/changed-values.js";
 import { type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import type { Column } from "./column.js";
@@ -129,24 +129,14 @@ export function ofSameKinds(method: string, combine: (left: Resolved, right: Res
     const sides = [await columnsOf(left), await columnsOf(right)];
     const columns = result.names.map((name) => {
       const [one, other = one] = sides.flatMap((side) => fieldType(side, [name]) ?? []) as [SqlType, SqlType?];
-      if (anyScalar("", one, other, isTextAndNumber) !== undefined)
-        throw new VolleyError(
-          "SQL_ANALYSIS",
-          `${method}: the column "${name}" is a ${one.sql} on one side and a ${other.sql} on the other. Cast one of them, or read both with one schema`,
-        );
+      const conflict = mixedColumn(name, one, other);
+      if (conflict !== undefined)
+        throw new VolleyError("SQL_ANALYSIS", `${method}: ${conflict}. Cast one of them, or read both with one schema`);
       return { name, type: one.id === "SQLNULL" ? other : one };
     });
     resultToColumns.set(result, structType(columns));
     return result;
   };
-}
-
-/** Booleans and times count as numbers. */
-function isTextAndNumber(_: string, ...types: SqlType[]): string | undefined {
-  const has = (ids: RegExp) => types.some(({ id }) => ids.test(id));
-  return has(/^(VARCHAR|ENUM)$/) && has(/INT$|^(INTEGER|FLOAT|DOUBLE|DECIMAL|BOOLEAN|DATE|TIMESTAMP)/)
-    ? "TRUE"
-    : undefined;
 }
 
 /** Appends the rows of the right side. A column that a side lacks is null there. */

@@ -64,7 +64,8 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
   const suspects = [...own].filter(([, kind]) => kind === "expression" || kind === "window" || result === "condition");
   const check: UnusedCheck = async (from, builder) => {
     for (const [{ render }] of suspects) {
-      if (await builder.isBoolean(render(builder), from)) throw unusedCondition(method);
+      const columns = await builder.describeIfValid(`SELECT ${render(builder)} FROM ${from}`);
+      if (columns?.[0]?.type.id === "BOOLEAN") throw unusedCondition(method);
     }
   };
   return [value, check];

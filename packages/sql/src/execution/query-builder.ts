@@ -251,12 +251,12 @@ export class QueryBuilder {
     }
   }
 
-  /** Whether an expression is of type BOOLEAN. One that does not bind has no type. */
-  async isBoolean(expression: string, from: string): Promise<boolean> {
+  /** Like `describe`, but returns undefined for a query that does not bind. */
+  async describeIfValid(sql: string): Promise<Field[] | undefined> {
     try {
-      return (await this.#describe(`SELECT ${expression} FROM ${from}`))[0]?.type.id === "BOOLEAN";
+      return await this.#describe(sql);
     } catch (error) {
-      if (VolleyError.is(error, "SQL_ANALYSIS")) return false;
+      if (VolleyError.is(error, "SQL_ANALYSIS")) return undefined;
       throw error;
     }
   }

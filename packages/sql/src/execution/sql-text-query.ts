@@ -1,6 +1,7 @@
 /** Resolves the views, parameters and registered functions in the text of `session.sql`. */
 
 import { VolleyError } from "volley";
+import { postEvent } from "volley/extend";
 import { isValidDate, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
@@ -15,6 +16,7 @@ import {
   rewriteChildren,
   type SelectTree,
 } from "../logical/syntax-tree.js";
+import { mixedColumnIn } from "./mixed-columns.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
 import type { FunctionDefinition } from "./user-function.js";
 
@@ -24,6 +26,8 @@ export interface TextQuery {
   /** The views and functions that the text can use, by name in lower case. */
   readonly views: ReadonlyMap<string, QueryNode>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
+  /** Whether the text was translated from Spark's SQL, and so must have Spark's meaning or fail. */
+  readonly isSpark?: boolean | undefined;
 }
 
 /**
@@ -61,10 +65,17 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   }
   forgetComputedCollections(tree, declared);
   declareAliases(tree, declared);
-  const [body] = await analyzer.print([bindNames(tree, query, builder)]);
+  const bound = bindNames(tree, query, builder);
+  const [body] = await analyzer.print([bound]);
   const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body as string);
 
   const generated = (await builder.describe(sql)).map(({ name }) => name);
+  const conflict = await mixedColumnIn(bound, tables, builder);
+  if (conflict !== undefined) {
+    if (query.isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
+    const message = `${conflict}, so all of its values are compared and returned as text. Cast one of them`;
+    postEvent(builder.action.context, { kind: "log", level: "warn", message });
+  }
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };
