@@ -306,6 +306,12 @@ async function bundleCode(out, name, input, plugins = []) {
 
   // Statements are appended at the end, where they do not shift any position in the source map.
   const bundled = readFileSync(outfile, "latin1");
+  // The loader decodes the file as latin1, and esbuild does not escape regular expressions or tagged templates.
+  const unescaped = bundled.search(/[\x80-\xff]/);
+  if (unescaped >= 0)
+    throw new Error(
+      `${outfile} must be ASCII. Escape the character after: ${bundled.slice(unescaped - 60, unescaped)}`,
+    );
   const end = bundled.lastIndexOf(TAIL);
   const appended = restoreClassNames(bundled);
   const source = bundled.slice(0, end) + appended + bundled.slice(end);

@@ -41,7 +41,7 @@ export class KeySampler {
   #sample(key: unknown): void {
     const text = describeRecord(key);
     // An abbreviated description could stand for many different keys.
-    if (!/…| bytes\)/.test(text)) this.#rowsByKey.set(text, (this.#rowsByKey.get(text) ?? 0) + this.#gap);
+    if (!/\u2026| bytes\)/.test(text)) this.#rowsByKey.set(text, (this.#rowsByKey.get(text) ?? 0) + this.#gap);
     this.#rows += this.#gap;
     this.#samples++;
     // The gaps vary, because a fixed gap would see only one key of a periodic input.
