@@ -97,6 +97,8 @@ export const SCALARS: Expression[] = [
   ["length(s)", (c) => F.length(c.s)],
   ["lower(s)", (c) => F.lower(c.s)],
   ["upper(s)", (c) => F.upper(c.s)],
+  ["lower(concat(k, 'Σ ΟΔΟΣ, ΣΑΣ Σ ΑΣΣ Α.Σ. ΑΣ.Α 1Σ İSTANBUL ', k, 'Σ'))"],
+  ["upper(concat(k, ' straße'))"],
   ["trim(s)", (c) => F.trim(c.s)],
   ["lpad(s, 8, 'xy')", (c) => F.lpad(c.s, 8, "xy")],
   ["lpad(i, 2, '0')", (c) => F.lpad(c.i, 2, "0")],

@@ -80,7 +80,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   "A date plus an interval": [
     query("cast(date '2024-01-01' + interval 1 day as string)", "2024-01-02", "2024-01-02 00:00:00"),
   ],
-  "`upper('ß')`": [query("upper('ß')", "SS", "ẞ")],
+  "`upper` of a ligature, such as `ﬁ`": [query("upper('ﬁ')", "FI", "ﬁ")],
   "Regular expressions": [
     query("regexp_replace('ab', 'b*', '-')", "-a--", "-a-"),
     query("'a\\n' rlike 'a$'", true, false),

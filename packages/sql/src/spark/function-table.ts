@@ -185,6 +185,16 @@ export function itemAt(value: string, key: string): string {
   return choose(value, (x) => `(${x})[CASE WHEN NOT ${isList(x)} THEN ${key} WHEN ${key} >= 0 THEN ${key} + 1 END]`);
 }
 
+/** DuckDB maps each letter on its own, to one letter. Unicode's full mapping differs in two of them. */
+function lower(operand: string): string {
+  const [cased, ignored] = ["\\p{Lu}\\p{Ll}\\p{Lt}", "\\p{Mn}\\p{Me}\\p{Cf}\\p{Lm}\\p{Sk}'.:·‘’"];
+  const finalSigma = quoteString(`([${cased}][${ignored}]*)Σ([${ignored}]*(?:[^${cased}${ignored}]|$))`);
+  return once([operand], (text) => {
+    const special = `regexp_replace(replace(${text}, 'İ', 'i' || chr(775)), ${finalSigma}, '\\1ς\\2', 'g')`;
+    return `CASE WHEN strpos(${text}, 'Σ') + strpos(${text}, 'İ') > 0 THEN lower(${special}) ELSE lower(${text}) END`;
+  });
+}
+
 /** The functions by Spark's SQL name. The name of a typed function is the same in camel case. */
 export const SPARK_FUNCTIONS = {
   // Strings
@@ -194,7 +204,7 @@ export const SPARK_FUNCTIONS = {
   endswith: native("ends_with", 2),
   instr: native("instr", 2),
   length: native("length"),
-  lower: native("lower"),
+  lower: entry(1, 1, lower),
   lpad: padding("lpad"),
   md5: native("md5"),
   regexp_extract: entry(2, 3, (text, regex, group = "1") => `regexp_extract(${text}, ${regex}, ${integer(group)})`, {
@@ -212,7 +222,7 @@ export const SPARK_FUNCTIONS = {
   substring: entry(2, 3, substring),
   translate: native("translate", 3),
   trim: entry(1, 1, (text) => `trim(${text}, ' ')`),
-  upper: native("upper"),
+  upper: entry(1, 1, (text) => `upper(replace(${text}, 'ß', 'SS'))`),
 
   // Dates and times
   add_months: entry(2, 2, (date, months) => `CAST(${asDate(date)} + to_months(${integer(months)}) AS DATE)`),
