@@ -125,6 +125,17 @@ it("reads a file that replaces another, and warns about one that is modified in 
   expect(warnings).toEqual([expect.stringContaining("modified after it had been read")]);
 });
 
+it.each([1, 100_000])("warns if a file of %i lines is replaced by one that begins with them", async (count) => {
+  const warnings = collectWarnings();
+  const input = newDirectory();
+  const lines = Array.from({ length: count }, (_, index) => `line ${index}`);
+  addFile(input, "log", lines);
+  await run(linesOf(input));
+  addFile(input, "log", [...lines, "more"]);
+  expect(await run(linesOf(input))).toHaveLength(count + 1);
+  expect(warnings).toEqual([expect.stringContaining("may be repeated")]);
+});
+
 it("does not read a directory again that was restored without its modification times", async () => {
   const warnings = collectWarnings();
   const [input, backup] = [newDirectory(), newDirectory()];

@@ -39,12 +39,20 @@ export async function identify(file: InputFile): Promise<ReadFile> {
   }
 }
 
+/** Whether a file is longer than the one that was read, and begins like it. Of a cloud object, only the size is compared. */
+export async function mayExtend(file: InputFile, read: ReadFile): Promise<boolean> {
+  const size = Number.parseInt(read.contents ?? "", 10);
+  if (!(size < file.size)) return false;
+  return file.path.includes("://") || (await identify({ ...file, size })).contents === read.contents;
+}
+
 async function hashSample(handle: FileHandle, size: number): Promise<string> {
   const hash = createHash("sha256");
   const block = Buffer.alloc(BLOCK_BYTES);
   const step = Math.max(BLOCK_BYTES, (size - BLOCK_BYTES) / (SAMPLED_BLOCKS - 1));
   for (let index = 0; index < SAMPLED_BLOCKS && index * step < size; index++) {
-    const { bytesRead } = await handle.read(block, 0, BLOCK_BYTES, Math.round(index * step));
+    const position = Math.round(index * step);
+    const { bytesRead } = await handle.read(block, 0, Math.min(BLOCK_BYTES, size - position), position);
     hash.update(block.subarray(0, bytesRead));
   }
   return hash.digest("base64url").slice(0, 22);

@@ -15,7 +15,7 @@ import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { badText } from "./bad-records.js";
-import { identify, type ReadFile, versionOf } from "./file-identity.js";
+import { identify, mayExtend, type ReadFile, versionOf } from "./file-identity.js";
 import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
@@ -257,21 +257,32 @@ class FileReader implements SourceReader<unknown> {
     if (read.version === versionOf(file)) return false;
     const current = await identify(file);
     const isReplaced = read.inode === undefined || (current.inode ?? read.inode) !== read.inode;
-    if (isReplaced && (current.contents === undefined || current.contents !== read.contents)) return true;
+    if (isReplaced && (current.contents === undefined || current.contents !== read.contents)) {
+      if (await mayExtend(file, read))
+        this.#warnOfChange(
+          file.path,
+          `reads ${file.path} again from its start. It was replaced by a longer file, so its earlier rows may be ` +
+            "repeated. Write new rows to a file with a new name",
+        );
+      return true;
+    }
     // The next poll need not look at the file again.
     this.#seen.set(file.path, { ...read, ...current });
     if (isReplaced) {
       copies.push(file.path);
       return false;
     }
-    if (!this.#modified.has(file.path)) {
-      this.#modified.add(file.path);
-      this.#query.warn(
-        `does not read ${file.path} again, although it was modified after it had been read. ` +
-          "Write new rows to a file with a hidden name, and rename it when it is complete",
-      );
-    }
+    this.#warnOfChange(
+      file.path,
+      `does not read ${file.path} again, although it was modified after it had been read. ` +
+        "Write new rows to a file with a hidden name, and rename it when it is complete",
+    );
     return false;
+  }
+
+  #warnOfChange(path: string, message: string): void {
+    if (!this.#modified.has(path)) this.#query.warn(message);
+    this.#modified.add(path);
   }
 
   /** Lists the files of a batch. Those that are missing, and may be ignored, are undefined. */
