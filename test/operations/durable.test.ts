@@ -181,9 +181,11 @@ describe("idempotencyKey", () => {
       const [table, options] = [newPath(), { mode, idempotencyKey: "monday" }];
       const commits = await Promise.all([vc, other].map((context) => rowsOf(context).saveAsDeltaTable(table, options)));
       const failing = rowsOf(vc).filter(() => JSON.parse("a task has run"));
+      const warnings = warningsOf(vc);
       commits.push(await failing.saveAsDeltaTable(table, options));
       commits.push(await (await SqlSession.create(vc)).sql`select 1.5 as id`.write.delta(table, options));
       expect(commits).toEqual(Array(4).fill({ version: 0 }));
+      expect(warnings).toEqual(Array(2).fill(expect.stringContaining("saves nothing")));
       expect(readdirSync(table).filter((name) => name.endsWith(".parquet"))).toHaveLength(1);
       await rowsOf(vc).saveAsDeltaTable(table, { mode: "append", idempotencyKey: "tuesday" });
       expect(await vc.deltaTable(table).count()).toBe(20);

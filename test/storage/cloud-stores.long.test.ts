@@ -179,7 +179,8 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
     });
 
     it("tells a denied request from a missing bucket", async () => {
-      const denied = openStore(await faultyEndpoint(server.endpoint, ["deny"]));
+      // A denied request is repeated once, in case the credentials were rotated.
+      const denied = openStore(await faultyEndpoint(server.endpoint, ["deny", "deny"]));
       await expect(denied.list(newTarget())).rejects.toMatchObject({ code: "UNAUTHORIZED" });
       const absent = `${server.root.replace("//test", "//absent")}/out`;
       const expected = { code: "FILE_NOT_FOUND", message: expect.stringMatching(/no (bucket|container) absent/) };

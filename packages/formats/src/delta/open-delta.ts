@@ -65,8 +65,8 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
   if (mustBeNew && mode !== "ignore" && key === undefined) throw tableExists(table.path);
   const state = await readLatestState(table, detail, listed);
   if (key !== undefined && state.txns.has(key)) {
-    const message = `${call.site} saves nothing, because ${table.path} already has the idempotencyKey ${JSON.stringify(key)}`;
-    postEvent(call.context, { kind: "log", level: "info", message });
+    const message = `${call.site} saves nothing, because ${table.path} already has the idempotencyKey ${JSON.stringify(key)}. If these are new or corrected rows, give them another key`;
+    postEvent(call.context, { kind: "log", level: "warn", message });
     return { ...target, state, isDone: true };
   }
   if (mustBeNew && mode !== "ignore") throw tableExists(table.path);

@@ -80,7 +80,7 @@ export const jsonReader: FormatReader<JsonSettings> = {
             window.positionOf(start),
             row,
             () => line,
-            () => fragmentHint(line),
+            () => (isMultiLineJson ? "" : fragmentHint(line)),
           );
         else yield row;
       }
