@@ -17,8 +17,8 @@ interface Movie {
   "IMDB Rating": number | null;
 }
 
-export function summarizeMovies(session: F.SqlSession) {
-  const raw = session.read.json<Movie>(datasetFile("movies.json"), { multiLine: true });
+export function summarizeMovies(session: F.SqlSession, path: string) {
+  const raw = session.read.json<Movie>(path, { multiLine: true });
 
   const movies = raw
     .select((c) => ({
@@ -52,6 +52,6 @@ export function summarizeMovies(session: F.SqlSession) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const vc = await VolleyContext.create({ appName: "A ported PySpark job" });
-  await summarizeMovies(await F.SqlSession.create(vc)).show();
+  await summarizeMovies(await F.SqlSession.create(vc), datasetFile("movies.json")).show();
   await vc.stop();
 }

@@ -25,7 +25,9 @@ it("returns the rows of the PySpark job, as one query and distributed", { timeou
   const expected = JSON.parse(output.trim().split("\n").at(-1) ?? "");
   expect(expected.length).toBeGreaterThan(30);
   for (const distribute of ["auto", "always"] as const)
-    expect(await summarizeMovies(await SqlSession.create(vc, { distribute })).collect()).toEqual(expected);
+    expect(
+      await summarizeMovies(await SqlSession.create(vc, { distribute }), datasetFile("movies.json")).collect(),
+    ).toEqual(expected);
 });
 
 it("shows the PySpark job in the recipe", () => {
