@@ -111,17 +111,17 @@ it("checkpoint, by another job, with an executor lost meanwhile", async () => {
   }
 }, 40_000);
 
-it("the array passed to parallelize is read when the first action is called", async () => {
+it("the array passed to parallelize is copied by that call", async () => {
   const vc = await cluster();
   const array = [1, 2, 3, 4];
   const doubled = vc.parallelize(array, 4).map((x) => x * 2);
   array.push(5);
   const sum = doubled.sum();
   array.length = 0;
-  expect(await sum).toBe(30);
+  expect(await sum).toBe(20);
   // Another executor requests the rows.
   const loss = removed(vc);
   process.kill(pidsOf(vc)[0]!, "SIGKILL");
   await loss;
-  expect(await doubled.sum()).toBe(30);
+  expect(await doubled.sum()).toBe(20);
 }, 40_000);

@@ -12,6 +12,7 @@ const READERS: Readonly<Record<string, string>> = {
   "consensus/src/replica/storage/storage.ts":
     "a lower bound for the incarnation number, which increases regardless of the clock",
   "driver/src/net/read-tls.ts": "certificates are valid until a date",
+  "driver/src/observe/job-log.ts": "how long jobs have run, as the log shows it",
   "driver/src/observe/observers.ts": "the times in the event log",
   "driver/src/observe/progress-line.ts": "the terminal display",
   "driver/src/observe/prometheus.ts": "the age of a streaming step, as the metrics show it",

@@ -1,8 +1,7 @@
 import { execFileSync } from "node:child_process";
 import {
-  copyFileSync,
+  cpSync,
   existsSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -26,10 +25,9 @@ let cacheDirectory = "";
 function copyMainEntry(): void {
   directory = mkdtempSync(join(tmpdir(), "volley-cache-"));
   cacheDirectory = join(directory, ".code-cache");
-  mkdirSync(join(directory, "code"));
   writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
-  for (const file of ["index.js", "index.cjs", "code/volley.cjs"])
-    copyFileSync(join(DIST, file), join(directory, file));
+  for (const path of ["index.js", "index.cjs", "entries", "code/volley.cjs", "code/executor.cjs", "code/slot.cjs"])
+    cpSync(join(DIST, path), join(directory, path), { recursive: true });
 }
 
 /** Imports the copy in a fresh process; returns its output. */
