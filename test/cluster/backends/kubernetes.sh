@@ -62,6 +62,8 @@ kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir "$DIR" --secure-p
 import_image() {
   local image=/var/lib/image
   mkdir -p $image/root/usr/local/bin
+  # As in real images. A driver packs the files that it sends to executors there.
+  mkdir -m 1777 $image/root/tmp
   cp -L "$3" $image/root/usr/local/bin/
   for library in $(ldd "$3" 2>/dev/null | grep -o '/[^ ]*'); do cp -L --parents "$library" $image/root; done
   tar -C $image/root -cf $image/layer.tar .
