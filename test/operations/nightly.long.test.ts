@@ -109,8 +109,9 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
   const third = await attempt("third", "local[1]");
   expect(third.end, third.log).toBe(0);
   expect(third.computed.size).toBe(0);
-  expect(third.log).toMatch(/already has the idempotencyKey "scores-2001-03-31"/);
-  expect(second.log + third.log).not.toContain(" warn ");
+  expect((second.log + third.log).match(/ warn .*/g)).toEqual([
+    expect.stringContaining('already has the idempotencyKey "scores-2001-03-31"'),
+  ]);
   for (const secret of [secretAccessKey, old.secretAccessKey])
     expect(first.log + second.log + third.log).not.toContain(secret);
 
