@@ -182,6 +182,13 @@ describe("writing", () => {
     expect((await errorOf(failing.write.parquet(target))).code).toBe("SQL_EXECUTION");
     expect(existsSync(target)).toBe(false);
   });
+
+  // DuckDB's background writer deadlocks only in some of these queries, so the test repeats them.
+  it("ends if a query fails after it has written rows", async () => {
+    const failing = session.sql("select if(range = 20000, error('no'), range) as id from range(30000)");
+    for (let round = 0; round < 40; round++)
+      expect((await errorOf(failing.write.json(join(directory, "half-written")))).code).toBe("SQL_EXECUTION");
+  });
 });
 
 it("skips the directories that a filter excludes, and sees new files", async () => {

@@ -12,6 +12,8 @@ const VERSION = "2.0.0-r.1";
 /** The settings of every instance: one thread, and no extensions other than the built-in ones. */
 export const BASE_SETTINGS = {
   threads: "1",
+  // With background threads, a COPY that fails or is cancelled while a write is in progress can deadlock.
+  async_threads: "0",
   autoinstall_known_extensions: "false",
   autoload_known_extensions: "false",
   enable_external_file_cache: "false",
