@@ -141,7 +141,7 @@ export const COMMANDS = {
     ),
     routes: command(
       "Passes 500 tables of typed rows through RDDs, DataFrames, streams and formats, and has DuckDB and Python judge them. To repeat one: `ROUTES_SEEDS=7 npm test -- test/schema/routes`.",
-      "vitest run test/schema/routes",
+      "vitest run test/schema/routes.test test/schema/routes-in-parts.test",
       {
         ROUTES_SEEDS: "1-500",
       },
@@ -166,7 +166,7 @@ export const COMMANDS = {
     ),
     "streaming-model": command(
       "Compares 2,000 random streaming programs, with random limits, partitions, sinks and crashes, with their answers on arrays. `STREAMING_SEEDS=7` or `1-100` selects the programs.",
-      "vitest run test/streaming/model",
+      "vitest run test/streaming/model.test",
       {
         STREAMING_SEEDS: "1-2000",
       },

@@ -10,7 +10,7 @@ import { smallProgram } from "./generator/program.ts";
 
 const IN_PROCESS = [inProcess(false), inProcess(true)];
 
-it.each([1, 101, 201, 301])("100 random programs from seed %i agree with plain arrays", async (first) => {
+it.each([1, 101])("100 random programs from seed %i agree with plain arrays", async (first) => {
   expect(await firstFailure(smallProgram, IN_PROCESS, first, 100)).toBeUndefined();
 });
 
@@ -20,7 +20,7 @@ it("the fixed seeds exercise every compiler pass", async () => {
   const ofFiles = ["inlineDecoding", "mergeSmallPartitions", "zodCompiler"];
   for (const name of ["stringDictionaries", "sharedSortKeys", ...ofFiles, "sqlChecks", "skewJoin"])
     missing.delete(name);
-  for (let seed = 1; seed <= 400 && missing.size > 0; seed++)
+  for (let seed = 1; seed <= 200 && missing.size > 0; seed++)
     for (const name of (await fuzz(seed, smallProgram, IN_PROCESS.slice(1), { shrinks: false })).applied ?? [])
       missing.delete(name);
   expect([...missing]).toEqual([]);

@@ -9,7 +9,7 @@ import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySink, memorySource, readStream } from "volley/streaming";
 import { startFixture } from "../formats/kit.ts";
 
-const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-16").split("-").map(Number);
+const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-5").split("-").map(Number);
 const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
 
 const { vc, newPath } = await startFixture();

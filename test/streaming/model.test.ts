@@ -24,7 +24,7 @@ import {
 
 const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
-const [first = 1, last = first] = (process.env.STREAMING_SEEDS ?? "1-16").split("-").map(Number);
+const [first = 1, last = first] = (process.env.STREAMING_SEEDS ?? "1-6").split("-").map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
 /** Moves the watermark past every other row. */
 const END: Row = { id: -1, key: null, time: 1e8, value: null, round: 0 };

@@ -84,7 +84,7 @@ it("splits a skewed partition whose rows are shuffled again", async () => {
 it("names the key of a window that it cannot split", async () => {
   await session.sql("SELECT max(r) FROM (SELECT rank() OVER (PARTITION BY k ORDER BY v) AS r FROM nulls)").collect();
   const advice = vc.summary().advice.at(-1);
-  expect(advice).toMatchObject({ rule: "skewed-key", site: expect.stringContaining("skew.test.ts") });
+  expect(advice).toMatchObject({ rule: "skewed-key", site: expect.stringContaining("skew.long.test.ts") });
   expect(advice?.message).toMatch(/^The key k = NULL has about \d\d% of 30,000 shuffled rows/);
 });
 
