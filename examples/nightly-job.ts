@@ -24,7 +24,8 @@ export interface Night {
 
 /** Stands for the expensive step, such as a model or a paid API. */
 function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
+  const sorted = values.toSorted((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
 /** Returns the version of the table that has the day's scores. */
