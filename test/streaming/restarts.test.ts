@@ -8,6 +8,7 @@ import {
   type DataStream,
   fileSink,
   fileSource,
+  foreachBatch,
   memorySink,
   memorySource,
   readStream,
@@ -123,6 +124,36 @@ it("reads a file that replaces another, and warns about one that is modified in 
   appendFileSync(join(input, "export"), "thursday\n");
   expect(await run(linesOf(input))).toEqual([]);
   expect(warnings).toEqual([expect.stringContaining("modified after it had been read")]);
+});
+
+it.each(["in place", "by a rename"])("reads a file once that failed its batch and was corrected %s", async (how) => {
+  const warnings = collectWarnings();
+  const input = newDirectory();
+  const records = () => readStream(context(), fileSource(input, { format: "json" })).map(({ id }) => id);
+  addFile(input, "1.json", ['{"id":1}']);
+  addFile(input, "2.json", ['{"id":2}', '{"id":3']);
+  await expect(run(records())).rejects.toThrow("2.json");
+  const corrected = ['{"id":2,"isCorrected":true}', '{"id":3}'];
+  if (how === "in place") writeFileSync(join(input, "2.json"), corrected.join("\n"));
+  else addFile(input, "2.json", corrected);
+  expect(await run(records())).toEqual([1, 2, 3]);
+  expect(await run(records())).toEqual([]);
+  expect(warnings).toEqual([]);
+});
+
+it("warns if a file has changed since a sink failed to write it", async () => {
+  const warnings = collectWarnings();
+  const input = newDirectory();
+  addFile(input, "1", ["monday"]);
+  let isDown = true;
+  const sink = foreachBatch<string>(async () => {
+    if (isDown) throw new Error("the sink is down");
+  });
+  await expect(run(linesOf(input), { sink })).rejects.toThrow("the sink is down");
+  isDown = false;
+  addFile(input, "1", ["friday"]);
+  await run(linesOf(input), { sink });
+  expect(warnings).toEqual([expect.stringContaining("missing or repeated rows")]);
 });
 
 it.each([1, 100_000])("warns if a file of %i lines is replaced by one that begins with them", async (count) => {

@@ -18,6 +18,7 @@ export interface ReadFile {
 /** The driver hashes a larger file only in this many evenly spaced blocks, which include the first and the last. */
 const SAMPLED_BLOCKS = 16;
 const BLOCK_BYTES = 16 << 10;
+const OPEN_FILES_MAX = 32;
 
 export function versionOf({ version, modifiedMs }: InputFile): string {
   return `${version} ${modifiedMs}`;
@@ -37,6 +38,13 @@ export async function identify(file: InputFile): Promise<ReadFile> {
   } finally {
     await handle.close();
   }
+}
+
+export async function identifyAll(files: readonly InputFile[]): Promise<ReadFile[]> {
+  const identified: ReadFile[] = [];
+  for (let at = 0; at < files.length; at += OPEN_FILES_MAX)
+    identified.push(...(await Promise.all(files.slice(at, at + OPEN_FILES_MAX).map(identify))));
+  return identified;
 }
 
 /** Whether a file is longer than the one that was read, and begins like it. Of a cloud object, only the size is compared. */

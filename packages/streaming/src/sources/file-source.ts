@@ -15,7 +15,7 @@ import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { badText } from "./bad-records.js";
-import { identify, mayExtend, type ReadFile, versionOf } from "./file-identity.js";
+import { identify, identifyAll, mayExtend, type ReadFile, versionOf } from "./file-identity.js";
 import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
@@ -55,7 +55,6 @@ interface FileEntry {
 }
 
 const COMPACTION_INTERVAL = 20;
-const OPEN_FILES_MAX = 32;
 
 /**
  * Creates a source of the lines of each new file in a directory, oldest file first. Each file is read once, so write it
@@ -180,10 +179,7 @@ class FileReader implements SourceReader<unknown> {
         ? listing.flatMap(({ path }) => this.#seen.get(path) ?? [])
         : (start as string);
     const directories = this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) };
-    const identified: ReadFile[] = [];
-    for (let at = 0; at < files.length; at += OPEN_FILES_MAX)
-      identified.push(...(await Promise.all(files.slice(at, at + OPEN_FILES_MAX).map(identify))));
-    const entry = { files: identified, ...directories, earlier };
+    const entry = { files: await identifyAll(files), ...directories, earlier };
     this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
     return this.#pending.name;
   }
@@ -196,10 +192,19 @@ class FileReader implements SourceReader<unknown> {
     const { maxFiles } = this.#settings;
     const { directory, prefix, epoch } = this.#query.log;
     const old = await this.#entry(end as string);
-    if (old.files.length <= maxFiles) return end;
+    const kept = old.files.slice(0, maxFiles);
+    // The batch reads a corrected file as it is now. With its old identity in the log, it would seem new afterwards.
+    const pathToVersion = new Map(kept.map(({ path, version }) => [path, version]));
+    const listing = await listDirectory(this.#query.context, this.#settings, true);
+    const changed = listing.filter(
+      (file) => pathToVersion.has(file.path) && pathToVersion.get(file.path) !== versionOf(file),
+    );
+    if (kept.length === old.files.length && changed.length === 0) return end;
+    const pathToChanged = new Map((await identifyAll(changed)).map((file) => [file.path, file]));
+    const files = kept.map((file) => pathToChanged.get(file.path) ?? file);
     // It does not become the pending entry, because its paths come from the log. See `#select`.
     const name = `${sequenceOf(end as string)}-${epoch}`;
-    await directory.write(`${prefix}/${name}`, encodeRecord({ ...old, files: old.files.slice(0, maxFiles) }));
+    await directory.write(`${prefix}/${name}`, encodeRecord({ ...old, files }));
     return name;
   }
 
@@ -306,6 +311,16 @@ class FileReader implements SourceReader<unknown> {
   async #select(files: readonly ReadFile[]): Promise<(InputFile | undefined)[]> {
     const listing = await listDirectory(this.#query.context, this.#settings, true);
     const pathToFile = new Map(listing.map((file) => [file.path, file]));
+    for (const { path, version } of files) {
+      const file = pathToFile.get(path);
+      // `replan` has recorded the changes to a batch that no sink has seen.
+      if (file === undefined || versionOf(file) === version) continue;
+      this.#warnOfChange(
+        path,
+        `repeats an unfinished batch, whose file ${path} has changed since the sink may have received it. ` +
+          "Check the output for missing or repeated rows of that file",
+      );
+    }
     return files.map((file) => pathToFile.get(file.path) ?? this.#skipMissing(file));
   }
 
