@@ -103,7 +103,8 @@ export function randomRatings(users: number, items: number, rank: number, seed: 
   const random = seededRandom(seed);
   const factors = (count: number) =>
     Array.from({ length: count }, () => Array.from({ length: rank }, () => gaussian(random)));
-  const [ofUsers, ofItems] = [factors(users), factors(items)];
+  const ofUsers = factors(users);
+  const ofItems = factors(items);
   const ratings: Rating[] = [];
   for (const [user, mine] of ofUsers.entries()) {
     for (const [item, its] of ofItems.entries()) {

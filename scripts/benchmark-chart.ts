@@ -16,7 +16,8 @@ const NUMBERS_WIDTH = 76;
 const TOP = 92;
 const ROW_HEIGHT = 20;
 const BAR_HEIGHT = 7;
-const [FASTER, SLOWER] = ["#2f6fde", "#d9730d"];
+const FASTER = "#2f6fde";
+const SLOWER = "#d9730d";
 
 /**
  * Returns an SVG image of every row of the results, slowest first. The scale is logarithmic, so taking twice the time
@@ -27,7 +28,8 @@ export function benchmarkChart(results: string): string {
   const peers = Object.keys(PEERS) as Peer[];
   const all = peers.flatMap((peer) => rows.flatMap((row) => warmAndCold(peer, row)));
   const extreme = Math.max(...all.map((ratio) => Math.max(ratio, 1 / ratio)));
-  const [width, bottom] = [LABEL_WIDTH + peers.length * PANEL_WIDTH, TOP + rows.length * ROW_HEIGHT];
+  const width = LABEL_WIDTH + peers.length * PANEL_WIDTH;
+  const bottom = TOP + rows.length * ROW_HEIGHT;
   const labels = rows.map((row, index) => {
     const name = (row["workload"] ?? "")
       .replace(OMITTED_FROM_LABELS, "")
@@ -55,7 +57,8 @@ function panel(rows: readonly Row[], peer: Peer, left: number, extreme: number):
   const scale = scaleLog([1 / extreme, extreme], [left + 4, right - NUMBERS_WIDTH]);
   const axis = Math.round(scale(1));
   const bars = rows.flatMap((row, index) => {
-    const [pair, y] = [warmAndCold(peer, row), middleOf(index)];
+    const pair = warmAndCold(peer, row);
+    const y = middleOf(index);
     if (pair.length === 0) return [];
     const boxes = pair.map((ratio, at) => {
       const end = Math.round(scale(ratio));

@@ -21,7 +21,8 @@ const SECTIONS = [
  * @public The configuration of the site imports it.
  */
 export function referencePathOf(name: string): string | undefined {
-  const [receiver, method] = [name.slice(0, name.lastIndexOf(".")), name.slice(name.lastIndexOf(".") + 1)];
+  const receiver = name.slice(0, name.lastIndexOf("."));
+  const method = name.slice(name.lastIndexOf(".") + 1);
   const section = SECTIONS.find(({ owner, variable }) => receiver === owner || receiver === variable);
   const module = section?.owner === "VolleyContext" || section?.owner === "RDD" ? "volley" : "volley/sql";
   return section && `${module}/classes/${section.owner}.html#${method.toLowerCase()}`;

@@ -24,7 +24,8 @@ const listed = new Set([...entryToExports.values()].flat().map(resolved));
 
 mkdirSync(join(ROOT, "api"), { recursive: true });
 for (const [entry, exports] of entryToExports) {
-  const [path, report] = [join(ROOT, `api/${entry}.txt`), reportOf(entry, exports)];
+  const path = join(ROOT, `api/${entry}.txt`);
+  const report = reportOf(entry, exports);
   if (process.argv.includes("--write")) writeFileSync(path, report);
   else if (!existsSync(path) || readFileSync(path, "utf8") !== report) {
     console.error(`The public API differs from api/${entry}.txt. Run npm run docs reports, and review the change.`);

@@ -37,7 +37,8 @@ else console.log(`wrote ${output}. To see it, run: npm --prefix docs run preview
 
 /** VitePress is not a dependency of the workspaces, so that `npm start` does not have to install it. */
 function installGenerator(): void {
-  const [lock, stamp] = [join(DOCS, "package-lock.json"), join(DOCS, "node_modules/.installed-lock.json")];
+  const lock = join(DOCS, "package-lock.json");
+  const stamp = join(DOCS, "node_modules/.installed-lock.json");
   if (existsSync(stamp) && readFileSync(stamp).equals(readFileSync(lock))) return;
   execFileSync("npm", ["ci", "--prefix", DOCS], { cwd: DOCS, stdio: "inherit", shell: process.platform === "win32" });
   cpSync(lock, stamp);

@@ -47,7 +47,8 @@ export function registrationOf(path, directories) {
     if (statement.type !== "ExportNamedDeclaration") continue;
     for (const { exportKind, local, exported } of statement.specifiers) {
       if (exportKind === "type") continue;
-      const [localName, exportedName] = [local["name"], exported["name"]];
+      const localName = local["name"];
+      const exportedName = exported["name"];
       // `export { a } from "b"` creates no variable.
       const variable = statement.source ? `__export_${exportedName}` : localName;
       if (statement.source) imports.push(`import { ${localName} as ${variable} } from ${statement.source.raw};`);

@@ -86,7 +86,8 @@ describe("tasks of an executor", () => {
     ]);
     // A lost reply: the next launch does not acknowledge it.
     heard = second.report.seq + 1;
-    const [lost] = [await launchUntilReportInReply(), await launchUntilReportInReply()];
+    const lost = await launchUntilReportInReply();
+    await launchUntilReportInReply();
     await executor.ends([lost.taskId]);
   });
 

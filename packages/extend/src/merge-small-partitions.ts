@@ -128,7 +128,8 @@ function boundsOf(sizes: readonly number[], slots: number): number[] {
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const share = Math.max(1, total / Math.max(slots, Math.ceil(total / TASK_BYTES_MAX)));
   const bounds = [0];
-  let [before, task] = [0, 0];
+  let before = 0;
+  let task = 0;
   for (const [partition, size] of sizes.entries()) {
     if (size > 0 && Math.floor(before / share) > task) {
       task = Math.floor(before / share);

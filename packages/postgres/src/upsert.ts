@@ -83,7 +83,8 @@ export async function upsertRows(
   tags: readonly string[],
 ): Promise<void> {
   const { target, staging, key } = plan;
-  const [stored, given] = [`${target.name} AS stored`, `${staging.schema}.${staging.name} AS given`];
+  const stored = `${target.name} AS stored`;
+  const given = `${staging.schema}.${staging.name} AS given`;
   const others = columns.filter(({ name }) => !key.includes(name));
   for (const { name, isAlwaysIdentity } of others)
     if (isAlwaysIdentity) await rejectNewIdentity(connection, plan, name, tags);

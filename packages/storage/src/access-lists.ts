@@ -27,7 +27,8 @@ export async function copyAccessLists(
   const all = [".", ...subdirectories.map((name) => `./${name}`)];
   for (let start = 0; start < all.length; start += NAMES_MAX) {
     const names = all.slice(start, start + NAMES_MAX);
-    const [sources, copies] = [names.map((name) => join(from, name)), names.map((name) => join(to, name))];
+    const sources = names.map((name) => join(from, name));
+    const copies = names.map((name) => join(to, name));
     // A copy may have inherited entries that its source does not have.
     if ((await countLists([...sources, ...copies])) === 0) {
       if (!(await mayHideList(sources))) continue;

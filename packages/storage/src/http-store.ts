@@ -80,7 +80,8 @@ async function* skipDelivered(
   delivered: { length: number; checksum: number },
   path: string,
 ) {
-  let [remaining, checksum] = [delivered.length, 0];
+  let remaining = delivered.length;
+  let checksum = 0;
   for await (const chunk of chunks) {
     const skipped = chunk.subarray(0, remaining);
     remaining -= skipped.length;
@@ -134,7 +135,8 @@ async function get(location: string, given: Record<string, string>, signal?: Abo
       "authorization",
       `Basic ${Buffer.from(unescapeUrl(`${url.username}:${url.password}`)).toString("base64")}`,
     );
-    [url.username, url.password] = ["", ""];
+    url.username = "";
+    url.password = "";
   }
   const response = await httpClient.fetch(url, { headers, signal: signal ?? null }).catch((error: unknown) => {
     throw unanswered(unreadable(path, networkReason(error)), error);

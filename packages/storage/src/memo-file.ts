@@ -38,7 +38,9 @@ export function isNewerMemoFile(name: string): boolean {
 
 /** Describes a new file that consists of `entries`, of which there must be at least one. */
 export function newMemoFile(entries: Uint8Array, source: string): MemoFile {
-  let [first, last, results] = [Number.POSITIVE_INFINITY, 0, 0];
+  let first = Number.POSITIVE_INFINITY;
+  let last = 0;
+  let results = 0;
   forEachEntry(entries, (hash) => {
     first = Math.min(first, hash);
     last = Math.max(last, hash);

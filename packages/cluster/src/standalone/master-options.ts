@@ -50,7 +50,8 @@ export function masterSettings(options: MasterOptions): { host: string; port: nu
   const { advertiseHost, advertisePort, host = advertiseHost && "0.0.0.0" } = options;
   if (!("peers" in store)) return { host: host ?? "127.0.0.1", port: options.port ?? DEFAULT_PORT, store };
   const own = store.peers[store.id]!;
-  const [ownHost, ownPort] = [hostOf(own), Number(own.split(":").at(-1))];
+  const ownHost = hostOf(own);
+  const ownPort = Number(own.split(":").at(-1));
   if ((advertisePort ?? options.port ?? ownPort) !== ownPort || (advertiseHost ?? ownHost) !== ownHost)
     throw invalid(
       `--peers says that "${store.id}" is at ${own}, which --port, --advertise-host and --advertise-port must not contradict. Behind a NAT, pass both --port and --advertise-port`,

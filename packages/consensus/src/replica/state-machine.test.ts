@@ -17,7 +17,8 @@ function command(sequence: number, rest: Partial<SessionCommand> = {}): SessionC
 }
 
 it("applies each command once, in whatever order its copies arrive, and also across a snapshot", () => {
-  const [machine, restored] = [newMachine(), newMachine()];
+  const machine = newMachine();
+  const restored = newMachine();
   for (const sequence of [2, 1, 2]) machine.apply(command(sequence));
   restored.restore(machine.snapshot());
   for (const sequence of [1, 3, 2]) restored.apply(command(sequence));

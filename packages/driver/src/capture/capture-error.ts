@@ -55,7 +55,8 @@ const KEEP_EXTERNAL =
 
 /** A package in a bundle is copied like the user's own code, which fails for most clients. */
 function bundleHint(failed: GraphNode, { what }: CaptureProblem): string | undefined {
-  let [name, functions]: [string | undefined, number] = [undefined, 0];
+  let name: string | undefined;
+  let functions: number = 0;
   for (let node = failed.from; node !== undefined; node = node.from) {
     const { fn } = node;
     if (fn === undefined || isPackageFile(fn.definedAt.file) || !isBundle(fn.script?.source ?? "")) continue;

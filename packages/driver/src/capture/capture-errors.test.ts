@@ -332,7 +332,8 @@ describe("unserializable values", () => {
         this.sum += more;
       }
     }
-    const [price, tally] = [new Price(1), new Tally()];
+    const price = new Price(1);
+    const tally = new Tally();
     const { warnings } = captureEnvelope([() => price.add(1), () => tally.add(1)], captureOptions());
     expect(warnings.map(({ variable }) => variable)).toEqual(["tally"]);
   });

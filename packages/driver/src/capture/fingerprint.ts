@@ -26,8 +26,10 @@ type Named = readonly [name: string, value: unknown];
 
 /** Returns eight hexadecimal digits. Environment variables and the objects of packages do not count. */
 export function fingerprintOf(root: unknown): string {
-  const [hash, environment] = [createHash("sha256"), new EnvironmentValues()];
-  const [values, seen] = [[["", root]] as Named[], new Set<unknown>([process, process.env, globalThis])];
+  const hash = createHash("sha256");
+  const environment = new EnvironmentValues();
+  const values = [["", root]] as Named[];
+  const seen = new Set<unknown>([process, process.env, globalThis]);
   withInspector((inspector) => {
     for (let at = 0; at < Math.min(values.length, VALUES_MAX); at++) {
       const [name, value] = values[at]!;

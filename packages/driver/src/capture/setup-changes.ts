@@ -30,7 +30,9 @@ export interface SetupState {
 
 /** Reads the data of a result, and the variables of the user's functions in it. */
 export function setupStateOf(result: unknown): SetupState {
-  const [pathToValue, methods, seen] = [new Map<string, unknown>(), new Set<string>(), new Set<unknown>()];
+  const pathToValue = new Map<string, unknown>();
+  const methods = new Set<string>();
+  const seen = new Set<unknown>();
   const found: [path: string[], value: unknown][] = [[[], result]];
   withInspector((inspector) => {
     for (const [path, value] of found) {
@@ -79,7 +81,8 @@ export function setupChangeWarning(
     .filter((path) => !Object.is(before.pathToValue.get(path), now.get(path)))
     .map((path) => path.split("\n"));
   if (changed.length === 0) return undefined;
-  const [fields, holders] = [new Set(changed.map((path) => path.at(-1))), new Set(changed.flat())];
+  const fields = new Set(changed.map((path) => path.at(-1)));
+  const holders = new Set(changed.flat());
   const isHolder = (expression: string | undefined) => holders.has(/[\w$]+$/.exec(expression ?? "")?.[0] ?? "");
   const isWriter = ({ name, text }: WriteSite) =>
     !text.startsWith("this") &&

@@ -11,7 +11,8 @@ import { afterAll, expect, it } from "vitest";
 import { ServedFiles } from "./served-files.js";
 
 const directory = mkdtempSync(join(tmpdir(), "volley-served-"));
-const [listed, unlisted] = [join(directory, "listed"), join(directory, "unlisted")];
+const listed = join(directory, "listed");
+const unlisted = join(directory, "unlisted");
 for (const path of [listed, unlisted]) writeFileSync(path, "abc");
 afterAll(() => rmSync(directory, { recursive: true }));
 

@@ -89,7 +89,8 @@ export class ServedFiles implements FileGrants {
   }
 
   #verify(kind: PathKind, path: string, signature = "", version?: string): boolean {
-    const [actual, expected] = [Buffer.from(signature), Buffer.from(this.sign(kind, path, version))];
+    const actual = Buffer.from(signature);
+    const expected = Buffer.from(this.sign(kind, path, version));
     return actual.length === expected.length && timingSafeEqual(actual, expected);
   }
 }

@@ -144,7 +144,8 @@ export class Shuffle {
   }
 
   statusOf(mapPartition: number, executorId: string): MapStatus {
-    const [attempt, meanSegmentBytes] = [this.#attempt[mapPartition]!, this.#meanSegmentBytes[mapPartition]!];
+    const attempt = this.#attempt[mapPartition]!;
+    const meanSegmentBytes = this.#meanSegmentBytes[mapPartition]!;
     const partitions = this.#partitions[mapPartition];
     const status = { mapPartition, attempt, executorId, meanSegmentBytes };
     return partitions === undefined ? status : { ...status, partitions };
@@ -196,7 +197,8 @@ export class Shuffle {
   }
 
   #recordSegments(mapPartition: number, { partitions, offsets }: MapOutputData, areNewRows: boolean): void {
-    let [count, total] = [0, 0];
+    let count = 0;
+    let total = 0;
     for (let segment = 0; segment + 1 < offsets.length; segment++) {
       const partition = partitions?.[segment] ?? segment;
       const bytes = Math.max(0, offsets[segment + 1]! - offsets[segment]!);

@@ -53,7 +53,8 @@ export class UnreachableHosts {
     this.#forgetOld();
     const endOf = ({ host, executorId }: Executor) =>
       reader.host === holder.host ? `executor ${executorId}` : `host ${host}`;
-    const [from, to] = [endOf(reader), endOf(holder)];
+    const from = endOf(reader);
+    const to = endOf(holder);
     const previous = this.#failures.find((failure) => failure.from === from && failure.to === to);
     const isRepeat = previous !== undefined && launchedStep > previous.step;
     const repeats = (previous?.repeats ?? 0) + Number(isRepeat);

@@ -6,7 +6,8 @@ let gc: (() => void) | undefined;
 /** Runs a full garbage collection of the driver's heap. Returns the pause in milliseconds. */
 export function collectGarbage(): number {
   gc ??= findGc();
-  const [startedAt, cpuBefore] = [performance.now(), process.cpuUsage()];
+  const startedAt = performance.now();
+  const cpuBefore = process.cpuUsage();
   gc?.();
   const { user, system } = process.cpuUsage(cpuBefore);
   // On a busy machine, wall time includes waiting for a core. CPU time includes the collector's helper threads.

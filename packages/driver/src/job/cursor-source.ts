@@ -223,7 +223,8 @@ function partitionsOf(
   const count = numSlices ?? Math.max(defaultParallelism, Math.ceil(total("bytes", blocks) / PARTITION_BYTES));
   const length = total("rows", blocks);
   const partitions = Array.from({ length: count }, (): Block[] => []);
-  let [partition, first] = [0, 0];
+  let partition = 0;
+  let first = 0;
   for (const block of blocks) {
     let rows: unknown[] | undefined;
     for (let from = 0; from < block.rows; ) {

@@ -123,7 +123,8 @@ export function inputsOfListing({ files, delta }: InputListing): [string, string
 
 /** Returns the first difference that makes the stored rows unusable. */
 export function firstDifference(stored: DurablePlan, current: DurablePlan): string | undefined {
-  const [before, now] = [new Map(stored.inputs), new Map(current.inputs)];
+  const before = new Map(stored.inputs);
+  const now = new Map(current.inputs);
   for (const [name, version] of now) {
     if (!before.has(name)) return `the input ${name} was added after the first run`;
     if (before.get(name) !== version) return `the input ${name} has changed since the first run`;

@@ -169,7 +169,8 @@ class DurableRun {
   }
 
   #report(contents: DurableContents, fingerprint: string, total: number | undefined, missing: number): void {
-    const [{ site }, { path }] = [this.#request, this.#directory];
+    const { site } = this.#request;
+    const { path } = this.#directory;
     const isReused = total === undefined ? contents.completed !== undefined : missing < total;
     if (isReused && contents.fingerprints.some((stored) => stored !== fingerprint))
       this.#log(

@@ -116,7 +116,8 @@ export class JobCapture implements BindingScope {
     for (const [node, outer] of nodeToScope) {
       const scope = outer.#ownerOf(node);
       for (const parent of node.inputs) nodeToScope.set(parent, scope);
-      const [copy, first] = [nodeToCopy.get(node)!, scope.#firstRoots.get(node)];
+      const copy = nodeToCopy.get(node)!;
+      const first = scope.#firstRoots.get(node);
       if (node.inputs.length === 0 || first === undefined) this.#captureOwners([copy]);
       else this.#firstRoots.set(copy, first);
     }
@@ -129,7 +130,8 @@ export class JobCapture implements BindingScope {
 
   /** A task has one `process.env`, so a cached partition that it computes again cannot see the earlier one. */
   #warnOfChangedEnvironment(node: RddNode, owner: JobCapture): void {
-    const [before, now] = [owner.environment.variables, this.environment.variables];
+    const before = owner.environment.variables;
+    const now = this.environment.variables;
     const bytes = owner.#firstRoots.get(node)?.envelope.bytes;
     if (before === now || bytes === undefined) return;
     const code = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -176,7 +176,8 @@ export class JobRunner {
     if (given?.aborted) throw cancelled(site, "by its signal before it started", given.reason);
     const known = action && this.#actions.get(action);
     const capture = known ?? new JobCapture(site, host);
-    const [controller, ofJobs] = [new AbortController(), new AbortController()];
+    const controller = new AbortController();
+    const ofJobs = new AbortController();
     const call = { capture, labels: this.#dependencies.labels(), signal: controller.signal, jobSignal: ofJobs.signal };
     const abortWith = (signal: AbortSignal) =>
       onceAborted(signal, () => {

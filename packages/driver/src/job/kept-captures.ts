@@ -61,7 +61,8 @@ export class KeptCaptures<Capture extends object> {
     const owner = this.#owners.get(stored);
     if (owner === undefined || owner === heir) return undefined;
     this.#kept.add(owner);
-    const [ofOwner, ofHeir] = [this.#running.get(owner), this.#running.get(heir)];
+    const ofOwner = this.#running.get(owner);
+    const ofHeir = this.#running.get(heir);
     const isOpen = "inputs" in stored ? ofOwner?.open.has(stored) : !this.#placing.has(stored);
     if (isOpen && ofOwner?.owners.has(heir) === false && ofHeir?.owners.has(owner) === false) {
       ofHeir.owners.add(owner);

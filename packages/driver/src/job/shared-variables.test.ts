@@ -19,7 +19,8 @@ function sharedVariables(): SharedVariables {
 }
 
 it("rejects a broadcast from another context, where its id means a different value", () => {
-  const [one, other] = [sharedVariables(), sharedVariables()];
+  const one = sharedVariables();
+  const other = sharedVariables();
   const broadcast = one.broadcast([1, 2]);
   other.broadcast("of the same number");
   expect(one.handle(broadcast)).toEqual({ type: "broadcast", data: { id: 0 } });

@@ -61,7 +61,10 @@ class BufferedBatches {
   }
 
   #copy(body: Uint8Array): Uint8Array {
-    if (this.#used + body.byteLength > SLAB_BYTES) [this.#slab, this.#used] = [this.#slab + 1, 0];
+    if (this.#used + body.byteLength > SLAB_BYTES) {
+      this.#slab = this.#slab + 1;
+      this.#used = 0;
+    }
     this.#slabs[this.#slab] ??= new Uint8Array(SLAB_BYTES);
     const copy = this.#slabs[this.#slab]!.subarray(this.#used, this.#used + body.byteLength);
     copy.set(body);

@@ -196,7 +196,8 @@ async function receive(
   length: number,
 ): Promise<{ readonly bytes: Uint8Array; readonly checksum: number } | undefined> {
   const bytes = new Uint8Array(length);
-  let [at, checksum] = [0, 0];
+  let at = 0;
+  let checksum = 0;
   for await (const chunk of body) {
     if (at + chunk.byteLength > length) return undefined;
     bytes.set(chunk, at);

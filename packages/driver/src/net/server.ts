@@ -266,7 +266,8 @@ function addRoutes(app: FastifyInstance, services: DriverServices, { storeSettin
 /** Returns the slice for a `from-until` byte range. */
 function sliceRange(bytes: Uint8Array, range: unknown): Uint8Array {
   const [, from, until] = (typeof range === "string" ? /^(\d{1,15})-(\d{1,15})$/.exec(range) : null) ?? [];
-  const [start, end] = [Number(from ?? Number.NaN), Number(until ?? Number.NaN)];
+  const start = Number(from ?? Number.NaN);
+  const end = Number(until ?? Number.NaN);
   if (!(start <= end && end <= bytes.byteLength)) throw new HttpError(416, "PROTOCOL", "the block has no such range");
   return bytes.subarray(start, end);
 }

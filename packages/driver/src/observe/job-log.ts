@@ -202,7 +202,8 @@ export class JobLog {
       const { stageId, partition, executorId } = task.start;
       const stage = this.#stages.get(stageId);
       if (stage === undefined || task.isReported || stage.runtimes.count === 0) continue;
-      const [runMs, medianMs] = [now - task.runningSinceMs, stage.runtimes.medianMs()];
+      const runMs = now - task.runningSinceMs;
+      const medianMs = stage.runtimes.medianMs();
       if (runMs < Math.max(SLOW_TASK_MS, SLOW_TASK_MEDIANS * medianMs)) continue;
       task.isReported = true;
       stage.slowTasks++;

@@ -21,7 +21,8 @@ export function renderReport(view: ApplicationView): string {
     responses[`executors/${index}`] = view.executor(index);
   // Without "<", no text from the application can end the script element.
   const data = JSON.stringify(responses).replaceAll("<", "\\u003c");
-  const [script, style] = [readAsset("ui.js"), readAsset("ui.css")];
+  const script = readAsset("ui.js");
+  const style = readAsset("ui.css");
   const policy = `default-src 'none'; script-src '${hashOf(script)}'; style-src '${hashOf(style)}'; base-uri 'none'; form-action 'none'`;
   return htmlDocument(
     "report",

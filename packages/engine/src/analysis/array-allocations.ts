@@ -70,7 +70,8 @@ export function pooledSource(info: FunctionInfo, arrays: "typed" | "plain"): str
   if (allocations.length === 0 || allocations.length > ALLOCATIONS_MAX || source.includes(pool)) return undefined;
   const { base } = analyzeFunction(source).parsed!;
   const print = ({ start, end }: { start: number; end: number }): string => {
-    let [text, at] = ["", start];
+    let text = "";
+    let at = start;
     for (const allocation of allocations) {
       if (allocation.node.start < at || allocation.node.end > end) continue;
       // The replacement starts with a space and a name, so it cannot continue the preceding token or statement.
@@ -106,13 +107,15 @@ function allocationOf(node: AnyNode, info: FunctionInfo): Allocation | undefined
   if (args[0]?.type === "SpreadElement" || isOptional(node)) return undefined;
   const typeOf = (name: AnyNode) => POOLED_TYPES.find((type) => type.name === info.globalPath(name));
   if (node.type === "NewExpression") {
-    const [type, length] = [typeOf(callee), args[0]];
+    const type = typeOf(callee);
+    const length = args[0];
     if (type === undefined || length === undefined || args.length > 1) return undefined;
     const isSmall = length.type === "Literal" && Number(length.value) * type.BYTES_PER_ELEMENT <= HEAP_ARRAY_BYTES_MAX;
     return isSmall ? undefined : { node, kind: "create", subject: callee };
   }
   if (callee.type !== "MemberExpression" || callee.object.type === "Super") return undefined;
-  const [kind, subject] = [staticKeyOf(callee), callee.object];
+  const kind = staticKeyOf(callee);
+  const subject = callee.object;
   if (kind === "from") return typeOf(subject) && args.length > 0 ? { node, kind, subject } : undefined;
   if ((info.resolve(callee) ?? info.globalPath(callee)) !== undefined) return undefined;
   return (kind === "map" && args.length === 1) || (kind === "slice" && args.length === 0)

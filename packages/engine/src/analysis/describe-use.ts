@@ -17,7 +17,8 @@ export function describeUse(reference: Reference, ancestors: readonly AnyNode[],
     node = ancestors[depth--]!;
     chain.push(node);
   }
-  const [parent, grandparent] = [ancestors[depth]!, ancestors[depth - 1]];
+  const parent = ancestors[depth]!;
+  const grandparent = ancestors[depth - 1];
   const isCallee = parent["callee"] === node || parent["tag"] === node;
   if (chain.length === 0) {
     const property = parent.type === "AssignmentPattern" && parent["left"] === node ? grandparent : parent;

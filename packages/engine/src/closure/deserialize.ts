@@ -305,7 +305,8 @@ class Deserializer {
     const [index, classId, statics] = record.numbers as [number, number, number];
     const { lateCount, assignsNothing } = this.#reader.templates[index]!;
     const count = record.slots.length - statics - lateCount;
-    const [factory, values] = [this.#factoryOf(index), this.#resolveAll(record.slots.slice(0, count))];
+    const factory = this.#factoryOf(index);
+    const values = this.#resolveAll(record.slots.slice(0, count));
     const isBare = assignsNothing && isUnmodified(record) && lateCount === 0 && statics === 0;
     const state = withProperties(values, record);
     const reused = isBare ? (this.#reusedCode.find(factory, state) as DeserializedClass | undefined) : undefined;

@@ -17,7 +17,8 @@ const TEMPLATE_KINDS: ReadonlySet<number> = new Set([NODE.function, NODE.class])
  * an object depends on what else refers to it.
  */
 export function areEqualCaptures(first: CapturedRoot, second: CapturedRoot): boolean {
-  const [left, right] = [first.envelope, second.envelope];
+  const left = first.envelope;
+  const right = second.envelope;
   /** A Map's iteration also visits the entries that it adds. */
   const leftToRight = new Map<number, number>();
   const match = (a: unknown, b: unknown): boolean => {
@@ -28,7 +29,8 @@ export function areEqualCaptures(first: CapturedRoot, second: CapturedRoot): boo
       return leftToRight.get(a.id) === b.id;
     }
     if (a instanceof Uint8Array && b instanceof Uint8Array) return Buffer.compare(a, b) === 0;
-    const [parts, others] = [Object.values(a), Object.values(b)];
+    const parts = Object.values(a);
+    const others = Object.values(b);
     return parts.length === others.length && parts.every((part, index) => match(part, others[index]));
   };
   if (!match(left.roots[first.root], right.roots[second.root])) return false;

@@ -177,7 +177,8 @@ export class BlockWriter {
   pushRow(batch: RowSource, index: number): void {
     if (batch !== this.#selectionSource) {
       this.#flushSelection();
-      [this.#selectionSource, this.#selectionReader] = [batch, undefined];
+      this.#selectionSource = batch;
+      this.#selectionReader = undefined;
     }
     this.#selection.push(index);
   }
@@ -229,7 +230,8 @@ export class BlockWriter {
     assert(this.#closed === undefined, "a block is finished once");
     this.flush();
     for (const waiting of [this.#rows, this.#keys, this.#values]) waiting.clear();
-    [this.#selectionSource, this.#selectionReader] = [undefined, undefined];
+    this.#selectionSource = undefined;
+    this.#selectionReader = undefined;
     this.#closed = new EncodedBlock(this.#types.all, this.#batches, this.#dictionaries);
     this.#batches = [];
     return this.#closed.length;
@@ -284,12 +286,15 @@ export class BlockWriter {
   /** Encodes the buffered rows or pairs as batches. */
   flush(): void {
     this.#flushSelection();
-    const [rows, pairs] = [this.#bufferedRows, this.#bufferedPairs];
-    [this.#bufferedRows, this.#bufferedPairs] = [0, 0];
+    const rows = this.#bufferedRows;
+    const pairs = this.#bufferedPairs;
+    this.#bufferedRows = 0;
+    this.#bufferedPairs = 0;
     this.#sampledBytes = 0;
     if (rows > 0) this.#writeBatch(this.#rows.take(rows) as readonly unknown[]);
     if (pairs > 0) {
-      const [keys, values] = [this.#keys.take(pairs), this.#values.take(pairs)];
+      const keys = this.#keys.take(pairs);
+      const values = this.#values.take(pairs);
       this.#writePairs({ values: keys }, values, () => analyzePairs(keys, values, pairs, this.#classes));
     }
     const records = this.#records;
@@ -305,7 +310,8 @@ export class BlockWriter {
   }
 
   #flushSelection(): void {
-    const [batch, picks] = [this.#selectionSource, this.#selection];
+    const batch = this.#selectionSource;
+    const picks = this.#selection;
     if (batch === undefined || picks.length === 0) return;
     this.#selection = [];
     const picked = pickedColumns(batch, picks);

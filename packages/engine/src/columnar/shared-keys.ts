@@ -30,7 +30,8 @@ export function withSharedKeys(pairs: ColumnPlan): ColumnPlan {
   const { count } = pairs;
   const hasKeys = (column: ColumnPlan) => {
     if (column.type.kind !== "utf8" || column.offsets?.[count] !== keys.offsets?.[count]) return false;
-    const [own, expected] = [column.values, keys.values];
+    const own = column.values;
+    const expected = keys.values;
     for (let at = 0; at < count; at++) if (own[at] !== expected[at]) return false;
     return true;
   };
@@ -44,7 +45,8 @@ export function restoreKeys(batch: BatchView): BatchView {
   const { shape } = batch;
   if (shape.kind === "tuple") return batch;
   if (batch instanceof ColumnBatch && shape.kind === "object" && shape.fields.length === 1) {
-    const [name, rows] = [shape.fields[0]!, batch.location.children[0]!];
+    const name = shape.fields[0]!;
+    const rows = batch.location.children[0]!;
     const rowShape = batch.shapeOf([name]);
     const field = rowShape.kind === "tuple" ? Number(name.slice(1)) : name.slice(1);
     const keys = name === "" ? rows : childOf(rowShape, rows, field);
@@ -58,6 +60,7 @@ export function restoreKeys(batch: BatchView): BatchView {
     const [name, row] = Object.entries(stored as object)[0] as [string, Record<string, unknown>];
     return [name === "" ? row : row[name.slice(1)], row];
   });
-  const [keys, rows] = [pairs.map(([key]) => key), pairs.map(([, row]) => row)];
+  const keys = pairs.map(([key]) => key);
+  const rows = pairs.map(([, row]) => row);
   return new PairsBatch(keys, rows, batch.byteLength);
 }

@@ -125,7 +125,8 @@ class PipelineCompiler {
   /** Compiles a pipeline whose head already has the rows in the form that the end needs. */
   #forwardBlocks(): string | undefined {
     const { head, end, isAsync } = this.#request;
-    const [e, operator] = [new OperatorEmitter(this.#fn, head.node), operatorOf(head.node)];
+    const e = new OperatorEmitter(this.#fn, head.node);
+    const operator = operatorOf(head.node);
     if (end.kind === "pairs" && head.kind === "cached") {
       yieldCachedPairBatches(new OperatorEmitter(this.#fn, end.consumer), cachedBatches(e));
       return this.#fn.finish(true, () => undefined);
@@ -181,13 +182,15 @@ class PipelineCompiler {
   /** Returns code for the number of the head's rows, if that needs no loop. */
   #knownRowCount(): string | undefined {
     const { head, isAsync } = this.#request;
-    const [e, operator] = [new OperatorEmitter(this.#fn, head.node), operatorOf(head.node)];
+    const e = new OperatorEmitter(this.#fn, head.node);
+    const operator = operatorOf(head.node);
     if (head.kind === "cached") return isAsync ? undefined : `t.blocks.cachedCount(${e.cached()})`;
     return head.kind === "operator" && operator.shape === "source" ? operator.emitCount?.(e) : undefined;
   }
 
   #emitHead(sink: EndFragments): void {
-    const [fn, { head }] = [this.#fn, this.#request];
+    const fn = this.#fn;
+    const { head } = this.#request;
     const scanner: Scanner = {
       batches: (batches, arePairs) => {
         const row = newVariable(fn);
@@ -208,7 +211,8 @@ class PipelineCompiler {
       const { optimized, emitRow } = this.#optimize({ kind: "custom", isRange }, row, sink);
       emitRow(optimized);
     };
-    const [e, operator] = [new OperatorEmitter(fn, head.node, scanner), operatorOf(head.node)];
+    const e = new OperatorEmitter(fn, head.node, scanner);
+    const operator = operatorOf(head.node);
     if (head.kind === "cached") e.scanBatches(cachedBatches(e));
     else if (head.kind === "continued") e.iterate(e.input(0), next);
     else if (operator.shape === "exchange") operator.emitRead(e, next);
@@ -240,7 +244,8 @@ class PipelineCompiler {
     const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
     let row = scanned;
     for (const node of this.#request.chain) {
-      const [ir, operator] = [new PipelineStepBuilder(context, node), operatorOf(node)];
+      const ir = new PipelineStepBuilder(context, node);
+      const operator = operatorOf(node);
       row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
     }
     const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;

@@ -59,7 +59,8 @@ export class CallTree {
     // The sort is stable, so a caller ranks before its callees.
     const kept = new Set([...nodes.keys()].sort((a, b) => weights[b]! - weights[a]!).slice(0, PRUNED_SIZE));
 
-    [this.nodes, this.#indexes] = [[], new Map()];
+    this.nodes = [];
+    this.#indexes = new Map();
     const indexes: number[] = [];
     for (const [index, node] of nodes.entries()) {
       const parent = indexes[node.parent] ?? -1;

@@ -25,7 +25,8 @@ export class Buckets {
   }
 
   #computed(value: number): number {
-    const [min, max] = [this.#min, this.#max];
+    const min = this.#min;
+    const max = this.#max;
     const last = this.counts.length - 1;
     return max === min ? last : Math.min(Math.floor(((value - min) / (max - min)) * this.counts.length), last);
   }

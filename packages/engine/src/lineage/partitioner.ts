@@ -148,7 +148,8 @@ export class RangePartitioner extends Partitioner {
   override equals(other: unknown): boolean {
     if (this === other) return true;
     if (!(other instanceof RangePartitioner) || this.bounds === undefined || other.bounds === undefined) return false;
-    const [mine, theirs] = [this.bounds, other.bounds];
+    const mine = this.bounds;
+    const theirs = other.bounds;
     return (
       this.ascending === other.ascending &&
       this.compare === other.compare &&

@@ -149,7 +149,8 @@ export class StatCounter {
 
   /** Returns the count, mean, stdev, max and min on one line, in Spark's format. */
   toString(): string {
-    const [mean, stdev] = [digits(this.mean), digits(this.stdev)];
+    const mean = digits(this.mean);
+    const stdev = digits(this.stdev);
     return `(count: ${this.count}, mean: ${mean}, stdev: ${stdev}, max: ${digits(this.max)}, min: ${digits(this.min)})`;
   }
 

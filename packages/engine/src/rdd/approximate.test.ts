@@ -84,7 +84,8 @@ describe("after the timeout", () => {
 describe("distinct counts", () => {
   test("are estimated within the requested deviation", () => {
     for (const n of [0, 1, 10, 1000, 50_000]) {
-      const [registers, others] = [newRegisters(0.02), newRegisters(0.02)];
+      const registers = newRegisters(0.02);
+      const others = newRegisters(0.02);
       for (let i = 0; i < n; i++) {
         addToRegisters(i % 2 === 0 ? registers : others, `row ${i}`);
         addToRegisters(registers, `row ${i}`);

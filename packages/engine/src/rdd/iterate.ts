@@ -27,7 +27,8 @@ async function* blocksOf(
   const request = { node, sink: collect(), site, options, abandoned, action: {} };
   const readsAhead = !hasPaidCalls(services, node);
   const jobs: PartitionJob[] = [];
-  let [started, total] = [0, Number.POSITIVE_INFINITY];
+  let started = 0;
+  let total = Number.POSITIVE_INFINITY;
   const startNext = () => {
     const partition = started++;
     const partitions = (numPartitions: number) => {
@@ -90,11 +91,9 @@ export function iterate<T>(
     }
   }
   const generator = rowByRow();
-  const [next, close, fail] = [
-    generator.next.bind(generator),
-    generator.return.bind(generator),
-    generator.throw.bind(generator),
-  ];
+  const next = generator.next.bind(generator);
+  const close = generator.return.bind(generator);
+  const fail = generator.throw.bind(generator);
   generator.next = () => {
     if (waiting === 0 && at < rows.length) return Promise.resolve({ value: rows[at++] as T, done: false });
     waiting++;

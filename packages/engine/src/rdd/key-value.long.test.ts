@@ -62,7 +62,8 @@ describe("against arrays", () => {
   test("rightOuterJoin keeps the order of the right, subtractByKey that of the left", () =>
     check(async (left, n, right) => {
       const vc = new LocalContext();
-      const [a, b] = [vc.parallelize(left, n), vc.parallelize(right, 2)];
+      const a = vc.parallelize(left, n);
+      const b = vc.parallelize(right, 2);
       const kept = right.flatMap(([k, w]) => (grouped(left).get(k) ?? [undefined]).map((v) => [k, [v, w]]));
       expect(await a.rightOuterJoin(b, 1).collect()).toEqual(kept);
       expect(await a.subtractByKey(b, 1).collect()).toEqual(
@@ -73,7 +74,8 @@ describe("against arrays", () => {
   test("joins and cogroup", () =>
     check(async (left, n, right) => {
       const vc = new LocalContext();
-      const [a, b] = [vc.parallelize(left, n), vc.parallelize(right, 2)];
+      const a = vc.parallelize(left, n);
+      const b = vc.parallelize(right, 2);
       const inner = left.flatMap(([k, v]) => right.filter(([other]) => other === k).map(([, w]) => [k, [v, w]]));
       const unmatchedLeft = left.filter(([k]) => !right.some(([other]) => other === k));
       const unmatchedRight = right.filter(([k]) => !left.some(([other]) => other === k));

@@ -13,7 +13,8 @@ describe("against arrays", () => {
     fc.assert(
       fc.asyncProperty(lists, lists, parts, async (left, right, n) => {
         const vc = new LocalContext();
-        const [a, b] = [vc.parallelize(left, n), vc.parallelize(right, 2)];
+        const a = vc.parallelize(left, n);
+        const b = vc.parallelize(right, 2);
         const inBoth = [...new Set(left)].filter((x) => right.includes(x));
         expect((await a.distinct().collect()).sort(up)).toEqual([...new Set(left)].sort(up));
         expect((await a.intersection(b).collect()).sort(up)).toEqual(inBoth.sort(up));

@@ -217,7 +217,8 @@ async function findExtremes(
   action: object,
 ): Promise<readonly [number, number]> {
   const parts = await services.runJob({ node, sink: extremes(), site, options, action });
-  let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
   for (const [row] of parts as readonly (readonly (readonly [number, number])[])[]) {
     if (row === undefined) continue;
     min = Math.min(min, row[0]);

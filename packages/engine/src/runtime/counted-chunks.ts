@@ -7,7 +7,8 @@ import type { FileSplit, TaskIo } from "./task-io.js";
 export function* countedChunks(io: TaskIo, split: FileSplit): Generator<Uint8Array> {
   // The position in a compressed file is not known, and its chunks are larger than what is stored.
   const isCompressed = split.codec !== undefined;
-  let [read, counted] = [0, 0];
+  let read = 0;
+  let counted = 0;
   const countUpTo = (bytes: number) => {
     io.metrics.bytesRead += Math.max(0, bytes - counted);
     counted = Math.max(counted, bytes);

@@ -15,7 +15,8 @@ it("a reservoir holds all items up to its size, and never more", () => {
 });
 
 it.each([1, 4, 19])("each of 20 items is equally likely to be in a sample of %i", (size) => {
-  const [rounds, chance] = [20_000, size / 20];
+  const rounds = 20_000;
+  const chance = size / 20;
   const taken = Array.from({ length: rounds }, (_, seed) => sampled(size, 20, seed)).flat();
   const deviation = Math.sqrt(rounds * chance * (1 - chance));
   for (let item = 0; item < 20; item++)

@@ -30,7 +30,8 @@ export function valueCopier(value: unknown, classes: ClassRegistry): () => unkno
 /** Opening a block costs as much as decoding dozens of small copies, so frequent callers get a block of many copies. */
 function blockCopier(value: object, classes: ClassRegistry): () => unknown {
   let bytes = encodeRows([value], classes);
-  let [ready, opened]: [unknown[], number] = [[], 0];
+  let ready: unknown[] = [];
+  let opened: number = 0;
   const copies = () => [...decodeRows(bytes, classes)];
   return () => {
     if (ready.length > 0) return ready.pop();

@@ -44,7 +44,10 @@ export class VectorPacker {
   }
 
   #startBlock(size: number, hasLabels: boolean): void {
-    if (this.#size < 0) [this.#size, this.#hasLabels] = [size, hasLabels];
+    if (this.#size < 0) {
+      this.#size = size;
+      this.#hasLabels = hasLabels;
+    }
     this.#capacity = Math.max(1, Math.min(ROWS_MAX, Math.floor(VALUES_MAX / this.#size)));
     this.#values = new Float64Array(this.#capacity * this.#size);
     this.#labels = new Float64Array(this.#hasLabels ? this.#capacity : 0);

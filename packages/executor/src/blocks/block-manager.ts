@@ -144,7 +144,8 @@ export class BlockManager {
   }
 
   #addDiskLevel(name: string): void {
-    const [level, entry] = [this.#levels.get(name), this.#memory.peek(name)];
+    const level = this.#levels.get(name);
+    const entry = this.#memory.peek(name);
     if (level !== undefined) this.#levels.set(name, withDisk(level));
     if (entry !== undefined) entry.onEvict = "disk";
   }

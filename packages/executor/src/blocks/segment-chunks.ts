@@ -26,12 +26,14 @@ export function segmentChunks(
   const { partitions, offsets, checksums, chunks } = output;
   const segment = segmentOf(partitions, reducePartition);
   if (segment < 0) return NONE;
-  const [from, until] = [offsets[segment]!, offsets[segment + 1]!];
+  const from = offsets[segment]!;
+  const until = offsets[segment + 1]!;
   if (from === until) return NONE;
   if (chunks === undefined) return [chunkOf(output, from, from, until, checksums[segment]!)];
   const parts: SegmentChunk[] = [];
   for (let at = chunkAt(chunks.offsets, from); chunks.offsets[at]! < until; at++) {
-    const [start, end] = [chunks.offsets[at]!, chunks.offsets[at + 1]!];
+    const start = chunks.offsets[at]!;
+    const end = chunks.offsets[at + 1]!;
     parts.push(chunkOf(output, from, start, end, chunks.checksums[at]!));
   }
   return parts;
@@ -56,7 +58,8 @@ function chunkOf(
 
 /** The index of the chunk that begins at `start`. */
 function chunkAt(offsets: Float64Array, start: number): number {
-  let [low, high] = [0, offsets.length - 1];
+  let low = 0;
+  let high = offsets.length - 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (offsets[middle]! < start) low = middle + 1;

@@ -3,7 +3,9 @@ import type { AskDriver } from "./ask-driver.js";
 import { waitForPermit } from "./permits.js";
 
 it("holds the limit in every window although timers, replies and calls are late", () => {
-  let [nowMs, seed, freeAtMs] = [0, 1, 0];
+  let nowMs = 0;
+  let seed = 1;
+  let freeAtMs = 0;
   const random = () => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647;
   const stall = (chance: number) => void (nowMs += random() < chance ? 150 * random() : 0);
   // The driver's clock has another origin than the slot's.
@@ -41,8 +43,10 @@ it("holds the limit in every window although timers, replies and calls are late"
 });
 
 it("gives up the permits that it holds when another slot has paused the limit", () => {
-  let [nowMs, freeAtMs] = [1e9, 0];
-  const [pausedAtMs, pausedUntilMs] = [nowMs + 1_200, nowMs + 5_500];
+  let nowMs = 1e9;
+  let freeAtMs = 0;
+  const pausedAtMs = nowMs + 1_200;
+  const pausedUntilMs = nowMs + 5_500;
   const ask: AskDriver = (request) => {
     const untilMs = nowMs >= pausedAtMs ? pausedUntilMs : 0;
     if (request.op !== "permits") return { nowMs, timesMs: [untilMs] };

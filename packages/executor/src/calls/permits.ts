@@ -142,7 +142,9 @@ class Permits {
 
   /** Gives up the permits that fall into a pause, which a call in another slot may have started. */
   #checkForPause(): void {
-    const [first, nextAt, now] = [this.#waiters.entries().next().value, this.#times.at(-1), clock.now()];
+    const first = this.#waiters.entries().next().value;
+    const nextAt = this.#times.at(-1);
+    const now = clock.now();
     if (first === undefined || nextAt === undefined || nextAt > now + PREFETCH_MS) return;
     if (Math.max(now, nextAt) <= this.#checkedAt + PAUSE_CHECK_MS) return;
     try {
@@ -174,7 +176,10 @@ class Permits {
       // The driver grants no permit in a pause, but earlier permits may be in one.
       if (this.#times.length === 0) this.#checkedAt = clock.now();
       this.#times = [...this.#times, ...timesMs].sort((a, b) => b - a);
-      [this.#requestedAt, this.#granted, this.#used, this.#hasExpired] = [now, timesMs.length, 0, false];
+      this.#requestedAt = now;
+      this.#granted = timesMs.length;
+      this.#used = 0;
+      this.#hasExpired = false;
     } catch (error) {
       this.#rejectAll(error);
     }

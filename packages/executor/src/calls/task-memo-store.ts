@@ -104,7 +104,8 @@ export class TaskMemoStore implements MemoStore {
     clearTimeout(this.#timer);
     if (this.#unwritten.length > 0) {
       this.#write(this.#unwritten, this.#memo.source);
-      [this.#unwritten, this.#unwrittenBytes] = [[], 0];
+      this.#unwritten = [];
+      this.#unwrittenBytes = 0;
       if (this.#isUrgent) return;
       // On a local disk, the driver's lock keeps other applications out.
       if (isRemote(this.#memo.directory.path)) this.#ask({ op: "checkMemo", memoId: this.#memo.memoId });
@@ -123,7 +124,8 @@ export class TaskMemoStore implements MemoStore {
     for (const file of small) {
       if (bytes + file.bytes > FILE_BYTES || group.length === MEMO_FILES_MAX || file.source !== group[0]?.source) {
         this.#merge(group);
-        [group, bytes] = [[], 0];
+        group = [];
+        bytes = 0;
       }
       group.push(file);
       bytes += file.bytes;

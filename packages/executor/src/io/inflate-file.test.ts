@@ -31,7 +31,8 @@ if (zstd !== undefined) CODECS.push(["zstd", zstd]);
 const DAMAGED = { code: "FILE_DAMAGED" };
 
 describe.each(CODECS)("%s", (codec, compress) => {
-  const [one, two] = [compress("one "), compress("two")];
+  const one = compress("one ");
+  const two = compress("two");
 
   test("reads every stream, with any amount of zero padding", async () => {
     for (const length of [0, 1, 500, READ_CHUNK_BYTES - one.length, 2 * READ_CHUNK_BYTES]) {

@@ -63,7 +63,8 @@ describe.runIf(hasBzip2())("bzip2 files", () => {
   });
 
   test("with other data after a stream, or cut at any byte of a later stream, are errors", () => {
-    const [first, second] = [compress(Buffer.from("one")), compress(Buffer.from("two"))];
+    const first = compress(Buffer.from("one"));
+    const second = compress(Buffer.from("two"));
     expect(() => read(Buffer.concat([first, Buffer.from("appended\n")]))).toThrow("other data follows");
     expect(() => read(Buffer.concat([first, Buffer.from("between"), second]))).toThrow("other data follows");
     for (let length = 1; length < second.length; length++)

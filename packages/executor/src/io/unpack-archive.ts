@@ -73,7 +73,8 @@ async function writeEntries(file: string, root: string, replaces: boolean): Prom
 
 /** Creates a link between two of the driver's paths, unless something is there already. */
 export function createLink(root: string, path: string, target: string): void {
-  const [link, linked] = [inside(root, path), inside(root, target)];
+  const link = inside(root, path);
+  const linked = inside(root, target);
   if (prepare(root, link)) symlinkSync(linked, link);
 }
 

@@ -168,7 +168,10 @@ export class SlotThread {
   sample(): HeapSample & { readonly ageMs: number } {
     const sample = readSample(this.#control);
     const now = performance.now();
-    if (sample.samples !== this.#seenSample) [this.#seenSample, this.#seenAt] = [sample.samples, now];
+    if (sample.samples !== this.#seenSample) {
+      this.#seenSample = sample.samples;
+      this.#seenAt = now;
+    }
     return { ...sample, ageMs: now - this.#seenAt };
   }
 

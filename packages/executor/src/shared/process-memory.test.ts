@@ -23,7 +23,8 @@ function watched(budgetMib: number) {
 test("garbage is worth a collection when it is a sixteenth of the budget, within bounds, and the process exceeds its budget", () => {
   const { collects } = watched(256);
   expect([collects(257, 15), collects(257, 16), collects(256, 100)]).toEqual([false, true, false]);
-  const [small, large] = [watched(32), watched(4_096)];
+  const small = watched(32);
+  const large = watched(4_096);
   expect([small.collects(200, 7), small.collects(200, 8)]).toEqual([false, true]);
   expect([large.collects(5_000, 31), large.collects(5_000, 32)]).toEqual([false, true]);
 });

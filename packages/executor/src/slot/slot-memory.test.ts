@@ -44,7 +44,8 @@ function executor(budgetKib: number, storageKib = 0) {
 describe("execution memory", () => {
   test("is fully available to a single task, and shared equally among several", () => {
     const host = executor(100);
-    const [first, second] = [host.slot().memory, host.slot().memory];
+    const first = host.slot().memory;
+    const second = host.slot().memory;
     expect(first.reserve(90 * KIB)).toBe(true);
     // The request is within the minimum share, but no other task releases memory.
     expect(second.reserve(20 * KIB)).toBe(false);
@@ -61,7 +62,8 @@ describe("execution memory", () => {
 
   test("up to the minimum share is waited for until another task releases it", () => {
     const host = executor(100);
-    const [first, second] = [host.slot().memory, host.slot().memory];
+    const first = host.slot().memory;
+    const second = host.slot().memory;
     first.reserve(100 * KIB);
     let waits = 0;
     host.whileWaiting = () => {
@@ -77,7 +79,8 @@ describe("execution memory", () => {
 
   test("does not wait forever, and stops waiting when the task is cancelled", () => {
     const host = executor(100);
-    const [first, second] = [host.slot().memory, host.slot().memory];
+    const first = host.slot().memory;
+    const second = host.slot().memory;
     first.reserve(100 * KIB);
     expect(second.reserve(KIB)).toBe(false);
     const third = host.slot().memory;

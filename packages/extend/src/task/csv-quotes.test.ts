@@ -30,7 +30,8 @@ it("reaches the same state whether it skips chunks or reads their lines", () => 
     allowsSpaces: fc.boolean(),
   });
   const property = fc.property(fc.array(chunk), dialect, (chunks, given) => {
-    const [skipping, reading] = [new CsvQuotes(given), new CsvQuotes(given)];
+    const skipping = new CsvQuotes(given);
+    const reading = new CsvQuotes(given);
     for (const text of chunks) {
       skipping.skip(Buffer.from(text), 0);
       lineEnds(reading, Buffer.from(text));

@@ -87,7 +87,8 @@ function listBuilder(arrow: Arrow, type: DataType): ColumnBuilder {
 
 /** Each batch extends the dictionary of the previous one, because Arrow's file format cannot replace a dictionary. */
 function dictionaryBuilder(arrow: Arrow, type: Dictionary): ColumnBuilder {
-  const [buildEntries, buildIndices] = [columnBuilder(arrow, type.dictionary), columnBuilder(arrow, type.indices)];
+  const buildEntries = columnBuilder(arrow, type.dictionary);
+  const buildIndices = columnBuilder(arrow, type.indices);
   const toIndex = (type.indices.bitWidth as number) === 64 ? BigInt : Number;
   const entryToIndex = new KeyMap<unknown, unknown>();
   let dictionary: Vector | undefined;

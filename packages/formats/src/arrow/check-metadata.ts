@@ -3,8 +3,11 @@
  * numbers of the fields are those of Schema.fbs, Message.fbs and File.fbs in apache/arrow. The functions throw an Error.
  */
 
-const [SCHEMA, DICTIONARY_BATCH, RECORD_BATCH] = [1, 2, 3];
-const [TIMESTAMP, UNION] = [10, 14];
+const SCHEMA = 1;
+const DICTIONARY_BATCH = 2;
+const RECORD_BATCH = 3;
+const TIMESTAMP = 10;
+const UNION = 14;
 /** The limit of Arrow's C++ reader. */
 const DEPTH_MAX = 64;
 /** Tables and strings may be shared, so a small buffer could describe a huge schema. */
@@ -84,7 +87,8 @@ export function checkFooter(bytes: Uint8Array): void {
 
 export function checkMessage(bytes: Uint8Array): void {
   const message = Table.root(bytes);
-  const [type, header] = [message.integer(1, 1), message.table(2)];
+  const type = message.integer(1, 1);
+  const header = message.table(2);
   checkKeysAndValues(message, 4);
   if (type === SCHEMA) checkSchema(header);
   else if (type === RECORD_BATCH || type === DICTIONARY_BATCH)
@@ -115,7 +119,9 @@ function checkKeysAndValues(owner: Table, field: number): void {
 
 function checkBatch(batch: Table | undefined, bodyLength: number): void {
   if (batch === undefined || !(batch.integer(0, 8) >= 0)) throw new Error("a record batch has an invalid length");
-  const [nodes, buffers, variadicCounts] = [batch.vector(1, 16), batch.vector(2, 16), batch.vector(4, 8)];
+  const nodes = batch.vector(1, 16);
+  const buffers = batch.vector(2, 16);
+  const variadicCounts = batch.vector(4, 8);
   const pairs = (bytes: Buffer) =>
     Array.from(
       { length: bytes.length / 16 },

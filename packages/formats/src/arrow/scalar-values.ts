@@ -25,7 +25,8 @@ export function scalarRule({ DataType: is, Precision, util }: Arrow, type: DataT
   if (is.isInt(type) || is.isTime(type) || is.isDuration(type))
     return ["an integer in the range of the type", exactInteger(type)];
   if (is.isDate(type) || is.isTimestamp(type)) {
-    const [store, tick] = [exactInteger(type), nanosecondsPerTick(type)];
+    const store = exactInteger(type);
+    const tick = nanosecondsPerTick(type);
     const convert = (value: unknown) => store(ticksOfTime(value, tick));
     return ["a valid Date or ISO 8601 text within the range and precision of the type", convert];
   }

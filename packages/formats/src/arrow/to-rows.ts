@@ -108,7 +108,8 @@ function presentValueReader(data: Data, path: string, origin: Origin, requested:
     const bytes = Buffer.from(values.buffer, values.byteOffset, values.byteLength);
     const isJson = isJsonColumn(requested);
     return (index) => {
-      const [start, end] = [Number(valueOffsets[index]), Number(valueOffsets[index + 1])];
+      const start = Number(valueOffsets[index]);
+      const end = Number(valueOffsets[index + 1]);
       const text = bytes.toString("utf8", start, end);
       if (!text.includes("\ufffd") || isUtf8(bytes.subarray(start, end)))
         return isJson ? parseDeclaredJson(text) : text;
@@ -186,9 +187,13 @@ function dictionaryReader(dictionary: Vector, path: string, origin: Origin, requ
 
 /** Reads consecutive chunks as one column. It is fastest for ascending indices. */
 function concatenated(chunks: readonly (readonly [length: number, read: ValueReader])[]): ValueReader {
-  let [chunk, start] = [0, 0];
+  let chunk = 0;
+  let start = 0;
   return (index) => {
-    if (index < start) [chunk, start] = [0, 0];
+    if (index < start) {
+      chunk = 0;
+      start = 0;
+    }
     for (; chunk < chunks.length; chunk++) {
       const [length, read] = chunks[chunk]!;
       if (index < start + length) return read(index - start);

@@ -76,7 +76,8 @@ function compile(root: AvroType) {
       },
       true,
     );
-  const [int, long] = [integer(readInt), integer(readLong)];
+  const int = integer(readInt);
+  const long = integer(readLong);
   // avsc notices the end of its input only afterwards, so a damaged count of items would exhaust the memory.
   const budget = { items: 0 };
   class Counted extends avsc.types.LogicalType {

@@ -6,7 +6,9 @@ const STRING_OR_NUMBER = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|-?\d[\d.eE+-]*/g;
 /** The bytes that can precede a number. The text in a string can look the same. */
 const BEFORE_NUMBER = new Set(Array.from(" \t\r\n:,[", (character) => character.charCodeAt(0)));
 const IN_EXPONENT = new Set(Array.from("eE+-0123456789", (character) => character.charCodeAt(0)));
-const [MINUS, POINT, ZERO] = [45, 46, 48];
+const MINUS = 45;
+const POINT = 46;
+const ZERO = 48;
 /** The shortest text of a double has at most this many significant digits. */
 export const DOUBLE_DIGITS = 17;
 /** Doubles hold these exactly. */
@@ -35,7 +37,10 @@ export function isChanged(number: string): boolean {
  */
 function isShortestText(bytes: Uint8Array, start: number, end: number): boolean {
   // Without the point, the digits are the integer high + low. Both parts are exact.
-  let [high, low, count, decimals] = [0, 0, 0, 0];
+  let high = 0;
+  let low = 0;
+  let count = 0;
+  let decimals = 0;
   for (let at = start; at < end; at++) {
     const byte = bytes[at] ?? ZERO;
     if (byte === POINT) decimals = end - at - 1;

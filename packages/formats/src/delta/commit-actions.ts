@@ -111,7 +111,8 @@ function valuesOf({ target, layout }: DeltaPlan, file: FileAction) {
 }
 
 function partitionKey(plan: DeltaPlan, file: FileAction): string {
-  const [{ path }, columns] = [plan.target.table, plan.layout.partitionColumns];
+  const { path } = plan.target.table;
+  const columns = plan.layout.partitionColumns;
   return JSON.stringify(valuesOf(plan, file).map((text, index) => canonicalLogged(path, columns[index]!, text)));
 }
 

@@ -198,7 +198,8 @@ function requireSameRowCount(
 ): void {
   const sum = (counted: readonly { rowCount?: number | undefined }[]) =>
     counted.reduce((total, { rowCount = Number.NaN }) => total + rowCount, 0);
-  const [before, after] = [sum(replaced), sum(files)];
+  const before = sum(replaced);
+  const after = sum(files);
   if (Number.isNaN(before) || before === after) return;
   const problem = `the files to compact have ${after} rows, but the log of ${table.path} says ${before}`;
   throw new VolleyError("INVALID_DATA", `${call.site.operator}: ${problem}. Nothing was changed`);

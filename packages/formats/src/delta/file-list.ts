@@ -62,7 +62,8 @@ function unpack(block: FileBlock, indexes: readonly number[]): Action[] {
   blockToActions.set(block, indexToAction);
   const missing = indexes.filter((index) => !indexToAction.has(index));
   if (missing.length > 0) {
-    const [adds, statistics] = [block.adds.split("\n"), block.statistics.split("\n")];
+    const adds = block.adds.split("\n");
+    const statistics = block.statistics.split("\n");
     for (const index of missing) {
       const partitionValues = block.partitions[block.partitionIndexes[index]!];
       const add = Object.assign(JSON.parse(adds[index]!), { partitionValues, stats: statistics[index] || undefined });

@@ -66,7 +66,8 @@ export function statisticsJson({ indexed }: DeltaFileLayout, { rowCount, statist
   const entries = indexed.map((path, index) => {
     const { type } = path.at(-1)!;
     const { nullCount, min, max } = statistics[index]!;
-    const [low, high] = [boundJson(type, min, false), boundJson(type, max, true)];
+    const low = boundJson(type, min, false);
+    const high = boundJson(type, max, true);
     const bounds = low !== undefined && high !== undefined ? { minValues: low, maxValues: high } : {};
     const names = path.map(({ physicalName }) => physicalName);
     const lacksBounds = HAS_BOUNDS.test(typeName(type)) && nullCount !== rowCount && !("minValues" in bounds);

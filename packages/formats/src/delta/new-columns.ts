@@ -71,7 +71,8 @@ export function fieldsJson(method: string, fields: readonly TableField[], path =
     if (type.kind === "array")
       return { type: "array", elementType: typeJson(type.element, `${at}[]`), containsNull: true };
     if (type.kind === "map") {
-      const [keyType, valueType] = [typeJson(type.key, `${at}[].key`), typeJson(type.value, `${at}[].value`)];
+      const keyType = typeJson(type.key, `${at}[].key`);
+      const valueType = typeJson(type.value, `${at}[].value`);
       return { type: "map", keyType, valueType, valueContainsNull: true };
     }
     if (type.kind === "struct") {

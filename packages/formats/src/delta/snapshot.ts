@@ -157,7 +157,8 @@ async function openFiles(table: TableAccess, version: number, files: readonly Da
   const sizes = new Map(files.flatMap(({ path, size }) => (size > 0 ? [[path, size]] : [])));
   const stored = await describeTableFiles(table, version, paths, sizes);
   return files.map((file) => {
-    const [vector, source] = [file.deletionVector, stored.get(vectorPath(file) ?? "")];
+    const vector = file.deletionVector;
+    const source = stored.get(vectorPath(file) ?? "");
     return { ...file, ...stored.get(file.path), deletionVector: vector && source ? { ...vector, source } : vector };
   });
 }

@@ -117,7 +117,8 @@ export function isSameName(a: string, b: string): boolean {
 }
 
 function isWidening(fromType: string, toType: string): boolean {
-  const [from, to] = [parseType(fromType, "none"), parseType(toType, "none")];
+  const from = parseType(fromType, "none");
+  const to = parseType(toType, "none");
   if (to.kind !== "decimal") return WIDER_TYPES[fromType]?.includes(toType) === true;
   if (from.kind !== "decimal") return ["byte", "short", "integer", "long"].includes(fromType);
   return to.scale >= from.scale && to.precision - to.scale >= from.precision - from.scale;

@@ -71,7 +71,8 @@ export async function readLatestState(
 ): Promise<TableState> {
   const names = listed ?? (await listRecentLog(table, detail));
   const { version, names: needed } = findLogSegment(table.path, names, undefined);
-  const [states, key] = [keptStates(table), `${detail} ${table.path}`];
+  const states = keptStates(table);
+  const key = `${detail} ${table.path}`;
   let state: TableState;
   try {
     const kept = states.get(key);

@@ -66,7 +66,8 @@ function boundsOfPartition({ transform, parameter }: PartitionField, type: Table
   if (transform === "identity" || (transform === "truncate" && name === "string"))
     return [textOfStored(type, value), textOfStored(type, value)];
   if (transform === "truncate" && (name === "integer" || name === "long") && parameter > 0) {
-    const [first, last] = [BigInt(value as bigint), BigInt(value as bigint) + BigInt(parameter - 1)];
+    const first = BigInt(value as bigint);
+    const last = BigInt(value as bigint) + BigInt(parameter - 1);
     // The lowest values overflow into a partition at the top of their type.
     const mayOverflow = [2n ** 31n, 2n ** 63n].some((limit) => first < limit && last >= limit);
     return mayOverflow ? undefined : [String(first), String(last)];
@@ -75,7 +76,8 @@ function boundsOfPartition({ transform, parameter }: PartitionField, type: Table
   if (startOf === undefined || describeType(type) !== "Date") return undefined;
   const units = Number(value);
   // Before version 0.11, Iceberg put times before 1970 into the following partition.
-  const [start, end] = [startOf(units <= 0 ? units - 1 : units), startOf(units + 1)];
+  const start = startOf(units <= 0 ? units - 1 : units);
+  const end = startOf(units + 1);
   if (!Number.isSafeInteger(start + end)) return undefined;
   const last = BigInt(end) * 1_000_000n - (name === "date" ? 86_400_000_000_000n : 1000n);
   return [textOfTime(type, BigInt(start) * 1_000_000n), textOfTime(type, last)];

@@ -136,7 +136,8 @@ function nameMapping({ properties }: Json): IdToNames {
 
 function parseFields(struct: Json, idToNames: IdToNames): TableField[] {
   const fields = objects(struct, "fields").map((field): TableField => {
-    const [id, name] = [integer(field, "id"), text(field, "name")];
+    const id = integer(field, "id");
+    const name = text(field, "name");
     const type = parseType(field["type"], name, idToNames);
     const initialDefault = parseValue(type, field["initial-default"]);
     // This throws if the value is not of the type.

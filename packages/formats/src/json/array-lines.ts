@@ -2,8 +2,16 @@
 
 import { VolleyError } from "volley";
 
-const [LF, CR, SPACE, QUOTE, COMMA, BACKSLASH] = [10, 13, 32, 34, 44, 92];
-const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [91, 93, 123, 125];
+const LF = 10;
+const CR = 13;
+const SPACE = 32;
+const QUOTE = 34;
+const COMMA = 44;
+const BACKSLASH = 92;
+const OPEN_ARRAY = 91;
+const CLOSE_ARRAY = 93;
+const OPEN_OBJECT = 123;
+const CLOSE_OBJECT = 125;
 
 export const MULTI_LINE_ADVICE = "To read the elements of an array, or values that span lines, pass multiLine: true";
 
@@ -17,8 +25,11 @@ export const MULTI_LINE_ADVICE = "To read the elements of an array, or values th
  */
 export function* arrayLines(chunks: Iterable<Uint8Array>, path: string, isWhole = true): Generator<Uint8Array> {
   const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${path} ${problem}`, { details: { path } });
-  let [depth, offset] = [0, 0];
-  let [isInArray, isInString, isEscaped] = [false, false, false];
+  let depth = 0;
+  let offset = 0;
+  let isInArray = false;
+  let isInString = false;
+  let isEscaped = false;
   for (const chunk of chunks) {
     const bytes = new Uint8Array(chunk);
     for (let at = 0; at < bytes.length; at++) {

@@ -6,8 +6,20 @@
 import { shortDate, shortNumber } from "../read/ascii-values.js";
 import { CR, LF, type TextWindow } from "../read/text-window.js";
 
-const [TAB, SPACE, QUOTE, COMMA, MINUS, POINT, ZERO, NINE, COLON, BACKSLASH] = [9, 32, 34, 44, 45, 46, 48, 57, 58, 92];
-const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [91, 93, 123, 125];
+const TAB = 9;
+const SPACE = 32;
+const QUOTE = 34;
+const COMMA = 44;
+const MINUS = 45;
+const POINT = 46;
+const ZERO = 48;
+const NINE = 57;
+const COLON = 58;
+const BACKSLASH = 92;
+const OPEN_ARRAY = 91;
+const CLOSE_ARRAY = 93;
+const OPEN_OBJECT = 123;
+const CLOSE_OBJECT = 125;
 const LITERALS = [null, true, false].map((value) => ({ value, bytes: Buffer.from(String(value)) }));
 const NUMBER = /^-?(?:0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 /** V8 copies a shorter substring. A longer one would keep the text of the whole window in memory. */

@@ -89,7 +89,10 @@ export class PrunedLineParser {
     // If most fields are wanted, parsing them one by one is no faster than parsing the line.
     this.#isOff = 2 * captured.length > keys.length;
     this.#isFull = source.length > PATTERN_LENGTH_MAX;
-    if (!this.#isFull) [this.#pattern, this.#captured] = [new RegExp(source), captured];
+    if (!this.#isFull) {
+      this.#pattern = new RegExp(source);
+      this.#captured = captured;
+    }
   }
 }
 

@@ -83,7 +83,9 @@ export class LeafCursor {
       page.repetitions.read(this.#repetitions, count);
       page.definitions.read(this.#definitions, count);
       this.#findValues(page, this.#countPresent(count));
-      [this.#at, this.#valueAt, this.#count] = [0, 0, count];
+      this.#at = 0;
+      this.#valueAt = 0;
+      this.#count = count;
     });
     this.#entriesOfRow = this.#repetitions.lastIndexOf(0, this.#count - 1) >= 0 ? 0 : this.#entriesOfRow + this.#count;
     if (this.#entriesOfRow > VALUES_MAX)
@@ -104,7 +106,8 @@ export class LeafCursor {
   }
 
   #countPresent(count: number): number {
-    const [definitions, present] = [this.#definitions, this.#levelsMax.definition];
+    const definitions = this.#definitions;
+    const present = this.#levelsMax.definition;
     let sum = 0;
     for (let at = 0; at < count; at++) if (definitions[at] === present) sum++;
     return sum;

@@ -94,7 +94,8 @@ export function pageSections(header: PageHeader, bytes: Uint8Array, levelsMax: L
     if (!(at >= start && at <= bytes.length)) throw new Error("the levels of a page are longer than the page");
     return bytes.subarray(start, at);
   };
-  const [repetition, definition] = [levels("repetition"), levels("definition")];
+  const repetition = levels("repetition");
+  const definition = levels("definition");
   return { repetition, definition, values: bytes.subarray(at) };
 }
 
@@ -122,7 +123,8 @@ function countRuns(cursor: ByteCursor, bitWidth: number, count: number): number 
   let seen = 0;
   while (seen < count && cursor.at < cursor.bytes.length) {
     const header = readVarint(cursor);
-    const [length, isPacked] = [Math.floor(header / 2), header % 2 === 1];
+    const length = Math.floor(header / 2);
+    const isPacked = header % 2 === 1;
     seen += isPacked ? 8 * length : length;
     cursor.at += isPacked ? length * bitWidth : Math.ceil(bitWidth / 8);
   }

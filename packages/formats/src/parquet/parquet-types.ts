@@ -244,7 +244,8 @@ function widened(
 
 /** An INT96 has a Julian day in its upper bits, and the nanoseconds since midnight in the lower 64. */
 function nanosecondsOf(bits: bigint): bigint {
-  const [day, time] = [tickOf("date"), BigInt.asUintN(64, bits)];
+  const day = tickOf("date");
+  const time = BigInt.asUintN(64, bits);
   if (time > day) throw new Error("an INT96 timestamp has an invalid time of day");
   return ((bits >> 64n) - JULIAN_DAY_OF_1970) * day + time;
 }

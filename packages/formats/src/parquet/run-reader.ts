@@ -19,7 +19,10 @@ export class RunReader {
     this.#cursor = { bytes, at: 0 };
     this.#bitWidth = bitWidth;
     // Values without bits need no bytes.
-    if (bitWidth === 0) [this.#left, this.#repeated] = [Number.POSITIVE_INFINITY, 0];
+    if (bitWidth === 0) {
+      this.#left = Number.POSITIVE_INFINITY;
+      this.#repeated = 0;
+    }
   }
 
   /** Writes the next `count` values to the start of `output`. Throws if the bytes end first. */
@@ -40,14 +43,17 @@ export class RunReader {
     const header = readVarint(cursor);
     const length = Math.floor(header / 2);
     if (header % 2 === 1) {
-      [this.#left, this.#repeated, this.#bit] = [8 * length, undefined, 8 * cursor.at];
+      this.#left = 8 * length;
+      this.#repeated = undefined;
+      this.#bit = 8 * cursor.at;
       cursor.at += length * this.#bitWidth;
       return;
     }
     let value = 0;
     for (let shift = 0; shift < this.#bitWidth; shift += 8) value += (cursor.bytes[cursor.at++] ?? 0) * 2 ** shift;
     if (cursor.at > cursor.bytes.length) throw new Error("a page ends inside a run");
-    [this.#left, this.#repeated] = [length, value];
+    this.#left = length;
+    this.#repeated = value;
   }
 
   #unpack(output: Uint32Array, from: number, until: number): void {

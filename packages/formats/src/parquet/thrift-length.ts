@@ -3,7 +3,11 @@
  * size. See doc/specs/thrift-compact-protocol.md in apache/thrift.
  */
 
-const [BYTE, DOUBLE, BINARY, LIST, STRUCT] = [3, 7, 8, 9, 12];
+const BYTE = 3;
+const DOUBLE = 7;
+const BINARY = 8;
+const LIST = 9;
+const STRUCT = 12;
 const DEPTH_MAX = 32;
 
 /** Returns the length of the struct at the start of `bytes`, or undefined if they end first. Throws if it is malformed. */

@@ -11,7 +11,9 @@ interface Shredded {
   readonly typed_value?: unknown;
 }
 
-const [PRIMITIVE, SHORT_STRING, OBJECT] = [0, 1, 2];
+const PRIMITIVE = 0;
+const SHORT_STRING = 1;
+const OBJECT = 2;
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
 const [fromDays, fromMicroseconds, fromNanoseconds] = [
   tickOf("date"),
@@ -80,7 +82,8 @@ function nameReader(metadata: Buffer): (id: number) => string {
 
 function decode(bytes: Buffer, nameOf: (id: number) => string, budget: { valuesLeft: number }): unknown {
   if (--budget.valuesLeft < 0) throw new Error("the values of a VARIANT overlap");
-  const [kind, header] = [bytes.readUInt8() & 3, bytes[0]! >> 2];
+  const kind = bytes.readUInt8() & 3;
+  const header = bytes[0]! >> 2;
   if (kind === SHORT_STRING) return utf8.decode(slice(bytes, 1, header));
   if (kind === PRIMITIVE) {
     if (header >= PRIMITIVES.length) throw new Error(`the VARIANT type ${header} is not supported`);

@@ -1,6 +1,12 @@
 /** Parses the most common forms of numbers and dates from bytes, without creating a string. */
 
-const [MINUS, POINT, ZERO, COLON, LETTER_T, LETTER_Z, SPACE] = [45, 46, 48, 58, 84, 90, 32];
+const MINUS = 45;
+const POINT = 46;
+const ZERO = 48;
+const COLON = 58;
+const LETTER_T = 84;
+const LETTER_Z = 90;
+const SPACE = 32;
 /** Integers and powers of ten with this many digits are exact doubles, so their quotient is correctly rounded. */
 const EXACT_DIGITS_MAX = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS_MAX + 1 }, (_, exponent) => Number(`1e${exponent}`));

@@ -68,7 +68,8 @@ function requireSameColumns(
   reference: ReferenceColumns,
   selected: readonly string[] | undefined,
 ): void {
-  const [here, there] = [typesByName(stored), typesByName(reference.columns)];
+  const here = typesByName(stored);
+  const there = typesByName(reference.columns);
   for (const name of selected ?? new Set([...there.keys(), ...here.keys()])) {
     const difference = differenceOf(JSON.stringify(name), here.get(name), there.get(name));
     if (difference !== undefined) throw differentSchema(path, reference, difference);
@@ -85,10 +86,12 @@ function requireCompatibleColumns(
   reference: ReferenceColumns,
   { fields }: StructType,
 ): void {
-  const [here, there] = [typesByName(stored), typesByName(reference.columns)];
+  const here = typesByName(stored);
+  const there = typesByName(reference.columns);
   const familyOf = (type: string) => (type === "bigint" || type === "decimal" ? "number" : type.split("<")[0]);
   for (const { name, type } of fields) {
-    const [own, other] = [here.get(name), there.get(name)];
+    const own = here.get(name);
+    const other = there.get(name);
     if (type.kind === "unknown" || own === undefined || other === undefined || familyOf(own) === familyOf(other))
       continue;
     const difference = differenceOf(JSON.stringify(name), own, other);

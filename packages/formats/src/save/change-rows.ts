@@ -35,7 +35,8 @@ export function upsertRow({ key, sequenceBy, schema, isTable }: ChangeFormat, gi
   if (isTable && isRecord(stored)) stored = { ...parts, ...stored };
   const row = isDeletion ? columns : { ...columns, ...requireRecord(validated(schema, stored), "") };
   for (const name of key) {
-    const [value, part] = [fieldOf(row, name) ?? null, fieldOf(columns, name) ?? null];
+    const value = fieldOf(row, name) ?? null;
+    const part = fieldOf(columns, name) ?? null;
     if (isTable && part === null)
       throw unsavableRow(
         `the table's key ${showValue(change.key)} does not have a value for each of the columns ${key.join(", ")}. ` +

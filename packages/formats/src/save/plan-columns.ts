@@ -193,13 +193,18 @@ export async function examineRows(
 /** So many inferred columns usually come from an object whose keys are ids. Later rows then have yet other keys. */
 function warnOfManyColumns(type: StructType, known: StructType): void {
   const parts: [ValueType, ValueType, string][] = [[type, known, ""]];
-  let [columns, widest, widestPath] = [0, 0, ""];
+  let columns = 0;
+  let widest = 0;
+  let widestPath = "";
   for (const [part, declared, path] of parts) {
     if (part.kind === "list") parts.push([part.item, typeOfPart(declared, "item"), `${path}[]`]);
     else if (part.kind === "struct") {
       for (const field of part.fields)
         parts.push([field.type, typeOfPart(declared, field), childPath(path, field.name)]);
-      if (part.fields.length > widest) [widest, widestPath] = [part.fields.length, path];
+      if (part.fields.length > widest) {
+        widest = part.fields.length;
+        widestPath = path;
+      }
     } else if (declared.kind === "unknown") columns++;
   }
   if (columns <= USUAL_COLUMNS_MAX) return;

@@ -123,7 +123,8 @@ export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<B
       rows++;
       if (file.bytes() < FILE_BYTES) continue;
       yield { first: true, rows, bytes: file.finish() };
-      [file, rows] = [encodeInMemory(format), 0];
+      file = encodeInMemory(format);
+      rows = 0;
     }
   }
   if (rows > 0) yield { first: true, rows, bytes: file.finish() };

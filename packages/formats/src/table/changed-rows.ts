@@ -103,7 +103,8 @@ function* readChanges(
 ): Generator<object> {
   const context = { ...readContext(settings, undefined), reference: undefined };
   const indexes = Float64Array.from(remaining, ([, index]) => index).sort();
-  let [index, next] = [0, 0];
+  let index = 0;
+  let next = 0;
   const isCopy = () => {
     const remains = indexes[next] === index;
     index++;

@@ -46,7 +46,8 @@ function storedEncoder(stored: StoredType): Encoder | undefined {
     return (value) => (typeof value === "number" && Object.is(Math.fround(value), value) ? value : undefined);
   if (stored === "uuid") return (value) => (typeof value === "string" && UUID.test(value) ? value : undefined);
   if (isTemporal(stored)) {
-    const [tick, encode] = [tickOf(stored), integerEncoder(stored === "date" ? 32 : 64, true)];
+    const tick = tickOf(stored);
+    const encode = integerEncoder(stored === "date" ? 32 : 64, true);
     return (value) => encode(ticksOfTime(value, tick));
   }
   if (stored === "json") return undefined;

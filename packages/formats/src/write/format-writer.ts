@@ -74,7 +74,8 @@ export function lineBuffer(encode: (row: unknown) => string): RowBuffer<string[]
     addStored: (rows, index) => addLine(rows[index]!),
     stored: () => lines,
     clear() {
-      [lines, bytes] = [[], 0];
+      lines = [];
+      bytes = 0;
     },
   };
 }

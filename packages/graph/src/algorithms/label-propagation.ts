@@ -9,11 +9,15 @@ import type { Supersteps } from "./supersteps.js";
 /** Returns the most frequent label, and the lowest one if there is a tie. */
 function mostFrequent(labels: readonly VertexId[]): VertexId {
   const labelToCount = new Map<VertexId, number>();
-  let [best, bestCount] = [labels[0]!, 0];
+  let best = labels[0]!;
+  let bestCount = 0;
   for (const label of labels) {
     const count = (labelToCount.get(label) ?? 0) + 1;
     labelToCount.set(label, count);
-    if (count > bestCount || (count === bestCount && label < best)) [best, bestCount] = [label, count];
+    if (count > bestCount || (count === bestCount && label < best)) {
+      best = label;
+      bestCount = count;
+    }
   }
   return best;
 }

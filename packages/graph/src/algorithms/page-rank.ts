@@ -89,7 +89,8 @@ function updateRanks(vertices: RankPartition, inbox: Mailbox<number>, { damping,
 
 function summarizeRanks(vertices: RankPartition) {
   const { ranks, outDegrees, maxChange } = vertices;
-  let [rankSum, danglingSum] = [0, 0];
+  let rankSum = 0;
+  let danglingSum = 0;
   for (let vertex = 0; vertex < ranks.length; vertex++) {
     rankSum += ranks[vertex]!;
     if (outDegrees[vertex] === 0) danglingSum += ranks[vertex]!;

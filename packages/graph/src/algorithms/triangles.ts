@@ -18,7 +18,8 @@ interface Neighborhood {
 type Program<M> = VertexProgram<VertexId, Neighborhood, unknown, M>;
 
 function contains(sorted: Ids<VertexId>, id: VertexId): boolean {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (sorted[middle]! < id) low = middle + 1;

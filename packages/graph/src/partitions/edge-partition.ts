@@ -44,7 +44,8 @@ export function buildEdgePartition<Id extends VertexId, E>(
   const { ids, ownerOffsets } = numberMirrors(blocks, numPartitions);
   const idToMirror = indexIds(ids);
   const edgeCount = blocks.reduce((count, block) => count + block.ids.length / 2, 0);
-  const [sources, targets] = [new Int32Array(edgeCount), new Int32Array(edgeCount)];
+  const sources = new Int32Array(edgeCount);
+  const targets = new Int32Array(edgeCount);
   const attrs: E[] = [];
   for (const block of blocks) {
     const blockAttrs = valuesOf(block.attrs);
@@ -98,7 +99,8 @@ export function* tripletsOf<Id, V, E>(
   for (let src = 0; src < ids.length; src++) {
     for (let edge = offsets[src]!; edge < offsets[src + 1]!; edge++) {
       const dst = targets[edge]!;
-      const [srcAttr, dstAttr] = [mirrorAttrs[src] as V, mirrorAttrs[dst] as V];
+      const srcAttr = mirrorAttrs[src] as V;
+      const dstAttr = mirrorAttrs[dst] as V;
       yield { srcId: ids[src]!, dstId: ids[dst]!, attr: values[edge] as E, srcAttr, dstAttr };
     }
   }

@@ -96,7 +96,8 @@ export function parseEdgeLine(line: string): Edge<number, number>[] {
   const text = line.trim();
   if (text === "" || text.startsWith("#")) return [];
   const match = /^([+-]?\d+)\s+([+-]?\d+)$/.exec(text);
-  const [srcId, dstId] = [Number(match?.[1]), Number(match?.[2])];
+  const srcId = Number(match?.[1]);
+  const dstId = Number(match?.[2]);
   if (Number.isSafeInteger(srcId) && Number.isSafeInteger(dstId)) return [{ srcId, dstId, attr: 1 }];
   throw new VolleyError("INVALID_DATA", `a line of an edge list must have two safe integers, not ${showValue(line)}`);
 }

@@ -33,7 +33,8 @@ class Forest {
   }
 
   join(first: number, second: number): void {
-    const [a, b] = [this.#rootOf(first), this.#rootOf(second)];
+    const a = this.#rootOf(first);
+    const b = this.#rootOf(second);
     if (this.#ids[a]! < this.#ids[b]!) this.#parents[b] = a;
     else this.#parents[a] = b;
   }

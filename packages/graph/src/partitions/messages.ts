@@ -53,7 +53,8 @@ export function scanEdges<Id, V, E, M>(
   const edgeAttrs = valuesOf(edges.attrs);
   const sends = SENDS[direction];
   const outbox = createMailbox<M>(ids.length);
-  let [src, dst] = [0, 0];
+  let src = 0;
+  let dst = 0;
   const context = {
     srcId: ids[0] as Id,
     dstId: ids[0] as Id,
@@ -86,7 +87,8 @@ export function* sendMessages<M>(
   from: number,
 ): Iterable<Addressed<MessageBlock<M>>> {
   for (let owner = 0; owner < ownerOffsets.length - 1; owner++) {
-    const [start, end] = [ownerOffsets[owner]!, ownerOffsets[owner + 1]!];
+    const start = ownerOffsets[owner]!;
+    const end = ownerOffsets[owner + 1]!;
     const buffer = new Int32Array(end - start);
     let count = 0;
     for (let mirror = start; mirror < end; mirror++) if (has[mirror]) buffer[count++] = mirror;

@@ -62,9 +62,11 @@ class SplitSearch {
   }
 
   tryFeature(feature: number): void {
-    const [histogram, missing] = [this.#histogram, this.#missing.fill(0)];
+    const histogram = this.#histogram;
+    const missing = this.#missing.fill(0);
     const { offsets, isCategorical, minInstancesPerNode } = this.#plan;
-    const [start, end] = [offsets[feature]!, offsets[feature + 1]!];
+    const start = offsets[feature]!;
+    const end = offsets[feature + 1]!;
     addUnstoredRows(histogram, start, end, start + this.#plan.zeroBins[feature]! * WIDTH);
     const minRows = isCategorical[feature] ? Math.min(MIN_CATEGORY_ROWS, minInstancesPerNode) : 1;
     const order: number[] = [];

@@ -4,7 +4,8 @@ import { growTree } from "./grow-tree.js";
 import { type BoostedBlock, type BoostingPlan, histogramOffsets, type NodeSplit } from "./plan.js";
 import { TreeRows } from "./tree-rows.js";
 
-const [ROWS, SIZE] = [500, 4];
+const ROWS = 500;
+const SIZE = 4;
 
 function randomBlock(partition: number): BoostedBlock {
   const random = createRandom(partition);
@@ -12,7 +13,8 @@ function randomBlock(partition: number): BoostedBlock {
   // Sums of integers are exact in any order.
   const descentOf = (row: number) => Math.round(bins[row * SIZE]! * (bins[row * SIZE + 1]! % 3) + 9 * random());
   const derivatives = new Float64Array(2 * ROWS).map((_, at) => (at % 2 === 0 ? descentOf(at / 2) : 1));
-  const [none, ones] = [new Int32Array(), new Float64Array(ROWS).fill(1)];
+  const none = new Int32Array();
+  const ones = new Float64Array(ROWS).fill(1);
   const layout = { partition, firstRow: 0, rowCount: ROWS, size: SIZE, offsets: none, indices: none };
   return { ...layout, bins, labels: ones, weights: ones, margins: ones, derivatives, isValidation: false };
 }

@@ -31,7 +31,8 @@ it.each([0, 1e9])("finds exactly the nearest of many long centers, with the offs
   const random = createRandom(offset);
   // Few distinct values make ties, and the tiny ones make differences that float32 cannot represent.
   const point = () => Array.from({ length: 33 }, () => offset + Math.round(random()) + 1e-7 * Math.round(random()));
-  const [rows, centers] = [Array.from({ length: 270 }, point), Array.from({ length: 261 }, point)];
+  const rows = Array.from({ length: 270 }, point);
+  const centers = Array.from({ length: 261 }, point);
   const builder = new BlockBuilder();
   for (const row of rows) builder.add(row, 0, 1);
   const found: number[][] = [];

@@ -46,7 +46,8 @@ function nearestByTiles({ values, rowCount, size }: Block, centers: readonly Flo
     tiledCenters.set(centers, { origin, tiles });
   }
   const { origin, tiles } = tiledCenters.get(centers)!;
-  const [nearest, costs] = [new Int32Array(rowCount), new Float64Array(rowCount).fill(Infinity)];
+  const nearest = new Int32Array(rowCount);
+  const costs = new Float64Array(rowCount).fill(Infinity);
   for (let first = 0; first < rowCount; first += step) {
     const rows = packTile(values.subarray(first * size, (first + step) * size), origin);
     for (const [index, tile] of tiles.entries()) {

@@ -70,7 +70,8 @@ export class BlockBuilder {
       if (isCsr) offsets[row + 1] = end;
     }
     const size = sizeOf(this.#vectors[0]!);
-    const [labels, weights] = [new Float64Array(this.#labels), new Float64Array(this.#weights)];
+    const labels = new Float64Array(this.#labels);
+    const weights = new Float64Array(this.#weights);
     return { partition, firstRow, rowCount, size, offsets, indices, values, labels, weights };
   }
 }
@@ -140,7 +141,8 @@ export function selectFeatures(block: Block, features: Int32Array): Block {
       for (let j = 0; j < size; j++) values[row * size + j] = block.values[row * block.size + features[j]!]!;
     return { ...block, size, values };
   }
-  const [indices, values] = [new Int32Array(block.values.length), new Float64Array(block.values.length)];
+  const indices = new Int32Array(block.values.length);
+  const values = new Float64Array(block.values.length);
   const offsets = new Int32Array(block.rowCount + 1);
   let end = 0;
   for (let row = 0; row < block.rowCount; row++) {

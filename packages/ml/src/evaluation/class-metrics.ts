@@ -45,8 +45,11 @@ export function cellsOf(confusion: Confusion): [label: number, prediction: numbe
 export function classMetrics(confusion: Confusion): ClassMetrics {
   const cells = cellsOf(confusion);
   const numClasses = cells.reduce((count, [label, prediction]) => Math.max(count, label + 1, prediction + 1), 0);
-  const [support, predicted, correct] = [zeros(numClasses), zeros(numClasses), zeros(numClasses)];
-  let [total, totalCorrect] = [0, 0];
+  const support = zeros(numClasses);
+  const predicted = zeros(numClasses);
+  const correct = zeros(numClasses);
+  let total = 0;
+  let totalCorrect = 0;
   for (const [label, prediction, weight] of cells) {
     support[label]! += weight;
     predicted[prediction]! += weight;

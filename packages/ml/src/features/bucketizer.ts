@@ -42,7 +42,8 @@ export const bucketizerModel = defineModel("bucketizer", PARAMS, {
   categories: ({ splits, handleInvalid }) => ({ count: splits.length - 1 + Number(handleInvalid === "keep") }),
   step({ inputCol, outputCol, splits, handleInvalid }) {
     const bucketCount = splits.length - 1;
-    const [first, last] = [splits[0]!, splits[bucketCount]!];
+    const first = splits[0]!;
+    const last = splits[bucketCount]!;
     return (row) => {
       const value = toNumber(readPresent(row, inputCol)) ?? Number.NaN;
       if (Number.isNaN(value) && handleInvalid !== "error") {

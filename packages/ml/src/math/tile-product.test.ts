@@ -13,7 +13,8 @@ it("never rules out a pair that is exactly at the limit", () => {
   fc.assert(
     fc.property(tiles, fc.nat(), ([size, left, right], choice) => {
       const origin = meanOf(left, size);
-      const [a, b] = [packTile(left, origin), packTile(right, origin)];
+      const a = packTile(left, origin);
+      const b = packTile(right, origin);
       const target = choice % b.lengths.length;
       const limits = a.lengths.map((_, i) => squaredDistanceAt(left, i * size, right, target * size, size));
       const found: number[] = [];

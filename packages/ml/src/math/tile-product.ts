@@ -102,7 +102,8 @@ export function forEachCandidate(
 
 /** Returns the dot products of the directions, row after row. They are valid until the next call. */
 function multiply({ directions: left, size }: Tile, { directions: right }: Tile): Float32Array {
-  const [rows, columns] = [left.length / size, right.length / size];
+  const rows = left.length / size;
+  const columns = right.length / size;
   const productAt = left.byteLength + right.byteLength;
   if (kernel === undefined) kernel = instantiate<Kernel>(MODULE_BASE64);
   const buffer = memoryOf(kernel, productAt + 4 * rows * columns);
@@ -116,8 +117,10 @@ function multiply({ directions: left, size }: Tile, { directions: right }: Tile)
 export function multiplyWithoutSimd(left: Float32Array, right: Float32Array, size: number): Float32Array {
   const columns = right.length / size;
   return new Float32Array((left.length / size) * columns).map((_, at) => {
-    const [i, j] = [Math.floor(at / columns), at % columns];
-    const [from, to] = [(i & ~3) * size + (i & 3), (j & ~3) * size + (j & 3)];
+    const i = Math.floor(at / columns);
+    const j = at % columns;
+    const from = (i & ~3) * size + (i & 3);
+    const to = (j & ~3) * size + (j & 3);
     let total = 0;
     for (let step = 0; step < 4 * size; step += 4) total += left[from + step]! * right[to + step]!;
     return total;

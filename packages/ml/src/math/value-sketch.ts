@@ -106,7 +106,8 @@ export function withZeros(sketch: ValueSketch, total: number): ValueSketch {
 /** Returns the `parts - 1` values that divide the weight into equal parts. Each is the lowest that reaches its share. */
 export function chooseQuantiles({ max, counts }: ValueSketch, parts: number): number[] {
   const total = sum(counts);
-  let [bucket, reached] = [0, counts[0]!];
+  let bucket = 0;
+  let reached = counts[0]!;
   return Array.from({ length: parts - 1 }, (_, part) => {
     while (reached * parts < (part + 1) * total && bucket < counts.length - 1) reached += counts[++bucket]!;
     return max[bucket]!;

@@ -97,7 +97,8 @@ async function isLocalModel(directory: string): Promise<boolean> {
 
 /** A reader sees the old model or the new one, because one rename replaces the only file. */
 async function replaceLocally(directory: string, header: string): Promise<void> {
-  const [file, staged] = [join(directory, PART), join(directory, `.${PART}-${randomUUID()}`)];
+  const file = join(directory, PART);
+  const staged = join(directory, `.${PART}-${randomUUID()}`);
   try {
     await writeFile(staged, `${header}\n`, { flush: true, mode: (await stat(file)).mode });
     await rename(staged, file);

@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { createRandom } from "../math/random.js";
 import { type Finding, type Group, mineGroup, mineInRounds, sendPrefixes } from "./item-groups.js";
 
-const [itemCount, minCount] = [8, 6];
+const itemCount = 8;
+const minCount = 6;
 const ranks = [...Array(itemCount).keys()];
 
 it.each([1, 5, 30, 1000])("finds the itemsets of a brute-force search with trees of %i nodes", async (maxNodes) => {

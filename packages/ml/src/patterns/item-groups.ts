@@ -116,11 +116,13 @@ function* divide({ items, suffix }: Group, { counts, lengths }: Tally, round: Ro
     items = [...counts.keys()].filter((item) => item < last && counts[item]! >= round.minCount);
   }
   // A tree has at most as many nodes as its prefixes have items, so only a group of one item can be too large again.
-  let [packed, total] = [[] as number[], 0];
+  let packed: number[] = [];
+  let total = 0;
   for (const item of items) {
     if (packed.length > 0 && total + lengths[item]! > round.maxNodes) {
       yield { items: packed, suffix };
-      [packed, total] = [[], 0];
+      packed = [];
+      total = 0;
     }
     packed.push(item);
     total += lengths[item]!;

@@ -3,7 +3,10 @@ import { createRandom } from "../math/random.js";
 import { addOuterProduct, solveBlock } from "./least-squares.js";
 import type { RatingBlock } from "./rating-blocks.js";
 
-const [rank, itemCount, regParam, alpha] = [3, 6, 0.1, 2];
+const rank = 3;
+const itemCount = 6;
+const regParam = 0.1;
+const alpha = 2;
 const ITEM_TO_RATING = new Map([
   [0, 4],
   [2, 1],

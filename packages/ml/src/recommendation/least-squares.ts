@@ -107,11 +107,13 @@ export function solveBlock(
   { rank, regParam, implicitPrefs, alpha }: SolverSettings,
 ): FactorBlock {
   const factors = new Float64Array((offsets.length - 1) * rank);
-  const [lower, target] = [new Float64Array(rank * rank), new Float64Array(rank)];
+  const lower = new Float64Array(rank * rank);
+  const target = new Float64Array(rank);
   const solve = createSolver(rank);
   const products = new OuterProducts(lower, rank);
   const signal = TaskContext.get()?.signal;
-  let [error, penalty] = [0, 0];
+  let error = 0;
+  let penalty = 0;
   for (let id = 0; id < offsets.length - 1; id++) {
     signal?.throwIfAborted();
     lower.fill(0).set(implicitPrefs ? gram : []);
@@ -143,7 +145,8 @@ export function solveBlock(
  * is valid until the next call.
  */
 function createSolver(rank: number): (lower: Float64Array, ridge: number, b: Float64Array) => Float64Array {
-  const [cholesky, x] = [new Float64Array(rank * rank), new Float64Array(rank)];
+  const cholesky = new Float64Array(rank * rank);
+  const x = new Float64Array(rank);
   return (lower, ridge, b) => {
     if (ridge > 0 && solveByCholesky(lower, ridge, b, cholesky, x)) return x;
     // Without a penalty, an id with few ratings has many solutions, of which the pseudoinverse finds the shortest.

@@ -66,7 +66,8 @@ export async function layOutRatings(run: FitRun, rows: RDD<unknown>, columns: Ra
     await shuffle.runMapStage(run.action);
     return run.persist(applyKernel(run.name, shuffle.rdd, buildRatingBlock, numPartitions));
   };
-  const [byUser, byItem] = [await groupBy("user"), await groupBy("item")];
+  const byUser = await groupBy("user");
+  const byItem = await groupBy("item");
   await run.unpersist(chunks);
   return { byUser, byItem, count, numPartitions, hasBigints };
 }

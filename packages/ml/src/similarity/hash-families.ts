@@ -52,7 +52,8 @@ export function fingerprint(salt: number, values: ArrayLike<number>, from = 0, t
 
 function nonZerosOf(vector: Vector): SparseVector {
   if (isSparse(vector) && !vector.values.includes(0)) return vector;
-  const [indices, values]: [number[], number[]] = [[], []];
+  const indices: number[] = [];
+  const values: number[] = [];
   forEachNonZero(vector, (index, value) => {
     indices.push(index);
     values.push(value);

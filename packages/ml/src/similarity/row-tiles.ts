@@ -46,7 +46,9 @@ export function packRowTiles(
   const vectors: Vector[] = [];
   const maxRows = Math.max(MAX_NEIGHBORS / k, MIN_ROWS);
   let size: number | undefined;
-  let [start, bytes, stored] = [0, 0, 0];
+  let start = 0;
+  let bytes = 0;
+  let stored = 0;
   const flush = () => {
     const count = rows.length;
     if (size === undefined || count === 0) return;
@@ -58,7 +60,9 @@ export function packRowTiles(
     }
     emit({ partition, start, count, size, ...packed, rows: trySerialize(rows.splice(0)) });
     vectors.length = 0;
-    [start, bytes, stored] = [start + count, 0, 0];
+    start = start + count;
+    bytes = 0;
+    stored = 0;
   };
   return {
     add(row) {

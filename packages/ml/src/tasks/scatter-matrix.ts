@@ -77,7 +77,8 @@ function addSparse(sums: Sums, { values, indices, offsets, labels, weights, rowC
     sparseSum[i]! += weight * value;
   };
   for (let row = 0; row < rowCount; row++) {
-    const [from, to] = [offsets[row]!, offsets[row + 1]!];
+    const from = offsets[row]!;
+    const to = offsets[row + 1]!;
     for (let at = from; at < to; at++) addProducts(indices[at]!, values[at]!, weights[row]!, from, at);
     if (sparseSum.length > size) addProducts(size, labels[row]!, weights[row]!, from, to);
     sums.sparseCount += weights[row]!;

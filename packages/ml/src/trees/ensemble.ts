@@ -103,7 +103,8 @@ export function toEnsemble(
     ...tree,
     feature: tree.feature.map((feature) => (feature === LEAF ? LEAF : (dataset.featureIds?.[feature] ?? feature))),
     threshold: tree.feature.map((feature, node) => {
-      const [ofFeature, bin] = [thresholds[feature], tree.threshold[node]!];
+      const ofFeature = thresholds[feature];
+      const bin = tree.threshold[node]!;
       // After the first or the last bin, a split separates the missing values from all others.
       return ofFeature ? (ofFeature[bin - 1] ?? (bin === 0 ? -Infinity : Infinity)) : 0;
     }),

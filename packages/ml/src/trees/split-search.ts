@@ -113,13 +113,14 @@ class SplitSearch {
   #tryOrder(feature: number, bins: Float64Array, order: readonly number[], isCategorical: boolean): void {
     const { impurity, minInstancesPerNode, minInfoGain } = this.#rules;
     const total = this.#total;
-    const [leftEntry, rightEntry] = [new Float64Array(total.length), new Float64Array(total.length)];
-    const [all, left, right] = [
-      total.subarray(0, this.#size),
-      leftEntry.subarray(0, this.#size),
-      rightEntry.subarray(0, this.#size),
-    ];
-    const [weight, before, noise] = [weightOf(all, impurity), impurityOf(all, impurity), noiseOf(all, impurity)];
+    const leftEntry = new Float64Array(total.length);
+    const rightEntry = new Float64Array(total.length);
+    const all = total.subarray(0, this.#size);
+    const left = leftEntry.subarray(0, this.#size);
+    const right = rightEntry.subarray(0, this.#size);
+    const weight = weightOf(all, impurity);
+    const before = impurityOf(all, impurity);
+    const noise = noiseOf(all, impurity);
     let found: Pick<Split, "gain" | "left" | "right"> | undefined;
     let leftLength = 0;
     for (let i = 0; i + 1 < order.length; i++) {

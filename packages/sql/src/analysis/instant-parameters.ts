@@ -101,13 +101,17 @@ async function fewestConversions(
   const count = async (indirect: readonly string[]) =>
     (await conversions([...direct, ...indirect]))?.length ?? Number.POSITIVE_INFINITY;
   // Parameters that meet each other, as in a list, spare a conversion only together, so the search may start with all.
-  const [withNone, withAll] = [await count([]), await count(others)];
+  const withNone = await count([]);
+  const withAll = await count(others);
   let [chosen, fewest] = withAll < withNone ? [others, withAll] : [[] as string[], withNone];
   for (const name of others) {
     const isChosen = chosen.includes(name);
     const toggled = isChosen ? chosen.filter((other) => other !== name) : [...chosen, name];
     const remaining = await count(toggled);
-    if (remaining < fewest || (isChosen && remaining === fewest)) [chosen, fewest] = [toggled, remaining];
+    if (remaining < fewest || (isChosen && remaining === fewest)) {
+      chosen = toggled;
+      fewest = remaining;
+    }
   }
   return [...direct, ...chosen];
 }
@@ -119,7 +123,8 @@ async function constantsOf(analyzer: Analyzer, parameters: Parameters): Promise<
   const [row = []] = await analyzer.query(`SELECT ${items.join(", ")}`, parameters);
   return new Map(
     names.map((name, index) => {
-      const [text, type] = [row[2 * index], row[2 * index + 1]];
+      const text = row[2 * index];
+      const type = row[2 * index + 1];
       const literal = text === null ? "NULL" : quoteString(String(text).replaceAll("\0", ""));
       return [name, text === null || type === "VARCHAR" ? literal : `CAST(${literal} AS ${type})`];
     }),

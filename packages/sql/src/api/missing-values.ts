@@ -38,7 +38,8 @@ export async function fillMissing(
     ? undefined
     : new Map([...values].map(([name, value]) => [positionOf(name, input), value]));
   const items = itemsOf(input).map((item, index): Item => {
-    const [[name, sql, declared], { type }] = [item, columns[index]!];
+    const [name, sql, declared] = item;
+    const { type } = columns[index]!;
     const value = isFillValue(values) ? values : byPosition!.get(index);
     if (value === undefined) return item;
     if (!canHold(type, value)) {

@@ -282,7 +282,8 @@ function namesInRows(rows: readonly object[]): string[] {
 export function textNode(state: SessionState, query: QueryText, site: CallSite): QueryNode {
   const { text, parameters, subqueries, isSpark } = query;
   // Names mean what they mean now, so that a view can be replaced by a query of itself. Later names are found too.
-  const [views, functions] = [new Map(state.views), new Map(state.functions)];
+  const views = new Map(state.views);
+  const functions = new Map(state.functions);
   return {
     site,
     origin: describeText(text, subqueries),

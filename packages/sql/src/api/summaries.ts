@@ -92,7 +92,8 @@ export async function describeColumns(
       ? names.map((name) => positionOf(name, input))
       : columns.flatMap(({ type }, index) => (isNumeric(type) || type.id === "VARCHAR" ? [index] : []));
   const lists = positions.map((position): Item => {
-    const [name, { type }] = [input.names[position]!, columns[position]!];
+    const name = input.names[position]!;
+    const { type } = columns[position]!;
     const value = quoteName(name);
     // As in Spark, text counts where it is a number.
     const isText = type.id === "VARCHAR";

@@ -40,7 +40,9 @@ export function markUsed(column: Renderable): void {
  * @throws INVALID_ARGUMENT if the result of a boolean operator is unused, or if a generator is next to another or to a window
  */
 export function trackColumns<T>(method: string, result: "condition" | "columns", evaluate: () => T): [T, UnusedCheck] {
-  const [outer, outerGenerators, outerWindows] = [unused, generators, windows];
+  const outer = unused;
+  const outerGenerators = generators;
+  const outerWindows = windows;
   const own = new Map<Renderable, ColumnKind>();
   unused = own;
   let value: T;
@@ -58,7 +60,9 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
         `the function given to ${method} has both explode and a window function. Use one withColumn for each, in the order that you mean`,
       );
   } finally {
-    [unused, generators, windows] = [outer, outerGenerators, outerWindows];
+    unused = outer;
+    generators = outerGenerators;
+    windows = outerWindows;
   }
   if ([...own.values()].includes("condition")) throw unusedCondition(method);
   const suspects = [...own].filter(([, kind]) => kind === "expression" || kind === "window" || result === "condition");

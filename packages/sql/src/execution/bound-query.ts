@@ -93,7 +93,8 @@ export class BoundQuery {
     if (isSame || !this.#builder.hasOnlySums(this.#sql)) return this;
     const problem = 'a sum of integers is saved as BIGINT, unless you cast it to "decimal(38, 0)"';
     const items = this.columns.map((column, index) => {
-      const [name, saved] = [`c${index}`, columns[index] as Field];
+      const name = `c${index}`;
+      const saved = columns[index] as Field;
       return `${saved.type.sql === column.type.sql ? name : exactCast(name, column, saved, problem)} AS ${quoteName(column.name)}`;
     });
     const names = columns.map((_, index) => `c${index}`);
@@ -198,7 +199,8 @@ export class BoundQuery {
   }
 
   async #runner(distribution: Distribution): Promise<StageRunner> {
-    const [builder, width] = [this.#builder, this.columns.length];
+    const builder = this.#builder;
+    const width = this.columns.length;
     const query = await ("slots" in distribution
       ? builder.compileWhole(this.#sql, width, distribution.slots)
       : builder.compile(this.#sql, width));
@@ -218,7 +220,8 @@ export class BoundQuery {
   /** Adds the plan to the event log, for the web UI. */
   #postPlan(id: string, distribution: Distribution, runner: StageRunner, root: Relation): void {
     const { context, site } = this.#builder.action;
-    const [label, hide] = [this.#labeler(runner), this.#builder.parametersHider(this.#sql)];
+    const label = this.#labeler(runner);
+    const hide = this.#builder.parametersHider(this.#sql);
     const readable = (text: string) => label(hide(text));
     const stages = describePlan(root, (stageId) => runner.metricsOf(stageId), readable);
     const plan = `${describeDistribution(distribution)}\n${explainPlan(root, readable)}`;

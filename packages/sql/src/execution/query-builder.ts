@@ -391,7 +391,8 @@ export class QueryBuilder {
     let hasChanged = false;
     // A query around an earlier one decides again, because it may use the same Date in further places.
     for (const [name, plain] of dates) {
-      const [parameter, type] = [this.#parameters.get(name)!, names.includes(name) ? withInstants(plain) : plain];
+      const parameter = this.#parameters.get(name)!;
+      const type = names.includes(name) ? withInstants(plain) : plain;
       hasChanged ||= type.sql !== parameter.type.sql;
       this.#parameters.set(name, { ...parameter, type });
     }

@@ -81,7 +81,8 @@ export async function replaceKeys(
 ): Promise<DeltaCommit> {
   const { action, snapshot } = change;
   const key = rowColumn(by.name);
-  let [files, partlyKept] = [candidates, [] as DataFile[]];
+  let files = candidates;
+  let partlyKept: DataFile[] = [];
   if (candidates.length > 0) {
     const numbered = numberedFiles({ ...change, snapshot: { ...snapshot, files: candidates } });
     const text = `SELECT ${FILE}, count(*) FROM ${ROWS} ${joinKeys("SEMI", key)} GROUP BY 1`;

@@ -16,7 +16,8 @@ export interface Reuse {
 }
 
 export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promise<Reuse> {
-  const [seen, nodes] = [new Set([root]), new Set<QueryNode>()];
+  const seen = new Set([root]);
+  const nodes = new Set<QueryNode>();
   const nodeToInputs = new Map<QueryNode, readonly QueryNode[]>();
   for (const node of seen) {
     nodeToInputs.set(node, (await node.inputs?.(builder)) ?? []);

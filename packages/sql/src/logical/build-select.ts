@@ -173,7 +173,8 @@ function addOrderAndLimit(input: LogicalNode, order: SortKey[], modifiers: reado
   const modifier = modifiers.find(({ type }) => type.startsWith("LIMIT"));
   if (modifier === undefined) return order.length === 0 ? input : { kind: "sort", input, order };
   if (modifier.limit_type !== "ROW_COUNT") throw new NoOperator("a limit in percent");
-  const [limit, offset] = [rowCount(modifier.limit), rowCount(modifier.offset) ?? 0];
+  const limit = rowCount(modifier.limit);
+  const offset = rowCount(modifier.offset) ?? 0;
   // `orderBy(...).offset(m).limit(n)` arrives as nested queries, and is one top-k.
   if (order.length === 0 && input.kind === "sort") return { ...input, kind: "limit", limit, offset };
   if (order.length === 0 && input.kind === "limit" && input.limit === undefined) {

@@ -52,11 +52,13 @@ export function slicesOf(
   const weights = rowsByMapTask(measurement!, partition);
   const target = weights.reduce((sum, rows) => sum + rows, 0) / Math.ceil(bytes / meanBytes);
   const slices: ShuffleSlice[] = [];
-  let [from, rows] = [0, 0];
+  let from = 0;
+  let rows = 0;
   for (const [task, weight] of weights.entries()) {
     if (rows > 0 && weight > 0 && rows + weight / 2 > target) {
       slices.push({ partition, mapRange: [from, task] });
-      [from, rows] = [task, 0];
+      from = task;
+      rows = 0;
     }
     rows += weight;
   }

@@ -42,7 +42,8 @@ export function requireRegularRecords(sample: Uint8Array, { path }: InputFile, q
         `has a quote that is not closed at the end of its field. To read quotes as text, pass quote: "". ` +
           `If a backslash precedes the quotes inside fields, pass escape: "\\\\"${separatorHint(first.text, sep)}`,
       );
-    const [found, expected] = [record.fields.length, first.fields.length];
+    const found = record.fields.length;
+    const expected = first.fields.length;
     if (found === expected) continue;
     const counts = `has ${found} fields, but line ${first.line} has ${expected}.`;
     const hint = separatorHint(first.text, sep);

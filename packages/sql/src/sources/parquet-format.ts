@@ -98,14 +98,20 @@ async function cutFile(file: InputFile, bytes: number, inspector: Inspector, act
   const total = groups.reduce((sum, group) => sum + group[1], 0);
   const target = total / Math.ceil(total / bytes);
   const parts: SplitPart[] = [];
-  let [first, firstRow, endRow, start, end] = [0, 0, 0, 0, 0];
+  let first = 0;
+  let firstRow = 0;
+  let endRow = 0;
+  let start = 0;
+  let end = 0;
   for (const [index, [rows, size]] of groups.entries()) {
     endRow += rows;
     end += size;
     const next = groups[index + 1];
     if (next !== undefined && end + next[1] / 2 < target * (parts.length + 1)) continue;
     parts.push({ file, start, length: end - start, run: { first, end: index + 1, firstRow, endRow } });
-    [first, firstRow, start] = [index + 1, endRow, end];
+    first = index + 1;
+    firstRow = endRow;
+    start = end;
   }
   return parts;
 }

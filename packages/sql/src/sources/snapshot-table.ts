@@ -116,7 +116,8 @@ async function unpackFor(
     const candidates = blocks.filter((block) => blockToPasses.get(block)?.includes(true));
     const test = await statisticsTest(snapshot, request, action);
     for (const block of (await test?.passingBlocks(candidates)) ?? candidates) {
-      const [passes, chosen] = [blockToPasses.get(block), blockToChosen.get(block) ?? new Set<number>()];
+      const passes = blockToPasses.get(block);
+      const chosen = blockToChosen.get(block) ?? new Set<number>();
       for (const index of (await test?.passingIndexes(block)) ?? block.partitionIndexes.keys())
         if (passes?.[block.partitionIndexes[index]!]) chosen.add(index);
       blockToChosen.set(block, chosen);

@@ -187,7 +187,8 @@ export function itemAt(value: string, key: string): string {
 
 /** DuckDB maps each letter on its own, to one letter. Unicode's full mapping differs in two of them. */
 function lower(operand: string): string {
-  const [cased, ignored] = ["\\p{Lu}\\p{Ll}\\p{Lt}", "\\p{Mn}\\p{Me}\\p{Cf}\\p{Lm}\\p{Sk}'.:·‘’"];
+  const cased = "\\p{Lu}\\p{Ll}\\p{Lt}";
+  const ignored = "\\p{Mn}\\p{Me}\\p{Cf}\\p{Lm}\\p{Sk}'.:·‘’";
   const finalSigma = quoteString(`([${cased}][${ignored}]*)Σ([${ignored}]*(?:[^${cased}${ignored}]|$))`);
   return once([operand], (text) => {
     const special = `regexp_replace(replace(${text}, 'İ', 'i' || chr(775)), ${finalSigma}, '\\1ς\\2', 'g')`;

@@ -107,10 +107,15 @@ class Translator {
   }
 
   #terms(tokens: readonly Token[]): Term[] {
-    const [rest, terms, outer] = [[...tokens], [] as Term[], this.#generators];
+    const rest = [...tokens];
+    const terms: Term[] = [];
+    const outer = this.#generators;
     const hadWindow = this.#hasWindow;
     while (rest.length > 0) terms.push(this.#term(rest, terms.at(-1)));
-    if (terms.some(({ keyword }) => keyword === "select")) [this.#generators, this.#hasWindow] = [outer, hadWindow];
+    if (terms.some(({ keyword }) => keyword === "select")) {
+      this.#generators = outer;
+      this.#hasWindow = hadWindow;
+    }
     guardConcatenation(terms);
     escapeLikePatterns(terms);
     orderNulls(terms);
@@ -144,7 +149,10 @@ class Translator {
       return this.#regexMatch(rest, previous);
     if (!KEYWORDS.has(word) || (word === "rlike" && next?.kind === "(")) return this.#operand(rest, previous);
     if (word === "regexp") throw unsupported("the function regexp");
-    if (word === "select") [this.#generators, this.#hasWindow] = [0, false];
+    if (word === "select") {
+      this.#generators = 0;
+      this.#hasWindow = false;
+    }
     if (word === "values") this.#seen.add("values");
     rest.shift();
     return { sql: token.text, keyword: word };
@@ -261,7 +269,8 @@ class Translator {
     if (name === "cast" || name === "try_cast") {
       const as = children.map((child) => is(child, "as")).lastIndexOf(true);
       if (as < 1) throw new VolleyError("SQL_PARSE", `${name} needs a value, AS and a type`);
-      const [value, type] = [children.slice(0, as), sourceOf(children.slice(as + 1)).replaceAll(" ", "")];
+      const value = children.slice(0, as);
+      const type = sourceOf(children.slice(as + 1)).replaceAll(" ", "");
       const sql = this.#cast(this.#argument(value), type, name === "try_cast");
       return { sql, columnName: columnIn(value) ?? columnName };
     }
@@ -301,7 +310,8 @@ class Translator {
 
   #struct(name: string, items: readonly Token[][]): string {
     const fields = items.flatMap((item, index): [string, string][] => {
-      const [key, last] = [items[index - 1], item.at(-1)];
+      const key = items[index - 1];
+      const last = item.at(-1);
       if (is(last, "*")) throw unsupported(`* in ${name}`);
       if (name === "struct" && last !== undefined && is(item.at(-2), "as"))
         return [[this.#name(last, true), this.#argument(item.slice(0, -2))]];
@@ -401,7 +411,8 @@ function guardConcatenation(terms: readonly Term[]): void {
 function nameColumns(terms: readonly Term[]): void {
   let isInList = false;
   for (const [index, term] of terms.entries()) {
-    const [before, after] = [terms[index - 1], terms[index + 1]];
+    const before = terms[index - 1];
+    const after = terms[index + 1];
     if (term.keyword === "select") isInList = true;
     else if (/^(from|where|by|union|intersect|except)$/.test(term.keyword ?? "")) isInList = false;
     const startsItem = /^(select|distinct|,)$/.test(before?.keyword ?? "");

@@ -25,7 +25,8 @@ export async function requireHeader(
   if (fields.some((field) => names.includes(normalize(field))) || columns.every(({ type }) => type.id === "VARCHAR"))
     return;
   const tests = columns.map(({ type }, index) => {
-    const [field = "", format] = [fields[index], formats[type.id]];
+    const field = fields[index] ?? "";
+    const format = formats[type.id];
     if (field === "" || field === nullValue) return "TRUE";
     const text = quoteString(field.replaceAll("\0", " "));
     return `${format === undefined ? `TRY_CAST(${text} AS ${type.sql})` : `try_strptime(${text}, ${quoteString(format)})`} IS NOT NULL`;

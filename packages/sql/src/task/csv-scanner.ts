@@ -63,12 +63,14 @@ export const NO_QUOTING: Quoting = { sep: "", quote: "", escape: "" };
 /** Joins the lines of each record. `line` is the number of its first one, from 1. */
 export function* recordsOf(lines: Iterable<string>, quoting: Quoting): Generator<{ line: number; text: string }> {
   const scanner = new CsvScanner(quoting);
-  let [line, pending] = [1, [] as string[]];
+  let line = 1;
+  let pending: string[] = [];
   for (const text of lines) {
     pending.push(text);
     if (scanner.push(Buffer.from(`${text}\n`)).isInsideQuotes) continue;
     yield { line, text: pending.join("\n").replace(/\r$/, "") };
-    [line, pending] = [line + pending.length, []];
+    line = line + pending.length;
+    pending = [];
   }
   if (pending.length > 0) yield { line, text: pending.join("\n") };
 }

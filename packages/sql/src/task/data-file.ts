@@ -125,7 +125,8 @@ function tableValue(sql: string, stored: SqlType, type: TableType, names: NamesB
     return element === item ? sql : `list_transform(${sql}, lambda ${item}: ${element})`;
   }
   if (type.kind === "map" && stored.id === "MAP") {
-    const [key, value] = [`${item}['key']`, `${item}['value']`];
+    const key = `${item}['key']`;
+    const value = `${item}['value']`;
     const entry = [inner(key, childType(stored, 0), type.key), inner(value, childType(stored, 1), type.value)];
     if (entry[0] === key && entry[1] === value) return sql;
     return `map_from_entries(list_transform(map_entries(${sql}), lambda ${item}: {key: ${entry[0]}, value: ${entry[1]}}))`;
@@ -160,7 +161,8 @@ function tableValue(sql: string, stored: SqlType, type: TableType, names: NamesB
 /** The bitmap has one bit for each row from the first deleted one to the last. */
 function keptRows(deleted: readonly (readonly [number, number])[]): string | undefined {
   if (deleted.length === 0) return undefined;
-  const [first, end] = [deleted[0]![0], deleted.at(-1)![1]];
+  const first = deleted[0]![0];
+  const end = deleted.at(-1)![1];
   const bits = Buffer.alloc(Math.ceil((end - first) / 8));
   for (const [start, stop] of deleted)
     for (let bit = start - first; bit < stop - first; bit++) bits[bit >>> 3]! |= 0x80 >> (bit & 7);

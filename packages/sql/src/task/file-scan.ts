@@ -231,7 +231,8 @@ async function splitByTypes(
   return scans.flatMap(({ reader, files }) => {
     const parts: Scan[] = [];
     for (const file of files) {
-      const [last, conversions] = [parts.at(-1), pathToConversions.get(file.localPath)];
+      const last = parts.at(-1);
+      const conversions = pathToConversions.get(file.localPath);
       if (last !== undefined && last.reader.conversions === conversions) last.files.push(file);
       else parts.push({ reader: { ...reader, conversions }, files: [file] });
     }
@@ -279,7 +280,8 @@ function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Re
   if (scan.reader.options !== reader.options || scan.reader.runs !== undefined || reader.runs !== undefined)
     return false;
   if (scan.reader.castsStructs === true || reader.castsStructs === true) return false;
-  const [one, other] = [scan.reader.view, reader.view];
+  const one = scan.reader.view;
+  const other = reader.view;
   if (one?.key !== other?.key || (one?.condition ?? other?.condition) !== undefined) return false;
   // A stored column of this name hides the one by which rows find the values of their directories.
   if (!stored.some(({ name }) => name.toLowerCase() === "file_index")) return true;

@@ -49,7 +49,8 @@ export async function selectRowGroups(
   const groups = (await result.getRows()) as [rows: number, mayPass: boolean][];
 
   const runs: RowGroupRun[] = [];
-  let [endRow, rows] = [0, 0];
+  let endRow = 0;
+  let rows = 0;
   for (const [index, [count, mayPass]] of groups.entries()) {
     const firstRow = endRow;
     endRow += count;

@@ -55,7 +55,8 @@ export function requireKnownFields(
   placeOf: (line: number) => string,
 ): { isPlain: boolean } {
   const find = unknownFieldFinder(row)!;
-  const [isPlainLine, isKnownLine] = [lineTest(row, PLAIN_VALUES), lineTest(row, {})];
+  const isPlainLine = lineTest(row, PLAIN_VALUES);
+  const isKnownLine = lineTest(row, {});
   let isPlain = true;
   let number = 0;
   for (const chunk of wholeLines(readChunks(localPath, CHUNK_BYTES))) {

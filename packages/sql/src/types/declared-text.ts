@@ -48,7 +48,8 @@ function mapScalars(sql: string, type: SqlType, declared: ValueType | undefined,
   if (type.id === "MAP") {
     const map = declared?.kind === "map" ? declared : undefined;
     const isObject = map === undefined || map.isObject === true;
-    const [key, value] = [`struct_extract(${item}, 'key')`, `struct_extract(${item}, 'value')`];
+    const key = `struct_extract(${item}, 'key')`;
+    const value = `struct_extract(${item}, 'value')`;
     // The keys of an object are strings anyway.
     const pair = `${isObject && isFloat(childType(type)) ? key : inner(key, 0, map?.key)}, ${inner(value, 1, map?.value)}`;
     const entries = (maker: string) => `list_transform(map_entries(${sql}), lambda ${item}: ${maker}(${pair}))`;

@@ -70,7 +70,8 @@ function nonNullToJs(
     }
     case "MAP": {
       const map = declared?.kind === "map" ? declared : undefined;
-      const [key, value] = [toJs(childType(type, 0), options, map?.key), toJs(childType(type, 1), options, map?.value)];
+      const key = toJs(childType(type, 0), options, map?.key);
+      const value = toJs(childType(type, 1), options, map?.value);
       return ({ entries }: DuckDBMapValue) => {
         const pairs = entries.map((entry) => [key(entry.key), value(entry.value)] as const);
         return map?.isObject === true ? Object.fromEntries(pairs) : new Map(pairs);

@@ -212,7 +212,8 @@ function download(gcs: GcsSettings, url: CloudUrl, signal: AbortSignal, generati
 /** Checks a whole object against its stored hash. A composed object has only a CRC-32C, which is slower to compute. */
 function verified(bytes: Uint8Array, header: string | string[] | undefined): Uint8Array {
   const stored = (name: string) => new RegExp(`\\b${name}=([^,\\s]+)`).exec(String(header))?.[1];
-  const [md5, crc] = [stored("md5"), stored("crc32c")];
+  const md5 = stored("md5");
+  const crc = stored("crc32c");
   const isIntact =
     md5 === undefined
       ? crc === undefined || Buffer.from(crc, "base64").readUInt32BE() === crc32c(bytes)

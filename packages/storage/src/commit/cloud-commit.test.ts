@@ -93,7 +93,9 @@ async function read(objects: Objects): Promise<string> {
 
 /** Runs a save until it is about to send a request, or has ended. Its lease then expires. */
 async function pausedSave(objects: Objects, mode: SaveMode, label: string, point: number, points = /./) {
-  let [remaining, reach, release] = [point, () => {}, () => {}];
+  let remaining = point;
+  let reach = () => {};
+  let release = () => {};
   const reached = new Promise<void>((resolve) => (reach = resolve));
   const released = new Promise<void>((resolve) => (release = resolve));
   const store = storeOf(objects, async (request) => {
@@ -128,7 +130,8 @@ describe.each(["append", "overwrite"] as const)("a paused %s", (modeOfA) => {
         const objects = await oldTable();
         const a = await pausedSave(objects, modeOfA, "a", first, CHANGES);
         const b = await pausedSave(objects, modeOfB, "b", second, CHANGES);
-        [hasMore, isPaused] = [a.isPaused, b.isPaused];
+        hasMore = a.isPaused;
+        isPaused = b.isPaused;
         const saved = [...((await a.resume()) ? ["a" as const] : []), ...((await b.resume()) ? ["b" as const] : [])];
         expect([resultOf(saved), resultOf(saved.toReversed())], `points ${first} and ${second}`).toContain(
           await read(objects),

@@ -27,7 +27,8 @@ it.each(["errorIfExists", "overwrite"] as const)(
   "an append keeps a partition that is saved with %s during its commit",
   async (mode) => {
     const parent = mkdtempSync(join(root, mode));
-    const [target, partition] = [join(parent, "table"), join(parent, "table/year=1/day=3")];
+    const target = join(parent, "table");
+    const partition = join(parent, "table/year=1/day=3");
     let onWaiting = () => {};
     const tools = { cloud: {} as CloudStore, checkCancelled: () => onWaiting() };
     const commitPartition = await prepare(openOutput(partition, mode, tools), "part-00000");

@@ -13,7 +13,8 @@ import { basename, dirname } from "../paths.js";
 export async function requireExactNames(paths: Iterable<string>, target: string, store: ListingStore): Promise<void> {
   const directoryToNames = new Map<string, ReadonlySet<string>>();
   for (const path of paths) {
-    const [directory, name] = [dirname(path), basename(path)];
+    const directory = dirname(path);
+    const name = basename(path);
     if (!directoryToNames.has(directory)) directoryToNames.set(directory, new Set(await namesIn(directory, store)));
     if (directoryToNames.get(directory)!.has(name) || !(await store.occupied(path))) continue;
     // Another save may have created the entry since the listing.

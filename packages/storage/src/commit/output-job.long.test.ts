@@ -38,7 +38,8 @@ async function runTasks(job: OutputJob, store: CrashFileStore): Promise<PartFile
   await store.createExclusive(`${job.directory}/part-00001.task-9`, Buffer.from("of an attempt that lost"));
   const files: PartFile[] = [];
   for (const [partition, text] of PARTS.entries()) {
-    const [file, name] = [`part-0000${partition}.task-${partition}`, `part-0000${partition}`];
+    const file = `part-0000${partition}.task-${partition}`;
+    const name = `part-0000${partition}`;
     await store.createExclusive(`${job.directory}/${file}`, Buffer.from(text));
     await store.syncFile(`${job.directory}/${file}`);
     files.push({ file, name, bytes: text.length, crc32: partition, rows: text.split("\n").length - 1 });

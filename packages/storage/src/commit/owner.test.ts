@@ -4,7 +4,8 @@ import { expect, it } from "vitest";
 import { newOwnerName, type Owner, ownerState, parseOwnerName } from "./owner.js";
 
 it("creates a unique name for this process each time", () => {
-  const [a, b] = [newOwnerName(), newOwnerName()];
+  const a = newOwnerName();
+  const b = newOwnerName();
   expect(a).not.toBe(b);
   const owner = parseOwnerName(a) as Owner;
   expect(owner.pid).toBe(process.pid);

@@ -189,7 +189,8 @@ export class ReplaceJob implements Output {
     );
     const nested: string[] = [];
     for (const name of directories) {
-      const [source, copy] = [join(from, name), join(to, name)];
+      const source = join(from, name);
+      const copy = join(to, name);
       if (!(await store.occupied(copy))) await store.mkdir(copy);
       for (const inner of await this.#linkEntries(source, await store.list(source), copy, skipped))
         nested.push(`${name}/${inner}`);

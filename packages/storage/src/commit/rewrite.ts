@@ -49,7 +49,9 @@ export class Rewrite {
       if (current === undefined) continue;
       const own = listingToOwnChanges.get(listing);
       for (const name of new Set([...current.keys(), ...listed.keys()])) {
-        const [before, now, path] = [listed.get(name), current.get(name), joinPath(this.#target, name)];
+        const before = listed.get(name);
+        const now = current.get(name);
+        const path = joinPath(this.#target, name);
         if (!isReplaced(name)) {
           const partition = partitionOf(name);
           const wasRead = before !== undefined && listing.scanned?.has(before.path) !== false;

@@ -102,7 +102,8 @@ it("leaves nothing when the job fails, and rejects with the job's error", async 
 });
 
 it("cleans up and replaces the output of a crashed process", async () => {
-  const [out, hidden] = [join(root, "out"), join(root, ".out.volley-")];
+  const out = join(root, "out");
+  const hidden = join(root, ".out.volley-");
   const dead = newOwnerName().replace(/^\d+/, "4194305");
   await mkdir(jobDirectory(out, dead), { recursive: true });
   await writeFile(join(out, "part-00007"), "of the dead");

@@ -64,8 +64,10 @@ function firstGroup(text: string, pattern: string): Group | undefined {
     const character = text[index];
     if (character === "\\") index++;
     else if (character === "[") index = setEnd(text, index) ?? index;
-    else if (character === "{" && depth++ === 0) [start, optionStart] = [index, index + 1];
-    else if (depth === 1 && (character === "," || character === "}")) {
+    else if (character === "{" && depth++ === 0) {
+      start = index;
+      optionStart = index + 1;
+    } else if (depth === 1 && (character === "," || character === "}")) {
       options.push(text.slice(optionStart, index));
       optionStart = index + 1;
       if (character === "}") return { start, end: index + 1, options };
@@ -150,9 +152,11 @@ function characterSet(inside: string, pattern: string): CharacterSet {
 }
 
 function matchTokens(tokens: readonly Token[], name: readonly number[]): boolean {
-  let [at, position] = [0, 0];
+  let at = 0;
+  let position = 0;
   // The backtracking point: the token after the last star, and where that star's match currently ends in the name.
-  let [afterStar, runEnd] = [-1, 0];
+  let afterStar = -1;
+  let runEnd = 0;
   while (position < name.length) {
     const token = tokens[at];
     if (token === "*") {

@@ -197,10 +197,14 @@ describe("thousands of files", () => {
     atOnce--;
     return found;
   };
-  let [statCalls, atOnce, mostAtOnce] = [0, 0, 0];
+  let statCalls = 0;
+  let atOnce = 0;
+  let mostAtOnce = 0;
   beforeAll(() => put(...files));
   beforeEach(() => {
-    [statCalls, atOnce, mostAtOnce] = [0, 0, 0];
+    statCalls = 0;
+    atOnce = 0;
+    mostAtOnce = 0;
   });
 
   it.each([

@@ -28,7 +28,8 @@ export async function fileNotFound(path: string, written: string, store: Listing
 
 /** Returns the deepest existing ancestor of a path, and the first path segment that is missing from it. */
 async function nearestDirectory(path: string, store: ListingStore): Promise<readonly [string, string]> {
-  let [directory, missing] = [dirname(path), basename(path)];
+  let directory = dirname(path);
+  let missing = basename(path);
   while (
     directory !== dirname(directory) &&
     (isGlob(directory) || (await store.stat(directory))?.kind !== "directory")

@@ -107,12 +107,18 @@ describe("combineFiles: worked out by hand from CombineFileInputFormat.createSpl
 /** Hadoop first creates full groups from the files on a host, then one group for the remainder. */
 function hadoopCount(sizes: readonly number[], minPartitions: number): number {
   const limit = Math.ceil(sizes.reduce((a, b) => a + b, 0) / minPartitions);
-  let [full, bytes, rest] = [0, 0, sizes.filter((size) => size === 0).length];
+  let full = 0;
+  let bytes = 0;
+  let rest = sizes.filter((size) => size === 0).length;
   let pending = 0;
   for (const size of sizes.filter((each) => each > 0)) {
     bytes += size;
     pending++;
-    if (bytes >= limit) [full, bytes, pending] = [full + 1, 0, 0];
+    if (bytes >= limit) {
+      full = full + 1;
+      bytes = 0;
+      pending = 0;
+    }
   }
   rest += pending;
   return full + (rest > 0 ? 1 : 0);

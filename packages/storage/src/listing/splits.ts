@@ -64,7 +64,8 @@ export function combineFiles(
     bytes += file.size;
     if (limit > 0 && bytes >= limit) {
       groups.push(group);
-      [group, bytes] = [[], 0];
+      group = [];
+      bytes = 0;
     }
   }
   if (group.length > 0) groups.push(group);

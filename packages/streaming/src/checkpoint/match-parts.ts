@@ -56,10 +56,8 @@ export function findChanges(
   const isSame = matchParts(live, current) !== undefined;
   const added = isSame ? [] : current.filter((part) => isMissingFrom(live, part) && !isNewlyNamed(part));
   const removed = isSame ? [] : live.filter((part) => isMissingFrom(current, part));
-  const [before, after] = [
-    live.filter((part) => !removed.includes(part)),
-    current.filter((part) => !added.includes(part)),
-  ];
+  const before = live.filter((part) => !removed.includes(part));
+  const after = current.filter((part) => !added.includes(part));
   const matches = matchParts(before, after);
   if (matches === undefined) return undefined;
   const parts = [

@@ -91,7 +91,8 @@ export class RecordLayout {
     }
     const placesOf = (keys: readonly string[], key: string) => keys.flatMap((other, at) => (other === key ? at : []));
     return this.#inputSources.map((key, index) => {
-      const [before, now] = [placesOf(inputSources, key), placesOf(this.#inputSources, key)];
+      const before = placesOf(inputSources, key);
+      const now = placesOf(this.#inputSources, key);
       return before.length === now.length ? inputs[before[now.indexOf(index)]!] : undefined;
     });
   }

@@ -2,10 +2,13 @@ import { expect, it } from "vitest";
 import { keptSegments } from "./compaction.js";
 
 it("keeps few segments, and takes a snapshot once the log is as large as the state", () => {
-  const [stateBytes, changeBytes, batches] = [16_000_000, 200, 100_000];
+  const stateBytes = 16_000_000;
+  const changeBytes = 200;
+  const batches = 100_000;
   let segments = [{ name: "", bytes: stateBytes }];
   const snapshots: number[] = [];
-  let [mostSegments, written] = [0, 0];
+  let mostSegments = 0;
+  let written = 0;
   for (let batch = 0; batch < batches; batch++) {
     const kept = keptSegments({ segments, numRows: 1, snapshotRows: 1 });
     const bytes = Math.min(

@@ -22,7 +22,8 @@ class World {
         return { kind: "recovered", commit: this.commits.at(-1), open, replans: next === this.fixed.length };
       }
       case "replan": {
-        const [start, end] = [command.plan.start[0] as number, command.plan.end[0] as number];
+        const start = command.plan.start[0] as number;
+        const end = command.plan.end[0] as number;
         return { kind: "replanned", end: [Math.min(end, start + 1)], nowMs: ++this.nowMs };
       }
       case "poll":

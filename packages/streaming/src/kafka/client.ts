@@ -192,7 +192,8 @@ export class KafkaClient {
     let watchdog: NodeJS.Timeout | undefined;
     // Counting ticks, instead of measuring time, does not blame the broker for a pause of this thread.
     const silence = new Promise<never>((_, reject) => {
-      let [silentSeconds, bytesRead] = [0, connection.socket?.bytesRead];
+      let silentSeconds = 0;
+      let bytesRead = connection.socket?.bytesRead;
       watchdog = setInterval(() => {
         silentSeconds = connection.socket?.bytesRead === bytesRead ? silentSeconds + 1 : 0;
         bytesRead = connection.socket?.bytesRead;

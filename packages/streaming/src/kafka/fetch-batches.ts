@@ -119,7 +119,8 @@ function* decodeRecords(batches: readonly RawBatch[]): Generator<FetchedRecord[]
   for (const { firstOffset, attributes, firstTimestamp, maxTimestamp, recordCount, body } of batches) {
     if (recordCount === 0) continue;
     const reader = new RecordReader(decompress(attributes & CODEC_MASK, body));
-    const [baseOffset, baseTime] = [Number(firstOffset), Number(firstTimestamp)];
+    const baseOffset = Number(firstOffset);
+    const baseTime = Number(firstTimestamp);
     const appendTime = attributes & LOG_APPEND_TIME_FLAG ? Number(maxTimestamp) : undefined;
     const records: FetchedRecord[] = [];
     for (let index = 0; index < recordCount; index++) {

@@ -35,7 +35,8 @@ export function* toMessages(settings: MessageSettings, rows: Iterable<unknown>):
       ? (field: unknown) => toBytes(field, name)
       : createEncoder(format, `kafkaSink: a row's ${name}`);
   };
-  const [encodeKey, encodeValue] = [encoderOf("key"), encoderOf("value")];
+  const encodeKey = encoderOf("key");
+  const encodeValue = encoderOf("value");
   for (const row of rows) {
     const { key, value, headers, timestamp } = Object(row) as Record<string, unknown>;
     if (value === undefined)

@@ -65,7 +65,9 @@ export class Producer {
     const identity = await this.#askCoordinator((connection, kafka) =>
       kafka.initProducerIdV4.api.async(connection, transactionalId, TRANSACTION_TIMEOUT_MS, -1n, -1),
     );
-    [this.#id, this.#epoch, this.#topicId] = [identity.producerId, identity.producerEpoch, topicId];
+    this.#id = identity.producerId;
+    this.#epoch = identity.producerEpoch;
+    this.#topicId = topicId;
     this.#partitionToSequence.clear();
     await addGroup();
   }

@@ -129,7 +129,8 @@ function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: Batch
     *visit(hash, inputs, state, changes) {
       const matched: Entry[] = [];
       for (const [key, [leftRows, rightRows]] of inputs as [unknown, [Timed[], Timed[]]][]) {
-        const [left, right] = [toEntries(hash, key, LEFT, leftRows), toEntries(hash, key, RIGHT, rightRows)];
+        const left = toEntries(hash, key, LEFT, leftRows);
+        const right = toEntries(hash, key, RIGHT, rightRows);
         // The state of an earlier version can hold right rows without a key.
         if (canMatch(key)) yield* matches(left, candidates(state, RIGHT, left));
         yield* matches(candidates(state, LEFT, right), right, matched);

@@ -84,7 +84,8 @@ export function* dropBadRecords(
   partition: number,
   rows: Iterable<unknown>,
 ) {
-  let [good, bad] = [0, 0];
+  let good = 0;
+  let bad = 0;
   for (const row of rows) {
     if (!isBadRecord(row)) {
       good++;

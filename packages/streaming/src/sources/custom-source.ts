@@ -35,7 +35,8 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
           // A source that keeps changing always has a next offset. If its answer for `from` has changed too, then no limit
           // had shortened that answer, which was therefore its end.
           if (!sameOffset(end, next) && !sameOffset(end, await latestOffset(from))) break;
-          [from, end] = [end, next];
+          from = end;
+          end = next;
           await setImmediate(undefined, { signal });
         }
         plannedEnds = ends;

@@ -56,7 +56,8 @@ export class StateStore {
     const { name, input, numPartitions, before, segmentName, watermark, clockMs, meters } = update;
     const isRepartitioned = before !== undefined && before.numPartitions !== numPartitions;
     const kept = before === undefined || isRepartitioned ? [] : before.segments.slice(0, keptSegments(before));
-    const [addedRows, bytes] = [`addedRows ${this.#operatorIndex}`, `bytes ${this.#operatorIndex}`];
+    const addedRows = `addedRows ${this.#operatorIndex}`;
+    const bytes = `bytes ${this.#operatorIndex}`;
     const nextEventTimer = `nextEventTimer ${this.#operatorIndex}`;
     const step: StateStep = {
       createUpdater: update.createUpdater,

@@ -295,7 +295,8 @@ function valueOf(text: string): unknown {
 
 /** Builds the crash report of an executor whose memory was exhausted by the given task. */
 function crashReportOf(taskId: number): CrashReport {
-  const [budgetBytes, heapLimitBytes] = [1 << 30, 1 << 30];
+  const budgetBytes = 1 << 30;
+  const heapLimitBytes = 1 << 30;
   const slot = { taskId, heapUsedBytes: 1000 << 20, heapBytes: 1 << 30, externalBytes: 0, ageMs: 0 };
   return { rssBytes: 1100 << 20, budgetBytes, storageBytes: 0, executionBytes: 0, heapLimitBytes, slots: [slot] };
 }

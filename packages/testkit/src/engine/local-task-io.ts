@@ -103,7 +103,8 @@ export function localTaskIo(
     *readSegments(shuffleId, reducePartition, mapRange) {
       for (const { bytes, partitions, offsets } of outputsOf(shuffleId).slice(...(mapRange ?? []))) {
         const segment = segmentOf(partitions, reducePartition);
-        const [from, until] = [offsets[segment] ?? 0, offsets[segment + 1] ?? 0];
+        const from = offsets[segment] ?? 0;
+        const until = offsets[segment + 1] ?? 0;
         if (segment >= 0 && until > from) yield (bytes as Uint8Array).subarray(from, until);
       }
     },

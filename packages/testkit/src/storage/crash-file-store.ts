@@ -204,7 +204,8 @@ export class CrashFileStore implements FileStore {
   syncDirectory = async (path: string): Promise<void> => {
     this.#begin("fsync", path);
     const directory = this.#directory(path, "fsync");
-    const [synced, rest] = [[] as Change[], [] as Change[]];
+    const synced: Change[] = [];
+    const rest: Change[] = [];
     for (const change of this.#journal)
       (change.edits.some((edit) => edit.directory === directory) ? synced : rest).push(change);
     this.#journal = rest;

@@ -53,7 +53,8 @@ export function ProgressCharts({ library, steps }: { library: string; steps: rea
   const settled = steps.filter((_, index) => metricOf(steps[index + 1], "numInputRows") !== 0);
   const pointsOf = (metric: string) =>
     (isLevel(metric) ? settled : charted).flatMap((step) => {
-      const [x, y] = [counter === undefined ? step.timeMs : metricOf(step, counter), metricOf(step, metric)];
+      const x = counter === undefined ? step.timeMs : metricOf(step, counter);
+      const y = metricOf(step, metric);
       return x === undefined || y === undefined ? [] : [[x, y] as const];
     });
   return (

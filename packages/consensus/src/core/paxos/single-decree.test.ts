@@ -97,7 +97,8 @@ class Numbering<T> {
  * removed, so any of them can reach any process at any time, repeatedly or not at all.
  */
 function explore(model: Model): { states: number; chosen: string[]; isSafe: boolean } {
-  const [processes, messages] = [new Numbering<Process>(), new Numbering<Message>()];
+  const processes = new Numbering<Process>();
+  const messages = new Numbering<Message>();
   const transitions: [state: number, output: number][][] = [];
   const transition = (state: number, input: number): [number, number] => {
     const [next, output = messages.values[input]!] = deliver(processes.values[state]!, messages.values[input]!, model);
@@ -162,7 +163,8 @@ describe("Proposer", () => {
 
   it("does not count promises for an earlier round, and does not reuse a round", () => {
     const proposer = new Proposer("p", 3, "own");
-    const [earlier, id] = [proposer.prepare(), proposer.prepare()];
+    const earlier = proposer.prepare();
+    const id = proposer.prepare();
     proposer.receive({ acceptorId: "a", id: earlier, accepted: undefined });
     expect(proposer.receive({ acceptorId: "b", id, accepted: undefined })).toBeUndefined();
     expect(() => proposer.prepare(id.round)).toThrow(/must be higher/);

@@ -30,7 +30,8 @@ async function reopen(records: string[] = [], identity = IDENTITY) {
 }
 
 it("recovers the latest snapshot and the records after it, under a higher incarnation each time", async () => {
-  const [first, second] = [await reopen(), await reopen()];
+  const first = await reopen();
+  const second = await reopen();
   expect(second.stored).toEqual({ snapshot: SNAPSHOT, records: ["one", "two", "three", "four"] });
   expect(second.incarnation).toBeGreaterThan(first.incarnation);
 });

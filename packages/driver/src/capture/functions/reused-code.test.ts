@@ -56,7 +56,9 @@ describe("shared between tasks", () => {
       }
       return envelopeOf([Scaled]).deserialize([0], deserializeHost())[0] as typeof Scaled;
     };
-    const [two, three, again] = [deserialize(2), deserialize(3), deserialize(3)];
+    const two = deserialize(2);
+    const three = deserialize(3);
+    const again = deserialize(3);
     expect([new two().by, new three().by, new again().by]).toEqual([2, 3, 3]);
     expect(again).toBe(three);
     expect(three).not.toBe(two);

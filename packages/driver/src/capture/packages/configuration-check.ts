@@ -96,7 +96,8 @@ export class ConfigurationError extends VolleyError {}
 
 export function configurationError(lost: LostConfiguration, program: ProgramConfiguration) {
   const { text, start, source, kind, specifier } = asWritten(lost.access, program);
-  const [name, line] = [nameOfPackage(lost.target), source.source.slice(0, start).split("\n").length];
+  const name = nameOfPackage(lost.target);
+  const line = source.source.slice(0, start).split("\n").length;
   const whole = text.replace(/\s+/g, " ");
   const quote = whole.length > QUOTE_CHARS_MAX ? `${whole.slice(0, QUOTE_CHARS_MAX)}...` : whole;
   const through = lost.loader === lost.target ? "" : `, through ${nameOfPackage(lost.loader)},`;
@@ -116,7 +117,8 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
 }
 
 export function lostStateWarning(fn: Function, { root, access }: Configuration): string {
-  const [name, { path }] = [nameOfPackage(root), access.source];
+  const name = nameOfPackage(root);
+  const { path } = access.source;
   return `a task calls \`${fn.name}\` of ${name}, which ${path} configures only on the driver. Write \`await vc.setup(() => import("./${basename(path)}"))\`. If the configuration does not matter to executors, add "${name}" to the option unconfiguredPackages`;
 }
 

@@ -110,11 +110,13 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
 
 /** Finds where each function runs, and the functions whose result is `ignored`. */
 function callGraph(files: readonly SourceFacts[], calls: readonly CallSite[], flow: ValueFlow) {
-  const [callerToCallees, ignored] = [new Map<Callable, Callable[]>(), new Set<Callable>()];
+  const callerToCallees = new Map<Callable, Callable[]>();
+  const ignored = new Set<Callable>();
   const sent = { task: [] as Callable[], either: [] as Callable[] };
   const deferred = new Map<Callable, Callable[]>();
   for (const { name, callee, args, result, within } of calls) {
-    const [callees, callbacks] = [flow.callables(callee), flow.callables(args.flat())];
+    const callees = flow.callables(callee);
+    const callbacks = flow.callables(args.flat());
     // An RDD's `map` does nothing unless its result is used.
     const isEither = OPERATORS_OR_ARRAY_METHODS.test(name) && result !== "dropped";
     const isOperator = OPERATORS.test(name) && (name !== "setup" || callees.length === 0);
@@ -131,7 +133,8 @@ function callGraph(files: readonly SourceFacts[], calls: readonly CallSite[], fl
   const inEither = reachable(sent.either, (caller) => [...used(caller), ...caller.inner]);
   // A framework may call any function that is not known to be sent.
   const others = [...reachable(tops, ({ inner }) => inner)].filter((one) => !inTasks.has(one) && !inEither.has(one));
-  const [atLoad, onDriver] = [reachable(tops, called), reachable(others, used)];
+  const atLoad = reachable(tops, called);
+  const onDriver = reachable(others, used);
   const runsOf = (one: Callable): Runs =>
     atLoad.has(one) ? "load" : onDriver.has(one) ? "driver" : inTasks.has(one) ? "task" : "either";
   return { runsOf, ignored };

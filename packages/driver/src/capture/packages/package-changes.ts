@@ -322,7 +322,8 @@ function writesOutside(analysis: FunctionAnalysis): boolean {
     node?.type === "MemberExpression" ? isBelowOutside(node["object"] as AnyNode) : isOutside(node);
   return [...nodesOf(parsed.node)].some((node) => {
     if (node.type !== "CallExpression") return false;
-    const [callee, args] = [node["callee"] as AnyNode, node["arguments"] as AnyNode[]];
+    const callee = node["callee"] as AnyNode;
+    const args = node["arguments"] as AnyNode[];
     if (callee.type === "Identifier") return free.parameterUses.has(callee["name"] as string) && args.some(isOutside);
     return (
       callee.type === "MemberExpression" &&

@@ -172,7 +172,8 @@ function recordEntries(facts: SourceFacts): void {
 function accessesWhileLoading(entry: string): readonly PackageAccess[] {
   const known = entryToAccesses.get(entry);
   if (known !== undefined) return known;
-  const [sources, files] = [new SourceSet(isPackage), [] as SourceFacts[]];
+  const sources = new SourceSet(isPackage);
+  const files: SourceFacts[] = [];
   let chars = 0;
   reachable([entry], (path) => {
     const file = chars < PACKAGE_CHARS_MAX ? readSourceFile(path) : undefined;

@@ -48,7 +48,8 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the functions that a capture inspected, and how many times the capture started. */
 function recordInspections(root: unknown): { readonly looks: readonly Function[]; readonly runs: number } {
-  const [look, open] = [vi.spyOn(Inspector.prototype, "functionSnapshot"), vi.spyOn(Inspector, "open")];
+  const look = vi.spyOn(Inspector.prototype, "functionSnapshot");
+  const open = vi.spyOn(Inspector, "open");
   const lookAtMany = vi.spyOn(Inspector.prototype, "functionSnapshots");
   try {
     captureEnvelope([root], captureOptions());

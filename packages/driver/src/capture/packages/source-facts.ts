@@ -264,7 +264,8 @@ export class SourceFacts {
   }
 
   #function(node: AnyNode): Term[] {
-    const [outer, callable] = [this.#within, new Callable()];
+    const outer = this.#within;
+    const callable = new Callable();
     outer.inner.push(callable);
     this.#within = callable;
     const outerReceiver = this.#receiver;
@@ -293,7 +294,8 @@ export class SourceFacts {
   #load(node: AnyNode, source: AnyNode, kind: LoadSite["kind"], isForEffects: boolean): Term[] {
     const specifier = String(literalKey(source) ?? "");
     if (isBuiltin(specifier)) return [];
-    const [isPackage, file] = [this.#isPackage(specifier), this.file.path];
+    const isPackage = this.#isPackage(specifier);
+    const file = this.file.path;
     this.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects });
     if (isPackage) return termsOf(new Cell({ specifier, file, path: [], isIndirect: false }));
     const module = this.#property(`module ${moduleKey(specifier, file)}`);
@@ -329,8 +331,10 @@ export class SourceFacts {
   }
 
   #call(node: AnyNode, use: ResultUse): Term[] {
-    let [target, list] = [calleeOf(node), listIn(node, "arguments")];
-    const [method, first] = [target.type === "MemberExpression" ? keyOf(target) : "", list[0]];
+    let target = calleeOf(node);
+    let list = listIn(node, "arguments");
+    const method = target.type === "MemberExpression" ? keyOf(target) : "";
+    const first = list[0];
     // esbuild wraps functions to keep their names.
     if (nameOf(target).startsWith("__name")) return this.#visit(first);
     const kind = loadKind(node);
@@ -352,7 +356,8 @@ export class SourceFacts {
     const receiver = this.#visit(isMethod ? target["object"] : target, chained);
     const callee = method === "then" ? [] : isMethod ? this.#member(receiver, name) : receiver;
     const args = list.map((item) => this.#visit(item));
-    const [isNew, literal] = [node.type === "NewExpression", list[0] && literalKey(list[0])];
+    const isNew = node.type === "NewExpression";
+    const literal = list[0] && literalKey(list[0]);
     const result = isNew ? "used" : use;
     const constants = list.flatMap((item, index) => constantsOf(item, String(index)));
     const facts = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };

@@ -120,7 +120,8 @@ export class ValueFlow {
   }
 
   #valuesOf(terms: readonly Term[], depth: number): Value[] {
-    const [callables, origins] = [new Set<Callable>(), new Map<string, Origin>()];
+    const callables = new Set<Callable>();
+    const origins = new Map<string, Origin>();
     for (const { cell, path, isIndirect = false, isByName = false } of terms) {
       for (const value of this.#valuesIn(cell, depth)) {
         if (value instanceof Callable) {

@@ -8,14 +8,17 @@ import { expect, it } from "vitest";
 
 it("buffers that share bytes still share them on the executor, and the rest of the pool is not sent", () => {
   const text = Buffer.from("hello");
-  const [head, tail, apart] = [text.subarray(0, 3), text.subarray(2), Buffer.from("apart")];
+  const head = text.subarray(0, 3);
+  const tail = text.subarray(2);
+  const apart = Buffer.from("apart");
   const answer = captureRoundTrip(() => {
     tail[0] = 76;
     return [text, head, apart].map(String).concat(String(text.buffer === apart.buffer), String(text.buffer.byteLength));
   });
   expect(answer()).toEqual(["heLlo", "heL", "apart", "false", "5"]);
   const whole = Buffer.alloc(4);
-  const [part, words] = [whole.subarray(1, 2), new Uint16Array(whole.buffer)];
+  const part = whole.subarray(1, 2);
+  const words = new Uint16Array(whole.buffer);
   expect(
     captureRoundTrip(() => {
       words[0] = 0x4241;
@@ -53,7 +56,8 @@ it("once listeners fire once and can be removed with the original function", () 
 });
 
 it("string decoders and debug loggers are recreated", () => {
-  const [decoder, log] = [new StringDecoder("utf8"), debuglog("volley-test")];
+  const decoder = new StringDecoder("utf8");
+  const log = debuglog("volley-test");
   decoder.write(Buffer.from("a"));
   const use = () => [
     decoder.write(Buffer.from("é").subarray(0, 1)),

@@ -31,7 +31,8 @@ function adviceOfShuffles(shuffleIds: readonly number[], operator: string, site:
   const describe = (input: number, rows: number, bytes: number) => {
     sizes[input] = { rows, bytes };
     for (const side of OPERATOR_TO_SMALL_SIDES[operator] ?? []) {
-      const [small, large] = [sizes[side], sizes[1 - side]];
+      const small = sizes[side];
+      const large = sizes[1 - side];
       if (small === undefined || large === undefined || large.rows < LARGE_ROWS_MIN) continue;
       if (small.bytes > Math.min(SMALL_BYTES_MAX, large.bytes / SIZE_RATIO_MIN)) continue;
       const method = operator === "join" ? "broadcastJoin" : "broadcastLeftOuterJoin";

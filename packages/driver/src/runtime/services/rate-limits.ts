@@ -59,7 +59,8 @@ export class RateLimits {
       nowMs,
     );
     for (const [index, { limitId, calls, weight }] of uses.entries()) {
-      const [bookings, limit] = [all[index]!, this.#idToLimit.get(limitId)];
+      const bookings = all[index]!;
+      const limit = this.#idToLimit.get(limitId);
       const { recent } = bookings;
       atMs = Math.max(atMs, bookings.freeAtMs, limit ? limit.originMs + (limit.lastTaken + 1) * limit.intervalMs : 0);
       while (

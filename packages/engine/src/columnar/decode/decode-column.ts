@@ -238,7 +238,8 @@ export class ColumnDecoder {
     const { data, offsets } = this.#flatBytes(location, count);
     if (this.#zeroCopy && type.form !== "ArrayBuffer") {
       return Array.from({ length: count }, (_, i) => {
-        const [start, length] = [data.byteOffset + offsets[i]!, offsets[i + 1]! - offsets[i]!];
+        const start = data.byteOffset + offsets[i]!;
+        const length = offsets[i + 1]! - offsets[i]!;
         return type.form === "Buffer"
           ? Buffer.from(data.buffer, start, length)
           : new Uint8Array(data.buffer, start, length);

@@ -77,7 +77,8 @@ describe("rows copied between blocks", () => {
   it.each(Object.entries(ROWS))("round-trip: %s", (_, rowOf) => {
     const rows = Array.from({ length: 1800 }, (_, i) => rowOf(i));
     for (const step of STEPS) {
-      const [writer, expected]: [BlockWriter, unknown[]] = [new BlockWriter(CLASSES), []];
+      const writer: BlockWriter = new BlockWriter(CLASSES);
+      const expected: unknown[] = [];
       const take = (row: unknown) => {
         expected.push(row);
         writer.push(row);

@@ -30,7 +30,9 @@ export class BlockStringColumn {
   readonly #coder = new DictionaryEncoder();
 
   constructor(variant: number, node: number, buffer: number) {
-    [this.variant, this.node, this.buffer] = [variant, node, buffer];
+    this.variant = variant;
+    this.node = node;
+    this.buffer = buffer;
   }
 
   countIn(columns: Columns): number {
@@ -73,7 +75,8 @@ export class BlockStringColumn {
   finish(batches: readonly WrittenBatch[]): void {
     if (this.coded.size === 0) return;
     const dictionary = [...this.coded.values()].at(-1) as StringDictionaryBuilder;
-    let [rows, codedRows] = [0, 0];
+    let rows = 0;
+    let codedRows = 0;
     for (const { variant, columns } of batches) {
       const count = variant === this.variant ? this.countIn(columns) : 0;
       rows += count;
@@ -98,7 +101,8 @@ export class BlockDictionaries {
       ({ node, buffer }) => new BlockStringColumn(variant, node, buffer),
     );
     const own = this.#columns[variant] as readonly BlockStringColumn[];
-    let [bytes, stringBytes] = [0, 0];
+    let bytes = 0;
+    let stringBytes = 0;
     for (const buffer of columns.buffers) bytes += buffer.byteLength;
     for (const strings of own) {
       const byteLength = strings.byteLengthIn(columns);

@@ -69,7 +69,9 @@ export class StringDictionaryBuilder {
       row = findIndices(this.#buckets, source, offsets, indices, row, this.#view, this.#offsets);
       if (row === indices.length) break;
       if (this.#count > this.newMax + (this.#rows + row) / NEW_SHARE || this.#count === STRINGS_MAX) {
-        [this.#isAbandoned, this.#buckets, this.#count] = [true, NO_BUCKETS, before];
+        this.#isAbandoned = true;
+        this.#buckets = NO_BUCKETS;
+        this.#count = before;
         return undefined;
       }
       indices[row] = this.#count;
@@ -105,7 +107,8 @@ export class StringDictionaryBuilder {
 
   /** Also grows the offsets array, which always has more entries than the load factor allows buckets to be filled. */
   #grow(): void {
-    const [old, buckets] = [this.#buckets, new Int32Array(this.#buckets.length * 2)];
+    const old = this.#buckets;
+    const buckets = new Int32Array(this.#buckets.length * 2);
     for (let from = 0; from < old.length; from += BUCKET_WORDS) {
       if (old[from + NUMBER] === 0) continue;
       let at = bucketOfEntry(old, from) & (buckets.length - 1);
@@ -131,7 +134,8 @@ function bucketOf(first: number, last: number, second: number, third: number, le
 
 /** Like `bucketOf`, for the entry stored in a bucket. */
 function bucketOfEntry(buckets: Int32Array, at: number): number {
-  const [first, last] = [buckets[at]!, buckets[at + 1]!];
+  const first = buckets[at]!;
+  const last = buckets[at + 1]!;
   return bucketOf(first, last, buckets[at + 2]!, buckets[at + 3]!, buckets[at + LENGTH]!);
 }
 

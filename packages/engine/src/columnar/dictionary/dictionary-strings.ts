@@ -18,7 +18,9 @@ export class DictionaryStrings implements StringColumn {
   #groupIds = new Int32Array(0);
 
   constructor({ bytes, offsets, count }: StringColumn) {
-    [this.bytes, this.offsets, this.count] = [bytes, offsets, count];
+    this.bytes = bytes;
+    this.offsets = offsets;
+    this.count = count;
   }
 
   /** Returns the string of each row. Rows with the same index share one string. */

@@ -1,6 +1,8 @@
 /** Parses decimal numbers directly from bytes. */
 
-const [MINUS, POINT, ZERO] = [45, 46, 48];
+const MINUS = 45;
+const POINT = 46;
+const ZERO = 48;
 
 /**
  * Up to this many digits, both the integer and the power of ten are exact, so their quotient is rounded only once, as

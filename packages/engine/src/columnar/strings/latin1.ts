@@ -35,7 +35,8 @@ export function decodeLatin1(
   if (length > BYTES_MAX) return undefined;
   reserve(length);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  let [from, to] = [start, 0];
+  let from = start;
+  let to = 0;
   for (let i = 0; i < count; i++) {
     const end = ends[i]!;
     to = narrow(bytes, view, from, end, to);
@@ -54,8 +55,10 @@ export function decodeLatin1(
  * byte.
  */
 function narrow(bytes: Uint8Array, view: DataView, from: number, end: number, to: number): number {
-  const [characters, words] = [target, targetView];
-  let [at, next] = [from, to];
+  const characters = target;
+  const words = targetView;
+  let at = from;
+  let next = to;
   while (at < end) {
     if (at + 4 <= end) {
       const word = view.getInt32(at, true);

@@ -68,7 +68,8 @@ export class StringColumnBuilder {
   plan(): ColumnPlan | undefined {
     if (this.#others.size > 0) return undefined;
     const { type, count } = { type: { kind: "utf8", nulls: "none" } as const, count: this.#count };
-    const [bytes, offsets] = [this.#bytes.subarray(0, this.#byteLength), this.#offsets.subarray(0, count + 1)];
+    const bytes = this.#bytes.subarray(0, this.#byteLength);
+    const offsets = this.#offsets.subarray(0, count + 1);
     const coder = this.#coder;
     const coded = coder?.encode(bytes, offsets);
     if (coded !== undefined) {
@@ -83,7 +84,8 @@ export class StringColumnBuilder {
   }
 
   clear(): void {
-    [this.#count, this.#byteLength] = [0, 0];
+    this.#count = 0;
+    this.#byteLength = 0;
     if (this.#others.size > 0) this.#others = new Map();
     if (this.#bytes.length > BYTES_MAX) this.#resize(0, 0);
   }

@@ -50,7 +50,8 @@ export class StringViews {
   }
 
   at(index: number): string {
-    const [start, end] = [this.starts[index]!, this.ends[index]!];
+    const start = this.starts[index]!;
+    const end = this.ends[index]!;
     return this.isAscii
       ? nodeBuffer.latin1Slice.call(this.bytes as never, start, end)
       : nodeBuffer.utf8Slice.call(this.bytes as never, start, end);
@@ -62,7 +63,8 @@ export class StringViews {
 
   /** The string's `length`. */
   lengthAt(index: number): number {
-    const [start, end] = [this.starts[index]!, this.ends[index]!];
+    const start = this.starts[index]!;
+    const end = this.ends[index]!;
     if (this.isAscii) return end - start;
     let units = 0;
     for (let at = start; at < end; at++) {
@@ -75,7 +77,8 @@ export class StringViews {
 
   /** Whether the string equals `value`. */
   equals(index: number, value: string): boolean {
-    const [start, end] = [this.starts[index]!, this.ends[index]!];
+    const start = this.starts[index]!;
+    const end = this.ends[index]!;
     return bytesEqualString(this.bytes, start, end, value) ?? this.at(index) === value;
   }
 }

@@ -19,7 +19,8 @@ const nodeBuffer = Buffer.prototype as unknown as NodeBuffer;
 export function checkOffsets(offsets: Int32Array, count: number, byteLength: number): void {
   // Check the sign bits once at the end instead of branching per offset. The difference of non-negative int32s cannot
   // overflow.
-  let [last, signs] = [0, 0];
+  let last = 0;
+  let signs = 0;
   for (let i = 0; i <= count; i++) {
     const offset = offsets[i]!;
     signs |= offset | (offset - last);
@@ -50,8 +51,10 @@ export function decodeStrings(bytes: Uint8Array, offsets: Int32Array, count: num
 
 /** Like `decodeStrings`, but decodes individual strings on demand. */
 export function stringReader(bytes: Uint8Array, offsets: Int32Array, count: number): (index: number) => string {
-  let [reads, whole]: [number, string | undefined] = [0, undefined];
-  const [start, end] = [offsets[0]!, offsets[count]!];
+  let reads: number = 0;
+  let whole: string | undefined;
+  const start = offsets[0]!;
+  const end = offsets[count]!;
   return (index) => {
     if (
       reads <= SINGLE_READS &&
@@ -60,7 +63,8 @@ export function stringReader(bytes: Uint8Array, offsets: Int32Array, count: numb
       isAscii(bytes, start, end)
     )
       whole = nodeBuffer.latin1Slice.call(bytes as never, start, end);
-    const [from, to] = [offsets[index]!, offsets[index + 1]!];
+    const from = offsets[index]!;
+    const to = offsets[index + 1]!;
     return whole === undefined
       ? nodeBuffer.utf8Slice.call(bytes as never, from, to)
       : whole.substring(from - start, to - start);

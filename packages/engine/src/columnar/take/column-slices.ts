@@ -227,7 +227,8 @@ export class SliceJoiner {
 
   #joinBits(index: number): { bits: Uint8Array; zeros: number } {
     const bits = new Uint8Array(Math.ceil(this.#totals[index]! / 8)).fill(0xff);
-    let [row, zeros] = [0, 0];
+    let row = 0;
+    let zeros = 0;
     this.#eachRange(index, ({ bytes }, at, count) => {
       for (let i = 0; at >= 0 && i < count; i++) {
         if (bytes[at + i] !== 0) continue;

@@ -54,7 +54,8 @@ export function joinBytes(pieces: readonly ColumnPiece[]): JoinedBytes {
   const rowCount = rowsOf(pieces);
   const all = new Uint8Array(byteLength + WORD_BYTES);
   const ends = new Uint32Array(rowCount + 1);
-  let [at, filled] = [0, 0];
+  let at = 0;
+  let filled = 0;
   for (const { bytes, offsets, count, start } of columns) {
     // The rows of any all-null pieces in between have no bytes.
     ends.fill(at, filled, start + 1);

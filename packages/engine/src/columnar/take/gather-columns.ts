@@ -178,7 +178,8 @@ function bitsGather(pieces: readonly ColumnPiece[]): ColumnGather {
 function listGather(pieces: readonly ColumnPiece[], item: ColumnType): ColumnGather {
   const starts = new Uint32Array(rowsOf(pieces) + 1);
   const children: ColumnPiece[] = [];
-  let [row, total] = [0, 0];
+  let row = 0;
+  let total = 0;
   for (const [index, child] of childrenOf(pieces, 0).entries()) {
     const piece = pieces[index]!;
     const list = isEmpty(piece) ? undefined : piece.parts.listOf(piece.location, piece.count);
@@ -213,7 +214,8 @@ function joinVectors(
 ): { data: Float64Array; starts: Uint32Array } {
   const starts = new Uint32Array(rowsOf(pieces) + 1);
   const parts: { data: Float64Array; at: number }[] = [];
-  let [row, total] = [0, 0];
+  let row = 0;
+  let total = 0;
   for (const piece of pieces) {
     const own = isEmpty(piece) ? undefined : vectorsOf(piece, ArrayClass);
     for (let i = 0; i < piece.count; i++) starts[row++] = total + (own?.startOf(i) ?? 0);
@@ -235,7 +237,8 @@ function vectorsOf(
   if (width !== undefined)
     return { data: parts.array(ArrayClass, location.buffer + 2, width * count), startOf: (row) => row * width };
   const offsets = parts.offsets(location.buffer + 1, count, parts.source.nodeLength(location.node + 1));
-  const [first, end] = [offsets[0]!, offsets[count]!];
+  const first = offsets[0]!;
+  const end = offsets[count]!;
   const all = parts.array(ArrayClass, location.buffer + 3, end);
   return { data: all.subarray(first), startOf: (row) => offsets[row]! - first };
 }

@@ -29,7 +29,8 @@ export class CodeWriter {
 
   /** Runs `write` and returns the lines that it wrote instead of keeping them. */
   capture(write: () => void): readonly string[] {
-    const [lines, depth] = [this.#lines, this.#depth];
+    const lines = this.#lines;
+    const depth = this.#depth;
     this.#lines = [];
     this.#depth = 0;
     try {

@@ -17,7 +17,8 @@ export interface EmittedFold {
  * first value if there is no zero.
  */
 export function emitFold<P>(e: OperatorEmitter<P>, fn: number, zero: number | undefined): EmittedFold {
-  const [state, hasValue] = [variable(e.total()), e.let("hasValue", "false")];
+  const state = variable(e.total());
+  const hasValue = e.let("hasValue", "false");
   const store = (value: Expression) => e.w.line(`${state.name} = ${e.code(value)}; ${hasValue} = true;`);
   const merge = (value: Expression) => store(e.apply(fn, [state, value], value));
   const pooling = {

@@ -116,7 +116,8 @@ export class FunctionBuilder {
    * loop, V8 would keep every value alive into the next iteration and allocate each double on the heap.
    */
   loop(head: string, body: () => void, tail?: string): void {
-    const [outer, scope] = [this.#scope, new Scope()];
+    const outer = this.#scope;
+    const scope = new Scope();
     this.#scope = scope;
     const lines = this.w.capture(body);
     this.#scope = outer;

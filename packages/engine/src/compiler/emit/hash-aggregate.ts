@@ -69,7 +69,9 @@ export class HashAggregate<P> {
   /** Adds one row, or sends it to `bypass` while partial aggregation does not pay. A key's rows stay in order. */
   addOrBypass(key: Expression, value: Expression, bypass: Bypass, record: Expression = tuple(key, value)): void {
     const e = this.#e;
-    const [keys, rows, bypassing] = [this.#keys, this.#rows, e.let("bypassing", "0")];
+    const keys = this.#keys;
+    const rows = this.#rows;
+    const bypassing = e.let("bypassing", "0");
     const skip = () => {
       e.w.line(`${bypassing}--;`);
       e.mark(record);
@@ -91,7 +93,10 @@ export class HashAggregate<P> {
   /** Adds batches of pairs, or batches of keys without values. The keys are looked up without being decoded. */
   addBatches(batches: string, rows: "pairs" | "keys", onBatch?: (batch: string) => void): void {
     const e = this.#e;
-    const [batch, values, groupIds, index] = [e.fresh("batch"), e.fresh("values"), e.fresh("groups"), e.fresh("i")];
+    const batch = e.fresh("batch");
+    const values = e.fresh("values");
+    const groupIds = e.fresh("groups");
+    const index = e.fresh("i");
     e.w.block(e.forOf(batch, batches), () => {
       e.mark();
       if (rows === "pairs") e.w.line(`const ${values} = t.batches.valuesOf(${batch});`);
@@ -115,8 +120,12 @@ export class HashAggregate<P> {
   /** Visits the table, or each hash bucket's table if it has spilled. `visit` gets the names of its two arrays. */
   forEachTable(visit: (keys: string, states: string) => void): void {
     const e = this.#e;
-    const [keys, states, watch, spilled] = [this.#keys, this.#states, this.#watch, this.#spilled];
-    const [bucket, batch] = [e.fresh("bucket"), e.fresh("batch")];
+    const keys = this.#keys;
+    const states = this.#states;
+    const watch = this.#watch;
+    const spilled = this.#spilled;
+    const bucket = e.fresh("bucket");
+    const batch = e.fresh("batch");
     const readBucket = () => {
       e.w.line(`${this.#newTable()} ${watch}.reset();`);
       e.w.block(`for (const ${batch} of ${spilled}.read(${bucket}))`, () =>
@@ -153,7 +162,9 @@ export class HashAggregate<P> {
   /** Creates or updates the state of the current group. */
   #update(value: Variable, how: "add" | "merge"): void {
     const e = this.#e;
-    const [states, size, { mayBeNumbers = false }] = [this.#states, this.#size, this.#aggregation];
+    const states = this.#states;
+    const size = this.#size;
+    const { mayBeNumbers = false } = this.#aggregation;
     const freeMemory = (state: string) => `${states} = t.tables.roomFor(${states}, ${size}, ${state});`;
     const append = () => {
       const state = how === "add" ? this.#aggregation.create(value) : value.name;

@@ -107,7 +107,8 @@ export class OperatorEmitter<P> {
   /** Returns the key and the value of a row. The task fails with NOT_A_PAIR if the row is not a pair. */
   pair(row: Expression): readonly [key: Expression, value: Expression] {
     if (row.kind === "tuple" && row.items.length === 2) return row.items as readonly [Expression, Expression];
-    const [key, value] = [newVariable(this.#fn), newVariable(this.#fn)];
+    const key = newVariable(this.#fn);
+    const value = newVariable(this.#fn);
     emitUnpair(this.#fn, this.#owner, this.materialize(row), key, value);
     return [key, value];
   }
@@ -281,7 +282,9 @@ export class OperatorEmitter<P> {
 
   /** Loops over the rows of one batch of pairs. */
   forEachPair(batch: string, body: (key: Variable, value: Variable, index: string) => void): void {
-    const [keys, values, index] = [this.fresh("keys"), this.fresh("values"), this.fresh("i")];
+    const keys = this.fresh("keys");
+    const values = this.fresh("values");
+    const index = this.fresh("i");
     this.w.line(`const ${keys} = t.batches.keysOf(${batch}), ${values} = t.batches.valuesOf(${batch});`);
     this.loop(`for (let ${index} = 0; ${index} < ${keys}.length; ${index}++)`, () =>
       body(this.assign(`${keys}[${index}]`), this.assign(`${values}[${index}]`), index),
@@ -294,7 +297,8 @@ export class OperatorEmitter<P> {
     const loop = (start: string, end: string) =>
       this.loop(`for (let ${i} = ${start}; ${i} < ${end}; ${i}++)`, () => body(i));
     if (!this.#fn.hasTotals) return loop(from, until);
-    const [start, end] = [this.fresh("start"), this.fresh("end")];
+    const start = this.fresh("start");
+    const end = this.fresh("end");
     this.w.block(`for (let ${start} = ${from}; ${start} < ${until}; ${start} += ${RANGE_CHUNK_ROWS})`, () => {
       this.w.line(`const ${end} = Math.min(${until}, ${start} + ${RANGE_CHUNK_ROWS});`);
       loop(start, end);

@@ -28,7 +28,8 @@ export function yieldRows<P>(e: OperatorEmitter<P>): EndFragments {
 
 /** Yields arrays of rows, for `ChunkedRows`. Rows are produced ahead of the consumer, so no user code may run here. */
 export function yieldChunks<P>(e: OperatorEmitter<P>): EndFragments {
-  const [chunk, count] = [e.let("chunk", "t.rows.emptyChunk()"), e.let("n", "0")];
+  const chunk = e.let("chunk", "t.rows.emptyChunk()");
+  const count = e.let("n", "0");
   return {
     row(row) {
       e.w.line(`${chunk}[${count}++] = ${e.code(row)};`);
@@ -45,7 +46,8 @@ export function flattenChunks(source: string): string {
 
 /** Yields batches of pairs, for a join or an aggregate that reads them without a shuffle. */
 export function yieldPairBatches<P>(e: OperatorEmitter<P>): EndFragments {
-  const [keys, values] = [e.let("keys", "[]"), e.let("values", "[]")];
+  const keys = e.let("keys", "[]");
+  const values = e.let("values", "[]");
   const yieldBatch = `yield t.batches.pairs(${keys}, ${values});`;
   return {
     lower: (ir, row) => tuple(...ir.unpair(row)),
@@ -60,7 +62,8 @@ export function yieldPairBatches<P>(e: OperatorEmitter<P>): EndFragments {
 
 /** Yields cached batches as they are, after checking that their rows are pairs. `e` belongs to the consumer. */
 export function yieldCachedPairBatches<P>(e: OperatorEmitter<P>, batches: string): void {
-  const [batch, row] = [e.fresh("batch"), e.fresh("row")];
+  const batch = e.fresh("batch");
+  const row = e.fresh("row");
   e.w.block(e.forOf(batch, batches), () => {
     e.w.block(`if (!t.batches.hasPairs(${batch}))`, () =>
       e.loop(`for (const ${row} of ${batch}.rows())`, () => void e.pair(e.assign(row))),

@@ -48,7 +48,8 @@ function isWrittenByField(row: Expression): boolean {
 function emitFields(fn: FunctionBuilder, row: Expression, columnsOf: (shape: string) => string): void {
   const leaves: Expression[] = [];
   const shape = fn.let("shape", JSON.stringify(shapeOf(row, leaves)));
-  const [columns, at] = [fn.fresh("columns"), fn.fresh("at")];
+  const columns = fn.fresh("columns");
+  const at = fn.fresh("at");
   fn.w.line(`const ${columns} = ${columnsOf(shape)}, ${at} = ${columns}.count;`);
   for (const [column, leaf] of leaves.entries()) {
     if (leaf.kind === "field")

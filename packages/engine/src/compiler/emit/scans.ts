@@ -61,7 +61,8 @@ function projectedValue(fn: FunctionBuilder, projection: Projection, path: reado
       return `{ ${Object.entries(projection.fields).map(property).join(", ")} }`;
     }
     case "vector": {
-      const [reader, buffers] = [fn.fresh("vectors"), fn.let("buffers", "t.batches.vectorBuffers()")];
+      const reader = fn.fresh("vectors");
+      const buffers = fn.let("buffers", "t.batches.vectorBuffers()");
       fn.beforeRows.add(`const ${reader} = ${buffers}.reader(${SCAN.batch}, ${JSON.stringify(path)});`);
       return `${reader}.at(${SCAN.index})`;
     }

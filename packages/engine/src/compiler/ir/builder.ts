@@ -30,7 +30,8 @@ export class PipelineStepBuilder implements StepBuilder {
   call(binding: number, values: readonly Expression[], record?: Expression): Variable {
     const owner = this.#owner;
     const args = values.map((value) => this.materialize(value));
-    const [callee, result] = [this.#context.describe(owner, binding), this.#context.newVariable()];
+    const callee = this.#context.describe(owner, binding);
+    const result = this.#context.newVariable();
     this.#context.steps.push({
       kind: "call",
       owner,
@@ -55,14 +56,17 @@ export class PipelineStepBuilder implements StepBuilder {
 
   unpair(pair: Expression): readonly [key: Expression, value: Expression] {
     if (pair.kind === "tuple" && pair.items.length === 2) return pair.items as readonly [Expression, Expression];
-    const [row, key, value] = [this.materialize(pair), this.#context.newVariable(), this.#context.newVariable()];
+    const row = this.materialize(pair);
+    const key = this.#context.newVariable();
+    const value = this.#context.newVariable();
     this.#context.steps.push({ kind: "unpair", owner: this.#owner, row, key, value });
     return [key, value];
   }
 
   /** Runs the code that an operator writes itself, and returns each row that it passes on. */
   custom(fragments: RowFragments, input: Expression): Variable {
-    const [row, result] = [this.materialize(input), this.#context.newVariable()];
+    const row = this.materialize(input);
+    const result = this.#context.newVariable();
     this.#context.steps.push({ kind: "custom", fragments, row, result });
     return result;
   }

@@ -74,7 +74,8 @@ const CASES: readonly (readonly [OptimizationName, applies: Program[], doesNotAp
 
 describe.each(CASES)("%s", (name, applies, doesNotApply) => {
   it.each(applies)("applies to %s without changing the result, and can be disabled", async (program) => {
-    const [optimized, unoptimized] = [await run(program, true), await run(program, false)];
+    const optimized = await run(program, true);
+    const unoptimized = await run(program, false);
     expect(optimized.passes).toContain(name);
     expect(new Set(unoptimized.passes)).toEqual(new Set(["none"]));
     expect(optimized.rows).toEqual(unoptimized.rows);

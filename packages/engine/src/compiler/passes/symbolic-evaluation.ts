@@ -135,7 +135,8 @@ class Frame {
         const isEmptyArray = node.right.type === "ArrayExpression" && node.right.elements.length === 0;
         if (isEmptyArray && (node.operator === "??" || node.operator === "||")) return this.#matches(node.left);
         const operator = BINARY_OPERATORS.find((known) => known === node.operator);
-        const [left, right] = [asPrimitive(this.#evaluate(node.left)), asPrimitive(this.#evaluate(node.right))];
+        const left = asPrimitive(this.#evaluate(node.left));
+        const right = asPrimitive(this.#evaluate(node.right));
         return operator && left && right && { kind: "binary", operator, left, right };
       }
       case "CallExpression":
@@ -157,7 +158,8 @@ class Frame {
 
   #call(node: CallExpression): SymbolicValue | undefined {
     const { callee } = node;
-    const [path, helper] = [this.#info.globalPath(callee), this.#info.resolve(callee)];
+    const path = this.#info.globalPath(callee);
+    const helper = this.#info.resolve(callee);
     if (path === undefined && helper === undefined)
       return callee.type === "MemberExpression" ? this.#callMethod(callee, node.arguments) : undefined;
     const args = node.arguments.map((arg) => this.#evaluate(arg));
@@ -171,7 +173,9 @@ class Frame {
   }
 
   #callMethod(callee: MemberExpression, args: readonly AnyNode[]): SymbolicValue | undefined {
-    const [receiver, method, [arg]] = [this.#evaluate(callee.object), staticKeyOf(callee), args];
+    const receiver = this.#evaluate(callee.object);
+    const method = staticKeyOf(callee);
+    const [arg] = args;
     if (args.length > 1) return undefined;
     if (receiver?.kind === "pieces") return arg && this.#transformPieces(receiver, method, arg);
     const transforms = transformsOf(receiver);

@@ -81,7 +81,8 @@ export class Float64Table {
   }
 
   #grow(): void {
-    const [old, oldKeys] = [this.#buckets, this.#bucketKeys];
+    const old = this.#buckets;
+    const oldKeys = this.#bucketKeys;
     const buckets = allocateBuckets(old.length * 2);
     const bucketKeys = new Float64Array(buckets.length);
     const mask = buckets.length - 1;

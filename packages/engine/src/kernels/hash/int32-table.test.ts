@@ -3,7 +3,8 @@ import { Prng } from "../../lib/prng.js";
 import { Int32Table } from "./int32-table.js";
 
 const COUNT = 150_000;
-const [LEAST, GREATEST] = [-(2 ** 31), 2 ** 31 - 1];
+const LEAST = -(2 ** 31);
+const GREATEST = 2 ** 31 - 1;
 
 it.each<[string, (i: number, random: Prng) => number]>([
   ["rise", (i) => i >> 1],
@@ -18,7 +19,9 @@ it.each<[string, (i: number, random: Prng) => number]>([
   const random = new Prng(3);
   const keys = Int32Array.from({ length: COUNT }, (_, i) => keyOf(i, random));
   const oracle = new Map([...new Set(keys)].map((key, slot) => [key, slot]));
-  const [oneByOne, atOnce, slots] = [new Int32Table(), new Int32Table(), new Int32Array(COUNT)];
+  const oneByOne = new Int32Table();
+  const atOnce = new Int32Table();
+  const slots = new Int32Array(COUNT);
   atOnce.groupIdsOf(keys, slots, true);
   expect(keys.find((key, i) => slots[i] !== oracle.get(key) || oneByOne.groupIdOf(key) !== slots[i])).toBeUndefined();
 

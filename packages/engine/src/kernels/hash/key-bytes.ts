@@ -181,7 +181,9 @@ export class KeyBytes {
     if (until === from) return strings;
     const base = this.startOf(from);
     const whole = this.#bytes.latin1Slice(base, this.startOf(until - 1) + this.lengthOf(until - 1));
-    const [starts, lengths, kinds] = [this.#starts, this.#lengths, this.#kinds];
+    const starts = this.#starts;
+    const lengths = this.#lengths;
+    const kinds = this.#kinds;
     for (let groupId = from; groupId < until; groupId++) {
       const start = starts[groupId]! * 4;
       const length = lengths[groupId]!;
@@ -218,7 +220,9 @@ export class KeyBytes {
 
   #growEntries(): void {
     const count = this.#starts.length * 2;
-    const [starts, lengths, kinds] = [new Int32Array(count), new Int32Array(count), new Uint8Array(count)];
+    const starts = new Int32Array(count);
+    const lengths = new Int32Array(count);
+    const kinds = new Uint8Array(count);
     starts.set(this.#starts);
     lengths.set(this.#lengths);
     kinds.set(this.#kinds);

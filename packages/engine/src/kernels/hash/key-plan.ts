@@ -31,7 +31,8 @@ export function* keyPlans(
 ): Generator<ColumnPlan> {
   const bytesAt = columnBytes(keys);
   for (let from = 0; from < groupIds.length; ) {
-    let [until, byteLength] = [from, 0];
+    let until = from;
+    let byteLength = 0;
     while (until < groupIds.length && until - from < rowsMax && (byteLength < bytesMax || until === from))
       byteLength += bytesAt(groupIds[until++]!);
     yield planKeys(keys, groupIds.subarray(from, until));
@@ -64,7 +65,8 @@ function planNumbers(numbers: Int32Array | Float64Array, groupIds: Uint32Array):
 function planStringKeys(strings: KeyBytes, groupIds: Uint32Array): ColumnPlan {
   let byteLength = 0;
   for (let i = 0; i < groupIds.length; i++) byteLength += strings.lengthOf(groupIds[i]!);
-  const [data, offsets] = [new Uint8Array(byteLength + WORD_BYTES), new Int32Array(groupIds.length + 1)];
+  const data = new Uint8Array(byteLength + WORD_BYTES);
+  const offsets = new Int32Array(groupIds.length + 1);
   strings.copyStrings(groupIds, data, offsets);
   const column = plan({ kind: "utf8", nulls: "none" }, [], groupIds.length, {
     data: data.subarray(0, byteLength),

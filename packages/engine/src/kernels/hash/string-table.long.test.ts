@@ -38,7 +38,8 @@ describe("StringTable", () => {
     const unit = fc.constantFrom(...UNITS, "\ud800", "\udc00");
     fc.assert(
       fc.property(fc.array(fc.string({ unit, maxLength: 16 }), { maxLength: 300 }), (keys) => {
-        const [table, slots] = [new StringTable(), new Map<string, number>()];
+        const table = new StringTable();
+        const slots = new Map<string, number>();
         for (const key of keys) {
           expect(table.find(key)).toBe(slots.get(key) ?? -1);
           if (!slots.has(key)) slots.set(key, slots.size);
@@ -60,7 +61,8 @@ describe("StringTable", () => {
   it("assigns the same group ids to a string column as to individual strings", () => {
     fc.assert(
       fc.property(fc.array(text, { maxLength: 100 }), fc.array(text, { maxLength: 100 }), (first, second) => {
-        const [atOnce, oneByOne] = [new StringTable(), new StringTable()];
+        const atOnce = new StringTable();
+        const oneByOne = new StringTable();
         for (const part of [first, second, first])
           expect(groupIdsOfColumn(atOnce, part)).toEqual(part.map((key) => oneByOne.groupIdOf(key)));
         expect(keysOf(atOnce)).toEqual(keysOf(oneByOne));
@@ -73,7 +75,8 @@ describe("StringTable", () => {
   it("assigns the same group ids to UTF-8 views of a file as to individual strings", () => {
     fc.assert(
       fc.property(fc.array(text, { maxLength: 100 }), fc.array(text, { maxLength: 100 }), (first, second) => {
-        const [table, oneByOne] = [new StringTable(), new StringTable()];
+        const table = new StringTable();
+        const oneByOne = new StringTable();
         for (const part of [first, second, first]) {
           const views = viewsOf(part);
           table.locate(views);

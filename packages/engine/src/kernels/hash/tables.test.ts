@@ -67,7 +67,9 @@ describe("key tables", () => {
   });
 
   it("find an equal key that has a different shape", () => {
-    const [objects, tuples, nested] = [new KeyIndex(), new KeyIndex(), new KeyIndex()];
+    const objects = new KeyIndex();
+    const tuples = new KeyIndex();
+    const nested = new KeyIndex();
     objects.groupIdOf({ a: 1, b: "x" });
     expect(
       [{ b: "x", a: 1 }, { b: "x", a: 2 }, { a: 1, b: "x", c: 1 }, { a: 1 }, [1, "x"]].map((key) => objects.find(key)),
@@ -136,7 +138,8 @@ describe("key tables", () => {
       [...ints.slice(0, 50), "a", null],
       strings,
     ];
-    const [atOnce, oneByOne] = [new KeyIndex(), new KeyIndex()];
+    const atOnce = new KeyIndex();
+    const oneByOne = new KeyIndex();
     for (const keys of batches) {
       const slots = Array.from(atOnce.groupIdsOf(keys).subarray(0, keys.length));
       expect(slots).toEqual(Array.from(keys, (key) => oneByOne.groupIdOf(key)));
@@ -262,7 +265,8 @@ describe("key tables", () => {
       i % 20 === 19 ? { a: i % 2 } : { a: i % 3, b: i % 2 === 0 ? undefined : `${i % 4}` },
     );
     for (const some of [keys.slice(0, 19), keys]) {
-      const [block, single] = [new KeyIndex(), new KeyIndex()];
+      const block = new KeyIndex();
+      const single = new KeyIndex();
       const [batch] = readBatches(
         encodeRows(
           some.map((key) => [key, 1]),
@@ -279,7 +283,8 @@ describe("key tables", () => {
 
   it("of tuples whose shape changes", () => {
     const pairs = many(100, (i) => [i % 9, i % 4]);
-    const [hole, sub] = [[, 1], Object.assign([1, 2], { index: 3 })];
+    const hole = [, 1];
+    const sub = Object.assign([1, 2], { index: 3 });
     for (const other of [
       [1],
       [1, 2, 3],
@@ -306,7 +311,8 @@ describe("key tables", () => {
     const pairs = items.flatMap((a) => items.map((b) => [a, b] as const));
     for (const size of [1, 2, 5, items.length ** 2]) {
       const some = pairs.slice(-size * 7).concat(pairs.slice(0, size * 7));
-      const [whole, block] = [new KeyIndex(), new KeyIndex()];
+      const whole = new KeyIndex();
+      const block = new KeyIndex();
       const slots = some.map((key) => whole.groupIdOf(key));
       const got = some.flatMap((key) =>
         [...readBatches(encodeRows([[key, 0]], NO_CLASSES), NO_CLASSES)].flatMap((batch) => [

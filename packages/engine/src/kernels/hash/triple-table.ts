@@ -63,7 +63,8 @@ export class TripleTable {
 
   /** Replaces one component of each key with `codes[slot]`. The keys must remain distinct. */
   recode(component: number, codes: Int32Array): void {
-    const [keys, buckets] = [this.#keys, this.#buckets];
+    const keys = this.#keys;
+    const buckets = this.#buckets;
     for (let groupId = 0; groupId < this.#size; groupId++) keys[groupId * 4 + component] = codes[groupId]!;
     for (let at = 0; at < buckets.length; at += 4) {
       const groupId = buckets[at + 3]!;
@@ -101,7 +102,9 @@ export class TripleTable {
     for (let from = 0; from < old.length; from += 4) {
       const groupId = old[from + 3]!;
       if (groupId === 0) continue;
-      const [first, second, third] = [old[from]!, old[from + 1]!, old[from + 2]!];
+      const first = old[from]!;
+      const second = old[from + 1]!;
+      const third = old[from + 2]!;
       let at = (hashOfWords(first, second, third) >>> this.#shift) << 2;
       while (buckets[at + 3] !== 0) at = (at + 4) & mask;
       put(buckets, at, first, second, third, groupId);

@@ -55,7 +55,8 @@ export class TupleTable {
   readonly #indices: (KeyIndex | undefined)[];
 
   constructor(width: number, names: readonly string[] | undefined, createIndex: () => KeyIndex) {
-    [this.width, this.names] = [width, names];
+    this.width = width;
+    this.names = names;
     this.#fields = names && new RecordFields(names);
     this.#createIndex = createIndex;
     this.#indices = new Array<KeyIndex | undefined>(width).fill(undefined);

@@ -34,7 +34,8 @@ function sorted(batches: readonly BatchView[], ascending: boolean): Pair[] | und
 
 function pairsOf(batches: readonly BatchView[]): Pair[] {
   return batches.flatMap((batch) => {
-    const [keys, values] = [batch.column(0), batch.column(1)];
+    const keys = batch.column(0);
+    const values = batch.column(1);
     return Array.from(keys, (key, index): Pair => [key, values[index]]);
   });
 }
@@ -232,18 +233,16 @@ describe("pairs in batches", () => {
   });
 
   it("do not change the types of their blocks", () => {
-    const [ints, doubles] = [
-      pairs(
-        50,
-        (i) => i,
-        (i) => ({ a: i }),
-      ),
-      pairs(
-        50,
-        (i) => i,
-        (i) => ({ a: i + 0.5 }),
-      ),
-    ];
+    const ints = pairs(
+      50,
+      (i) => i,
+      (i) => ({ a: i }),
+    );
+    const doubles = pairs(
+      50,
+      (i) => i,
+      (i) => ({ a: i + 0.5 }),
+    );
     expectSorted(ints, doubles);
     expectSorted(
       ints,

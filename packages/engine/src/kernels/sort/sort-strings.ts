@@ -32,7 +32,8 @@ const LATE_SHIFT = 8;
  * others. The input must not contain lone surrogates.
  */
 export function toSortableStrings(bytes: Uint8Array, offsets: Uint32Array): SortableStrings {
-  let [hasZeros, hasFour] = [false, false];
+  let hasZeros = false;
+  let hasFour = false;
   if (!areAsciiWithoutZeros(bytes)) {
     for (let i = 0; i < bytes.length; i++) {
       const byte = bytes[i]!;

@@ -3,7 +3,9 @@ import type { Sink, SinkFragments, SinkOperator } from "../../compiler/operator.
 
 /** Emits a table of counts in which each row increments the count of its key. */
 function emitCounts(e: OperatorEmitter<object>): SinkFragments {
-  const [keys, counts, slot] = [e.let("keys"), e.let("counts"), e.let("slot")];
+  const keys = e.let("keys");
+  const counts = e.let("counts");
+  const slot = e.let("slot");
   e.w.line(`${keys} = t.tables.keyIndex(); ${counts} = [];`);
   return {
     capabilities: ["hashesWords"],

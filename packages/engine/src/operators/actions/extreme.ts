@@ -12,7 +12,8 @@ const extremeOperator: SinkOperator<ExtremeParams> = {
   shape: "sink",
   bindings: ({ compare }) => [compare],
   emit(e) {
-    const [seen, best] = [e.let("seen", "false"), e.let("best")];
+    const seen = e.let("seen", "false");
+    const best = e.let("best");
     const compare =
       e.params.compare === undefined
         ? "t.order.compare"

@@ -4,7 +4,9 @@ const extremesOperator: SinkOperator<object> = {
   kind: "extremes",
   shape: "sink",
   emit(e) {
-    const [min, max, seen] = [e.let("min", "Infinity"), e.let("max", "-Infinity"), e.let("seen", "false")];
+    const min = e.let("min", "Infinity");
+    const max = e.let("max", "-Infinity");
+    const seen = e.let("seen", "false");
     return {
       row(row) {
         const value = e.code(row);

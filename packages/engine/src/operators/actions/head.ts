@@ -10,7 +10,8 @@ const headOperator: SinkOperator<HeadParams> = {
   shape: "sink",
   bindings: ({ n }) => [n],
   emit(e) {
-    const [rows, count] = [e.let("rows", "[]"), e.let("n", "0")];
+    const rows = e.let("rows", "[]");
+    const count = e.let("n", "0");
     return {
       row(row) {
         if (!e.params.counts) e.w.line(`if (${rows}.length >= ${e.binding(0)}) ${e.stop()}`);

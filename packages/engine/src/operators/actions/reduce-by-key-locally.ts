@@ -10,7 +10,9 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
   shape: "sink",
   bindings: ({ f }) => [f],
   emit(e) {
-    const [keys, totals, slot] = [e.let("keys"), e.let("totals"), e.let("slot")];
+    const keys = e.let("keys");
+    const totals = e.let("totals");
+    const slot = e.let("slot");
     e.w.line(`${keys} = t.tables.keyIndex(); ${totals} = [];`);
     return {
       capabilities: ["hashesWords"],

@@ -12,7 +12,10 @@ const cartesianOperator = defineOperator<object>({
     return [[{ input: 0, partition: Math.floor(partition / right) }], [{ input: 1, partition: partition % right }]];
   },
   emit(e, next) {
-    const [right, rows, index, item] = [e.fresh("right"), e.fresh("rows"), e.fresh("i"), e.let("v")];
+    const right = e.fresh("right");
+    const rows = e.fresh("rows");
+    const index = e.fresh("i");
+    const item = e.let("v");
     // Buffer the right side, because recomputing it for each left row would rerun the user's functions.
     e.w.line(`const ${right} = t.rows.keepRows(${e.syncInput(1)}, ${e.site()});`);
     e.iterate(e.syncInput(0), (row) => {

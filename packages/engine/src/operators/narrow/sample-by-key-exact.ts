@@ -38,7 +38,8 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams, Partitio
   },
   lateBindings: (node, metadata) => metadata.prepared(node),
   emit(e, next) {
-    const [draws, times] = [e.let("draws"), e.let("times")];
+    const draws = e.let("draws");
+    const times = e.let("times");
     e.w.line(
       `${draws} = t.sampling.exactDraws(${e.late(1)}[${e.partition()}], ${e.binding(0)}, ${e.partition()}, ${e.params.withReplacement});`,
     );

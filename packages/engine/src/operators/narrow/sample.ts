@@ -14,7 +14,8 @@ const sampleOperator = defineOperator<SampleParams>({
   shape: "row",
   bindings: ({ seed, from, until }) => [seed, from, until],
   emit(e) {
-    const [random, x] = [e.let("random"), e.fresh("x")];
+    const random = e.let("random");
+    const x = e.fresh("x");
     e.w.line(`${random} = t.sampling.randomOf(${e.binding(0)}, ${e.partition()});`);
     return {
       row(row, next) {
@@ -36,7 +37,8 @@ const poissonSampleOperator = defineOperator<PoissonParams>({
   shape: "row",
   bindings: ({ seed, mean }) => [seed, mean],
   emit(e) {
-    const [random, times] = [e.let("random"), e.fresh("times")];
+    const random = e.let("random");
+    const times = e.fresh("times");
     e.w.line(`${random} = t.sampling.randomOf(${e.binding(0)}, ${e.partition()});`);
     return {
       row(row, next) {
@@ -61,7 +63,9 @@ const sampleByKeyOperator = defineOperator<SampleByKeyParams>({
   shape: "row",
   bindings: ({ seed, fractions }) => [seed, fractions],
   emit(e) {
-    const [random, fraction, times] = [e.let("random"), e.let("fraction"), e.fresh("times")];
+    const random = e.let("random");
+    const fraction = e.let("fraction");
+    const times = e.fresh("times");
     e.w.line(`${random} = t.sampling.randomOf(${e.binding(0)}, ${e.partition()});`);
     const draws = e.params.withReplacement
       ? `${random}.nextPoisson(${fraction})`

@@ -45,10 +45,12 @@ const zipOperator = defineOperator<object>({
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {
-    const [left, right] = [e.borrowInput(0), e.borrowInput(1)];
+    const left = e.borrowInput(0);
+    const right = e.borrowInput(1);
     e.loop("for (;;)", () => {
       e.mark();
-      const [a, b] = [e.assign(`${left}.next()`).name, e.assign(`${right}.next()`).name];
+      const a = e.assign(`${left}.next()`).name;
+      const b = e.assign(`${right}.next()`).name;
       e.w.line(`if (${a}.done || ${b}.done) { if (!${a}.done || !${b}.done) t.checks.unequalZip(); break; }`);
       next(tuple(e.assign(`${a}.value`), e.assign(`${b}.value`)));
     });

@@ -87,7 +87,8 @@ function emitProbe<P>(
   { buildInput, hasValues, isOuter }: { buildInput: 0 | 1; hasValues: boolean; isOuter?: boolean },
   visit: (key: Variable, value: Variable, table: string, index: string) => void,
 ): void {
-  const [table, batch] = [e.let("table"), e.fresh("batch")];
+  const table = e.let("table");
+  const batch = e.fresh("batch");
   e.w.line(`${table} = t.tables.joinTable(${e.site()}, ${hasValues}${isOuter === true ? ", true" : ""});`);
   e.w.block(e.forOf(batch, e.pairInput(buildInput)), () => {
     e.mark();
@@ -111,7 +112,8 @@ function emitHashJoin<P extends JoinSides>(e: OperatorEmitter<P>, next: EmitNext
     e,
     { buildInput: buildsLeft ? 0 : 1, hasValues: true, isOuter: keepLeft && keepRight },
     (key, value, table, index) => {
-      const [at, until] = [e.assign(`${table}.from[${index}]`).name, e.assign(`${table}.until[${index}]`).name];
+      const at = e.assign(`${table}.from[${index}]`).name;
+      const until = e.assign(`${table}.until[${index}]`).name;
       const pairWith = (code: string) => {
         const other = e.assign(code);
         next(tuple(key, buildsLeft ? tuple(other, value) : tuple(value, other)));

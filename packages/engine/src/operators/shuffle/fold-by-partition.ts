@@ -58,7 +58,8 @@ const foldByPartitionOperator = defineOperator<FoldByPartitionParams, ExchangeOp
   },
   emitRead(e, next) {
     const { add, hasValue, state } = emitFold(e, MERGE, undefined);
-    const [batch, row] = [e.fresh("batch"), e.fresh("row")];
+    const batch = e.fresh("batch");
+    const row = e.fresh("row");
     e.w.block(`for (const ${batch} of t.shuffle.segments(${e.taskInput()}))`, () =>
       e.loop(`for (const ${row} of ${batch}.rows())`, () => add(variable(row))),
     );

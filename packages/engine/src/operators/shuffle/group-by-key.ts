@@ -33,7 +33,9 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
   partitions: partitioningCount,
   emitWrite: (e) => emitKeyedWrite(e, true),
   emitRead(e, next) {
-    const [keys, values, index] = [e.fresh("keys"), e.fresh("values"), e.fresh("i")];
+    const keys = e.fresh("keys");
+    const values = e.fresh("values");
+    const index = e.fresh("i");
     e.w.block(
       `for (const { keys: ${keys}, values: ${values} } of t.shuffle.groups(${e.taskInput()}, ${e.site()}))`,
       () =>

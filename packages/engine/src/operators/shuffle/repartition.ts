@@ -14,7 +14,8 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   bindings: ({ numPartitions }) => [numPartitions],
   partitions: (node) => node.params.numPartitions,
   emitWrite(e) {
-    const [writer, at] = [e.let("writer"), e.let("at")];
+    const writer = e.let("writer");
+    const at = e.let("at");
     e.w.line(`${writer} = t.shuffle.segmentWriter(${e.binding(0)});`);
     // Round-robin from a start that depends only on the partition: equal rows are spread too, and a retry sends every
     // row to the same partition.

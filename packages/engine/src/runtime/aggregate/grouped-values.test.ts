@@ -94,7 +94,8 @@ it("decodes a large table for a spill in several parts, which keep the order of 
   const classes: ClassRegistry = { idOf: () => undefined, classOf: () => undefined } as never;
   const io = localTaskIo(new LocalStore(), { jobId: 0, stageId: 0, partition: 0, attempt: 0 } as never, () => []);
   const table = new PairTable(io, 1, true, true);
-  const [rows, keys] = [24_000, 5000];
+  const rows = 24_000;
+  const keys = 5000;
   const pairs = Array.from({ length: rows }, (_, i) => [i % keys, String(i).padStart(1000)] as const);
   for (let from = 0; from < rows; from += 1000) {
     for (const batch of readBatches(encodeRows(pairs.slice(from, from + 1000), classes), classes)) table.add(batch);

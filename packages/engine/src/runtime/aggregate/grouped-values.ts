@@ -135,7 +135,8 @@ export class GroupedValues {
 
   /** Writes each group's range in `values` to `from` and `until`. A group id of -1 gets an empty range. */
   ranges(groupIds: Int32Array, count: number, from: Int32Array, until: Int32Array): void {
-    const [counts, ends] = [this.#counts, this.#ends];
+    const counts = this.#counts;
+    const ends = this.#ends;
     for (let i = 0; i < count; i++) {
       const groupId = groupIds[i]!;
       const end = groupId < 0 ? 0 : ends[groupId]!;

@@ -79,7 +79,8 @@ export class PairTable {
 
   /** Whether the table has outgrown its memory. Call it after each batch. */
   mustSpill(): boolean {
-    const [keys, values] = [this.#keys, this.#values];
+    const keys = this.#keys;
+    const values = this.#values;
     const rows = this.#hasValues ? values.rows : keys.size;
     if (rows === 0 || rows < this.#watch.next) return false;
     const heapBytes = values.isTyped ? 0 : Math.max(estimateSize(values.sample()), this.#encodedBytes / values.rows);
@@ -110,7 +111,8 @@ export class PairTable {
    * before it decodes the next. Decoding all at once would double the table's size just when memory has run out.
    */
   drain(write: (part: GroupedValues) => void): void {
-    const [values, { bytes }] = [this.#values, this.#watch];
+    const values = this.#values;
+    const { bytes } = this.#watch;
     const parts = Math.min(DRAIN_PARTS_MAX, Math.ceil(bytes / DRAIN_PART_BYTES));
     if (parts <= 1 || !values.hasBatches) {
       this.close();

@@ -14,7 +14,8 @@ export class FailureSeries {
   /** Returns the length of the series that the failed row belongs to. */
   add(position: number): number {
     const ends = this.#otherEnd;
-    const [first, last] = [ends.get(position - 1) ?? position, ends.get(position + 1) ?? position];
+    const first = ends.get(position - 1) ?? position;
+    const last = ends.get(position + 1) ?? position;
     ends.delete(position - 1);
     ends.delete(position + 1);
     ends.set(first, last).set(last, first);

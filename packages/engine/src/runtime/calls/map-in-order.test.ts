@@ -7,7 +7,8 @@ it.each([
   [4 << 20, 8],
 ])("lets results of %d bytes overtake a slow call until %d calls have started", async (bytes, expected) => {
   const result = new Uint8Array(bytes);
-  let [started, finish] = [0, (_: Uint8Array) => {}];
+  let started = 0;
+  let finish = (_: Uint8Array) => {};
   const call = () => (started++ === 0 ? new Promise((resolve) => (finish = resolve)) : Promise.resolve(result));
   const io = { checkCancelled() {} } as TaskIo;
   const results = mapInOrder(new Array(300).fill(0), call, { concurrency: 8, window: 256 }, io, () => {});

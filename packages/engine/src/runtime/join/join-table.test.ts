@@ -16,7 +16,8 @@ const PADDING = "x".repeat(1000);
 
 /** A task whose memory reservations all succeed or all fail. Counts its open files. */
 function task(hasMemory: boolean): { io: TaskIo; reserved: () => number; files: () => number } {
-  let [reserved, files] = [0, 0];
+  let reserved = 0;
+  let files = 0;
   const store = new LocalStore();
   const io: TaskIo = {
     ...localTaskIo(store, { jobId: 0, stageId: 0, partition: 0, attempt: 0 } as never, () => []),
@@ -80,7 +81,8 @@ const batches = Array.from({ length: 40 }, (_, batch) => {
 });
 
 function matchesOf(table: JoinTable, batch: BatchView, into: string[]): void {
-  const [keys, values] = [batch.column(0), batch.column(1)];
+  const keys = batch.column(0);
+  const values = batch.column(1);
   for (let index = 0; index < batch.rowCount; index++) {
     for (let row = table.from[index]!; row < table.until[index]!; row++) {
       into.push(`${keys[index]}: ${values[index]}, ${String(table.values[row]).split(" ")[0]}`);
@@ -136,7 +138,8 @@ it.each([true, false])("stores keys without values and returns each key once (wi
     table.add(new PairsBatch(held, held));
   }
   const keys = Array.from({ length: 15 * KEYS }, (_, index) => `${(index % (5 * KEYS)) * 4} ${PADDING}`);
-  const [taken, absent]: [string[], string[]] = [[], []];
+  const taken: string[] = [];
+  const absent: string[] = [];
   for (const batch of table.probe([new PairsBatch(keys, keys)])) {
     for (let index = 0; index < batch.rowCount; index++) {
       const key = batch.column(0)[index] as string;

@@ -18,7 +18,8 @@ import { sampleKeyTypes } from "./sample-key-types.js";
 /** A key is stored on its own once its values take this much memory in one spill. */
 const LARGE_GROUP_BYTES = 1 << 20;
 const UNMATCHED_BATCH_KEYS = 256;
-const [PROBE_SIDE, BUILD_SIDE] = [0, 1];
+const PROBE_SIDE = 0;
+const BUILD_SIDE = 1;
 
 export class JoinTable {
   readonly #io: TaskIo;
@@ -189,7 +190,8 @@ export class JoinTable {
 
   *#lookUpWithDisk(batch: BatchView, onDisk: ReadonlySet<LargeGroup>): Generator<BatchView> {
     const large = this.#large as LargeGroups;
-    const [keys, values] = [Array.from(keysOf(batch)), Array.from(valuesOf(batch))];
+    const keys = Array.from(keysOf(batch));
+    const values = Array.from(valuesOf(batch));
     const slice = (from: number, until: number) => new PairsBatch(keys.slice(from, until), values.slice(from, until));
     let start = 0;
     for (const [row, index] of large.indicesOf(batch).entries()) {
@@ -233,7 +235,9 @@ export class JoinTable {
     const { keys, values } = this.#buildSide;
     this.#spilled ??= new SpilledPairs(this.#io, this.#classes);
     if (this.#hasValues) {
-      const [groupIds, flat, isLarge] = [values.slots(), values.values, this.#spillLargeGroups()];
+      const groupIds = values.slots();
+      const flat = values.values;
+      const isLarge = this.#spillLargeGroups();
       const rows = new Int32Array(groupIds.length);
       let count = 0;
       for (let row = 0; row < rows.length; row++) if (isLarge[groupIds[row]!] === 0) rows[count++] = row;
@@ -267,7 +271,8 @@ class PairBuffer {
   }
 
   add(batch: BatchView): void {
-    const [keys, values] = [keysOf(batch), valuesOf(batch)];
+    const keys = keysOf(batch);
+    const values = valuesOf(batch);
     for (let index = 0; index < keys.length; index++) {
       this.#keys.push(keys[index]);
       this.#values.push(values[index]);
@@ -288,7 +293,8 @@ class PairBuffer {
   }
 
   #write(): void {
-    const [keys, values] = [this.#keys, this.#values];
+    const keys = this.#keys;
+    const values = this.#values;
     this.#spilled.add({ count: keys.length, keyAt: (index) => keys[index], valueAt: (index) => values[index] });
     this.#keys = [];
     this.#values = [];

@@ -128,8 +128,12 @@ export class BufferedPairs {
   }
 
   #clear(): void {
-    [this.#keys, this.#pieces] = [[], []];
-    [this.#taken, this.#pieceRows, this.#bytes, this.#type] = [0, 0, 0, undefined];
+    this.#keys = [];
+    this.#pieces = [];
+    this.#taken = 0;
+    this.#pieceRows = 0;
+    this.#bytes = 0;
+    this.#type = undefined;
   }
 
   /** Whether the current batch's keys and values share no objects, or are allowed to stop sharing them. */
@@ -169,8 +173,11 @@ export class BufferedPairs {
 
   /** Materializes the values of the current batch and writes its pairs. */
   #materializeValues(batch: BatchView, path: ValuePath): void {
-    const [from, base] = [this.#taken, this.#pieceRows];
-    const [keys, partitions, rows] = [this.#keys, this.#partitions, this.#rows];
+    const from = this.#taken;
+    const base = this.#pieceRows;
+    const keys = this.#keys;
+    const partitions = this.#partitions;
+    const rows = this.#rows;
     if (from > 0) this.#writeColumns(from);
     this.#clear();
     const read = batch.rowReader();

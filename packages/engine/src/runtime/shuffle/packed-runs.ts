@@ -61,7 +61,8 @@ export class PackedRuns {
     const joined = this.#runs.length === 1 ? undefined : new Uint8Array(this.lengths[index]!);
     let at = 0;
     for (const run of this.#runs) {
-      const [from, until] = [run.offsets[index]!, run.offsets[index + 1]!];
+      const from = run.offsets[index]!;
+      const until = run.offsets[index + 1]!;
       if (from === until) continue;
       if (until > run.start + run.bytes.length) {
         const { start, handle } = run.pieces!.pop()!;

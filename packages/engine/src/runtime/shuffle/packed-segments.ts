@@ -215,12 +215,14 @@ export function* readSegmentBatches(
         joiner.byteLength >= JOINED_BATCH_BYTES
       ) {
         if (joiner !== undefined) yield joinedBatch(joiner, classes, zeroCopy);
-        const [mapPartition, segment] = [source.view.getUint32(at + 4, true), source.view.getUint32(at + 8, true)];
+        const mapPartition = source.view.getUint32(at + 4, true);
+        const segment = source.view.getUint32(at + 8, true);
         if (!hashToType.has(hash))
           loadSchemas(io, io.readSegments(shuffleId, segment, [mapPartition, mapPartition + 1]));
         const type = hashToType.get(hash);
         if (type === undefined) throw corruptBlock("its map output does not have its schema");
-        [joiner, joinerHash] = [new SliceJoiner(type), hash];
+        joiner = new SliceJoiner(type);
+        joinerHash = hash;
       }
       joiner.add(source, rowCount);
       source.at = padded(source.at);

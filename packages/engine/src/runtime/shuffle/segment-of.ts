@@ -4,7 +4,8 @@
  */
 export function segmentOf(partitions: ArrayLike<number> | undefined, reducePartition: number): number {
   if (partitions === undefined) return reducePartition;
-  let [low, high] = [0, partitions.length];
+  let low = 0;
+  let high = partitions.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (partitions[middle]! < reducePartition) low = middle + 1;

@@ -87,8 +87,10 @@ function* wide(count: number, partitions: number): Generator<[number, unknown, u
 
 describe("a map output", () => {
   test("has the same bytes whether it was spilled or not", () => {
-    const [roomy, tight] = [io(Number.POSITIVE_INFINITY), io(2 * MIB)];
-    const [inMemory, onDisk] = [written(roomy, 3, wide(10_000, 3)), written(tight, 3, wide(10_000, 3))];
+    const roomy = io(Number.POSITIVE_INFINITY);
+    const tight = io(2 * MIB);
+    const inMemory = written(roomy, 3, wide(10_000, 3));
+    const onDisk = written(tight, 3, wide(10_000, 3));
     expect(roomy.files).toHaveLength(0);
     expect(tight.files).toHaveLength(1);
     expect("path" in onDisk.bytes).toBe(true);
@@ -149,7 +151,8 @@ describe("a map output", () => {
         function* many(): Generator<[number, unknown, unknown]> {
           for (let time = 0; time < times; time++) for (const [p, k, v] of rows) yield [p, k, [v, pad]];
         }
-        const [roomy, tight] = [written(io(Number.POSITIVE_INFINITY), 5, many()), written(io(0), 5, many())];
+        const roomy = written(io(Number.POSITIVE_INFINITY), 5, many());
+        const tight = written(io(0), 5, many());
         expect(bytesOf(tight).equals(bytesOf(roomy))).toBe(true);
         expect(tight.checksums).toEqual(roomy.checksums);
         for (let partition = 0; partition < 5; partition++) {

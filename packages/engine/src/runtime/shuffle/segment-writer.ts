@@ -241,7 +241,8 @@ export class SegmentWriter {
   }
 
   #chunksOf(partition: number): readonly BlockWriter[] {
-    const [full, last] = [this.#full.get(partition) ?? NO_CHUNKS, this.#writers[partition]];
+    const full = this.#full.get(partition) ?? NO_CHUNKS;
+    const last = this.#writers[partition];
     return last === undefined ? full : [...full, last];
   }
 

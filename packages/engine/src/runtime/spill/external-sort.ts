@@ -46,7 +46,9 @@ export function* sortPairs(
 ): Generator<BatchView> {
   const watch = new MemoryWatch(io.memory, order.site);
   const runs: SpillFile[] = [];
-  let [buffered, rows, bytes]: [BatchView[], number, number] = [[], 0, 0];
+  let buffered: BatchView[] = [];
+  let rows: number = 0;
+  let bytes: number = 0;
   for (const batch of batches) {
     buffered.push(batch);
     rows += batch.rowCount;
@@ -54,7 +56,9 @@ export function* sortPairs(
     watch.addBytes(batch.byteLength);
     if (rows >= watch.next && watch.mustSpill(rows, rows, () => SORT_MEMORY_FACTOR * (bytes / rows))) {
       runs.push(writeRun(io, sortInMemory(classes, buffered, reader, order).blocks()));
-      [buffered, rows, bytes] = [[], 0, 0];
+      buffered = [];
+      rows = 0;
+      bytes = 0;
       watch.reset();
     }
   }
@@ -119,7 +123,8 @@ function writeRun(io: TaskIo, blocks: Iterable<Uint8Array>): SpillFile {
 }
 
 function blocksOf(batch: BatchView, classes: ClassRegistry): Iterable<Uint8Array> {
-  const [keys, values] = [batch.column(0), batch.column(1)];
+  const keys = batch.column(0);
+  const values = batch.column(1);
   const pairs = { count: batch.rowCount, keyAt: (at: number) => keys[at], valueAt: (at: number) => values[at] };
   return pairBlocks(pairs, classes, RUN_BATCH_ROWS);
 }

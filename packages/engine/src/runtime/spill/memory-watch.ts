@@ -125,7 +125,8 @@ export class MemoryWatch {
 
   #isTooLarge(rows: number, entries: number, sizeOf: (index: number) => number): boolean {
     const bytes = Math.ceil(HEAP_OVERHEAD_FACTOR * (entries * ENTRY_BYTES + this.#measure(entries, sizeOf)));
-    [this.#bytes, this.#uncheckedBytes] = [bytes, 0];
+    this.#bytes = bytes;
+    this.#uncheckedBytes = 0;
     this.#memory.reportTableSize?.(rows, bytes, this.#site);
     if (bytes > this.#reserved) {
       // If the reservation is denied, a small table stays in memory unaccounted for.
@@ -172,7 +173,9 @@ export class MemoryWatch {
   /** Releases the reservation after the tracked data has been dropped. */
   reset(): void {
     this.#memory.release(this.#reserved);
-    [this.#reserved, this.#bytes, this.#uncheckedBytes] = [0, 0, 0];
+    this.#reserved = 0;
+    this.#bytes = 0;
+    this.#uncheckedBytes = 0;
     this.forgetEntries();
     if (this.#isSpilling) this.#memory.spilled?.();
     this.#isSpilling = false;

@@ -89,7 +89,8 @@ export class SpilledPairs {
 
   /** Yields a bucket's batches of pairs. A bucket can be read only once. */
   *read(bucket: number): Generator<BatchView> {
-    const [file, chunks] = [this.#file, this.#chunks[bucket]];
+    const file = this.#file;
+    const chunks = this.#chunks[bucket];
     if (file === undefined || chunks === undefined) return;
     for (const bytes of file.read(chunks)) yield* readBatches(bytes, this.#classes);
     this.#chunks[bucket] = undefined;

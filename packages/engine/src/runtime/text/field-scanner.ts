@@ -6,7 +6,8 @@ import type { FileSplit, TaskIo } from "../task-io.js";
 import { stripByteOrderMark } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 
-const [LF, CR] = [10, 13];
+const LF = 10;
+const CR = 13;
 
 /**
  * Yields the lines of text splits in order, in batches. Each iteration refills and yields the same object. `separator`
@@ -53,12 +54,15 @@ class FieldScanner {
     bytes.fill(0, this.#end, capacity);
     this.#at = 0;
     fields.end = this.#end;
-    [fields.text, fields.isValidUtf8] = [undefined, undefined];
+    fields.text = undefined;
+    fields.isValidUtf8 = undefined;
   }
 
   /** Fills `fields` with the next lines. Returns false if there are none left. */
   next(fields: LineFields): boolean {
-    const [from, separator, words] = [this.#at, this.#separator, this.#words];
+    const from = this.#at;
+    const separator = this.#separator;
+    const words = this.#words;
     if (from === this.#end) return false;
     const { bytes, firsts, ends } = fields;
     // Masks for scanning four bytes at a time (SWAR). V8 keeps them in registers only if they are local constants.
@@ -66,7 +70,8 @@ class FieldScanner {
     const highest = 0x80808080 | 0;
     const lineFeeds = 0x0a0a0a0a;
     const separators = Math.imul(separator, ones);
-    const [wordsEnd, lastField] = [(this.#end + 3) >> 2, ends.length - 4];
+    const wordsEnd = (this.#end + 3) >> 2;
+    const lastField = ends.length - 4;
     ends[0] = from - 1;
     firsts[0] = 1;
     let line = 0;

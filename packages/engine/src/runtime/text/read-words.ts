@@ -7,11 +7,13 @@ import { readWholeLines } from "./text-lines.js";
 import { Separators, WordScanner } from "./word-scanner.js";
 import type { WordSplit } from "./word-split.js";
 
-const [LF, CR] = [10, 13];
+const LF = 10;
+const CR = 13;
 
 /** Yields the words in order, many at a time. Each iteration refills and yields the same object. */
 export function* readWords(io: TaskIo, splits: readonly FileSplit[], split: WordSplit): Generator<StringViews> {
-  const [separators, words] = [new Separators(split), new StringViews()];
+  const separators = new Separators(split);
+  const words = new StringViews();
   for (const chunk of readWholeLines(io, splits, stripByteOrderMark)) {
     if (chunk.byteLength === 0) continue;
     words.isAscii = isAscii(chunk);

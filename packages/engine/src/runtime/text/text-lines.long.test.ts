@@ -50,7 +50,9 @@ const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 /** Reference implementation: the lines of a string and the byte offset at which each starts. */
 function oracle(text: string): { readonly line: string; readonly start: number }[] {
   const found: { line: string; start: number }[] = [];
-  let [line, start, at] = ["", 0, 0];
+  let line = "";
+  let start = 0;
+  let at = 0;
   const characters = Array.from(text);
   for (let index = 0; index < characters.length; index++) {
     const character = characters[index]!;
@@ -64,7 +66,8 @@ function oracle(text: string): { readonly line: string; readonly start: number }
       index++;
     }
     found.push({ line, start });
-    [line, start] = ["", at];
+    line = "";
+    start = at;
   }
   if (line !== "") found.push({ line, start });
   return found;

@@ -41,7 +41,8 @@ export function planJoin(node: JoinNode, context: PlanContext): Relation {
 
 /** A small table is scanned twice, so that its keys can skip parts of the other side. */
 function joinInOneTask(node: JoinNode, sides: Sides): Relation {
-  const [small, other] = [sides[node.buildSide], opposite(node.buildSide)];
+  const small = sides[node.buildSide];
+  const other = opposite(node.buildSide);
   const dropsUnmatched = node.type === "inner" || node.type === "semi";
   const isWorthIt = small.estimatedBytes <= RESCAN_BYTES && sides[other].estimatedBytes > RESCAN_BYTES;
   const large =
@@ -203,7 +204,8 @@ function choosePartitioning(
 ): { keys: readonly JoinKey[]; count: number } {
   const bytes = sides.left.estimatedBytes + sides.right.estimatedBytes;
   for (const side of [opposite(node.buildSide), node.buildSide]) {
-    const [keys, count] = [partitionKeys(node, sides[side], side), taskCount(sides[side])];
+    const keys = partitionKeys(node, sides[side], side);
+    const count = taskCount(sides[side]);
     if (keys !== undefined && !needsMorePartitions(bytes, count, context)) return { keys, count };
   }
   return { keys: node.keys, count: shufflePartitionsFor(bytes, context) };

@@ -62,6 +62,7 @@ function rangeBounds(samples: readonly KeySample[], count: number): string[] {
 function binarySearch(bounds: readonly string[], low: number, high: number): string {
   if (low === high) return String(low);
   const middle = (low + high) >> 1;
-  const [below, above] = [binarySearch(bounds, low, middle), binarySearch(bounds, middle + 1, high)];
+  const below = binarySearch(bounds, low, middle);
+  const above = binarySearch(bounds, middle + 1, high);
   return `CASE WHEN sort_key <= unhex('${bounds[middle]}') THEN ${below} ELSE ${above} END`;
 }
