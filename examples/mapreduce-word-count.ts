@@ -15,8 +15,11 @@ function sum(word: string, counts: Iterable<number>): [string, number][] {
 
 export const wordCount = mapReduce({
   *mapper(_position: unknown, line: string, context) {
-    if (isEntry(line)) for (const word of definitionWords(line)) yield [word, 1];
-    else context.getCounter("lines", "license").increment();
+    if (isEntry(line)) {
+      for (const word of definitionWords(line)) yield [word, 1];
+    } else {
+      context.getCounter("lines", "license").increment();
+    }
   },
   combiner: sum,
   reducer: sum,

@@ -14,7 +14,9 @@ export async function monteCarloPi(vc: VolleyContext, darts: number, partitions:
     .mapPartitionsWithIndex((partition, rows) => {
       const random = seededRandom(partition);
       let count = 0;
-      for (const _ of rows) if ((2 * random() - 1) ** 2 + (2 * random() - 1) ** 2 <= 1) count++;
+      for (const _ of rows) {
+        if ((2 * random() - 1) ** 2 + (2 * random() - 1) ** 2 <= 1) count++;
+      }
       return [count];
     })
     .sum();

@@ -51,9 +51,10 @@ async function runCommands(script, words) {
   if (names === undefined || !Object.hasOwn(commands, names[0])) {
     if (name !== undefined) console.error(`There is no command "${name}".`);
     console.error(`Usage: npm run ${script} <name> [-- options]\n`);
-    for (const [known, { parts = { "": commands[known] } }] of Object.entries(commands))
+    for (const [known, { parts = { "": commands[known] } }] of Object.entries(commands)) {
       for (const [part, { about }] of Object.entries(parts))
         console.error(`  ${`${known} ${part}`.padEnd(22)}${about}`);
+    }
     return name === undefined ? 0 : 2;
   }
   if (script === "stress") hideCloudCredentials();

@@ -20,11 +20,12 @@ it.each(entryPoints)("%s imports no package statically", (entryPoint) => {
   }).metafile;
   const files = new Set([entryPoint]);
   const packages: string[] = [];
-  for (const file of files)
+  for (const file of files) {
     for (const { path, kind, external } of inputs[file]!.imports) {
       if (kind !== "import-statement" || isBuiltin(path)) continue;
       if (external) packages.push(`${file} imports ${path}`);
       else files.add(path);
     }
+  }
   expect(packages).toEqual([]);
 });

@@ -40,6 +40,9 @@ function fingerprint() {
 function addPath(hash, path) {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined || path.endsWith(".test.ts")) return;
-  if (entry.isDirectory()) for (const name of readdirSync(path).sort()) addPath(hash, join(path, name));
-  else hash.update(`${path}\0${entry.size}\0${entry.mtimeMs}\n`);
+  if (entry.isDirectory()) {
+    for (const name of readdirSync(path).sort()) addPath(hash, join(path, name));
+  } else {
+    hash.update(`${path}\0${entry.size}\0${entry.mtimeMs}\n`);
+  }
 }

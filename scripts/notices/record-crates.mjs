@@ -43,11 +43,12 @@ function resolve(named) {
 function linkedCrates({ packages, resolve: { root, nodes } }) {
   const crateOf = (id) => packages.find((crate) => crate.id === id);
   const ids = new Set([root]);
-  for (const id of ids)
+  for (const id of ids) {
     for (const { pkg, dep_kinds: kinds } of nodes.find((node) => node.id === id).deps) {
       const isMacro = crateOf(pkg).targets.some(({ kind }) => kind.includes("proc-macro"));
       if (!isMacro && kinds.some(({ kind }) => kind === null)) ids.add(pkg);
     }
+  }
   return [...ids].slice(1).map(crateOf);
 }
 

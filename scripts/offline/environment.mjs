@@ -9,7 +9,9 @@ const CLOUD_VARIABLE = /^(AWS|AZURE|GOOGLE|GCLOUD|GCE|CLOUDSDK|IDENTITY|MSI|KUBE
 /** Changes the environment of this process, which the processes of the tests inherit. */
 export function hideCloudCredentials() {
   const { env } = process;
-  for (const name of Object.keys(env)) if (CLOUD_VARIABLE.test(name)) delete env[name];
+  for (const name of Object.keys(env)) {
+    if (CLOUD_VARIABLE.test(name)) delete env[name];
+  }
   const missing = join(import.meta.dirname, "no-credentials");
   Object.assign(env, {
     AWS_CONFIG_FILE: missing,

@@ -19,9 +19,11 @@ writeJson("package-lock.json", lock);
 
 function setVersions(manifest) {
   if (manifest.version !== undefined) manifest.version = version;
-  for (const dependencies of [manifest.dependencies, manifest.devDependencies, manifest.peerDependencies])
-    for (const name of Object.keys(dependencies ?? {}))
+  for (const dependencies of [manifest.dependencies, manifest.devDependencies, manifest.peerDependencies]) {
+    for (const name of Object.keys(dependencies ?? {})) {
       if (/^(?:volley$|@volley\/)/.test(name)) dependencies[name] = version;
+    }
+  }
 }
 
 function writeJson(path, value) {

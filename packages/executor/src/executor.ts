@@ -321,7 +321,9 @@ export class Executor {
     const { programs, pool } = this.#dependencies;
     // The launch that carried a stage may have been lost. Rejecting makes the driver resend everything.
     const stageKeys = new Set(request.tasks.map(({ stageKey }) => stageKey));
-    for (const key of stageKeys) if (!programs.has(key, incoming)) return { executorId, accepted: false };
+    for (const key of stageKeys) {
+      if (!programs.has(key, incoming)) return { executorId, accepted: false };
+    }
     this.#launches.markSeen(request.seq);
     programs.forget(request.forgetStages, request.forgetEnvelopes);
     this.#driverHasMoreTasks = request.moreWait === true;
@@ -364,7 +366,9 @@ export class Executor {
     const shuffles = new Set(request.shuffleIds);
     const broadcasts = new Set(request.broadcastIds);
     const sources = new Set(request.sourceRddIds);
-    for (const name of names) if (parseBlockName(name) !== undefined) this.#blocks.remove(name);
+    for (const name of names) {
+      if (parseBlockName(name) !== undefined) this.#blocks.remove(name);
+    }
     if (rdds.size + shuffles.size + broadcasts.size + sources.size === 0) return;
     this.#blocks.removeWhere((id) => {
       if (id.kind === "rdd") return rdds.has(id.rddId);

@@ -41,8 +41,9 @@ function distinctRowTypes(format: FileFormat, files: readonly InputFile[]): Valu
         type: stored!,
       }));
       if (fields.length === 0) continue;
-      for (const [name] of file.partitionValues ?? [])
+      for (const [name] of file.partitionValues ?? []) {
         if (!fields.some((field) => field.name === name)) fields.push({ name, type: { kind: "string" } });
+      }
       textToType.set(JSON.stringify(fields), { kind: "struct", fields });
     } catch (error) {
       // Rows that are cached or checkpointed can outlive their files. Otherwise, reading the rows fails too.

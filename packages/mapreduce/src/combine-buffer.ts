@@ -42,6 +42,7 @@ export class CombineBuffer {
 }
 
 function* sortedPairs(table: Map<unknown, unknown[]>, compare: Compare): Generator<Pair> {
-  for (const [key, values] of [...table].sort((a, b) => compare(a[0], b[0])))
+  for (const [key, values] of [...table].sort((a, b) => compare(a[0], b[0]))) {
     for (const value of values) yield [key, value];
+  }
 }

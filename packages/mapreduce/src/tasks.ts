@@ -27,9 +27,13 @@ export class ByAddress extends Partitioner {
 export function* mapTask(job: JobDefinition, index: number, input: Iterable<Pair>, reports: Reports): Generator<Pair> {
   const counters = new CounterSet();
   const output = runMapper(job, input, counters);
-  if (job.numReduceTasks > 0 && job.combiner !== undefined) yield* runCombiner(job, job.combiner, output, counters);
-  else if (job.numReduceTasks === 0 || job.partitioner === undefined) yield* output;
-  else for (const [key, value] of output) yield [[partitionOf(job, key, value), key], value];
+  if (job.numReduceTasks > 0 && job.combiner !== undefined) {
+    yield* runCombiner(job, job.combiner, output, counters);
+  } else if (job.numReduceTasks === 0 || job.partitioner === undefined) {
+    yield* output;
+  } else {
+    for (const [key, value] of output) yield [[partitionOf(job, key, value), key], value];
+  }
   reports?.add([`map ${index}`, counters.values()]);
 }
 

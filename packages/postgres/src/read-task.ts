@@ -74,7 +74,9 @@ async function* fetchAll(connection: Connection, { query, values = [] }: ReadSpl
     if (fetched.rows.length > 0) yield fetched;
     if (fetched.rows.length < count) return;
     let characters = 1;
-    for (const row of fetched.rows) for (const text of row) characters += text?.length ?? 0;
+    for (const row of fetched.rows) {
+      for (const text of row) characters += text?.length ?? 0;
+    }
     count = Math.min(FETCH_ROWS_MAX, FETCH_GROWTH_MAX * count, Math.ceil((count * FETCH_CHARACTERS) / characters));
   }
 }

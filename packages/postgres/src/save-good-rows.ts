@@ -72,8 +72,9 @@ export async function saveGoodRows(
     // A deferred constraint would fail the commit, and not the part that breaks it.
     await connection.query("SET CONSTRAINTS ALL IMMEDIATE");
     const part: unknown[] = [];
-    for await (const row of rdd.toLocalIterator({ signal: options.signal }))
+    for await (const row of rdd.toLocalIterator({ signal: options.signal })) {
       if (part.push(row) === PART_ROWS) await writePart(part.splice(0));
+    }
     await writePart(part);
     // The changes of a table have no order, and one may free the unique value that another needs.
     for (let before = Number.POSITIVE_INFINITY; hooks.isTable && failed.length < before; ) {

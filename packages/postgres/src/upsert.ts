@@ -86,8 +86,9 @@ export async function upsertRows(
   const stored = `${target.name} AS stored`;
   const given = `${staging.schema}.${staging.name} AS given`;
   const others = columns.filter(({ name }) => !key.includes(name));
-  for (const { name, isAlwaysIdentity } of others)
+  for (const { name, isAlwaysIdentity } of others) {
     if (isAlwaysIdentity) await rejectNewIdentity(connection, plan, name, tags);
+  }
   const updated = others.filter(({ isAlwaysIdentity }) => !isAlwaysIdentity).map(({ name }) => name);
   const assignments = (from: string) =>
     updated.map((name) => `${quoteName(name)} = ${from}${quoteName(name)}`).join(", ");

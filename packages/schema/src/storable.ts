@@ -33,7 +33,9 @@ export function requireStorable(method: string, type: ValueType, destination: De
     );
   }
   const check = (child: ValueType, at: string) => requireStorable(method, child, destination, at);
-  if (type.kind === "struct") for (const field of type.fields) check(field.type, childPath(path, field.name));
+  if (type.kind === "struct") {
+    for (const field of type.fields) check(field.type, childPath(path, field.name));
+  }
   if (type.kind === "list") check(type.item, `${path}[]`);
   if (type.kind === "map") {
     check(type.key, `${path}[].key`);

@@ -31,8 +31,9 @@ export async function claimDirectory(
     let epoch = (await lastEntry(directory, "epochs")) + 1;
     const record = withChecksum([Buffer.from(JSON.stringify({ startedAt: new Date() }))]);
     while (!(await directory.create(`epochs/${epoch}`, record))) epoch++;
-    for (const name of await directory.list("epochs"))
+    for (const name of await directory.list("epochs")) {
       if (Number(name) < epoch) await directory.remove(`epochs/${name}`);
+    }
     return { epoch, release, isFenced: async () => (await lastEntry(directory, "epochs")) > epoch };
   } catch (error) {
     await release();

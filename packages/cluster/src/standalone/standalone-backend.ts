@@ -134,8 +134,9 @@ class StandaloneBackend implements ClusterBackend {
       this.#exited(executorId, detail);
     }
     // The driver has its own heartbeats from a registered executor, which may be healthy.
-    for (const executorId of unconfirmedIds)
+    for (const executorId of unconfirmedIds) {
       if (!this.#registeredIds.has(executorId)) this.#exited(executorId, "its worker was lost");
+    }
     for (const executorId of pending.executorIds) this.#executors.get(executorId)?.pending(pending.reason);
   }
 

@@ -32,7 +32,9 @@ export class Administrator {
   }
 
   tick(): void {
-    for (const task of this.#tasks) if (--task.ticksLeft === 0) this.#tasks.delete(task);
+    for (const task of this.#tasks) {
+      if (--task.ticksLeft === 0) this.#tasks.delete(task);
+    }
   }
 
   /** Answers the tasks that are complete or impossible, and takes the next step of the others. */

@@ -96,7 +96,9 @@ export class Client {
 
   handleApplied(appliedIndex: number): void {
     this.#appliedIndex = appliedIndex;
-    for (const { index, request } of this.#answered) if (index! <= appliedIndex) request.resolve();
+    for (const { index, request } of this.#answered) {
+      if (index! <= appliedIndex) request.resolve();
+    }
   }
 
   #settle(sequence: number, outcome: Outcome): void {

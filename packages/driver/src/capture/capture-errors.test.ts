@@ -258,7 +258,9 @@ describe("unserializable values", () => {
     });
     connect.mockRestore();
     const failed = held.filter((one) => VolleyError.is(one, "CLOSURE_CAPTURE"));
-    for (const one of held) if (one instanceof Inspector) one.close();
+    for (const one of held) {
+      if (one instanceof Inspector) one.close();
+    }
     expect(String(failed[0])).toMatch(
       /reads captured variables through node:inspector.*restricted.*without Node's permission model/,
     );

@@ -160,8 +160,9 @@ class Capture {
 
   #expandAll(): void {
     const { graph } = this.#run;
-    for (let node = graph.next(); node !== undefined; node = graph.next())
+    for (let node = graph.next(); node !== undefined; node = graph.next()) {
       if (node.description === undefined) this.#expandOrDeferError(node);
+    }
   }
 
   #expandOrDeferError(node: GraphNode): void {

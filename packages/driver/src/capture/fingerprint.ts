@@ -172,8 +172,11 @@ export function variablesOf(fn: Function, inspector: Inspector): Named[] {
     const value = readVariable(scopes.find(({ object }) => Object.hasOwn(object, name))?.object ?? {}, name);
     if (value === process || value === process.env) continue;
     const isRecord = typeof value === "object" && value !== null && !types.isProxy(value) && isPlainObject(value);
-    if (!isRecord || uses.some(({ member }) => member === undefined)) found.push([name, value]);
-    else for (const { member } of uses) found.push([String(member), readMember(value, String(member)).value]);
+    if (!isRecord || uses.some(({ member }) => member === undefined)) {
+      found.push([name, value]);
+    } else {
+      for (const { member } of uses) found.push([String(member), readMember(value, String(member)).value]);
+    }
   }
   return found;
 }

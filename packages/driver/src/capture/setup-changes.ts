@@ -43,9 +43,11 @@ export function setupStateOf(result: unknown): SetupState {
       if (value === process || value === process.env || value === globalThis || types.isProxy(value)) continue;
       seen.add(value);
       const members = membersOf(value as object, path.length === 0);
-      if (typeof value !== "function") for (const name of methodsOf(value as object)) methods.add(name);
-      else if (path.length <= FUNCTION_DEPTH_MAX && isOwn(value, inspector))
+      if (typeof value !== "function") {
+        for (const name of methodsOf(value as object)) methods.add(name);
+      } else if (path.length <= FUNCTION_DEPTH_MAX && isOwn(value, inspector)) {
         members.push(...variablesOf(value, inspector));
+      }
       for (const [name, member] of members) found.push([[...path, name], member]);
     }
   });

@@ -78,7 +78,8 @@ it("retains no memory for the paths that it has permitted", () => {
   };
   const before = heapBytes();
   // The paths of each kind add up to 8 MB.
-  for (let index = 0; index < 2000; index++)
+  for (let index = 0; index < 2000; index++) {
     for (const kind of ["input", "directory"] as const) served.sign(kind, Buffer.alloc(4000, `/${index}`).toString());
+  }
   expect(heapBytes() - before).toBeLessThan(2_000_000);
 });

@@ -29,7 +29,9 @@ export function handleSignalsByDefault(signals: readonly NodeJS.Signals[], handl
     recentTakeovers++;
     setImmediate(() => setImmediate(() => recentTakeovers--));
   };
-  for (const signal of signals) if (process.listenerCount(signal) === 0) process.on(signal, listener);
+  for (const signal of signals) {
+    if (process.listenerCount(signal) === 0) process.on(signal, listener);
+  }
   process.on("newListener", onListenerAdded);
   process.on("removeListener", onListenerRemoved);
   return () => {

@@ -34,7 +34,9 @@ export class BlockLocations {
 
   holdersOfRdd(rddId: number): Executor[] {
     const holders = new Set<Executor>();
-    for (const name of this.#rddIdToNames.get(rddId) ?? []) for (const one of this.holdersOf(name)) holders.add(one);
+    for (const name of this.#rddIdToNames.get(rddId) ?? []) {
+      for (const one of this.holdersOf(name)) holders.add(one);
+    }
     return [...holders];
   }
 

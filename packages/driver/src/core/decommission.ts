@@ -20,8 +20,9 @@ export function decommission(state: CoreState, graph: StageGraph, executor: Exec
   forgetPreference(state, graph, executor);
   // The driver only learns of a migration when the executor reports it. If that report never arrives, the copies can
   // only be cleaned up by removing the shuffle from all executors.
-  for (const shuffle of state.outputs.byId.values())
+  for (const shuffle of state.outputs.byId.values()) {
     if (shuffle.isHeldBy(executor.index)) shuffle.mayHaveUntrackedCopies = true;
+  }
   state.notify({ kind: "executorDecommissioning", executorId: executor.executorId });
 }
 

@@ -113,8 +113,9 @@ export class DriverCore {
   missingMapPartitions(shuffleId: number): number[] {
     const shuffle = this.#state.outputs.byId.get(shuffleId);
     const missing: number[] = [];
-    for (let index = 0; shuffle !== undefined && index < shuffle.size; index++)
+    for (let index = 0; shuffle !== undefined && index < shuffle.size; index++) {
       if (!shuffle.has(index)) missing.push(index);
+    }
     return missing;
   }
 
@@ -179,7 +180,9 @@ export class DriverCore {
   snapshot(): CoreSnapshot {
     const { jobs, attempts, outputs, pools, executors } = this.#state;
     let pendingKills = 0;
-    for (const attempt of attempts.values()) if (attempt.state === "killing") pendingKills++;
+    for (const attempt of attempts.values()) {
+      if (attempt.state === "killing") pendingKills++;
+    }
     return {
       jobs: jobs.size,
       stages: this.#graph.stages.size,

@@ -49,7 +49,9 @@ function leastLoaded(state: CoreState, stage: Stage): Executor | undefined {
 }
 
 function runsIsolatedTask(executor: Executor): boolean {
-  for (const attempt of executor.attempts.values()) if (attempt.isIsolated) return true;
+  for (const attempt of executor.attempts.values()) {
+    if (attempt.isIsolated) return true;
+  }
   return false;
 }
 

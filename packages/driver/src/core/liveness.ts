@@ -34,8 +34,9 @@ export class Liveness {
       }
     }
     const missing: Attempt[] = [];
-    for (const attempt of executor.attempts.values())
+    for (const attempt of executor.attempts.values()) {
       if (now - attempt.seenAt >= limits.missingTaskMs) missing.push(attempt);
+    }
     return missing;
   }
 

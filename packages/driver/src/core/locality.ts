@@ -70,8 +70,9 @@ export class PendingTasks {
     this.#byExecutor.clear();
     this.#byHost.clear();
     if (preferenceOf === undefined) return;
-    for (let index = 0; index < this.#states.length; index++)
+    for (let index = 0; index < this.#states.length; index++) {
       if (this.#states[index] === PENDING) this.#addToLists(index, preferenceOf(index));
+    }
     if (this.#byExecutor.size === 0 && this.#byHost.size === 0) {
       this.#preferenceOf = undefined;
       this.#noPreference.clear();
@@ -182,8 +183,9 @@ export class PendingTasks {
   }
 
   #pop(queue: Queue<number>): number {
-    for (let index = queue.shift(); index !== undefined; index = queue.shift())
+    for (let index = queue.shift(); index !== undefined; index = queue.shift()) {
       if (this.#states[index] === PENDING) return index;
+    }
     return -1;
   }
 }

@@ -22,8 +22,11 @@ export function placeTasks(state: CoreState): void {
   placeIsolatedTasks(state);
   if (pools.queuedCount > 0) {
     const held = pools.barriers.size > 0 ? placeBarriers(state) : undefined;
-    if (state.needsFullScan) fillAll(state, held);
-    else for (const executor of state.freed) fillOne(state, executor, held);
+    if (state.needsFullScan) {
+      fillAll(state, held);
+    } else {
+      for (const executor of state.freed) fillOne(state, executor, held);
+    }
   }
   state.needsFullScan = false;
   if (state.freed.size > 0) state.freed.clear();

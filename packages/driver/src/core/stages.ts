@@ -103,10 +103,15 @@ export class StageGraph {
   /** Returns the jobs whose final stage is reachable from this stage through active stages. */
   dependentJobs(stage: Stage): Job[] {
     const reached = new Set<Stage>([stage]);
-    for (const at of reached)
-      for (const consumer of at.shuffle?.consumers ?? []) if (consumer.isActive) reached.add(consumer);
+    for (const at of reached) {
+      for (const consumer of at.shuffle?.consumers ?? []) {
+        if (consumer.isActive) reached.add(consumer);
+      }
+    }
     const jobs: Job[] = [];
-    for (const { job } of stage.members.values()) if (job.final !== undefined && reached.has(job.final)) jobs.push(job);
+    for (const { job } of stage.members.values()) {
+      if (job.final !== undefined && reached.has(job.final)) jobs.push(job);
+    }
     return jobs;
   }
 
@@ -265,11 +270,13 @@ export class StageGraph {
     if (stage.shuffle !== undefined) stage.tasks = undefined;
     stage.fetchFailures.length = 0;
     stage.mostDone = 0;
-    if (hasRun)
+    if (hasRun) {
       for (const [stageId, jobIds] of jobsByStageId(stage))
         this.#state.emit({ type: "stageFinished", stageId, jobIds });
-    for (const { job } of stage.members.values())
+    }
+    for (const { job } of stage.members.values()) {
       if (job.final === stage) this.#state.endings.push({ job, failure: undefined });
+    }
   }
 
   /** Kills the running tasks of a stage that is no longer needed. */

@@ -69,8 +69,9 @@ export class TaskEnds {
     if (!stage.isBarrier) this.#accept(attempt, event.mapOutput);
     else {
       tasks.hold(attempt.index, { attempt, mapOutput: event.mapOutput });
-      if (tasks.held.size === tasks.size)
+      if (tasks.held.size === tasks.size) {
         for (const held of [...tasks.held.values()]) this.#accept(held.attempt, held.mapOutput);
+      }
     }
     return true;
   }
@@ -291,9 +292,10 @@ export class TaskEnds {
     }
     for (const executor of executors) {
       excludeUntil(state, this.#graph, executor, excludedUntil);
-      for (const queued of [...executor.attempts.values()])
+      for (const queued of [...executor.attempts.values()]) {
         if (queued.startedAt < 0 && queued.state === "launched")
           this.rerun(queued, kill(state, queued, "its executor cannot reach the others"), undefined);
+      }
       for (const parent of attempt.stage.parents) dropOutputs(state, this.#graph, parent, outputsOn(parent, executor));
     }
     return true;
@@ -328,7 +330,9 @@ export class TaskEnds {
     const failedExecutors: readonly Executor[] | undefined = failedOn.get(attempt.index);
     if (failedExecutors === undefined) return;
     failedOn.delete(attempt.index);
-    for (const other of failedExecutors) if (other !== attempt.executor) blame(this.#state, this.#graph, other);
+    for (const other of failedExecutors) {
+      if (other !== attempt.executor) blame(this.#state, this.#graph, other);
+    }
   }
 }
 

@@ -56,8 +56,9 @@ export type TransitionProbe = (machine: Machine, from: string, to: string) => vo
 export function allTransitions(): string[] {
   const all: string[] = [];
   for (const [machine, table] of Object.entries(TABLES)) {
-    for (const [from, targets] of Object.entries(table))
+    for (const [from, targets] of Object.entries(table)) {
       for (const to of targets) all.push(`${machine}: ${from} -> ${to}`);
+    }
   }
   return all;
 }

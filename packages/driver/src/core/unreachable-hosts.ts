@@ -97,6 +97,8 @@ export class UnreachableHosts {
     this.#failures = this.#failures.filter(
       ({ at, stage, holder }) => (at > oldest || stage.isActive) && holder.state !== "lost",
     );
-    for (const [name, { until }] of this.#blamed) if (until < oldest) this.#blamed.delete(name);
+    for (const [name, { until }] of this.#blamed) {
+      if (until < oldest) this.#blamed.delete(name);
+    }
   }
 }

@@ -64,7 +64,9 @@ function validateStage(state: CoreState, stage: Stage): void {
     assert(state.jobs.get(job.jobId) === job, "a stage belongs to active jobs");
     if (job.final === stage) demand++;
   }
-  for (const consumer of stage.shuffle?.consumers ?? []) if (consumer.isActive) demand++;
+  for (const consumer of stage.shuffle?.consumers ?? []) {
+    if (consumer.isActive) demand++;
+  }
   assert(demand === stage.demand, "demand is counted");
   const missing = stage.parents.filter((parent) => !parent.isComplete).length;
   assert(missing === stage.missingParents, "missing parents are counted");

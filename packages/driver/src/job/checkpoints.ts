@@ -55,7 +55,9 @@ export class Checkpoints {
   async afterJob(root: RddNode): Promise<void> {
     this.#host.truncator.truncatePending();
     if (this.#requested.size === 0) return;
-    for (const reference of this.#requested) if (reference.deref() === undefined) this.#requested.delete(reference);
+    for (const reference of this.#requested) {
+      if (reference.deref() === undefined) this.#requested.delete(reference);
+    }
     const settings = (node: RddNode) => this.#host.settingsOf(node);
     // Stop at checkpoints, because they cut off their ancestors.
     const isEnd = (node: RddNode) =>
@@ -85,7 +87,9 @@ export class Checkpoints {
     // If the RDD was unpersisted in the meantime, there is no stored data to replace it with.
     if (settings.requestedCheckpoint !== "no") settings.checkpointed = { node: replacement, path };
     settings.requestedCheckpoint = "no";
-    for (const reference of this.#requested) if (reference.deref() === node) this.#requested.delete(reference);
+    for (const reference of this.#requested) {
+      if (reference.deref() === node) this.#requested.delete(reference);
+    }
     // Until it is resolved, a call site holds stack frames, and through them the handles of other RDDs.
     for (const each of [site, node.site]) void each.place;
     if (settings.checkpointed !== undefined) this.#host.truncator.checkpointed(node);

@@ -129,7 +129,8 @@ export function firstDifference(stored: DurablePlan, current: DurablePlan): stri
     if (!before.has(name)) return `the input ${name} was added after the first run`;
     if (before.get(name) !== version) return `the input ${name} has changed since the first run`;
   }
-  for (const name of before.keys())
+  for (const name of before.keys()) {
     if (!now.has(name)) return `the first run had the input ${name}, but this one does not`;
+  }
   return stored.splits === current.splits ? undefined : "the first run split its input into other partitions";
 }

@@ -250,9 +250,12 @@ export class JobCapture implements BindingScope {
     const envelope = this.#envelopeWithClasses(roots, classes, (root) => sites[root] ?? this.#actionSite);
     for (const [owner, index] of starts) this.#firstRoots.set(owner, { envelope, index });
     if (envelope.classes.length > 0) this.classEnvelopeIds.push(envelope.id);
-    for (const [at, type] of envelope.classes.entries())
+    for (const [at, type] of envelope.classes.entries()) {
       if (!this.#classToRoot.has(type)) this.#classToRoot.set(type, { envelope, index: envelope.roots.length + at });
-    for (const type of classes) if (!this.#classToRoot.has(type)) this.#classToRoot.set(type, undefined);
+    }
+    for (const type of classes) {
+      if (!this.#classToRoot.has(type)) this.#classToRoot.set(type, undefined);
+    }
   }
 
   /** A class that can no longer be captured may have no instance among the rows, and so must not fail the action. */

@@ -17,7 +17,9 @@ export function currentEnvironment(
 ): StageEnvironment {
   const variables: Record<string, string> = {};
   // Test frameworks replace process.env with a plain object, whose values need not be strings.
-  for (const [name, value] of Object.entries(process.env)) if (value !== undefined) variables[name] = String(value);
+  for (const [name, value] of Object.entries(process.env)) {
+    if (value !== undefined) variables[name] = String(value);
+  }
   const own = { variables, workingDirectory: workingDirectory() };
   const visible = cluster?.restrict(own) ?? own;
   const snapshot = {

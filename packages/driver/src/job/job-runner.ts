@@ -206,7 +206,9 @@ export class JobRunner {
 
   /** Cancels actions that have not submitted their job yet because they are still listing files or reading a cursor. */
   cancelInProgress(matches: (labels: JobLabels) => boolean, reason: string): void {
-    for (const [{ labels }, cancel] of this.#inProgress) if (matches(labels)) cancel(reason);
+    for (const [{ labels }, cancel] of this.#inProgress) {
+      if (matches(labels)) cancel(reason);
+    }
   }
 
   #releaseWhenCollected(capture: JobCapture): void {
@@ -446,9 +448,10 @@ export class JobRunner {
     const isPersisted = (node: RddNode) => metadata.storageLevel(node).useMemory || metadata.storageLevel(node).useDisk;
     const parentsOf = (node: RddNode) => (isExchange(node) && driver.isShuffleComplete(node.id) ? [] : node.inputs);
     for (const node of parentsFirst([root], parentsOf)) {
-      for (const advice of [groupThenReduceAdvice(node, isPersisted), ...smallJoinSideAdvice(node)])
+      for (const advice of [groupThenReduceAdvice(node, isPersisted), ...smallJoinSideAdvice(node)]) {
         if (advice !== undefined && !driver.isShuffleComplete(advice.shuffleId))
           driver.observers.stageAdvisor.adviseAfterShuffle(advice);
+      }
     }
   }
 }

@@ -93,8 +93,11 @@ export class KeptCaptures<Capture extends object> {
   }
 
   onJobSucceeded(capture: Capture): void {
-    for (const each of [capture, ...(this.#running.get(capture)?.owners ?? [])])
-      for (const [node, isStored] of this.#running.get(each)?.open ?? []) if (isStored) this.keep(node);
+    for (const each of [capture, ...(this.#running.get(capture)?.owners ?? [])]) {
+      for (const [node, isStored] of this.#running.get(each)?.open ?? []) {
+        if (isStored) this.keep(node);
+      }
+    }
   }
 
   /** Called when a node has stored a result. */
@@ -110,7 +113,9 @@ export class KeptCaptures<Capture extends object> {
     if (running === undefined) return;
     running.users--;
     if (running.users > 0) return;
-    for (const node of running.open.keys()) if (this.#host.hasStored(node)) this.keep(node);
+    for (const node of running.open.keys()) {
+      if (this.#host.hasStored(node)) this.keep(node);
+    }
     this.#running.delete(capture);
     for (const [node, wasPlanned] of running.open) {
       this.#owners.delete(node);

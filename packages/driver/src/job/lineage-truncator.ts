@@ -37,7 +37,9 @@ export class LineageTruncator {
     const checkpointOf = (at: RddNode) => this.#host.settingsOf(at).checkpointed;
     const isReliable = checkpointOf(node)?.path !== undefined;
     const nodes = isReliable ? [node] : parentsFirst(node.inputs, (at) => (checkpointOf(at) ? [] : at.inputs));
-    for (const at of nodes) if (checkpointOf(at) !== undefined) this.#pending.set(at.id, new WeakRef(at));
+    for (const at of nodes) {
+      if (checkpointOf(at) !== undefined) this.#pending.set(at.id, new WeakRef(at));
+    }
     this.truncatePending();
   }
 

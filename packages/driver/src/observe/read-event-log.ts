@@ -37,8 +37,9 @@ export async function partsOfLog(path: string): Promise<LogFile[]> {
 
 /** Yields the event on each line of a log's parts, or undefined for a line that is not a valid event. */
 export async function* eventsOf(parts: readonly LogFile[]): AsyncGenerator<VolleyEvent | undefined> {
-  for (const part of parts)
+  for (const part of parts) {
     for await (const line of linesOf(part.chunks())) yield line === undefined ? undefined : eventOfLine(line);
+  }
 }
 
 /** Yields each line, or undefined for a line that is too long. */

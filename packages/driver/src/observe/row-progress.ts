@@ -64,7 +64,9 @@ export class RowProgress {
 
   #counts(): Counts {
     const counts = { ...this.#finished };
-    for (const task of this.#running.values()) for (const name of COUNTS) counts[name] += task[name];
+    for (const task of this.#running.values()) {
+      for (const name of COUNTS) counts[name] += task[name];
+    }
     return counts;
   }
 }

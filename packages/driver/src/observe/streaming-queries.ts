@@ -33,8 +33,9 @@ export class StreamingQueries {
       totals.activeRuns++;
       this.nameToTotals.set(event.name, totals);
       this.#computationIdToTotals.set(event.computationId, totals);
-      for (const [name, { activeRuns }] of this.nameToTotals)
+      for (const [name, { activeRuns }] of this.nameToTotals) {
         if (this.nameToTotals.size > NAMES_MAX && activeRuns === 0) this.nameToTotals.delete(name);
+      }
     } else if (event.kind === "computationEnd") {
       const totals = this.#computationIdToTotals.get(event.computationId);
       if (totals !== undefined) totals.activeRuns--;

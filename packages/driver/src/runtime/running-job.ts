@@ -161,8 +161,12 @@ function keptRddIds({ partitions: [first], task }: PlannedStage): number[] {
     for (const at of reached) {
       const input = inputs[at];
       if (input?.kind === "shuffle") return true;
-      if (input?.kind === "pipeline") for (const next of input.inputs) reached.add(next);
-      if (input?.kind === "list") for (const next of input.items) reached.add(next);
+      if (input?.kind === "pipeline") {
+        for (const next of input.inputs) reached.add(next);
+      }
+      if (input?.kind === "list") {
+        for (const next of input.items) reached.add(next);
+      }
       if (input?.kind === "cached") reached.add(input.compute);
     }
     return false;

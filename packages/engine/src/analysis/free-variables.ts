@@ -57,11 +57,14 @@ class Analysis {
     this.#root = node;
     this.#base = base;
     const manager = analyzeScopes(node);
-    for (const scope of manager.scopes)
+    for (const scope of manager.scopes) {
       for (const reference of scope.references) this.#references.set(reference.identifier, reference);
+    }
     const blockFunctions = blockFunctionsOf(manager);
     this.#hoisted = isSloppy ? blockFunctions.filter(({ scope }) => !scope.isStrict) : [];
-    if (!isSloppy) for (const { name } of blockFunctions) this.found.blockFunctions.add(name);
+    if (!isSloppy) {
+      for (const { name } of blockFunctions) this.found.blockFunctions.add(name);
+    }
     this.#visit(node, { lexicalThis: kind === "arrow", ownSuper: kind !== "class", privates: new Set() });
   }
 
@@ -147,8 +150,9 @@ class Analysis {
   #refersToHoisted({ from, resolved, identifier }: Reference, node: AnyNode): boolean {
     return this.#hoisted.some(({ name, scope: { variableScope } }) => {
       if (name !== identifier.name || !isInBody(node, variableScope)) return false;
-      for (let scope: Scope | null = from; scope !== null && scope !== resolved?.scope; scope = scope.upper)
+      for (let scope: Scope | null = from; scope !== null && scope !== resolved?.scope; scope = scope.upper) {
         if (scope === variableScope) return true;
+      }
       return false;
     });
   }

@@ -64,8 +64,9 @@ export class FunctionTree {
     this.#hasBlockFunctions = blockFunctionsOf(scopes).length > 0;
     for (const scope of scopes.scopes) {
       for (const { identifier, resolved } of scope.references) this.#variables.set(identifier, resolved);
-      for (const variable of scope.variables)
+      for (const variable of scope.variables) {
         for (const name of variable.identifiers) this.#variables.set(name, variable);
+      }
     }
   }
 

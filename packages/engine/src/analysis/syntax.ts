@@ -36,8 +36,13 @@ export function childrenOf(node: AnyNode): AnyNode[] {
   const found: AnyNode[] = [];
   for (const field of Object.keys(node)) {
     const value = node[field];
-    if (isNode(value)) found.push(value);
-    else if (Array.isArray(value)) for (const item of value) if (isNode(item)) found.push(item);
+    if (isNode(value)) {
+      found.push(value);
+    } else if (Array.isArray(value)) {
+      for (const item of value) {
+        if (isNode(item)) found.push(item);
+      }
+    }
   }
   return found;
 }

@@ -107,11 +107,14 @@ export class Envelope {
       const root = this.#reader.roots[index];
       if (root instanceof NodeRef) reach(root.id);
     }
-    for (let id = pending.pop(); id !== undefined; id = pending.pop())
+    for (let id = pending.pop(); id !== undefined; id = pending.pop()) {
       for (const ref of this.#reader.record(id).refs) reach(ref);
+    }
     const order = new Uint32Array(count);
     let at = 0;
-    for (let id = 0; id < reached.length; id++) if (reached[id] === 1) order[at++] = id;
+    for (let id = 0; id < reached.length; id++) {
+      if (reached[id] === 1) order[at++] = id;
+    }
     if (key !== undefined) {
       if (this.#orders.size >= ORDERS_MAX) this.#orders.clear();
       this.#orders.set(key, order);

@@ -34,7 +34,9 @@ export function areEqualCaptures(first: CapturedRoot, second: CapturedRoot): boo
     return parts.length === others.length && parts.every((part, index) => match(part, others[index]));
   };
   if (!match(left.roots[first.root], right.roots[second.root])) return false;
-  for (const [a, b] of leftToRight) if (!match(contentsOf(left, a), contentsOf(right, b))) return false;
+  for (const [a, b] of leftToRight) {
+    if (!match(contentsOf(left, a), contentsOf(right, b))) return false;
+  }
   return true;
 }
 

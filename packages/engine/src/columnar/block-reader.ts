@@ -52,8 +52,9 @@ export function countRows(block: Uint8Array): number {
   do {
     const batches = batchHeaders(block, view, schemaEnd(block, view, at).end);
     let next = batches.next();
-    for (; next.done !== true; next = batches.next())
+    for (; next.done !== true; next = batches.next()) {
       if (next.value.head.dictionary === undefined) count += next.value.head.rowCount;
+    }
     at = next.value;
   } while (at < block.length);
   return count;
@@ -179,8 +180,9 @@ function dictionaryBuffers(
 ): DictionaryBuffers | undefined {
   if (!indexBytes.some((bytes) => bytes > 0)) return undefined;
   const columns = new Map<number, { id: number; indexBytes: number }>();
-  for (const [id, { buffer }] of locations.flatMap(stringLocations).entries())
+  for (const [id, { buffer }] of locations.flatMap(stringLocations).entries()) {
     if (indexBytes[id] !== 0) columns.set(buffer, { id, indexBytes: indexBytes[id]! });
+  }
   const own: number[] = [];
   let next = 0;
   for (let buffer = 0; buffer < (locations.at(-1) as ColumnLocation).nextBuffer; buffer++) {

@@ -393,7 +393,10 @@ export function encodeRows(
   options: BlockWriterOptions = {},
 ): Uint8Array {
   const writer = new BlockWriter(classes, options);
-  if (Array.isArray(rows)) writer.pushAll(rows);
-  else for (const row of rows) writer.push(row);
+  if (Array.isArray(rows)) {
+    writer.pushAll(rows);
+  } else {
+    for (const row of rows) writer.push(row);
+  }
   return writer.finish();
 }

@@ -32,7 +32,9 @@ export function withSharedKeys(pairs: ColumnPlan): ColumnPlan {
     if (column.type.kind !== "utf8" || column.offsets?.[count] !== keys.offsets?.[count]) return false;
     const own = column.values;
     const expected = keys.values;
-    for (let at = 0; at < count; at++) if (own[at] !== expected[at]) return false;
+    for (let at = 0; at < count; at++) {
+      if (own[at] !== expected[at]) return false;
+    }
     return true;
   };
   if (hasKeys(rows)) return planStruct([""], [rows], count);

@@ -11,7 +11,9 @@ test("matches a stable sort followed by a slice", () => {
       (items, limit, descending) => {
         const compare = (a: readonly [number, number], b: readonly [number, number]) => a[0] - b[0];
         const heap = new BoundedHeap<readonly [number, number]>(limit, compare, descending);
-        for (const item of items) if (heap.takes(item)) heap.add(item, item);
+        for (const item of items) {
+          if (heap.takes(item)) heap.add(item, item);
+        }
         const sign = descending ? -1 : 1;
         expect(heap.sorted()).toEqual([...items].sort((a, b) => sign * compare(a, b)).slice(0, limit));
       },

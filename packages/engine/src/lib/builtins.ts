@@ -67,7 +67,9 @@ function snapshot(): Property[] {
   const prototypes = [Object, String, Number, RegExp, Array, Map, Set, Date].map((type) => type.prototype as object);
   const keys = [...READ_METHODS, ...WRITE_METHODS, "exec", "valueOf", Symbol.iterator, Symbol.split, Symbol.match];
   for (const prototype of [...prototypes, Object.getPrototypeOf(Float64Array.prototype)] as Property[0][]) {
-    for (const key of keys) if (key in prototype) properties.push([prototype, key, prototype[key]]);
+    for (const key of keys) {
+      if (key in prototype) properties.push([prototype, key, prototype[key]]);
+    }
   }
   return properties;
 }

@@ -54,8 +54,9 @@ export class CallTree {
   #prune(): void {
     const { nodes } = this;
     const weights = nodes.map(({ kind, selfMs }) => selfMs * (kind === "user" ? USER_WEIGHT : 1));
-    for (let index = nodes.length - 1; index >= 0; index--)
+    for (let index = nodes.length - 1; index >= 0; index--) {
       if (nodes[index]!.parent >= 0) weights[nodes[index]!.parent]! += weights[index]!;
+    }
     // The sort is stable, so a caller ranks before its callees.
     const kept = new Set([...nodes.keys()].sort((a, b) => weights[b]! - weights[a]!).slice(0, PRUNED_SIZE));
 

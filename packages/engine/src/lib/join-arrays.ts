@@ -9,6 +9,8 @@ export function joinArrays<T>(parts: readonly (readonly T[])[]): T[] {
   for (const part of parts) length += part.length;
   if (length <= CONCAT_LENGTH_MAX && parts.length <= PARTS_MAX) return ([] as T[]).concat(...parts);
   const all: T[] = [];
-  for (const part of parts) for (let index = 0; index < part.length; index++) all.push(part[index] as T);
+  for (const part of parts) {
+    for (let index = 0; index < part.length; index++) all.push(part[index] as T);
+  }
   return all;
 }

@@ -16,7 +16,9 @@ class CompositeKeys<K> {
   readonly #hashToKeys = new Map<number, K[]>();
 
   constructor(keys: Iterable<K>) {
-    for (const key of keys) if (isComposite(key)) this.keep(key);
+    for (const key of keys) {
+      if (isComposite(key)) this.keep(key);
+    }
   }
 
   /** Returns the stored key that is equal to `key` by value. */

@@ -48,7 +48,9 @@ function compareNumbers(a: number, b: number): number {
 /** Lexicographic order of unsigned bytes, the same as `Buffer.compare`. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return a[i]! - b[i]!;
+  for (let i = 0; i < shared; i++) {
+    if (a[i] !== b[i]) return a[i]! - b[i]!;
+  }
   return a.length - b.length;
 }
 

@@ -55,8 +55,11 @@ function findExtraKeys(value: Indexed, examples: readonly Indexed[] | undefined)
   // The language lists indices first, then other keys in the order of their creation. An array's first is `length`.
   const keys = Reflect.ownKeys(value);
   let start = keys.length;
-  if (Array.isArray(value)) start = keys.lastIndexOf("length") + 1;
-  else while (start > 0 && !isIndex(keys[start - 1] as OwnKey)) start--;
+  if (Array.isArray(value)) {
+    start = keys.lastIndexOf("length") + 1;
+  } else {
+    while (start > 0 && !isIndex(keys[start - 1] as OwnKey)) start--;
+  }
   return start === keys.length ? NO_KEYS : keys.slice(start);
 }
 

@@ -46,7 +46,9 @@ const listingToNodeId = new WeakMap<InputListing, number>();
 /** Records that the rows of a node come from these files, in addition to those of its inputs. */
 export function setListings(node: RddNode, listings: readonly InputListing[]): void {
   nodeToListings.set(node, listings);
-  for (const listing of listings) if (!listingToNodeId.has(listing)) listingToNodeId.set(listing, node.id);
+  for (const listing of listings) {
+    if (!listingToNodeId.has(listing)) listingToNodeId.set(listing, node.id);
+  }
 }
 
 const nodeToQuery = new WeakMap<RddNode, unknown>();

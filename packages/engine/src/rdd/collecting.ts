@@ -82,7 +82,11 @@ async function rowsInRounds<T>(
         throw error;
     });
     if (parts === undefined) return undefined;
-    for (const part of parts) for (const row of part) if (rows.length < n) rows.push(row as T);
+    for (const part of parts) {
+      for (const row of part) {
+        if (rows.length < n) rows.push(row as T);
+      }
+    }
     scanned += wanted;
   }
   return rows;

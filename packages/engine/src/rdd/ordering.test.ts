@@ -56,7 +56,9 @@ test("take on a sorted RDD skips the sort the first time and reads the sorted ou
           pairs.sortByKey({ ascending, numPartitions: 2 }),
           pairs.sortBy(([key]) => key, { ascending }).cache(),
         ];
-        for (const sorted of sorts) for (const _ of [1, 2]) expect(await sorted.take(k)).toEqual(expected);
+        for (const sorted of sorts) {
+          for (const _ of [1, 2]) expect(await sorted.take(k)).toEqual(expected);
+        }
       }
     }),
     { seed: SEED, numRuns: 30 },

@@ -79,7 +79,9 @@ function* readBatches(t: Runtime, parts: Parts): Generator<Batch<unknown>, void>
       continue;
     }
     const builder = new BatchBuilder();
-    for (const row of t.inputs.open(part) as Iterable<unknown>) if (builder.add(row)) yield builder.take();
+    for (const row of t.inputs.open(part) as Iterable<unknown>) {
+      if (builder.add(row)) yield builder.take();
+    }
     if (!builder.isEmpty) yield builder.take();
   }
 }
@@ -94,9 +96,13 @@ export async function* readBatchesAsync(t: Runtime, parts: Parts): AsyncGenerato
     const rows = t.inputs.open(part);
     // Awaiting each row of a synchronous input would cost more than computing it.
     if (Symbol.asyncIterator in rows) {
-      for await (const row of rows) if (builder.add(row)) yield builder.take();
+      for await (const row of rows) {
+        if (builder.add(row)) yield builder.take();
+      }
     } else {
-      for (const row of rows) if (builder.add(row)) yield builder.take();
+      for (const row of rows) {
+        if (builder.add(row)) yield builder.take();
+      }
     }
     if (!builder.isEmpty) yield builder.take();
   }

@@ -160,8 +160,12 @@ function pipelinesThatRun(task: TaskSpec): ReadonlySet<number> {
   for (const entry of entries) {
     const input = task.inputs[entry];
     if (input?.kind === "pipeline") used.add(input.pipeline);
-    if (input?.kind === "pipeline") for (const next of input.inputs) entries.add(next);
-    if (input?.kind === "list") for (const next of input.items) entries.add(next);
+    if (input?.kind === "pipeline") {
+      for (const next of input.inputs) entries.add(next);
+    }
+    if (input?.kind === "list") {
+      for (const next of input.items) entries.add(next);
+    }
   }
   return used;
 }

@@ -46,8 +46,9 @@ for (const [name, value] of Object.entries(REGISTERED)) registerValue(name, valu
 // A method that is passed on its own, as in `rdd.foreach(total.add.bind(total))`, is also serialized by name.
 for (const [name, value] of Object.entries(REGISTERED)) {
   const members = Object.getOwnPropertyDescriptors((value as { prototype?: object }).prototype ?? {});
-  for (const [key, { value: member }] of Object.entries(members))
+  for (const [key, { value: member }] of Object.entries(members)) {
     if (key !== "constructor" && typeof member === "function") registerValue(`${name}.prototype.${key}`, member);
+  }
 }
 for (const [name, level] of Object.entries(StorageLevel)) registerValue(`StorageLevel.${name}`, level);
 

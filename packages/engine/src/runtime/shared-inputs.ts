@@ -44,7 +44,9 @@ function childrenOf(input: TaskInput): readonly number[] {
 /** Counts how often each entry is reached from the roots, visiting consumers before their inputs. */
 function pipelinesRunTooOften(table: readonly TaskInput[], roots: readonly number[]): ReadonlySet<TaskInput> {
   const usersLeft = new Uint32Array(table.length);
-  for (const input of table) for (const child of childrenOf(input)) usersLeft[child] = usersLeft[child]! + 1;
+  for (const input of table) {
+    for (const child of childrenOf(input)) usersLeft[child] = usersLeft[child]! + 1;
+  }
   const runs = new Float64Array(table.length);
   for (const root of roots) runs[root] = runs[root]! + 1;
   const ready = Array.from(table.keys()).filter((index) => usersLeft[index] === 0);

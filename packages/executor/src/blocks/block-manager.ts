@@ -191,8 +191,12 @@ export class BlockManager {
 
   /** Whether there are task results that the driver has not fetched yet. */
   hasResults(): boolean {
-    for (const { name } of this.#memory.candidates()) if (name.startsWith("result_")) return true;
-    for (const name of this.#disk.names()) if (name.startsWith("result_")) return true;
+    for (const { name } of this.#memory.candidates()) {
+      if (name.startsWith("result_")) return true;
+    }
+    for (const name of this.#disk.names()) {
+      if (name.startsWith("result_")) return true;
+    }
     return false;
   }
 

@@ -15,8 +15,9 @@ export class DriverClock {
 
   /** Sends a request whose reply contains the driver's time, and updates the estimate. */
   ask(ask: AskDriver, request: Parameters<AskDriver>[0]): CallsReply {
-    if (this.#offsetMs === Number.POSITIVE_INFINITY)
+    if (this.#offsetMs === Number.POSITIVE_INFINITY) {
       for (let sample = 0; sample < FIRST_SAMPLES; sample++) this.#sample(ask, { op: "clock" });
+    }
     return this.#sample(ask, request);
   }
 

@@ -49,17 +49,20 @@ export class MigrationPlan {
   /** Updates the set of local blocks. New blocks are queued for migration, and removed ones are forgotten. */
   updateBlocks(names: Iterable<string>): void {
     const here = new Set(names);
-    for (const name of here)
+    for (const name of here) {
       if (!this.#entries.has(name)) this.#entries.set(name, { state: "held", rejectedBy: new Set() });
-    for (const [name, { state }] of this.#entries)
+    }
+    for (const [name, { state }] of this.#entries) {
       if (state !== "pushing" && !here.has(name)) this.#entries.delete(name);
+    }
   }
 
   /** Updates the list of peers. */
   updatePeers(peerIds: readonly string[]): void {
     this.#peers = peerIds;
-    for (const entry of this.#entries.values())
+    for (const entry of this.#entries.values()) {
       if (entry.state === "stuck" && this.#eligiblePeers(entry).length > 0) move(entry, "held");
+    }
   }
 
   /** Returns the next block to push and marks it as in flight, or returns undefined if there is none right now. */
@@ -95,13 +98,17 @@ export class MigrationPlan {
   /** Whether no push is in flight and every block has moved or is stuck. False while blocks are waiting for a peer. */
   get isSettled(): boolean {
     if (this.#pushing > 0) return false;
-    for (const { state } of this.#entries.values()) if (state === "held") return false;
+    for (const { state } of this.#entries.values()) {
+      if (state === "held") return false;
+    }
     return true;
   }
 
   count(state: BlockState): number {
     let count = 0;
-    for (const entry of this.#entries.values()) if (entry.state === state) count++;
+    for (const entry of this.#entries.values()) {
+      if (entry.state === state) count++;
+    }
     return count;
   }
 

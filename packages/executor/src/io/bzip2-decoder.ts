@@ -27,8 +27,9 @@ export async function loadBzip2Decoder(): Promise<void> {
   const before = ["uncaughtException", "unhandledRejection"].map((name) => [name, emitter.listeners(name)] as const);
   const loading = loader.init();
   for (const [name, listeners] of before) {
-    for (const listener of emitter.listeners(name))
+    for (const listener of emitter.listeners(name)) {
       if (!listeners.includes(listener)) emitter.off(name, listener as () => void);
+    }
   }
   library = await loading;
 }

@@ -26,7 +26,9 @@ export async function* decodeZstdFrame(pieces: AsyncIterable<Buffer>): AsyncGene
       throw new FormatError((cause as Error).message, { cause });
     }
     // fzstd does not verify checksums.
-    if (hasChecksum(header)) for (const block of blocks) hash.update(block);
+    if (hasChecksum(header)) {
+      for (const block of blocks) hash.update(block);
+    }
     return blocks.splice(0);
   };
   for await (const piece of pieces) {

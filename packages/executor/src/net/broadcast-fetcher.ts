@@ -89,8 +89,9 @@ class BroadcastDownload {
   part(from: number, until: number): Uint8Array | undefined {
     const bytes = this.#bytes;
     if (bytes === undefined || !(from < until) || until > bytes.byteLength) return undefined;
-    for (let piece = Math.floor(from / this.#pieceBytes); piece * this.#pieceBytes < until; piece++)
+    for (let piece = Math.floor(from / this.#pieceBytes); piece * this.#pieceBytes < until; piece++) {
       if (!this.#receivedPieces.has(piece)) return undefined;
+    }
     return bytes.subarray(from, until);
   }
 

@@ -92,11 +92,15 @@ export class CacheAccess {
 
   /** Releases the locks of the slot's task, which has ended, and stops waiting for any. */
   unlockAll(slotId: number): void {
-    for (const [lock, owner] of this.#lockToSlotId) if (owner === slotId) this.#release(lock);
+    for (const [lock, owner] of this.#lockToSlotId) {
+      if (owner === slotId) this.#release(lock);
+    }
   }
 
   #lockOf(slotId: number, name: string): Lock | undefined {
-    for (const [lock, owner] of this.#lockToSlotId) if (owner === slotId && lock.name === name) return lock;
+    for (const [lock, owner] of this.#lockToSlotId) {
+      if (owner === slotId && lock.name === name) return lock;
+    }
     return undefined;
   }
 

@@ -40,7 +40,9 @@ export class ProgramStore {
     const stage = incoming.stages.get(stageKey);
     const needed = stage === undefined ? this.#needed.get(stageKey) : envelopesOf(stage);
     if (needed === undefined) return false;
-    for (const id of needed) if (!incoming.envelopes.has(id) && !this.#envelopes.has(id)) return false;
+    for (const id of needed) {
+      if (!incoming.envelopes.has(id) && !this.#envelopes.has(id)) return false;
+    }
     return true;
   }
 

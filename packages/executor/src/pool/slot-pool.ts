@@ -147,7 +147,9 @@ export class SlotPool {
   /** Reports all tasks that have not started as killed, which returns them to the driver. */
   drain(): void {
     for (const slot of this.#slots.values()) this.#reclaim(slot);
-    for (const taskId of this.#tasks.ids()) if (this.#tasks.stateOf(taskId)?.kind === "queued") this.kill(taskId, "");
+    for (const taskId of this.#tasks.ids()) {
+      if (this.#tasks.stateOf(taskId)?.kind === "queued") this.kill(taskId, "");
+    }
   }
 
   forgetPrograms(stages: readonly number[], envelopes: readonly number[]): void {
@@ -159,7 +161,9 @@ export class SlotPool {
 
   /** Tells the threads to clear their cached map outputs. */
   forgetOutputs(): void {
-    for (const slot of this.#slots.values()) if (slot.state !== "ending") slot.thread.forgetOutputs();
+    for (const slot of this.#slots.values()) {
+      if (slot.state !== "ending") slot.thread.forgetOutputs();
+    }
   }
 
   get hasTasks(): boolean {
@@ -406,7 +410,9 @@ export class SlotPool {
 
   /** Steals a task that was sent ahead to a busy slot, to run it on an idle one. */
   #stealFromBusy(): TaskSpec | undefined {
-    for (const slot of this.#slots.values()) if (this.#reclaim(slot)) return this.#takeRunnable();
+    for (const slot of this.#slots.values()) {
+      if (this.#reclaim(slot)) return this.#takeRunnable();
+    }
     return undefined;
   }
 
@@ -463,7 +469,9 @@ export class SlotPool {
 
   #missingThreads(): number {
     let starting = 0;
-    for (const slot of this.#slots.values()) if (slot.state === "starting") starting++;
+    for (const slot of this.#slots.values()) {
+      if (slot.state === "starting") starting++;
+    }
     return Math.min(this.#tasks.waitingCount - starting, this.#options.slots - this.#slots.size);
   }
 

@@ -138,7 +138,9 @@ export class SlotService {
   release(slotId: number): void {
     this.#dependencies.cache.unlockAll(slotId);
     this.#dependencies.files.release(slotId);
-    for (const [stream, open] of this.#streams) if (open.slotId === slotId) this.closeStream(slotId, stream);
+    for (const [stream, open] of this.#streams) {
+      if (open.slotId === slotId) this.closeStream(slotId, stream);
+    }
   }
 
   close(): void {

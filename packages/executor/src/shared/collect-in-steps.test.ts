@@ -8,8 +8,9 @@ const FULL = constants.NODE_PERFORMANCE_GC_MAJOR;
 test("an idle thread triggers incremental GC, because an immediate full collection discards optimized code", async () => {
   const kinds: number[] = [];
   const observer = new PerformanceObserver((list) => {
-    for (const { detail } of list.getEntries() as unknown as { detail: { kind: number } }[])
+    for (const { detail } of list.getEntries() as unknown as { detail: { kind: number } }[]) {
       if (detail.kind === STEPS || detail.kind === FULL) kinds.push(detail.kind);
+    }
   });
   observer.observe({ entryTypes: ["gc"] });
   recordBorrowedBytes(1);

@@ -67,7 +67,11 @@ export class ThreadVariables {
     this.#current = environment;
     const variables = { ...this.#hostVariables, ...environment.variables };
     const { env } = process;
-    for (const name in env) if (typeof variables[name] !== "string") delete env[name];
-    for (const name in variables) if (env[name] !== variables[name]) env[name] = variables[name];
+    for (const name in env) {
+      if (typeof variables[name] !== "string") delete env[name];
+    }
+    for (const name in variables) {
+      if (env[name] !== variables[name]) env[name] = variables[name];
+    }
   }
 }

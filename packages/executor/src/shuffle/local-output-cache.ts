@@ -35,7 +35,9 @@ export class LocalOutputCache {
     this.#generation = generation;
     let bytes = 0;
     for (const outputs of this.#shuffleToOutputs.values()) {
-      for (const { location } of outputs.outputs) if (location.at === "memory") bytes += location.bytes.byteLength;
+      for (const { location } of outputs.outputs) {
+        if (location.at === "memory") bytes += location.bytes.byteLength;
+      }
     }
     this.#shuffleToOutputs.clear();
     recordSharedBytes(bytes);

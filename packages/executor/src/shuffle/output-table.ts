@@ -45,7 +45,9 @@ function writersOf(outputs: readonly LocalOutput[]) {
     segmentCount += partitions.length;
   }
   const starts = new Uint32Array(reduceCount + 1);
-  for (const partitions of named) for (const partition of partitions) starts[partition + 1]!++;
+  for (const partitions of named) {
+    for (const partition of partitions) starts[partition + 1]!++;
+  }
   for (let partition = 0; partition < reduceCount; partition++) starts[partition + 1]! += starts[partition]!;
   const mapPartitions = new Uint32Array(segmentCount);
   const next = starts.slice();

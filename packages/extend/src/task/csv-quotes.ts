@@ -107,7 +107,9 @@ export class CsvQuotes {
 
 function indexOrEnd(bytes: Uint8Array, byte: number, from: number): number {
   const until = Math.min(bytes.length, from + NEARBY_BYTES);
-  for (let at = from; at < until; at++) if (bytes[at] === byte) return at;
+  for (let at = from; at < until; at++) {
+    if (bytes[at] === byte) return at;
+  }
   const at = bytes.indexOf(byte, until);
   return at < 0 ? bytes.length : at;
 }

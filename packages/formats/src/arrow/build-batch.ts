@@ -34,7 +34,9 @@ function columnBuilder(arrow: Arrow, type: DataType): ColumnBuilder {
   if (isInteger || (is.isFloat(type) && type.precision !== Precision.HALF)) {
     return (values) => {
       const data: { [index: number]: unknown } = new type.ArrayType(values.length);
-      for (let at = 0; at < values.length; at++) if (values[at] !== null) data[at] = values[at];
+      for (let at = 0; at < values.length; at++) {
+        if (values[at] !== null) data[at] = values[at];
+      }
       return makeData({ type, data, ...validityOf(values) } as never);
     };
   }

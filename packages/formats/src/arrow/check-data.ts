@@ -19,14 +19,20 @@ export function checkData(data: Data, length: number): void {
       (data.nullCount === 0 || is.isNull(type) || is.isUnion(type) || 8 * data.nullBitmap.length >= length),
   );
   if (length === 0 || is.isNull(type) || is.isUnion(type)) return;
-  if (is.isStruct(type)) for (const child of children) checkData(child, length);
-  else if (is.isFixedSizeList(type)) checkData(children[0]!, length * listLength(stride));
-  else if (is.isList(type) || is.isLargeList(type) || is.isMap(type)) {
+  if (is.isStruct(type)) {
+    for (const child of children) checkData(child, length);
+  } else if (is.isFixedSizeList(type)) {
+    checkData(children[0]!, length * listLength(stride));
+  } else if (is.isList(type) || is.isLargeList(type) || is.isMap(type)) {
     requireValid(!is.isMap(type) || children[0]!.children.length === 2);
     checkData(children[0]!, lastOffset(data, length, listLength));
-  } else if (is.isUtf8View(type) || is.isBinaryView(type)) checkViews(data, length);
-  else if (data.valueOffsets !== undefined) requireValid(lastOffset(data, length, Number) <= values.length);
-  else requireValid(stride >= 0 && values.length >= (is.isBool(type) ? length / 8 : length * stride));
+  } else if (is.isUtf8View(type) || is.isBinaryView(type)) {
+    checkViews(data, length);
+  } else if (data.valueOffsets !== undefined) {
+    requireValid(lastOffset(data, length, Number) <= values.length);
+  } else {
+    requireValid(stride >= 0 && values.length >= (is.isBool(type) ? length / 8 : length * stride));
+  }
   if (is.isDecimal(type)) requireValid(Math.abs(type.scale) <= 1000);
   if (is.isDictionary(type)) checkDictionary(data, length);
 }

@@ -114,7 +114,9 @@ function checkField(field: Table, depth: number): void {
 }
 
 function checkKeysAndValues(owner: Table, field: number): void {
-  for (const pair of owner.tables(field)) for (const text of [0, 1]) pair.vector(text, 1);
+  for (const pair of owner.tables(field)) {
+    for (const text of [0, 1]) pair.vector(text, 1);
+  }
 }
 
 function checkBatch(batch: Table | undefined, bodyLength: number): void {
@@ -131,6 +133,7 @@ function checkBatch(batch: Table | undefined, bodyLength: number): void {
     throw new Error("a column has an invalid length");
   if (pairs(buffers).some(([offset, length]) => length > 0 && offset + length > bodyLength))
     throw new Error("a buffer is outside its record batch");
-  for (let at = 0; at < variadicCounts.length; at += 8)
+  for (let at = 0; at < variadicCounts.length; at += 8) {
     if (variadicCounts.readBigUInt64LE(at) > buffers.length / 16) throw new Error("a column lacks buffers");
+  }
 }

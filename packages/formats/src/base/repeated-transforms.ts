@@ -33,9 +33,11 @@ function* transformsIn(
   visited.add(schema);
   const { def } = schema._zod;
   if (def.type === "transform") yield [schema, field];
-  if (def.type === "object")
+  if (def.type === "object") {
     for (const [name, child] of Object.entries(def.shape)) yield* transformsIn(child, field ?? name, visited);
+  }
   const { innerType, out, element, keyType, valueType, left, right, items, options } = def;
-  for (const child of [innerType, def.in, out, element, keyType, valueType, left, right, items, options].flat())
+  for (const child of [innerType, def.in, out, element, keyType, valueType, left, right, items, options].flat()) {
     if (isZodSchema(child)) yield* transformsIn(child, field, visited);
+  }
 }

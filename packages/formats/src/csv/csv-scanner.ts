@@ -97,7 +97,9 @@ export class CsvScanner {
     if (fields[3 * field + 1] !== start + expected.length || (!mayBeQuoted && fields[3 * field + 2] !== UNQUOTED))
       return false;
     const { bytes } = this.#window;
-    for (let i = 0; i < expected.length; i++) if (bytes[start + i] !== expected[i]) return false;
+    for (let i = 0; i < expected.length; i++) {
+      if (bytes[start + i] !== expected[i]) return false;
+    }
     return true;
   }
 

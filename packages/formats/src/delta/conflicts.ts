@@ -38,9 +38,10 @@ export async function readsOfTable(path: string, listings: readonly InputListing
   // A URL has no real path.
   const resolve = (location: string) => realpath(location).catch(() => location);
   const reads: DeltaRead[] = [];
-  for (const { delta } of listings)
+  for (const { delta } of listings) {
     if (delta !== undefined && (delta.path === path || (await resolve(delta.path)) === (await resolve(path))))
       reads.push(delta);
+  }
   // A job that reads the latest version and an old one, as to recover rows, has seen the changes between them.
   return reads.some(({ isPinned }) => !isPinned) ? reads.filter(({ isPinned }) => !isPinned) : reads;
 }

@@ -85,7 +85,9 @@ export async function writeDataFiles(
     },
     [...stored, ...partitionColumns],
   );
-  for await (const batch of batches) for (const row of batch.rows()) add(prepare(row));
+  for await (const batch of batches) {
+    for (const row of batch.rows()) add(prepare(row));
+  }
   files?.finish();
   return written;
 }

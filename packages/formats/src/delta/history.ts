@@ -55,8 +55,9 @@ async function lastCommits(table: TableAccess, limit: number) {
 
 function readCommitInfos(files: readonly InputFile[]): NonNullable<Action["commitInfo"]>[] {
   return files.map((file) => {
-    for (const line of readLines(file, []))
+    for (const line of readLines(file, [])) {
       if (isRecord(line) && isRecord(line["commitInfo"])) return line["commitInfo"];
+    }
     return {};
   });
 }

@@ -51,8 +51,9 @@ export function hasDefinition(state: TableState, definition: string): boolean {
 /** Whether another writer has changed the rows or the schema. Throws FILE_NOT_FOUND if a commit has expired. */
 export async function isModified({ table }: DeltaTarget, state: TableState): Promise<boolean> {
   if (recorded(state, "schema") !== schemaHash(state)) return true;
-  for await (const { actions } of readCommits(table, recorded(state, "version") ?? -1, state.version))
+  for await (const { actions } of readCommits(table, recorded(state, "version") ?? -1, state.version)) {
     if (actions.some(changesRows)) return true;
+  }
   return false;
 }
 
@@ -75,8 +76,9 @@ export async function changeOfInput(
   let hadOtherSchema = false;
   for await (const commit of readCommits(table, last, version)) {
     counts.add(commit);
-    for (const { metaData: metadata } of commit.actions)
+    for (const { metaData: metadata } of commit.actions) {
       if (metadata !== undefined && schemaHash({ metadata }) !== schemaHash(definition)) hadOtherSchema = true;
+    }
   }
   const open = () => counts.open({ ...definition, version }, options);
   return { hasNewVersion: version > last, hasChangedFiles: !counts.isEmpty, hadOtherSchema, open };

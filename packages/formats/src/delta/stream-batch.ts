@@ -59,9 +59,10 @@ export async function filesOfBatch(
       throw unsupported(table, commit, "removes rows", "To read inserted and deleted rows, pass changes: true");
     const groups = await new FileCounts(table).add(commit).open({ ...state, version: commit.version }, options);
     const isCompared = new Set(groups.map(({ sign }) => sign)).size > 1;
-    for (const { sign, snapshot } of groups)
+    for (const { sign, snapshot } of groups) {
       for (const file of unpackFiles(snapshot.files))
         files.push({ ...file, change: { version: commit.version, sign, isCompared } });
+    }
   }
   return { columns: state.columns, files };
 }

@@ -84,8 +84,9 @@ export function withProperties(table: TableDefinition, properties: Readonly<Reco
     const hasAppendOnly = writerFeatures?.includes("appendOnly") ?? minWriterVersion !== 1;
     if (name === "delta.appendOnly" && value === "true" && !hasAppendOnly)
       throw invalid(`${name} needs a new protocol, because the table lacks the feature appendOnly`);
-    for (const key of configuration.keys())
+    for (const key of configuration.keys()) {
       if (form !== undefined && key !== name && isSame(key)) configuration.delete(key);
+    }
     configuration.set(name, value);
   }
   return { ...table, metadata: { ...table.metadata, configuration: Object.fromEntries(configuration) } };

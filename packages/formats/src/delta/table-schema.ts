@@ -80,9 +80,10 @@ function parseType(json: TypeJson, mode: string, isJson = false): TableType {
         const id = mode === "id" ? metadata?.["delta.columnMapping.id"] : undefined;
         if (typeof physicalName !== "string" || (mode === "id" && typeof id !== "number"))
           throw new Error(`the column "${name}" has no physical name or id, although the table maps columns`);
-        for (const { fromType, toType } of (metadata?.["delta.typeChanges"] ?? []) as TypeChange[])
+        for (const { fromType, toType } of (metadata?.["delta.typeChanges"] ?? []) as TypeChange[]) {
           if (!isWidening(fromType, toType))
             throw new Error(`unsupported change of the column "${name}" from ${fromType} to ${toType}`);
+        }
         const unused =
           mode === "none" ? (metadata?.["delta.columnMapping.physicalName"] as string | undefined) : undefined;
         const fieldId = mode === "none" ? undefined : (metadata?.["delta.columnMapping.id"] as number | undefined);

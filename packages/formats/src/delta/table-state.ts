@@ -134,7 +134,9 @@ async function advance(
 
 function replay({ path }: TableAccess, actions: readonly Action[], before?: TableState) {
   const txns = new Map(before?.txns);
-  for (const { txn } of actions) if (txn !== undefined) txns.set(txn.appId, txn);
+  for (const { txn } of actions) {
+    if (txn !== undefined) txns.set(txn.appId, txn);
+  }
   const files = new FileList(path, actions, before?.files);
   // The partition values of removed files, which the blocks still have, may not fit a later schema.
   const layouts = [before?.metadata, ...actions.map(({ metaData }) => metaData)].flatMap((metadata) =>

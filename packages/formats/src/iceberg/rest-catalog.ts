@@ -155,7 +155,9 @@ export class RestCatalog {
     const { credential, headers = {} } = this.#options;
     const secrets = [this.#token, credential?.slice(credential.indexOf(":") + 1), ...Object.values(headers)];
     let reason = String(given ?? "");
-    for (const secret of secrets) if (secret) reason = reason.replaceAll(secret, "***");
+    for (const secret of secrets) {
+      if (secret) reason = reason.replaceAll(secret, "***");
+    }
     // AWS adds the signed request, with its session token, on further lines.
     reason = reason
       .split("\n")[0]!

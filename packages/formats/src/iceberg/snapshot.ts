@@ -126,7 +126,8 @@ function identityValues(
   { idToSpec }: SnapshotMetadata,
 ): Record<number, string | null> {
   const values: Record<number, string | null> = {};
-  for (const [index, { transform, sourceId }] of idToSpec.get(specId)!.entries())
+  for (const [index, { transform, sourceId }] of idToSpec.get(specId)!.entries()) {
     if (transform === "identity" && sourceId !== undefined) values[sourceId] = partition[index]!;
+  }
   return values;
 }

@@ -151,9 +151,10 @@ function parseFields(struct: Json, idToNames: IdToNames): TableField[] {
       ...(initialDefault !== null && { initialDefault }),
     };
   });
-  for (const key of ["id", "name"] as const)
+  for (const key of ["id", "name"] as const) {
     if (new Set(fields.map((field) => field[key])).size < fields.length)
       throw new Error(`two fields have the same ${key}`);
+  }
   return fields;
 }
 

@@ -21,9 +21,10 @@ export function withExactNumbers(
   const visit = (rounded: unknown, exact: unknown, declared: ValueType, path: string): unknown => {
     if (isContainer(rounded) && isContainer(exact)) {
       const fields = declared.kind === "struct" && declared.otherFields !== "kept" ? declared.fields : undefined;
-      for (const name of fields?.map((field) => field.name) ?? Object.keys(rounded))
+      for (const name of fields?.map((field) => field.name) ?? Object.keys(rounded)) {
         if (Object.hasOwn(rounded, name))
           rounded[name] = visit(rounded[name], exact[name], typeOfPart(declared, { name }), childPath(path, name));
+      }
     }
     if (typeof rounded !== "number" || typeof exact !== "string" || isNumeric(declared.kind)) return rounded;
     if (declared.kind === "string" || declared.kind === "decimal") return exact;

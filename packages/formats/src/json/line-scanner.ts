@@ -131,8 +131,12 @@ export class LineScanner {
     const view = this.#view;
     const bytes = this.#bytes;
     let at = this.#at;
-    for (let word = 0; word < words.length; word++, at += 4) if (view.getInt32(at, true) !== words[word]) return false;
-    for (let byte = 0; byte < rest.length; byte++, at++) if (bytes[at] !== rest[byte]) return false;
+    for (let word = 0; word < words.length; word++, at += 4) {
+      if (view.getInt32(at, true) !== words[word]) return false;
+    }
+    for (let byte = 0; byte < rest.length; byte++, at++) {
+      if (bytes[at] !== rest[byte]) return false;
+    }
     this.#at = at;
     return true;
   }

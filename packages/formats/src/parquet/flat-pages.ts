@@ -49,7 +49,9 @@ function definitionLevels(header: PageHeader, bytes: Buffer, { element }: Column
   if (!isOptional) return { levels: undefined, presentCount: count, valuesStart };
   const levels = readRuns(bytes.subarray(start), 1, count);
   let presentCount = 0;
-  for (let at = 0; at < count; at++) if (levels[at] === 1) presentCount++;
+  for (let at = 0; at < count; at++) {
+    if (levels[at] === 1) presentCount++;
+  }
   return { levels, presentCount, valuesStart };
 }
 

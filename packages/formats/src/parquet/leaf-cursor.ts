@@ -100,16 +100,19 @@ export class LeafCursor {
       return;
     }
     page.indices.read(indices, count);
-    for (let at = 0; at < count; at++)
+    for (let at = 0; at < count; at++) {
       if (indices[at]! >= page.values.length)
         throw this.#pages.damaged("refers to a value that its dictionary does not have");
+    }
   }
 
   #countPresent(count: number): number {
     const definitions = this.#definitions;
     const present = this.#levelsMax.definition;
     let sum = 0;
-    for (let at = 0; at < count; at++) if (definitions[at] === present) sum++;
+    for (let at = 0; at < count; at++) {
+      if (definitions[at] === present) sum++;
+    }
     return sum;
   }
 

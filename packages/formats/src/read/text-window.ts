@@ -142,11 +142,12 @@ export class TextWindow {
   /** Decodes text for a message. It may end inside a character, so invalid bytes become U+FFFD. */
   excerpt(from: number, until: number): string {
     if (!this.#isAscii) {
-      for (let index = from; index < until; index++)
+      for (let index = from; index < until; index++) {
         if (this.bytes[index]! > 127)
           return (
             this.#decodeSingleBytes?.(this.bytes.subarray(from, until)) ?? this.bytes.toString("utf8", from, until)
           );
+      }
     }
     this.#latin1 ??= this.bytes.toString("latin1");
     return this.#latin1.slice(from, until);

@@ -51,8 +51,9 @@ export function upsertRow({ key, sequenceBy, schema, isTable }: ChangeFormat, gi
     throw unsavableRow(`it has no value, or NaN, for "${sequenceBy}", which sequenceBy names`);
   if (!isTable) return row;
   const ofValue = change.wasDeleted ? "replace" : "update";
-  for (const name of change.undefinedFields ?? [])
+  for (const name of change.undefinedFields ?? []) {
     if (schema !== undefined && fieldSchema(schema, name) !== undefined) row[name] = undefined;
+  }
   return { ...row, [CHANGE_FIELD]: isDeletion ? "delete" : ofValue };
 }
 

@@ -98,5 +98,7 @@ async function attemptUpsert(
   if (layouts === undefined) return values.forEach(rejectStoredRow);
   await attemptWith(writeRowsAs.bind(undefined, layouts.files, undefined), values);
   const deletions = rows.filter((_, at) => stored[at] === undefined).map((row) => upsertRow(format, row));
-  if (deletions.length > 0) for await (const _ of encodeRows(layouts.upsert, asBatches(deletions), 0));
+  if (deletions.length > 0) {
+    for await (const _ of encodeRows(layouts.upsert, asBatches(deletions), 0));
+  }
 }

@@ -140,7 +140,9 @@ async function* examinePartition(
   knowns: AsyncIterable<Batch<KnownColumns>>,
 ): AsyncGenerator<StructType> {
   let known!: KnownColumns;
-  for await (const batch of knowns) for (const columns of batch.rows()) known = columns;
+  for await (const batch of knowns) {
+    for (const columns of batch.rows()) known = columns;
+  }
   const type = await examineRows(settings, known, batches);
   // The rows that are not cached are computed again for the write.
   if (settings.examine === "first") discardAccumulatorUpdates();

@@ -60,8 +60,12 @@ export async function writePartition(
     files ??= open();
     files.add(row);
   };
-  for (const rows of first) for (const row of rows) add(row);
-  for await (const batch of batches) for (const row of batch.rows()) add(validated(settings.schema, row));
+  for (const rows of first) {
+    for (const row of rows) add(row);
+  }
+  for await (const batch of batches) {
+    for (const row of batch.rows()) add(validated(settings.schema, row));
+  }
   files?.finish();
 }
 

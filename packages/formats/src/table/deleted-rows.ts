@@ -36,9 +36,12 @@ export function* deletedRows(file: DataFile, rows?: RowRange): Generator<RowRang
   const { positionDeletes, equalityDeletes = [] } = file;
   if (positionDeletes === undefined && equalityDeletes.length === 0) return yield* vectorRows(file);
   const deleted = new RowSet();
-  for (const [start, end] of vectorRows(file)) for (let row = start; row < end; row++) deleted.add(row);
-  for (const deletes of positionDeletes?.files ?? [])
+  for (const [start, end] of vectorRows(file)) {
+    for (let row = start; row < end; row++) deleted.add(row);
+  }
+  for (const deletes of positionDeletes?.files ?? []) {
     for (const row of positionsOf(deletes).get(positionDeletes!.dataPath) ?? []) deleted.add(row);
+  }
   // Delete files that compare the same fields share their `columns`.
   for (const columns of new Set(equalityDeletes.map((deletes) => deletes.columns))) {
     const sets = equalityDeletes.filter((deletes) => deletes.columns === columns).map(keysOf);

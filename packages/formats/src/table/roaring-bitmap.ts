@@ -39,7 +39,9 @@ function* bucketRuns(bytes: Buffer, start: number, base: number): Generator<Run,
       for (const end = at + 2 * length; at < end; at += 2)
         yield [first + bytes.readUInt16LE(at), first + bytes.readUInt16LE(at) + 1];
     } else {
-      for (let bit = 0; bit < CONTAINER_SPAN; bit++) if (isSet(at, bit)) yield [first + bit, first + bit + 1];
+      for (let bit = 0; bit < CONTAINER_SPAN; bit++) {
+        if (isSet(at, bit)) yield [first + bit, first + bit + 1];
+      }
       at += CONTAINER_SPAN / 8;
     }
   }

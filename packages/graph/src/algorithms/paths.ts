@@ -55,8 +55,9 @@ function fewestHops(a: Hops, b: Hops): Hops {
 const HOPS_TO_LANDMARKS: VertexProgram<VertexId, Hops, unknown, Hops> = {
   sendMsg(edge) {
     const shorter: Hops = new Map();
-    for (const [landmark, hops] of edge.dstAttr)
+    for (const [landmark, hops] of edge.dstAttr) {
       if (hops + 1 < (edge.srcAttr.get(landmark) ?? Infinity)) shorter.set(landmark, hops + 1);
+    }
     if (shorter.size > 0) edge.sendToSrc(shorter);
   },
   mergeMsg: fewestHops,

@@ -32,7 +32,9 @@ function contains(sorted: Ids<VertexId>, id: VertexId): boolean {
 function countCommon(a: Ids<VertexId>, b: Ids<VertexId>): number {
   if (a.length > b.length) return countCommon(b, a);
   let count = 0;
-  for (let i = 0; i < a.length; i++) if (contains(b, a[i]!)) count++;
+  for (let i = 0; i < a.length; i++) {
+    if (contains(b, a[i]!)) count++;
+  }
   return count;
 }
 

@@ -61,7 +61,9 @@ export function buildEdgePartition<Id extends VertexId, E>(
 /** Sorting makes the numbers independent of the order of the edges, so a recomputed partition has the same numbers. */
 function numberMirrors<Id extends VertexId>(blocks: readonly InputBlock<Id, unknown>[], numPartitions: number) {
   const distinct = new Set<Id>();
-  for (const { ids } of blocks) for (let i = 0; i < ids.length; i++) distinct.add(ids[i]!);
+  for (const { ids } of blocks) {
+    for (let i = 0; i < ids.length; i++) distinct.add(ids[i]!);
+  }
   const sorted = sortedIds(distinct);
   const owners = Int32Array.from(sorted, (id) => partitionOfKey(id, numPartitions));
   const { order, offsets } = countingSort(owners, numPartitions);

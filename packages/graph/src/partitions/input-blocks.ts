@@ -46,8 +46,9 @@ class BlockBuilder<Id extends VertexId, A> {
   }
 
   *takeAll(): Iterable<Addressed<InputBlock<Id, A>>> {
-    for (const [partition, { ids }] of this.#buffers.entries())
+    for (const [partition, { ids }] of this.#buffers.entries()) {
       if (partition === 0 || ids.length > 0) yield this.take(partition);
+    }
   }
 }
 

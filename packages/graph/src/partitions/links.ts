@@ -71,8 +71,9 @@ class Forest {
 export function contractEdges(edges: EdgePartition<VertexId, unknown>, from: number): Iterable<Addressed<Links>> {
   const { ids, offsets, targets, ownerOffsets } = edges;
   const forest = new Forest(ids);
-  for (let src = 0; src < ids.length; src++)
+  for (let src = 0; src < ids.length; src++) {
     for (let edge = offsets[src]!; edge < offsets[src + 1]!; edge++) forest.join(src, targets[edge]!);
+  }
   return forest.sendLinks(from, ownerOffsets.length - 1);
 }
 

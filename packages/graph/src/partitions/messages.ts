@@ -91,7 +91,9 @@ export function* sendMessages<M>(
     const end = ownerOffsets[owner + 1]!;
     const buffer = new Int32Array(end - start);
     let count = 0;
-    for (let mirror = start; mirror < end; mirror++) if (has[mirror]) buffer[count++] = mirror;
+    for (let mirror = start; mirror < end; mirror++) {
+      if (has[mirror]) buffer[count++] = mirror;
+    }
     if (count === 0) continue;
     const mirrors = buffer.subarray(0, count);
     yield [owner, { from, positions: mirrors.map((mirror) => mirror - start), messages: gather(messages, mirrors) }];
@@ -113,8 +115,9 @@ export function receiveMessages<M>(
 }
 
 export function* receiversOf<Id, M>({ ids }: VertexPartition<Id, unknown>, inbox: Mailbox<M>): Iterable<[Id, M]> {
-  for (let vertex = 0; vertex < ids.length; vertex++)
+  for (let vertex = 0; vertex < ids.length; vertex++) {
     if (inbox.has[vertex]) yield [ids[vertex]!, inbox.messages[vertex] as M];
+  }
 }
 
 /** Calls `vprog` on the vertices that have a message, and makes them the active vertices. */
@@ -124,8 +127,9 @@ export function applyMessages<Id, V, M>(
   vprog: (id: Id, attr: V, message: M) => V,
 ): VertexPartition<Id, V> {
   const attrs = Array.from(valuesOf(vertices.attrs));
-  for (let vertex = 0; vertex < attrs.length; vertex++)
+  for (let vertex = 0; vertex < attrs.length; vertex++) {
     if (has[vertex]) attrs[vertex] = vprog(vertices.ids[vertex]!, attrs[vertex] as V, messages[vertex] as M);
+  }
   return { ...vertices, attrs: toColumn(attrs), active: has };
 }
 

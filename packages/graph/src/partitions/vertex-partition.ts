@@ -30,7 +30,9 @@ export function buildVertexPartition<Id extends VertexId, V>(
   const idToAttr = attrsById(blocks);
   const routeOffsets = new Int32Array(numPartitions + 1);
   for (const { from, ids } of mirrorLists) {
-    for (const id of ids) if (!idToAttr.has(id)) idToAttr.set(id, defaultAttr);
+    for (const id of ids) {
+      if (!idToAttr.has(id)) idToAttr.set(id, defaultAttr);
+    }
     routeOffsets[from + 1] = ids.length;
   }
   for (let partition = 0; partition < numPartitions; partition++)
@@ -40,7 +42,9 @@ export function buildVertexPartition<Id extends VertexId, V>(
   const idToVertex = indexIds(ids);
   const routes = new Int32Array(routeOffsets[numPartitions]!);
   let position = 0;
-  for (const list of mirrorLists) for (const id of list.ids) routes[position++] = idToVertex.get(id)!;
+  for (const list of mirrorLists) {
+    for (const id of list.ids) routes[position++] = idToVertex.get(id)!;
+  }
 
   const attrs = toColumn(Array.from(ids, (id) => idToAttr.get(id) as V));
   return { ids, attrs, active: new Uint8Array(ids.length), routes, routeOffsets };
@@ -51,7 +55,9 @@ function attrsById<Id, V>(blocks: readonly InputBlock<Id, V>[]): Map<Id, V> {
   const idToAttr = new Map<Id, V>();
   for (const { ids, attrs } of blocks) {
     const values = valuesOf(attrs);
-    for (let i = 0; i < ids.length; i++) if (!idToAttr.has(ids[i]!)) idToAttr.set(ids[i]!, values[i] as V);
+    for (let i = 0; i < ids.length; i++) {
+      if (!idToAttr.has(ids[i]!)) idToAttr.set(ids[i]!, values[i] as V);
+    }
   }
   return idToAttr;
 }

@@ -72,8 +72,11 @@ class SplitSearch {
     const order: number[] = [];
     for (let at = start; at < end; at += WIDTH) {
       const rows = histogram[at + COUNT]!;
-      if (rows >= minRows && at !== start + MISSING_BIN * WIDTH) order.push(at);
-      else if (rows > 0) for (let k = 0; k < WIDTH; k++) missing[k]! += histogram[at + k]!;
+      if (rows >= minRows && at !== start + MISSING_BIN * WIDTH) {
+        order.push(at);
+      } else if (rows > 0) {
+        for (let k = 0; k < WIDTH; k++) missing[k]! += histogram[at + k]!;
+      }
     }
     if (isCategorical[feature]) {
       // The best subset is a prefix in the order of the steps (Fisher, 1958). Without the rounding, the order of the
@@ -136,7 +139,9 @@ class SplitSearch {
   #describe(feature: number, order: readonly number[], length: number, isMissingLeft: boolean) {
     const { offsets, isCategorical } = this.#plan;
     const left = isMissingLeft ? this.#missing.slice() : new Float64Array(WIDTH);
-    for (let i = 0; i < length; i++) for (let k = 0; k < WIDTH; k++) left[k]! += this.#histogram[order[i]! + k]!;
+    for (let i = 0; i < length; i++) {
+      for (let k = 0; k < WIDTH; k++) left[k]! += this.#histogram[order[i]! + k]!;
+    }
     // If the node has no missing values, later ones follow the majority.
     const followsLeft = this.#missing[COUNT]! > 0 ? isMissingLeft : 2 * left[WEIGHT]! >= this.#histogram[WEIGHT]!;
     const binOf = (at: number) => (at - offsets[feature]!) / WIDTH;

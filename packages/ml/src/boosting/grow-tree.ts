@@ -66,8 +66,9 @@ export async function growTree(
     const { node, index } = queue.pop()!;
     if (node.children === undefined) {
       const batch = [node];
-      for (let i = queue.length - 1; i >= 0 && queue.length - i < remaining && batch.length < source.lookahead; i--)
+      for (let i = queue.length - 1; i >= 0 && queue.length - i < remaining && batch.length < source.lookahead; i--) {
         if (queue[i]!.node.children === undefined) batch.push(queue[i]!.node);
+      }
       await explorer.expand(batch, remaining > 1);
     }
     splits.push({ node: index, rule: node.best!.rule, gain: node.best!.gain });

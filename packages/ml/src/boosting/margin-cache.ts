@@ -48,10 +48,12 @@ function addTrees(
     add(input) {
       const { rowCount, isValidation } = input;
       const margins = new Float64Array(rowCount * plan.intercepts.length);
-      if ("margins" in input) margins.set(input.margins);
-      else
+      if ("margins" in input) {
+        margins.set(input.margins);
+      } else {
         for (const [k, intercept] of plan.intercepts.entries())
           margins.fill(intercept, k * rowCount, (k + 1) * rowCount);
+      }
       const block = { ...input, margins, derivatives: new Float64Array(isValidation ? 0 : 2 * margins.length) };
       for (const [index, tree] of trees.entries()) new TreeRows([block], plan, firstTreeId + index).addToMargins(tree);
       updateDerivatives(block, plan);

@@ -89,12 +89,15 @@ async function* iterateInTask(
   const task = TaskContext.get()!;
   if (!task.memory.reserve(bytes)) return;
   const blocks: BoostedBlock[] = [];
-  for await (const batch of batches)
+  for await (const batch of batches) {
     for (const block of batch.rows())
       blocks.push({ ...block, margins: block.margins.slice(), derivatives: block.derivatives.slice() });
+  }
   const width = plan.intercepts.length;
   for (let count = 0; count < maxCount && !isFinished(progress, plan); count++) {
-    if (count > 0) for (const block of blocks) updateDerivatives(block, plan);
+    if (count > 0) {
+      for (const block of blocks) updateDerivatives(block, plan);
+    }
     const trees: BoostedTree[] = [];
     for (let k = 0; k < width; k++) {
       // A cancellation arrives through the event loop.

@@ -83,8 +83,11 @@ const weightedSample: Aggregator<Draw, Block, Sample> = {
       entries.splice(entries.findLastIndex((entry) => entry.key <= key) + 1, 0, { key, point: copyRow(block, row) });
       entries.length = Math.min(entries.length, count);
     };
-    if (centers.length > 0) forEachNearest(block, centers, (row, _, cost) => offer(row, cost));
-    else for (let row = 0; row < block.rowCount; row++) offer(row, 1);
+    if (centers.length > 0) {
+      forEachNearest(block, centers, (row, _, cost) => offer(row, cost));
+    } else {
+      for (let row = 0; row < block.rowCount; row++) offer(row, 1);
+    }
   },
   merge: ({ count, entries }, other) => ({
     count,

@@ -103,7 +103,9 @@ export function kMeans<Features extends string = "features", Prediction extends 
     const initialize = settings.initMode === "random" ? randomCenters : parallelCenters;
     const restrict = (center: Float64Array) => (featureIds ? Float64Array.from(featureIds, (j) => center[j]!) : center);
     const centers = given?.map(restrict) ?? (await initialize(run, dataset, k, settings.seed));
-    if (isCosine) for (const center of centers) scaleToUnitLength(center);
+    if (isCosine) {
+      for (const center of centers) scaleToUnitLength(center);
+    }
     return model({ ...settings, ...(await iterate(run, dataset, centers, { ...settings, isCosine })) });
   });
 }

@@ -30,8 +30,9 @@ export function nearestBySimd(
   if (loadedCenters?.deref() !== centers) {
     // The lanes that pad the last group are infinitely far away.
     const coordinates = new Float64Array(buffer, 0, coordinateCount).fill(Number.POSITIVE_INFINITY);
-    for (const [index, center] of centers.entries())
+    for (const [index, center] of centers.entries()) {
       for (let j = 0; j < size; j++) coordinates[(index & ~3) * size + 4 * j + (index & 3)] = center[j]!;
+    }
     loadedCenters = new WeakRef(centers);
   }
   new Float64Array(buffer, rowsAt).set(values);

@@ -26,8 +26,9 @@ export function forEachNearest(block: Block, centers: readonly Float64Array[], v
   for (let row = 0; row < block.rowCount; row++) {
     measure(block, row, packed, distances);
     let nearest = 0;
-    for (let center = 1; center < centers.length; center++)
+    for (let center = 1; center < centers.length; center++) {
       if (distances[center]! < distances[nearest]!) nearest = center;
+    }
     visit(row, nearest, distances[nearest]!);
   }
 }

@@ -64,8 +64,11 @@ export class BlockBuilder {
     for (const [row, vector] of this.#vectors.entries()) {
       const stored = isSparse(vector) ? vector.values : vector;
       values.set(stored, end);
-      if (isSparse(vector)) indices.set(vector.indices, end);
-      else if (isCsr) for (let i = 0; i < stored.length; i++) indices[end + i] = i;
+      if (isSparse(vector)) {
+        indices.set(vector.indices, end);
+      } else if (isCsr) {
+        for (let i = 0; i < stored.length; i++) indices[end + i] = i;
+      }
       end += stored.length;
       if (isCsr) offsets[row + 1] = end;
     }
@@ -127,8 +130,11 @@ export function forEachValue(
 ): void {
   const { values, indices, offsets, size, rowCount } = block;
   for (let row = 0; row < rowCount; row++) {
-    if (isDense(block)) for (let j = 0, at = row * size; j < size; j++, at++) visit(j, values[at]!, at, row);
-    else for (let at = offsets[row]!; at < offsets[row + 1]!; at++) visit(indices[at]!, values[at]!, at, row);
+    if (isDense(block)) {
+      for (let j = 0, at = row * size; j < size; j++, at++) visit(j, values[at]!, at, row);
+    } else {
+      for (let at = offsets[row]!; at < offsets[row + 1]!; at++) visit(indices[at]!, values[at]!, at, row);
+    }
   }
 }
 
@@ -137,8 +143,9 @@ export function selectFeatures(block: Block, features: Int32Array): Block {
   const size = features.length;
   if (isDense(block)) {
     const values = new Float64Array(block.rowCount * size);
-    for (let row = 0; row < block.rowCount; row++)
+    for (let row = 0; row < block.rowCount; row++) {
       for (let j = 0; j < size; j++) values[row * size + j] = block.values[row * block.size + features[j]!]!;
+    }
     return { ...block, size, values };
   }
   const indices = new Int32Array(block.values.length);

@@ -51,9 +51,13 @@ export function sum(values: Iterable<number>): number {
 export function forEachNonZero(vector: Vector, visit: (index: number, value: number) => void): void {
   if (isSparse(vector)) {
     const { indices, values } = vector;
-    for (let i = 0; i < values.length; i++) if (values[i] !== 0) visit(indices[i]!, values[i]!);
+    for (let i = 0; i < values.length; i++) {
+      if (values[i] !== 0) visit(indices[i]!, values[i]!);
+    }
   } else {
-    for (let i = 0; i < vector.length; i++) if (vector[i] !== 0) visit(i, vector[i]!);
+    for (let i = 0; i < vector.length; i++) {
+      if (vector[i] !== 0) visit(i, vector[i]!);
+    }
   }
 }
 
@@ -114,7 +118,9 @@ export function lowerBound(sorted: ArrayLike<number>, value: number, from = 0, t
 /** Returns the position of the first of the largest elements. */
 export function argMax(values: ArrayLike<number>): number {
   let best = 0;
-  for (let i = 1; i < values.length; i++) if (values[i]! > values[best]!) best = i;
+  for (let i = 1; i < values.length; i++) {
+    if (values[i]! > values[best]!) best = i;
+  }
   return best;
 }
 

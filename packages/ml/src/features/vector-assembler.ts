@@ -63,8 +63,11 @@ function concatenate(parts: readonly (number | Vector)[]): Vector {
 function concatenateDense(parts: readonly (number | Iterable<number>)[]): number[] {
   const result: number[] = [];
   for (const part of parts) {
-    if (typeof part === "number") result.push(part);
-    else for (const value of part) result.push(value);
+    if (typeof part === "number") {
+      result.push(part);
+    } else {
+      for (const value of part) result.push(value);
+    }
   }
   return result;
 }

@@ -84,7 +84,9 @@ export async function fitElasticNet(
   const scaling = new Scaling(problem, fitIntercept, outputScale);
   const width = std.length + 1;
   const start = new Float64Array(intercepts.length * width);
-  if (fitIntercept) for (const [row, value] of intercepts.entries()) start[(row + 1) * width - 1] = value / outputScale;
+  if (fitIntercept) {
+    for (const [row, value] of intercepts.entries()) start[(row + 1) * width - 1] = value / outputScale;
+  }
 
   // The penalty applies to a scaled weight times this factor.
   const penalized = start.map((_, index) => {

@@ -28,7 +28,9 @@ function applyModel(data: ModelData, row: unknown): Row | undefined {
   if (steps === undefined) preparedSteps.set(data, (steps = prepareSteps(data)));
   // Adding properties to the result of a spread is several times slower in V8.
   const result: Row = Object.assign({}, asRow(row));
-  for (const step of steps) if (step(result) === false) return undefined;
+  for (const step of steps) {
+    if (step(result) === false) return undefined;
+  }
   return result;
 }
 
@@ -55,7 +57,9 @@ function prepareSteps(data: ModelData): Step[] {
       }
       needed.delete(outputCol);
       for (const column of [featuresCol, ...inputs]) needed.add(column);
-      for (const column of [labelCol, weightCol, validationIndicatorCol]) if (column !== undefined) labels.add(column);
+      for (const column of [labelCol, weightCol, validationIndicatorCol]) {
+        if (column !== undefined) labels.add(column);
+      }
       return step;
     });
   return steps.reverse();

@@ -69,11 +69,14 @@ export function sendPrefixes(
     for (const ranks of transactions) {
       for (const { suffix, groupOf } of routes.values()) {
         if (!suffix.every((item) => ranks.includes(item))) continue;
-        for (const [group, length] of new Map(ranks.map((rank, index) => [groupOf.get(rank), index + 1])))
+        for (const [group, length] of new Map(ranks.map((rank, index) => [groupOf.get(rank), index + 1]))) {
           if (group !== undefined) messages[group]!.push(length, ...ranks.slice(0, length));
+        }
       }
     }
-    for (const [group, message] of messages.entries()) if (message.length > 0) emit([group, new Int32Array(message)]);
+    for (const [group, message] of messages.entries()) {
+      if (message.length > 0) emit([group, new Int32Array(message)]);
+    }
   });
 }
 

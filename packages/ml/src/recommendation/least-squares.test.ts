@@ -39,7 +39,8 @@ it.each([false, true])("solves for the factor with the least objective, with imp
   };
   const { factors, error, penalty } = solveBlock(block, items, gram, { rank, regParam, implicitPrefs, alpha });
   expect(error + penalty).toBeCloseTo(objective(factors), 10);
-  for (let i = 0; i < rank; i++)
+  for (let i = 0; i < rank; i++) {
     for (const step of [-1e-4, 1e-4])
       expect(objective(factors.with(i, factors[i]! + step))).toBeGreaterThan(objective(factors));
+  }
 });

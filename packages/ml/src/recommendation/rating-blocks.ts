@@ -113,7 +113,9 @@ function routeRatings(
         part.other.push(other[index]!);
         part.ratings.push(chunk.ratings[index]!);
       }
-      for (const [partition, part] of parts.entries()) if (part.own.length > 0) emit([partition, part]);
+      for (const [partition, part] of parts.entries()) {
+        if (part.own.length > 0) emit([partition, part]);
+      }
     },
   };
 }

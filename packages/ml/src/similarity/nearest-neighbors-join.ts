@@ -153,8 +153,9 @@ function* search(tiles: readonly RowTile[], items: TileStore, settings: Settings
       signal.throwIfAborted();
       compare(queries, tile, packed, itemTile, settings);
       if (k !== undefined) continue;
-      for (const ofQuery of queries.neighbors)
+      for (const ofQuery of queries.neighbors) {
         while (ofQuery.length > 0) yield toPair(ofQuery.pop()!, (rows ??= rowsOf(tile)), settings);
+      }
     }
   }
   // The rows of the items that were found are read in a second pass, so that only one tile of them is held at a time.
@@ -177,15 +178,21 @@ function compare(queries: Queries, items: RowTile, packed: Tile | undefined, ite
     const neighbors = queries.neighbors[query]!;
     const tied = isCosine ? withRounding(squared) : squared;
     let position = neighbors.length;
-    if (k !== undefined) while (position > 0 && neighbors[position - 1]!.squared > tied) position--;
+    if (k !== undefined) {
+      while (position > 0 && neighbors[position - 1]!.squared > tied) position--;
+    }
     neighbors.splice(position, 0, { queries, query, itemTile, item, squared });
     if (k === undefined || neighbors.length < k) return;
     neighbors.length = k;
     limits[query] = neighbors[k - 1]!.squared;
   };
-  if (queries.packed && packed) forEachCandidate(queries.packed, packed, limits, k === 1 && !isCosine, visit);
-  else
-    for (let query = 0; query < tile.count; query++) for (let item = 0; item < items.count; item++) visit(query, item);
+  if (queries.packed && packed) {
+    forEachCandidate(queries.packed, packed, limits, k === 1 && !isCosine, visit);
+  } else {
+    for (let query = 0; query < tile.count; query++) {
+      for (let item = 0; item < items.count; item++) visit(query, item);
+    }
+  }
 }
 
 /** Returns the largest squared distance of unit vectors that may differ from `squared` only by rounding. */

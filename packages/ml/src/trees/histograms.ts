@@ -93,7 +93,9 @@ function addRowsOfTree(
     if (histogram < 0) continue;
     const count = findBins(block, row, layouts[histogram]!, width, positions);
     const start = starts[histogram]!;
-    if (isWeighted) for (let i = 0; i < count; i++) sums[start + positions[i]! + width - 1]! += copies;
+    if (isWeighted) {
+      for (let i = 0; i < count; i++) sums[start + positions[i]! + width - 1]! += copies;
+    }
     if (numClasses > 0) {
       const ofClass = start + (targets[row]! | 0);
       for (let i = 0; i < count; i++) sums[ofClass + positions[i]!]! += weight;

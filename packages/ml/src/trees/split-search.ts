@@ -87,7 +87,9 @@ class SplitSearch {
     addUnstoredRows(bins, this.#total, zeroBin);
     const width = this.#total.length;
     const used: number[] = [];
-    for (let bin = 0; bin * width < bins.length; bin++) if (this.#rowsAt(bins, bin * width) > 0) used.push(bin);
+    for (let bin = 0; bin * width < bins.length; bin++) {
+      if (this.#rowsAt(bins, bin * width) > 0) used.push(bin);
+    }
     if (used.length < 2) return;
     const orders = isCategorical ? this.#categoryOrders(bins, used) : [used];
     if (!isCategorical && used[0] === MISSING_BIN) orders.unshift([...used.slice(1), MISSING_BIN]);

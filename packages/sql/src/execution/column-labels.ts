@@ -24,8 +24,9 @@ export function columnLabeler(
       .replace(/"([-+*/%]|\|\|)"\(([^(),]+), ([^(),]+)\)/g, "($2 $1 $3)")
       .replaceAll("count_star()", "count(*)");
   const labelAll = (names: readonly string[], labelOf: (index: number) => string | undefined) => {
-    for (const [index, name] of names.entries())
+    for (const [index, name] of names.entries()) {
       if (!labels.has(name)) labels.set(name, labelOf(index) ?? `column${index + 1}`);
+    }
   };
   const labelComputed = (computed: readonly NamedExpression[]) => {
     for (const { name, expression } of computed) {

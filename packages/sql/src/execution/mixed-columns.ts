@@ -42,13 +42,14 @@ export async function mixedColumnIn(
     const earlier: Field[][] = [];
     for (const sql of await analyzer.print(operation.children.map((side) => scopes.reduceRight(wrap, side)))) {
       const side = (await builder.describeIfValid(withTables(views, sql))) ?? [];
-      for (const columns of earlier)
+      for (const columns of earlier) {
         for (const [index, { name, type }] of columns.entries()) {
           const other =
             operation.setop_type === "UNION_BY_NAME" ? fieldType(structType(side), [name]) : side[index]?.type;
           const conflict = other && mixedColumn(builder.restoreNames(name), type, other);
           if (conflict !== undefined) return `${operation.setop_type.replaceAll("_", " ")}: ${conflict}`;
         }
+      }
       earlier.push(side);
     }
   }

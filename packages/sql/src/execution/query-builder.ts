@@ -147,9 +147,10 @@ export class QueryBuilder {
   /** Adds the definitions of the shared queries that a query reads. */
   withShared(sql: string): string {
     const definitions: string[] = [];
-    for (const [name, query] of [...this.#shared].reverse())
+    for (const [name, query] of [...this.#shared].reverse()) {
       if ([sql, ...definitions].some((text) => text.includes(name)))
         definitions.unshift(`${name} AS MATERIALIZED (${query})`);
+    }
     return definitions.length === 0 ? sql : `WITH ${definitions.join(", ")} SELECT * FROM (${sql})`;
   }
 

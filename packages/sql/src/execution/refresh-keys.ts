@@ -56,8 +56,9 @@ export async function filesToRead(
 ) {
   const all = unpackFiles(snapshot.files);
   const chosen = new Set<DataFile>();
-  for (const key of expressions)
+  for (const key of expressions) {
     for (const file of await filesWithKeys(action, snapshot, all, key, keys)) chosen.add(file);
+  }
   return all.filter((file) => chosen.has(file));
 }
 

@@ -24,10 +24,14 @@ export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promi
     for (const input of nodeToInputs.get(node)!) (seen.has(input) ? nodes : seen).add(input);
   }
   const plannedApart = new Set([...seen].flatMap((node) => (node.plansInputsApart ? nodeToInputs.get(node)! : [])));
-  for (const node of plannedApart) for (const input of nodeToInputs.get(node)!) plannedApart.add(input);
+  for (const node of plannedApart) {
+    for (const input of nodeToInputs.get(node)!) plannedApart.add(input);
+  }
   const canBeStale = (copy: QueryNode) => {
     const below = new Set([copy]);
-    for (const node of below) for (const input of nodeToInputs.get(node)!) below.add(input);
+    for (const node of below) {
+      for (const input of nodeToInputs.get(node)!) below.add(input);
+    }
     return [...below].some(({ readsStorage }) => readsStorage);
   };
   // A copy is the root while its cache is being filled.

@@ -42,9 +42,13 @@ export async function viewsIn(text: string, views: TextQuery["views"], builder: 
   );
   const names = namesIn(tree);
   const repeated = new Set(names.filter((name, index) => names.indexOf(name) < index));
-  for (const name of repeated)
-    for (const { key, value } of commonTables)
-      if (key.toLowerCase() === name) for (const inner of namesIn(value)) repeated.add(inner);
+  for (const name of repeated) {
+    for (const { key, value } of commonTables) {
+      if (key.toLowerCase() === name) {
+        for (const inner of namesIn(value)) repeated.add(inner);
+      }
+    }
+  }
   return [...names, ...repeated].flatMap((name) => views.get(name) ?? []);
 }
 
@@ -61,7 +65,9 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     if (view === undefined) continue;
     const resolved = await builder.resolve(view);
     tables.push({ name, sql: resolved.sql });
-    for (const [column, type] of resolved.declared ?? []) if (!declared.has(column)) declared.set(column, type);
+    for (const [column, type] of resolved.declared ?? []) {
+      if (!declared.has(column)) declared.set(column, type);
+    }
   }
   forgetComputedCollections(tree, declared);
   declareAliases(tree, declared);

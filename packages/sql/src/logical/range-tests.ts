@@ -71,8 +71,11 @@ export function operandOf(tree: ExpressionTree): RangeOperand | undefined {
 export function fieldsOf(tree: unknown, found: FieldReference[] = []): FieldReference[] {
   if (typeof tree !== "object" || tree === null) return found;
   const field = isExpression(tree) ? fieldOf(tree) : undefined;
-  if (field !== undefined) found.push(field);
-  else for (const child of Object.values(tree)) fieldsOf(child, found);
+  if (field !== undefined) {
+    found.push(field);
+  } else {
+    for (const child of Object.values(tree)) fieldsOf(child, found);
+  }
   return found;
 }
 

@@ -35,13 +35,17 @@ export function scanRequests(plan: LogicalPlan): Map<ScanNode, ScanRequest> {
       if (path.length === 0) wholeColumns.add(column);
       else fields.set(column, [...(fields.get(column) ?? []), path]);
     }
-    if (node.kind === "scan") requests.set(node, { bindings: node.bindings, conditions, fields, rowLimit });
-    else if (node.kind === "filter") visit(node.input, [...conditions, ...node.conditions], undefined);
-    else if (node.kind === "project")
+    if (node.kind === "scan") {
+      requests.set(node, { bindings: node.bindings, conditions, fields, rowLimit });
+    } else if (node.kind === "filter") {
+      visit(node.input, [...conditions, ...node.conditions], undefined);
+    } else if (node.kind === "project") {
       visit(node.input, conditions, node.computed.some(({ expression }) => expression.unnests) ? undefined : rowLimit);
-    else if (node.kind === "limit" && node.order.length === 0 && node.limit !== undefined)
+    } else if (node.kind === "limit" && node.order.length === 0 && node.limit !== undefined) {
       visit(node.input, [], node.limit + node.offset);
-    else for (const input of inputsOf(node)) visit(input, [], undefined);
+    } else {
+      for (const input of inputsOf(node)) visit(input, [], undefined);
+    }
   }
 
   visit(plan.node, [], undefined);

@@ -19,7 +19,9 @@ export async function icebergTable(name: string, options: IcebergOptions, action
 /** Iceberg's names are case-sensitive, and those of SQL are not. */
 function requireDistinctNames(table: string, type: TableType): void {
   if (type.kind === "array") requireDistinctNames(table, type.element);
-  if (type.kind === "map") for (const part of [type.key, type.value]) requireDistinctNames(table, part);
+  if (type.kind === "map") {
+    for (const part of [type.key, type.value]) requireDistinctNames(table, part);
+  }
   if (type.kind !== "struct") return;
   const lowerCaseToName = new Map<string, string>();
   for (const { name, type: inner } of type.fields) {

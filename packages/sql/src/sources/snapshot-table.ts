@@ -118,8 +118,9 @@ async function unpackFor(
     for (const block of (await test?.passingBlocks(candidates)) ?? candidates) {
       const passes = blockToPasses.get(block);
       const chosen = blockToChosen.get(block) ?? new Set<number>();
-      for (const index of (await test?.passingIndexes(block)) ?? block.partitionIndexes.keys())
+      for (const index of (await test?.passingIndexes(block)) ?? block.partitionIndexes.keys()) {
         if (passes?.[block.partitionIndexes[index]!]) chosen.add(index);
+      }
       blockToChosen.set(block, chosen);
     }
   }

@@ -53,7 +53,9 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
   async function infer(files: readonly InputFile[], inspector: Inspector, action: Action) {
     const syntax = { count: SAMPLE_FILES.json, quoting: NO_QUOTING, header: false, isMultiLine };
     const { samples } = await copySamples(files, syntax, inspector, action);
-    if (!isMultiLine) for (const { bytes, file } of samples) requireJsonLines(bytes, file);
+    if (!isMultiLine) {
+      for (const { bytes, file } of samples) requireJsonLines(bytes, file);
+    }
     const paths = fileList(samples.map(({ path }) => path));
     const table = (extra = "") => `read_json(${paths}, ${options}, hive_partitioning = false${extra})`;
     // DuckDB takes an object with over 200 fields of one type for a map, which a record cannot be.
@@ -65,8 +67,9 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
       return firstRows(table(`, columns = {${types.join(", ")}}, ignore_errors = true`));
     };
     const sniffed = await withMixedScalarsAsText(guessed, sampleOf(guessed), inspector);
-    for (const { bytes, path } of samples)
+    for (const { bytes, path } of samples) {
       if (mayHaveLongNumber(bytes)) writeFileSync(path, quoteLongNumbers(bytes.toString("latin1")), "latin1");
+    }
     const asText = withText(structType(sniffed), () => true).children;
     return typesThatHold(sniffed, {}, sampleOf(asText), inspector);
   }

@@ -38,7 +38,9 @@ export async function typesThatHold(
       return `bool_or(${anyScalar(quoteName(name), asText, type, doesNotFit)})`;
     });
     const [fails = []] = await inspector.query(`SELECT ${tests.join(", ")} FROM ${sample}`);
-    for (const [index, path] of paths.entries()) if (fails[index] !== true) held.add(path);
+    for (const [index, path] of paths.entries()) {
+      if (fails[index] !== true) held.add(path);
+    }
     row = withScalars(row, (type, path) =>
       isGuessed(type) && !held.has(path) ? (WIDER[type.id] ?? scalarType("VARCHAR")) : type,
     );

@@ -164,8 +164,9 @@ function keptRows(deleted: readonly (readonly [number, number])[]): string | und
   const first = deleted[0]![0];
   const end = deleted.at(-1)![1];
   const bits = Buffer.alloc(Math.ceil((end - first) / 8));
-  for (const [start, stop] of deleted)
+  for (const [start, stop] of deleted) {
     for (let bit = start - first; bit < stop - first; bit++) bits[bit >>> 3]! |= 0x80 >> (bit & 7);
+  }
   const bit = `get_bit(CAST(from_hex('${bits.toString("hex")}') AS BIT), CAST(file_row_number - ${first} AS INTEGER))`;
   return `CASE WHEN file_row_number >= ${first} AND file_row_number < ${end} THEN ${bit} = 0 ELSE TRUE END`;
 }

@@ -194,11 +194,12 @@ export async function stageParts(
   const extra = layout.format === "parquet" && layout.mergesSchemas ? [scratchPath("schema.parquet")] : [];
   for (const path of extra) await writeEmptyFile(spec.stored, path, connection);
   const setQueries = () => {
-    for (const { reader, files } of scans)
+    for (const { reader, files } of scans) {
       for (const file of files) {
         file.query = scanQuery(spec, { reader, files: [file] }, extra);
         file.scan = { spec, reader };
       }
+    }
   };
   // The queries tell which file is damaged, if one of the steps below fails.
   setQueries();
@@ -243,8 +244,9 @@ async function splitByTypes(
 /** Throws if a file that was read in place is no longer the one that was listed. */
 export function requireUnchanged(staged: readonly StagedFile[]): void {
   // Reading reports what has happened to the file.
-  for (const { localPath, part } of staged)
+  for (const { localPath, part } of staged) {
     if (localPath === part.file.path && localPathOf(part.file) === undefined) readFileRange(part.file, 0, 1);
+  }
 }
 
 async function filterOf(spec: FileScanSpec, { joinKeys, connection }: ScanContext) {

@@ -45,7 +45,9 @@ async function appendRows(
   const appender = await connection.native.createAppender("ingested", "main", "temp");
   try {
     const writer = duckdb().DuckDBDataChunkWriter.forAppender(appender);
-    for await (const batch of batches) for (const row of batch.rows()) writer.appendRow(convert(row));
+    for await (const batch of batches) {
+      for (const row of batch.rows()) writer.appendRow(convert(row));
+    }
     writer.flush();
   } finally {
     appender.closeSync();

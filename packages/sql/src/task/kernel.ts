@@ -67,7 +67,9 @@ async function startKernel(task: TaskContext): Promise<Kernel> {
 async function reserve(task: TaskContext, wanted: number): Promise<number> {
   const deadline = performance.now() + MEMORY_WAIT_MS;
   for (;;) {
-    for (let slots = wanted; slots >= 1; slots >>= 1) if (task.memory.reserve(slots * slotMemory())) return slots;
+    for (let slots = wanted; slots >= 1; slots >>= 1) {
+      if (task.memory.reserve(slots * slotMemory())) return slots;
+    }
     // A whole query holds nothing for which another task could be waiting.
     if (wanted === 1 && performance.now() > deadline) {
       throw new VolleyError("OUT_OF_MEMORY", `other tasks did not free the ${slotMemory()} bytes that DuckDB needs`);

@@ -83,5 +83,7 @@ export async function* keepInPartition(
   batches: AsyncIterable<Batch<Piece>>,
   partition: number,
 ): AsyncGenerator<readonly [number, Piece]> {
-  for await (const batch of batches) for (const piece of batch.rows()) yield [partition, piece];
+  for await (const batch of batches) {
+    for (const piece of batch.rows()) yield [partition, piece];
+  }
 }

@@ -97,7 +97,9 @@ export async function runFragment(
   bindFunctions(connection, functions, (error) => {
     functionError ??= error;
   });
-  for (const { macro } of functions) if (spec.sql.includes(`${macro.name}(`)) await connection.run(macro.definition);
+  for (const { macro } of functions) {
+    if (spec.sql.includes(`${macro.name}(`)) await connection.run(macro.definition);
+  }
   const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
   let triesParallelCsv = spec.whole !== undefined && hasCsv;
   let hasQuotedNulls = false;
@@ -173,7 +175,9 @@ async function tablesOf(
 
   async function keyRange({ operand, keys }: KeyFilter): Promise<RangeTest> {
     const read = [];
-    for (const input of inputs) if (new RegExp(`\\b${input.name}\\b`).test(keys)) read.push(await tableOf(input));
+    for (const input of inputs) {
+      if (new RegExp(`\\b${input.name}\\b`).test(keys)) read.push(await tableOf(input));
+    }
     const name = `${GENERATED_PREFIX}keys_${variables++}`;
     // A struct keeps the type of its fields even if there are no keys.
     const range = withTables(read, `SELECT struct_pack(low := min(key), high := max(key)) FROM (${keys})`);

@@ -41,6 +41,8 @@ export function keepLongNumbers({ spec, file, scratchPath }: Staging, isInferred
 }
 
 function hasLongNumber(path: string): boolean {
-  for (const chunk of wholeLines(readChunks(path))) if (mayHaveLongNumber(chunk)) return true;
+  for (const chunk of wholeLines(readChunks(path))) {
+    if (mayHaveLongNumber(chunk)) return true;
+  }
   return false;
 }

@@ -54,7 +54,9 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
     });
     if (!isComplete) truncateSync(path, scanner.lastRecordEnd);
   } else if (layout.format === "csv") {
-    for (const chunk of readChunks(path, HEADER_BYTES)) if (scanner.push(chunk).records > 0 && isParallel) break;
+    for (const chunk of readChunks(path, HEADER_BYTES)) {
+      if (scanner.push(chunk).records > 0 && isParallel) break;
+    }
   }
   if (layout.format !== "csv") return { ...jsonReader(staging), isComplete };
   const options = [

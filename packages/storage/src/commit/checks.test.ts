@@ -82,8 +82,9 @@ it.each(Object.entries(JOBS))("%s keeps what a paused save commits just before i
   const store: FileStore = {
     ...localFileStore,
     rename(from, to) {
-      if (from === paused.directory)
+      if (from === paused.directory) {
         for (const name of ["part-00000", "_SUCCESS"]) writeFileSync(join(target, name), "");
+      }
       return localFileStore.rename(from, to);
     },
   };

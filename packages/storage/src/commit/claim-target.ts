@@ -33,8 +33,9 @@ export async function claimTarget(target: string, owner: OwnerName, tools: Claim
     const running = await recoverTarget(target, tools);
     if (await store.occupied(target)) await takeOver(target, owner, tools);
     else {
-      for (const staging of running)
+      for (const staging of running) {
         if (await isBetweenRenames(staging, store)) throw outputExists(target, "another job is replacing it");
+      }
       await createDirectories(dirname(target), store, created);
       await createAtomically(target, owner, store);
     }
@@ -99,8 +100,9 @@ async function takeOver(target: string, owner: OwnerName, tools: ClaimTools): Pr
   }
   for (const name of await store.list(jobDirectory(target, owner)))
     await removeTree(join(jobDirectory(target, owner), name), store);
-  for (const name of left)
+  for (const name of left) {
     if (name !== TEMPORARY_NAME && isOutputName(name)) await removeTree(join(target, name), store);
+  }
 }
 
 /**
@@ -115,9 +117,10 @@ export async function deadOwner(
   if ((await store.stat(temporary))?.kind !== "directory") return undefined;
   const names = await store.list(temporary);
   const owners = names.map(parseOwnerName);
-  for (const [index, owner] of owners.entries())
+  for (const [index, owner] of owners.entries()) {
     if (owner !== undefined && (await isAlive(owner, join(temporary, names[index]!))))
       throw outputExists(target, `process ${owner.pid} is writing it`);
+  }
   if (names.length === 0) return "none";
   return names.length === 1 && owners[0] !== undefined ? names[0] : undefined;
 }

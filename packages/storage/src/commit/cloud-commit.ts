@@ -103,7 +103,9 @@ export class CloudCommit {
       await this.#finish(journal);
       return true;
     }
-    for (const { path } of journal.uploads) if ((await this.#store.head(path)) !== undefined) return true;
+    for (const { path } of journal.uploads) {
+      if ((await this.#store.head(path)) !== undefined) return true;
+    }
     return false;
   }
 

@@ -103,8 +103,9 @@ export function withLeases(output: Output, target: string, directories: readonly
 async function blockingOwners(target: string): Promise<{ path: string; owner: Owner }[]> {
   const found: { path: string; owner: Owner }[] = [];
   try {
-    for (const staging of await stagingDirectories(target, store))
+    for (const staging of await stagingDirectories(target, store)) {
       if (await isBetweenRenames(staging.path, store)) found.push(staging);
+    }
     if (await store.occupied(join(target, SUCCESS_NAME))) return found;
     for (const name of await store.list(join(target, TEMPORARY_NAME))) {
       const owner = parseOwnerName(name);

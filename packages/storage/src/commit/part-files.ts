@@ -47,9 +47,10 @@ export async function checkSize(path: string, bytes: number, store: FileStore): 
 /** Returns the subdirectories that contain the files, each after its parent. */
 export function subdirectoriesOf(files: readonly PartFile[]): string[] {
   const subdirectories = new Set<string>();
-  for (const { name } of files)
+  for (const { name } of files) {
     for (let end = name.indexOf("/"); end >= 0; end = name.indexOf("/", end + 1))
       subdirectories.add(name.slice(0, end));
+  }
   return [...subdirectories];
 }
 

@@ -58,9 +58,10 @@ export async function isBetweenRenames(staging: string, store: FileStore): Promi
 
 /** Returns where the target is while a save is between its renames. Saves without a lease had no `work` directory. */
 async function movedTarget(staging: string, store: FileStore): Promise<string | undefined> {
-  for (const work of [WORK_NAME, FENCED_NAME, ""].map((name) => join(staging, name)))
+  for (const work of [WORK_NAME, FENCED_NAME, ""].map((name) => join(staging, name))) {
     if ((await store.occupied(join(work, OLD_NAME))) && (await store.occupied(join(work, NEW_NAME))))
       return join(work, OLD_NAME);
+  }
   return undefined;
 }
 

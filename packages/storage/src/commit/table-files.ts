@@ -25,7 +25,9 @@ export async function listTableFiles(store: ObjectStore, table: string): Promise
   ];
   const tagOf = (name: string) => JOB_FILE.exec(name)?.[2] ?? tagOfDataFile(name);
   const tagToActiveMs = new Map<string | undefined, number>();
-  for (const { name } of files) if (JOB_FILE.test(name)) tagToActiveMs.set(tagOf(name), 0);
+  for (const { name } of files) {
+    if (JOB_FILE.test(name)) tagToActiveMs.set(tagOf(name), 0);
+  }
   for (const { name, modifiedMs } of files) {
     const activeMs = tagToActiveMs.get(tagOf(name));
     if (activeMs !== undefined) tagToActiveMs.set(tagOf(name), Math.max(activeMs, modifiedMs));

@@ -102,7 +102,9 @@ export async function rejectMixtures(
 ): Promise<void> {
   const paths = new Set(files.map(({ path }) => path));
   const targets = new Set([start, ...Array.from(paths, (path) => dirname(path))]);
-  for (const directory of targets) if (tableRoot(directory) !== directory) targets.add(dirname(directory));
+  for (const directory of targets) {
+    if (tableRoot(directory) !== directory) targets.add(dirname(directory));
+  }
   const suspects = [...targets].filter((directory) => listed.get(directory)?.includes(TEMPORARY_NAME) ?? true);
   await mapBounded(suspects, LOOKUPS_MAX, async (target) => {
     for (const journal of (await readJournals(target, store).catch(unlessDenied)) ?? []) {

@@ -89,7 +89,9 @@ async function namesLike(
   onSkipped: OnSkipped | undefined,
 ): Promise<string[]> {
   const names = (await namesIn(directory, store)).filter((name) => pattern.matches(name));
-  for (const name of isLast ? names : []) if (name.startsWith("_")) onSkipped?.(joinPath(directory, name));
+  for (const name of isLast ? names : []) {
+    if (name.startsWith("_")) onSkipped?.(joinPath(directory, name));
+  }
   return names
     .filter((name) => !isHidden(name) || (!isLast && pattern.includesHidden))
     .map((name) => joinPath(directory, name));

@@ -43,7 +43,9 @@ export async function listFiles(
 ): Promise<readonly (readonly FileSplit[])[]> {
   const subdirectories = options.combineSmall ? "skip" : "reject";
   const files = await findFiles(paths, { subdirectories, raw: options.raw, warn: options.warn }, store, cloud);
-  if (options.rejectCompressed === true) for (const { path } of files) requireUncompressed(path);
+  if (options.rejectCompressed === true) {
+    for (const { path } of files) requireUncompressed(path);
+  }
   const given = options.minPartitions;
   const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
   const minPartitions = typeof given === "number" ? given : defaultSplitCount(totalBytes, given.slots);
@@ -150,9 +152,10 @@ async function rejectPartsOfTables(
   logs: ListedLogs,
   store: ListingStore,
 ): Promise<void> {
-  for (const [table, names] of logs)
+  for (const [table, names] of logs) {
     if (names.length > 0 && found.some(({ path }) => path.startsWith(`${table}/`)))
       await rejectLoggedInput(table, names, store);
+  }
   const start = await startOf(piece, found, store);
   if (tableRoot(start) !== start) await rejectLoggedRoot(tableRoot(start), store);
 }

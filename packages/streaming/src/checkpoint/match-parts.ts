@@ -25,9 +25,10 @@ function matchParts(stored: readonly PartIdentity[], current: readonly PartIdent
     mayBeSame,
   ];
   for (const rule of rules) {
-    for (const [at, part] of stored.entries())
+    for (const [at, part] of stored.entries()) {
       if (order[at] === -1)
         order[at] = current.findIndex((other, index) => !order.includes(index) && rule(part, other));
+    }
   }
   return order.every((index, at) => index >= 0 && mayBeSame(stored[at]!, current[index]!)) ? order : undefined;
 }

@@ -38,8 +38,9 @@ export async function listOffsets(client: KafkaClient, names: readonly string[],
         wanted.filter(({ partitions }) => partitions.length > 0),
       ),
     );
-    for (const { name, partitions } of response.topics)
+    for (const { name, partitions } of response.topics) {
       for (const { partitionIndex, offset } of partitions) offsets[name]![partitionIndex] = Number(offset);
+    }
   };
   await Promise.all([...new Set(topics.flatMap(({ leaders }) => leaders))].map(ask));
   if (time < 0 && Object.values(offsets).flat().includes(-1)) throw new Error("a partition has no leader");

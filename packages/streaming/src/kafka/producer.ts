@@ -125,9 +125,10 @@ export class Producer {
     const { transactionalId, topic } = this.#settings;
     const { Writer, produceV9 } = loadKafka();
     const partitionToMessages = new Map<number, Message[]>();
-    for (const message of messages)
+    for (const message of messages) {
       if (partitionToMessages.get(message.partition!)?.push(message) === undefined)
         partitionToMessages.set(message.partition!, [message]);
+    }
     const identity = { producerId: this.#id, producerEpoch: this.#epoch };
     const batches = Array.from(partitionToMessages, ([partition, own]) => {
       const firstSequence = this.#partitionToSequence.get(partition) ?? 0;

@@ -75,7 +75,9 @@ function encodeRecords(messages: readonly Message[], times: readonly number[]): 
     field(key);
     field(value);
     integer(headers.length);
-    for (const header of headers) for (const part of header) field(part);
+    for (const header of headers) {
+      for (const part of header) field(part);
+    }
     const length = position - bodyStart;
     position = start;
     integer(length);

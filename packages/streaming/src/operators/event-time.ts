@@ -72,7 +72,9 @@ export function dropLateRows(rdd: RDD<unknown>, tools: ShuffleTools, graceMs = 0
 }
 
 export function* selectLateRows(operator: string, isLate: (time: number) => boolean, rows: Iterable<Timed>) {
-  for (const [eventTime, row] of rows) if (isLate(eventTime)) yield { operator, eventTime, row } satisfies LateRow;
+  for (const [eventTime, row] of rows) {
+    if (isLate(eventTime)) yield { operator, eventTime, row } satisfies LateRow;
+  }
 }
 
 function* keepRowsAfter(limit: number, meter: Meter, partition: number, rows: Iterable<Timed>) {

@@ -97,18 +97,24 @@ function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: Batch
           entry.value[1] = true;
           matched.push(entry);
         }
-        for (const leftRow of entry.value[0]) for (const rightRow of right[index]!.value[0]) yield [leftRow, rightRow];
+        for (const leftRow of entry.value[0]) {
+          for (const rightRow of right[index]!.value[0]) yield [leftRow, rightRow];
+        }
       }
     }
   }
 
   function* unmatched({ side, value: [rows, hasMatched] }: Buffered) {
-    if (isOuter && side === LEFT && !hasMatched) for (const row of rows) yield [row, undefined];
+    if (isOuter && side === LEFT && !hasMatched) {
+      for (const row of rows) yield [row, undefined];
+    }
   }
 
   function* expire(hash: number, state: StateReader, matched: readonly Entry[], changes: Changes) {
     const isExpired = (entry: Entry) => entry.eventTimer < watermark;
-    for (const entry of matched) if (!isExpired(entry)) changes.entries.push(entry);
+    for (const entry of matched) {
+      if (!isExpired(entry)) changes.entries.push(entry);
+    }
     if (watermark === lateWatermark) return;
     // Reading an entry again may decode it again, without the flag that this batch has set.
     const idOf = (entry: Entry) => [entry.key, entry.time, entry.batchId];

@@ -51,7 +51,9 @@ function sessionLogic(merge: Aggregator["merge"], watermark: number): StateLogic
   return {
     *update(key, state, input) {
       const sessions = mergeSessions([...(state === ABSENT ? [] : state), ...(input === ABSENT ? [] : input)], merge);
-      for (const { start, end, value } of sessions) if (end <= watermark) yield windowRow(key, start, end, value);
+      for (const { start, end, value } of sessions) {
+        if (end <= watermark) yield windowRow(key, start, end, value);
+      }
       const open = sessions.filter(({ end }) => end > watermark);
       return open.length > 0 ? open : ABSENT;
     },

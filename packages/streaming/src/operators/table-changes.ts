@@ -34,9 +34,10 @@ function mergeVersions([key, versions]: [unknown, Version[]]) {
     if (isRecord(value) && isRecord(next)) {
       const entries = Object.entries(next);
       value = { ...value, ...Object.fromEntries(entries.filter(([, field]) => field !== undefined)) };
-      for (const [name, field] of entries)
+      for (const [name, field] of entries) {
         if (field === undefined) undefinedFields.add(name);
         else undefinedFields.delete(name);
+      }
     } else {
       value = next;
       undefinedFields.clear();

@@ -101,12 +101,13 @@ export class BatchRunner {
     this.#nodesOfTables = new Set(stream.nodes.filter((node) => "tableInput" in node).flatMap(parentsFirst));
     this.#operatorIds = liveIds(operators);
     this.#stores = this.#operatorIds.map((id) => new StateStore(context, checkpoint.directory, id));
-    for (const node of stream.nodes)
+    for (const node of stream.nodes) {
       if (node.kind === "lookup")
         this.#tables.set(
           node.table,
           new LoadedTable(node.table, { numPartitions, signal, warn }, new KeySample(context)),
         );
+    }
   }
 
   /** Computes the whole batch and writes its state, whatever the sink later does with the output. */

@@ -258,7 +258,9 @@ export class QueryExecution {
 
   async #waitForPoll(triggerAtMs: number, isCaughtUp: boolean): Promise<void> {
     const { settings, signal } = this.#parts;
-    if (isCaughtUp) for (const callback of this.#waiting.splice(0, this.#answerable)) callback();
+    if (isCaughtUp) {
+      for (const callback of this.#waiting.splice(0, this.#answerable)) callback();
+    }
     const untilTriggerMs = Math.min(triggerAtMs - Date.now(), settings.intervalMs);
     if (!this.#isDraining) await this.#alarm.sleep(Math.max(untilTriggerMs, isCaughtUp ? this.#pollDelayMs : 0));
     signal.throwIfAborted();

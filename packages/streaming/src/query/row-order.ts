@@ -76,7 +76,9 @@ export function nodesWhoseOrderMatters(nodes: readonly StreamNode[]): Set<Stream
   for (const node of nodes.toReversed()) {
     const isTransform = node.kind === "stateless" && node.transformSite !== undefined;
     const readsOrder = node.kind === "stateful" ? !node.operator.ignoresOrder : isTransform || matters.has(node);
-    if (readsOrder) for (const parent of node.parents) matters.add(parent);
+    if (readsOrder) {
+      for (const parent of node.parents) matters.add(parent);
+    }
   }
   return matters;
 }

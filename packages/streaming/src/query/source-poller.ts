@@ -52,9 +52,13 @@ export class SourcePoller {
     // A source needs more sources than each of its tables does, unless two sources look each other up.
     const needs = all.map((index) => {
       const needed = new Set([index]);
-      for (const source of needed)
-        for (const { table, stream } of joins)
-          if (stream.includes(source)) for (const other of table) needed.add(other);
+      for (const source of needed) {
+        for (const { table, stream } of joins) {
+          if (stream.includes(source)) {
+            for (const other of table) needed.add(other);
+          }
+        }
+      }
       return needed.size;
     });
     const tables = all.filter((index) => joins.some(({ table }) => table.includes(index)));
@@ -114,7 +118,9 @@ export class SourcePoller {
     const { readers, isAvailableNow } = this.#parts;
     const { start, end, isDraining } = batch;
     this.#round = undefined;
-    if (!isAvailableNow) for (const index of this.#tableGroups.flat()) readers[index]!.removeLimit?.();
+    if (!isAvailableNow) {
+      for (const index of this.#tableGroups.flat()) readers[index]!.removeLimit?.();
+    }
     await this.#pollAll(this.#streams, batch);
     const hasRows = this.#streams.some((index) => !sameOffset(start[index], end[index]));
     if (!hasRows && (this.#tableGroups.length <= 1 || isDraining)) return;

@@ -266,8 +266,9 @@ class RunningQuery implements StreamingQuery {
     }
     this.#context.removeListener(listener);
     const releases = await Promise.allSettled(this.#execution.release());
-    for (const result of [...releases, ...(await Promise.allSettled([close()]))])
+    for (const result of [...releases, ...(await Promise.allSettled([close()]))]) {
       if (result.status === "rejected") this.#log("warn", `could not release a resource: ${result.reason}`);
+    }
     this.#isActive = false;
     for (const done of this.#waiting) done();
   }

@@ -78,14 +78,21 @@ async function* judge(attempt: Attempt, rows: readonly unknown[]): AsyncGenerato
 }
 
 async function* goodRows(attempt: Attempt, batches: AsyncIterable<Batch<unknown>>) {
-  for await (const batch of batches)
-    for await (const [rows, error] of judge(attempt, batch.rows())) if (error === undefined) yield* rows;
+  for await (const batch of batches) {
+    for await (const [rows, error] of judge(attempt, batch.rows())) {
+      if (error === undefined) yield* rows;
+    }
+  }
 }
 
 async function* badRows(attempt: Attempt, batches: AsyncIterable<Batch<unknown>>): AsyncGenerator<[string, string]> {
-  for await (const batch of batches)
-    for await (const [rows, error] of judge(attempt, batch.rows()))
-      if (error !== undefined) for (const row of rows) yield [textOf(row), error];
+  for await (const batch of batches) {
+    for await (const [rows, error] of judge(attempt, batch.rows())) {
+      if (error !== undefined) {
+        for (const row of rows) yield [textOf(row), error];
+      }
+    }
+  }
 }
 
 function textOf(row: unknown): string {

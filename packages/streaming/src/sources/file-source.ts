@@ -162,7 +162,9 @@ class FileReader implements SourceReader<unknown> {
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     const unread: InputFile[] = [];
     const copies: string[] = [];
-    for (const file of listing) if (file.size > 0 && (await this.#isNew(file, copies))) unread.push(file);
+    for (const file of listing) {
+      if (file.size > 0 && (await this.#isNew(file, copies))) unread.push(file);
+    }
     if (copies.length > 0) {
       this.#query.warn(
         `does not read ${copies[0]}${copies.length > 1 ? ` and ${copies.length - 1} more files` : ""} again. It was ` +

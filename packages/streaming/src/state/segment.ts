@@ -52,8 +52,9 @@ export function decodeChunk(page: Page, chunk: number): Entry[] {
   const first = page.entryEnds[chunk - 1] ?? 0;
   const entries = keys.map((key, at) => createEntry(page.hashes[first + at]!, key, values[at]));
   for (const at of removed) entries[at]!.value = ABSENT;
-  for (const [field, column] of columns)
+  for (const [field, column] of columns) {
     for (let at = 0; at < column.length; at++) entries[at]![OPTIONAL_FIELDS[field]!] = column[at]!;
+  }
   return entries;
 }
 

@@ -64,7 +64,9 @@ export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput
   const writer = new SegmentWriter();
   const write = (entries: readonly Entry[]) => {
     // A snapshot has no older entries that a removal could hide.
-    for (const entry of entries) if (step.keptSegments > 0 || isLive(entry)) writer.add(entry);
+    for (const entry of entries) {
+      if (step.keptSegments > 0 || isLive(entry)) writer.add(entry);
+    }
   };
   const changes: Changes = { entries: [], addedRows: 0 };
   const types = new Set<string>();
@@ -77,8 +79,9 @@ export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput
     while (nextDue < due.length && due[nextDue] === hash) nextDue++;
     changes.entries = [];
     yield* updater.visit(hash, inputs.take(hash), state, changes);
-    for (let at = 0; at < changes.entries.length && sampled < SAMPLED_ENTRIES; at++, sampled++)
+    for (let at = 0; at < changes.entries.length && sampled < SAMPLED_ENTRIES; at++, sampled++) {
       for (const type of typesOf(stateRowsOf(step.signature, changes.entries[at]!)[0])) types.add(type);
+    }
     write(replaced.take(hash, changes.entries));
   }
 
@@ -189,6 +192,8 @@ function segmentsOf(parameters: SegmentsAndPartition): Page[][] {
 
 function rowsOf<T>(batches: Iterable<Batch<T>>): T[] {
   const rows: T[] = [];
-  for (const batch of batches) for (const row of batch.rows()) rows.push(row);
+  for (const batch of batches) {
+    for (const row of batch.rows()) rows.push(row);
+  }
   return rows;
 }

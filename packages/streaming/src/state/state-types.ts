@@ -17,8 +17,9 @@ export function typesOf(row: StateRow | undefined): string[] {
     if (value === undefined || value === null || types.length >= TYPES_MAX) return;
     const kind = typeof value === "object" ? Object.prototype.toString.call(value).slice(8, -1) : typeof value;
     types.push(`${path}: ${kind}`);
-    if (depth < DEPTH_MAX && isRecord(value))
+    if (depth < DEPTH_MAX && isRecord(value)) {
       for (const [field, inner] of Object.entries(value)) visit(`${path}.${field}`, inner, depth + 1);
+    }
   };
   visit("key", row?.key, 0);
   visit(row?.side ?? "value", row?.value, 0);

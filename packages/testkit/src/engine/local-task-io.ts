@@ -47,7 +47,9 @@ export class LocalStore {
   }
 
   removeRdd(rddId: number): void {
-    for (const name of this.blocks.keys()) if (name.startsWith(`rdd_${rddId}_`)) this.blocks.delete(name);
+    for (const name of this.blocks.keys()) {
+      if (name.startsWith(`rdd_${rddId}_`)) this.blocks.delete(name);
+    }
   }
 
   /** Splits of the files whose path begins with one of `paths`. */

@@ -210,7 +210,9 @@ export class CrashFileStore implements FileStore {
       (change.edits.some((edit) => edit.directory === directory) ? synced : rest).push(change);
     this.#journal = rest;
     // Syncing either directory of a rename makes both sides durable.
-    for (const { edits } of synced) for (const edit of edits) applyDurable(edit.directory, edit.name, edit.node);
+    for (const { edits } of synced) {
+      for (const edit of edits) applyDurable(edit.directory, edit.name, edit.node);
+    }
   };
 
   #begin(operation: string, path: string): void {

@@ -106,7 +106,9 @@ async function collect(driver: Driver, plan: PlannedJob, signal?: AbortSignal): 
 
 /** Resolves with the first matching event, including past ones. */
 function waitForEvent(driver: Driver, matches: (event: VolleyEvent) => boolean): Promise<VolleyEvent> {
-  for (const event of driver.events.since(0)) if (matches(event)) return Promise.resolve(event);
+  for (const event of driver.events.since(0)) {
+    if (matches(event)) return Promise.resolve(event);
+  }
   return new Promise((resolve) => {
     const end = driver.events.subscribe((event) => {
       if (!matches(event)) return;

@@ -59,7 +59,9 @@ export class PaxosLeader {
     this.#heartbeats = new Heartbeats(this.#self, node.tuning);
     this.#nextIndex = node.log.chosenIndex + 1;
     let last = node.log.chosenIndex;
-    for (const accepted of promises.values()) for (const index of accepted.keys()) last = Math.max(last, index);
+    for (const accepted of promises.values()) {
+      for (const index of accepted.keys()) last = Math.max(last, index);
+    }
     this.#lastInheritedIndex = last;
     while (this.#nextIndex <= last) this.propose(this.#inheritedValue(this.#nextIndex, promises));
   }

@@ -70,6 +70,8 @@ export class PaxosLog {
   /** Replaces the chosen prefix with a snapshot that is ahead of it. Entries accepted for later slots are kept. */
   restore(snapshot: Snapshot): void {
     this.#chosen.restore(snapshot);
-    for (const index of this.#undecided.keys()) if (index <= snapshot.index) this.#undecided.delete(index);
+    for (const index of this.#undecided.keys()) {
+      if (index <= snapshot.index) this.#undecided.delete(index);
+    }
   }
 }

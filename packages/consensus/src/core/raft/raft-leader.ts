@@ -168,7 +168,9 @@ export class RaftLeader {
   #updateFollowers(): void {
     const members = new Set([...allMembers(this.#log.membership), ...allMembers(this.#log.committedMembership)]);
     members.delete(this.#node.id);
-    for (const id of this.#followers.keys()) if (!members.has(id)) this.#followers.delete(id);
+    for (const id of this.#followers.keys()) {
+      if (!members.has(id)) this.#followers.delete(id);
+    }
     for (const id of members) {
       if (this.#followers.has(id)) continue;
       this.#followers.set(id, new Progress(this.#log.lastIndex + 1));

@@ -239,7 +239,9 @@ export class RaftNode implements ConsensusNode<RaftMessage, RaftRecord, RaftSnap
   #askVoters(request: PreVote | RequestVote): void {
     this.#timer.reset();
     const { voters, outgoing } = this.#log.membership;
-    for (const voter of new Set([...voters, ...outgoing])) if (voter !== this.#id) this.#send(voter, request);
+    for (const voter of new Set([...voters, ...outgoing])) {
+      if (voter !== this.#id) this.#send(voter, request);
+    }
   }
 
   #handlePreVote(from: NodeId, { lastLogIndex, lastLogTerm }: PreVote): void {
@@ -290,7 +292,9 @@ export class RaftNode implements ConsensusNode<RaftMessage, RaftRecord, RaftSnap
       return;
     }
     // Only a conflict may truncate the log. A delayed request must not remove entries that a later one has added.
-    for (const entry of entries) if (!this.#log.matches(entry.index, entry.term)) this.#storeEntry(entry);
+    for (const entry of entries) {
+      if (!this.#log.matches(entry.index, entry.term)) this.#storeEntry(entry);
+    }
     const matchIndex = prevLogIndex + entries.length;
     this.#log.commit(Math.min(leaderCommit, matchIndex));
     this.#send(from, { type: "appendAccepted", round, matchIndex });

@@ -55,6 +55,8 @@ function frameEnd(file: Buffer, offset: number): number | undefined {
 }
 
 function hasHeaderAfter(file: Buffer, offset: number): boolean {
-  for (let next = offset + 1; next < file.length; next++) if (frameEnd(file, next) !== undefined) return true;
+  for (let next = offset + 1; next < file.length; next++) {
+    if (frameEnd(file, next) !== undefined) return true;
+  }
   return false;
 }

@@ -102,7 +102,9 @@ export class Transport {
   }
 
   #announceDirectoryIds(): void {
-    for (const peer of this.#replicated.keys()) if (peer !== this.#options.id) this.#linkTo(peer)?.flush();
+    for (const peer of this.#replicated.keys()) {
+      if (peer !== this.#options.id) this.#linkTo(peer)?.flush();
+    }
   }
 
   #refusedBy(peer: NodeId): void {

@@ -71,8 +71,9 @@ export function enclosingClass(run: CaptureRun, capture: FunctionCapture): Funct
       typeof at === "function" ? at : Object.getOwnPropertyDescriptor(at, "constructor")?.value;
     if (holds(constructor)) return constructor;
   }
-  for (const node of run.graph.nodes())
+  for (const node of run.graph.nodes()) {
     if (node.fn?.isClass === true && holds(node.value)) return node.value as Function;
+  }
   for (const { object } of capture.snapshot?.scopes ?? []) {
     const found = object === globalThis ? undefined : Object.values(object).find(holds);
     if (found !== undefined) return found;

@@ -145,7 +145,9 @@ function inspectUncached(run: CaptureRun, fn: Function, text: string, analysis: 
 /** Whether the function depends on nothing but its own source and built-in names that are assumed constant. */
 function capturesNothing({ free, info }: FunctionAnalysis): boolean {
   if (free === undefined || info.kind === "class") return false;
-  for (const name of free.names.keys()) if (!isConstantGlobal(name)) return false;
+  for (const name of free.names.keys()) {
+    if (!isConstantGlobal(name)) return false;
+  }
   return capturesOnlyNames({ free, info, parsed: undefined });
 }
 

@@ -39,9 +39,11 @@ function candidates(graph: CaptureGraph): Iterable<Use[]> {
   const groups = new Map<string, Use[]>();
   const values = new ValueNames();
   const each = (visit: (use: Use, variable: string) => void): void => {
-    for (const node of graph.nodes())
-      for (const binding of node.fn?.bindings ?? [])
+    for (const node of graph.nodes()) {
+      for (const binding of node.fn?.bindings ?? []) {
         if (binding.scope !== undefined) visit({ node, binding }, variableKey(binding.name, binding.scope));
+      }
+    }
   };
   each(({ binding }, variable) => binding.isAssigned && assigned.add(variable));
   if (assigned.size === 0) return [];

@@ -21,7 +21,9 @@ export function loadedScripts(): ReadonlyMap<string, string> {
   // This is cheap to repeat for the thousands of files of a profile, because the debugger stays enabled for a while.
   withInspector((inspector) => inspector.listScripts());
   if (parsedScripts.size === listedCount) return pathToUrl;
-  for (const { url } of parsedScripts.values()) if (scriptPath(url) !== "") pathToUrl.set(scriptPath(url), url);
+  for (const { url } of parsedScripts.values()) {
+    if (scriptPath(url) !== "") pathToUrl.set(scriptPath(url), url);
+  }
   listedCount = parsedScripts.size;
   return pathToUrl;
 }

@@ -159,8 +159,9 @@ function plainFile({ scriptId, line, column, text }: LocatedFunction): Script | 
   const notice = parsedScripts.get(scriptId);
   // Loaders transform user files, and may leave this function's position unchanged.
   if (notice !== undefined && !isPackageUrl(notice.url)) return undefined;
-  if (notice === undefined && !urls.has(scriptId))
+  if (notice === undefined && !urls.has(scriptId)) {
     for (const script of scriptNames()) urls.set(script.scriptId, script.url);
+  }
   const url = urls.get(scriptId) ?? notice?.url;
   if (url === undefined) return undefined;
   if (url.startsWith("node:")) return new Script({ scriptId, url, sourceMapURL: "" }, "");

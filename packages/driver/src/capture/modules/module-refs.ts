@@ -139,7 +139,9 @@ function requiredRefs(root: string): ReadonlyMap<object, ModuleRef> {
   const found = new Map<object, ModuleRef>();
   for (const file of Object.keys(ownRequire.cache)) {
     if (!file.startsWith(root)) continue;
-    for (const [value, ref] of refsOfFile(file) ?? []) if (!found.has(value)) found.set(value, ref);
+    for (const [value, ref] of refsOfFile(file) ?? []) {
+      if (!found.has(value)) found.set(value, ref);
+    }
   }
   currentRefs().set(root, found);
   return found;
@@ -255,7 +257,9 @@ export function exportsOf(directory: string): Map<object, ModuleRef> {
   const found = new Map<object, ModuleRef>();
   const files = [...Object.keys(ownRequire.cache), ...entries, ...packageRefs.keys()];
   for (const file of new Set(files.filter((one) => one.startsWith(directory)))) {
-    for (const [value, ref] of refsOfFile(file) ?? refsOfEsm(file) ?? []) if (!found.has(value)) found.set(value, ref);
+    for (const [value, ref] of refsOfFile(file) ?? refsOfEsm(file) ?? []) {
+      if (!found.has(value)) found.set(value, ref);
+    }
   }
   return found;
 }

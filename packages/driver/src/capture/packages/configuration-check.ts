@@ -31,9 +31,11 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
   const isSent = (text: string) => sent.sources.some((source) => contains(source, text));
   const loaded = program.loadedBy(isSent);
   const targetToLoader = new Map<string, string>();
-  for (const loader of [...sent.named, ...loaded.packages])
-    for (const target of withDependencies(loader))
+  for (const loader of [...sent.named, ...loaded.packages]) {
+    for (const target of withDependencies(loader)) {
       if (!targetToLoader.has(target) || target !== loader) targetToLoader.set(target, loader);
+    }
+  }
   const fetching = sent.mayFetch ? [...program.imported].filter((root) => nameOfPackage(root) === FETCH_PACKAGE) : [];
   const runsThere = (access: PackageAccess) =>
     (access.runs === "load" && loaded.files.has(access.source.path)) || isSent(access.text);
@@ -63,8 +65,9 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
 
 /** Whether a source contains an expression, other than as the end of a longer one. */
 function contains(source: string, text: string): boolean {
-  for (let at = source.indexOf(text); at >= 0; at = source.indexOf(text, at + 1))
+  for (let at = source.indexOf(text); at >= 0; at = source.indexOf(text, at + 1)) {
     if (!/[\w$.]/.test(source[at - 1] ?? "")) return true;
+  }
   return false;
 }
 

@@ -69,12 +69,14 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
   for (const { file: source, passesPrototype, ...facts } of files) {
     const add = ({ text, start, within }: Site, origins: readonly Origin[], own: Partial<PackageAccess>): void => {
       const shared = { kind: "call", name: "", result: "dropped", hasTarget: false, text, start, source } as const;
-      for (const origin of origins)
+      for (const origin of origins) {
         if (origin.specifier !== "") accesses.push({ ...shared, ...origin, runs: runsOf(within), ...own });
+      }
     };
-    for (const { specifier, isPackage, isForEffects, ...site } of facts.loads)
+    for (const { specifier, isPackage, isForEffects, ...site } of facts.loads) {
       if (isPackage && isForEffects)
         add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import" });
+    }
     for (const write of facts.writes)
       add(write, flow.origins(write.holder), { kind: "write", name: write.name, constants: write.constants });
     for (const call of facts.calls) {
@@ -99,10 +101,12 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
         });
       if (callees.some(({ specifier, path }) => specifier === "" && WRITERS.has(path[1] ?? "")))
         add(call, flow.origins(args[0] ?? []), { kind: "write" });
-      if (callees.some(({ specifier, isIndirect }) => specifier !== "" && !isIndirect))
+      if (callees.some(({ specifier, isIndirect }) => specifier !== "" && !isIndirect)) {
         for (const [index, terms] of args.entries())
           add(call, flow.origins(terms), { kind: "argument", name, result, hasTarget: hasTarget && index === 0 });
-      else if (name === "forEach") add(call, flow.origins(args[0] ?? []), {});
+      } else if (name === "forEach") {
+        add(call, flow.origins(args[0] ?? []), {});
+      }
     }
   }
   return accesses;
@@ -147,6 +151,8 @@ function append<K, V>(map: Map<K, V[]>, key: K, values: readonly V[]): void {
 
 export function reachable<T>(starts: Iterable<T>, next: (from: T) => Iterable<T>): Set<T> {
   const found = new Set(starts);
-  for (const from of found) for (const to of next(from)) found.add(to);
+  for (const from of found) {
+    for (const to of next(from)) found.add(to);
+  }
   return found;
 }

@@ -96,8 +96,9 @@ function* neighbours(value: Function, url: string, inspector: Inspector): Iterab
   }
   // Functions that are not stored in any variable of the file: `exports.parse = (text) => ...`.
   const source = scriptByUrl(url)?.source ?? "";
-  for (const [fn, ref] of exported ?? [])
+  for (const [fn, ref] of exported ?? []) {
     if (typeof fn === "function" && source.includes(Function.prototype.toString.call(fn))) yield [fn, ref];
+  }
 }
 
 /**

@@ -128,7 +128,9 @@ export class ProgramConfiguration {
   loadedBy(isSent: (text: string) => boolean): { files: ReadonlySet<string>; packages: ReadonlySet<string> } {
     const packages = new Set<string>();
     const follow = (loads: readonly LoadSite[], from: string): SourceFacts[] => {
-      for (const load of loads) if (load.isPackage) packages.add(packageDirectory(load.specifier, from)!);
+      for (const load of loads) {
+        if (load.isPackage) packages.add(packageDirectory(load.specifier, from)!);
+      }
       return loads.flatMap((load) => this.#filesOf(load, from));
     };
     const starts = this.files.flatMap(({ loads, top, file }) =>

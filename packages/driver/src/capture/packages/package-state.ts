@@ -253,7 +253,9 @@ export function checkNamedPackages(
       );
       continue;
     }
-    for (const root of roots) if (!states.has(root)) states.set(root, "tried");
+    for (const root of roots) {
+      if (!states.has(root)) states.set(root, "tried");
+    }
     throw new RetryByValue(target);
   }
 }

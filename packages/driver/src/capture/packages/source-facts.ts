@@ -169,20 +169,31 @@ export class SourceFacts {
 
   #visitForEffects(node: AnyNode, use: ResultUse): void {
     const { type, operator, argument } = node;
-    if (type === "ExpressionStatement") this.#visit(node["expression"], "dropped");
-    else if (type === "UpdateExpression" || operator === "delete") this.#assign(argument, [], node);
-    else if (type === "UnaryExpression") this.#visit(argument, operator === "void" ? "dropped" : use);
-    else if (type === "ReturnStatement") this.#within.result.sources.push(...this.#visit(argument, "returned"));
-    else if (type === "VariableDeclarator") this.#declare(node);
-    else if (type === "ImportDeclaration") this.#import(node);
-    else if (type.startsWith("Export")) this.#export(node);
-    else if (type === "Property" || type === "PropertyDefinition" || type === "MethodDefinition") this.#define(node);
-    else if (type === "Decorator") this.#decorator(node["expression"] as AnyNode);
-    else if (type === "ForOfStatement") {
+    if (type === "ExpressionStatement") {
+      this.#visit(node["expression"], "dropped");
+    } else if (type === "UpdateExpression" || operator === "delete") {
+      this.#assign(argument, [], node);
+    } else if (type === "UnaryExpression") {
+      this.#visit(argument, operator === "void" ? "dropped" : use);
+    } else if (type === "ReturnStatement") {
+      this.#within.result.sources.push(...this.#visit(argument, "returned"));
+    } else if (type === "VariableDeclarator") {
+      this.#declare(node);
+    } else if (type === "ImportDeclaration") {
+      this.#import(node);
+    } else if (type.startsWith("Export")) {
+      this.#export(node);
+    } else if (type === "Property" || type === "PropertyDefinition" || type === "MethodDefinition") {
+      this.#define(node);
+    } else if (type === "Decorator") {
+      this.#decorator(node["expression"] as AnyNode);
+    } else if (type === "ForOfStatement") {
       const left = node["left"] as AnyNode;
       this.#assign(listIn(left, "declarations")[0]?.["id"] ?? left, indirect(this.#visit(node["right"])), left);
       this.#visit(node["body"]);
-    } else for (const child of childrenOf(node)) this.#visit(child);
+    } else {
+      for (const child of childrenOf(node)) this.#visit(child);
+    }
   }
 
   #site(node: AnyNode): Site {
@@ -246,20 +257,23 @@ export class SourceFacts {
 
   #assign(target: unknown, values: Term[], statement: AnyNode): Term[] {
     if (!isNode(target)) return values;
-    if (target.type === "Identifier") this.#variable(target)[0]?.cell.sources.push(...values);
-    else if (target.type === "MemberExpression") {
+    if (target.type === "Identifier") {
+      this.#variable(target)[0]?.cell.sources.push(...values);
+    } else if (target.type === "MemberExpression") {
       const name = keyOf(target);
       const constants = constantsOf(statement["right"], "");
       this.writes.push({ ...this.#site(statement), holder: this.#visit(target["object"]), name, constants });
       this.#store(name, values);
-    } else if (target.type === "AssignmentPattern")
+    } else if (target.type === "AssignmentPattern") {
       this.#assign(target["left"], [...values, ...this.#visit(target["right"])], statement);
-    else if (target.type === "ObjectPattern")
+    } else if (target.type === "ObjectPattern") {
       for (const item of listIn(target, "properties"))
         this.#assign(item["value"] ?? item["argument"], this.#member(values, keyOf(item)), statement);
-    else if (target.type === "ArrayPattern")
+    } else if (target.type === "ArrayPattern") {
       for (const item of listIn(target, "elements")) this.#assign(item, indirect(values), statement);
-    else this.#assign(target["expression"] ?? target["argument"] ?? target["parameter"], values, statement);
+    } else {
+      this.#assign(target["expression"] ?? target["argument"] ?? target["parameter"], values, statement);
+    }
     return values;
   }
 
@@ -323,11 +337,15 @@ export class SourceFacts {
     }
     if (!isNode(declaration)) return;
     const values = this.#visit(declaration);
-    if (node.type === "ExportDefaultDeclaration") this.#store("default", values);
-    else
-      for (const { id } of [declaration, ...listIn(declaration, "declarations")])
-        for (const name of isNode(id) ? [id, ...listIn(id, "properties").map(({ value }) => value)] : [])
+    if (node.type === "ExportDefaultDeclaration") {
+      this.#store("default", values);
+    } else {
+      for (const { id } of [declaration, ...listIn(declaration, "declarations")]) {
+        for (const name of isNode(id) ? [id, ...listIn(id, "properties").map(({ value }) => value)] : []) {
           if (isNode(name) && name.type === "Identifier") this.#store(nameOf(name), this.#variable(name));
+        }
+      }
+    }
   }
 
   #call(node: AnyNode, use: ResultUse): Term[] {
@@ -342,7 +360,9 @@ export class SourceFacts {
     let self: Term[] = [];
     if (method === "bind" || method === "call" || method === "apply") {
       self = this.#visit(first);
-      if (method !== "call") for (const item of list.slice(1)) this.#visit(item);
+      if (method !== "call") {
+        for (const item of list.slice(1)) this.#visit(item);
+      }
       [target, list] = [target["object"] as AnyNode, method === "call" ? list.slice(1) : []];
       if (method === "bind") {
         const bound = this.#visit(target);
@@ -387,9 +407,11 @@ export class SourceFacts {
     const isApplied = third === undefined ? second.type === "Identifier" : nameOf(second) === "prototype";
     // A minifier renames the helper, and Vite imports it as a default export.
     const isHelper = first.type === "ArrayExpression" && isApplied && (name.length <= 2 || name === "default");
-    if (isHelper || name.includes("decorate"))
-      for (const item of first.type === "ArrayExpression" ? listIn(first, "elements") : [first])
+    if (isHelper || name.includes("decorate")) {
+      for (const item of first.type === "ArrayExpression" ? listIn(first, "elements") : [first]) {
         for (const decorator of [item, ...listIn(item, "arguments")]) this.#markDecorator(decorator);
+      }
+    }
   }
 
   /** Reads `{ name: () => value }`, or the descriptor `{ get() { return value; } }` of the export `exported`. */

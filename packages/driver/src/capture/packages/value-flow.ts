@@ -103,7 +103,11 @@ export class ValueFlow {
   makers(terms: readonly Term[]): Origin[] {
     const cellsOf = (all: readonly Term[]) => all.flatMap(({ cell, path }) => (path.length === 0 ? [cell] : []));
     const cells = new Set(cellsOf(terms));
-    for (const { sources } of cells) if (cells.size < ORIGINS_MAX) for (const cell of cellsOf(sources)) cells.add(cell);
+    for (const { sources } of cells) {
+      if (cells.size < ORIGINS_MAX) {
+        for (const cell of cellsOf(sources)) cells.add(cell);
+      }
+    }
     return [...cells].flatMap(({ callee }) => this.origins(callee ?? [])).filter(({ specifier }) => specifier !== "");
   }
 

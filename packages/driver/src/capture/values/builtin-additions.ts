@@ -49,8 +49,9 @@ export function currentAdditions(): readonly Addition[] {
 /** Returns the additions that a function's source mentions. */
 export function additionsIn(text: string, added: readonly Addition[]): Addition[] {
   const mentioned = added.filter(({ key }) => text.includes(`.${key}`) || text.includes(`"${key}"`));
-  for (const [, key = ""] of text.matchAll(GLOBAL_MEMBER))
+  for (const [, key = ""] of text.matchAll(GLOBAL_MEMBER)) {
     if (Object.hasOwn(globalThis, key) && !isGlobalName(key)) mentioned.push({ holder: globalThis, key });
+  }
   return mentioned;
 }
 

@@ -70,7 +70,9 @@ function numbersOf(array: readonly unknown[]): Uint8Array | undefined {
 export function isSparse(array: readonly unknown[]): boolean {
   if (array.length < 100_000) return false;
   let present = 0;
-  for (let probe = 0; probe < 64; probe++) if (Math.floor((probe * array.length) / 64) in array) present++;
+  for (let probe = 0; probe < 64; probe++) {
+    if (Math.floor((probe * array.length) / 64) in array) present++;
+  }
   return present < 16;
 }
 

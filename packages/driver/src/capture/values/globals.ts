@@ -139,7 +139,9 @@ function table(names: readonly string[], realm: object, withIntrinsics: boolean)
     const value = name === "undefined" ? undefined : (realm as Record<string, unknown>)[name];
     pending.push({ value, path: [name === "global" ? "globalThis" : name] });
   }
-  if (withIntrinsics) for (const name of INTRINSIC_NAMES) pending.push({ value: intrinsic(name), path: [name] });
+  if (withIntrinsics) {
+    for (const name of INTRINSIC_NAMES) pending.push({ value: intrinsic(name), path: [name] });
+  }
   for (let at = 0; at < pending.length; at++) {
     const { value, path } = pending[at] as { value: unknown; path: readonly string[] };
     if ((typeof value !== "object" && typeof value !== "function") || value === null || paths.has(value)) continue;

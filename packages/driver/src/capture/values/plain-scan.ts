@@ -81,7 +81,9 @@ function scanObject(value: object, children: object[]): number | undefined {
 
 function scanArray(array: readonly unknown[], children: object[], named: NamedProperties): boolean {
   if (!Object.isExtensible(array) || isSparse(array)) return false;
-  for (let index = 0; index < array.length; index++) if (!addChild(array[index], children)) return false;
+  for (let index = 0; index < array.length; index++) {
+    if (!addChild(array[index], children)) return false;
+  }
   if (array.length <= LISTED_KEYS_MAX) return isBareArray(array);
   return named(array).every((key) => key === "length");
 }

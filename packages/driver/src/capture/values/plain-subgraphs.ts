@@ -217,6 +217,8 @@ export class PlainSubgraphs {
 /** An array that contains only numbers has its own node kind. */
 function isNumbers(value: object): boolean {
   if (!Array.isArray(value)) return false;
-  for (let index = 0; index < value.length; index++) if (typeof value[index] !== "number") return false;
+  for (let index = 0; index < value.length; index++) {
+    if (typeof value[index] !== "number") return false;
+  }
   return true;
 }

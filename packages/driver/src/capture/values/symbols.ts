@@ -21,8 +21,9 @@ const symbolToRef = memoizePerCapture(() => {
   for (const [file, module] of Object.entries(cache)) {
     const exported: unknown = module?.exports;
     if (!isPackageFile(file) || typeof exported !== "object" || exported === null) continue;
-    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(exported)))
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(exported))) {
       if (typeof value === "symbol" && !found.has(value)) found.set(value, { specifier: file, file, path: [name] });
+    }
   }
   return found;
 });

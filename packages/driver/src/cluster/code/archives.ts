@@ -63,8 +63,11 @@ export function listTree(path: string, skips: (name: string, parent: string) => 
   for (const entry of readdirSync(path, { withFileTypes: true })) {
     const child = join(path, entry.name);
     if (skips(entry.name, path)) continue;
-    if (entry.isDirectory()) for (const file of listTree(child, skips)) files.push(file);
-    else if (entry.isFile() || (existsSync(child) && statSync(child).isFile())) files.push(child);
+    if (entry.isDirectory()) {
+      for (const file of listTree(child, skips)) files.push(file);
+    } else if (entry.isFile() || (existsSync(child) && statSync(child).isFile())) {
+      files.push(child);
+    }
   }
   return files.sort();
 }

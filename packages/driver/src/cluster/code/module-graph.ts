@@ -66,9 +66,10 @@ export class ModuleGraph {
     const hasManifest = (path: string) => existsSync(join(path, "package.json"));
     const isNested = hasManifest(directory) && ancestors(dirname(directory)).some(hasManifest);
     if (!isNested || (process.cwd() + sep).startsWith(directory + sep)) return;
-    for (const path of assetsIn(source).map((name) => join(directory, name)))
+    for (const path of assetsIn(source).map((name) => join(directory, name))) {
       if (path.startsWith(directory + sep) && !path.includes(`${sep}.`, directory.length) && isFile(path))
         this.files.add(path);
+    }
   }
 
   /** Looks for a package in the node_modules directories above `directory`, as Node does. Returns whether it exists. */
@@ -85,8 +86,12 @@ export class ModuleGraph {
     if (this.packages.has(directory)) return;
     this.packages.add(directory);
     const { dependencies, outsidePaths } = this.#contentsOf(directory);
-    for (const name of dependencies) if (!isBuiltin(name)) this.#addDependency(name, directory);
-    for (const path of outsidePaths) if (INSTALLED_PACKAGE.test(path)) this.#addPath(path);
+    for (const name of dependencies) {
+      if (!isBuiltin(name)) this.#addDependency(name, directory);
+    }
+    for (const path of outsidePaths) {
+      if (INSTALLED_PACKAGE.test(path)) this.#addPath(path);
+    }
   }
 
   #addManifest(directory: string): void {

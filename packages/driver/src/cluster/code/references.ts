@@ -50,8 +50,9 @@ export function referencesOf(envelope: Uint8Array): EnvelopeReferences {
       // or else `readFileSync("./private.key")` would let executors fetch it.
       const isImport = /^(require|\$impor)$/.test(callee) || nameToSlots.get(callee)?.some(isLoader);
       // A captured `require` may come from another file than the function that calls it.
-      if (isImport || !PATH_SPECIFIER.test(specifier))
+      if (isImport || !PATH_SPECIFIER.test(specifier)) {
         for (const from of loadingFiles) modules.push({ from, specifier });
+      }
     }
   }
   return { modules, variables: namedVariables(reader, sources) };

@@ -92,8 +92,9 @@ export class RateLimits {
   }
 
   #bookingsOf(limitIds: readonly number[], nowMs: number): Bookings[] {
-    for (const [id, { freeAtMs, recent }] of this.#idToBookings)
+    for (const [id, { freeAtMs, recent }] of this.#idToBookings) {
       if (nowMs > Math.max(freeAtMs, recent.at(-1)?.untilMs ?? 0)) this.#idToBookings.delete(id);
+    }
     if (this.#idToBookings.size >= this.#limitsMax)
       throw new HttpError(422, "PROTOCOL", "too many rate limits are in use");
     return limitIds.map((id) => {
@@ -121,8 +122,12 @@ export class RateLimits {
     const first = Math.ceil(
       (Math.max(nowMs, this.#idToBookings.get(limitId)?.freeAtMs ?? 0) - originMs) / limit.intervalMs,
     );
-    for (const moment of taken) if (moment < first) taken.delete(moment);
-    for (const [taskId, other] of saturated) if (taskId === task.taskId || !other.isRunning()) saturated.delete(taskId);
+    for (const moment of taken) {
+      if (moment < first) taken.delete(moment);
+    }
+    for (const [taskId, other] of saturated) {
+      if (taskId === task.taskId || !other.isRunning()) saturated.delete(taskId);
+    }
     const stride = Math.max(saturated.size + 1, Math.min(spreadMs ?? 0, PERIOD_MS) / limit.intervalMs / count);
     if (spreadMs === undefined) saturated.set(task.taskId, task);
     const granted = Math.max(1, Math.min(count, Math.round(PERIOD_MS / limit.intervalMs / stride)));

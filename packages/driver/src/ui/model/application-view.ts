@@ -200,8 +200,9 @@ export class ApplicationView {
   #bars(stageIds: readonly number[], target: number) {
     const ended = stageIds.flatMap((stageId) => this.#jobs.tasksOf(stageId)?.bars ?? []);
     const running = this.#lanes.runningBars(this.#nowMs, this.#runningState);
-    for (const bar of running)
+    for (const bar of running) {
       if (this.#clock === undefined && this.#jobs.stage(bar.stageId)?.state !== "running") bar.state = "killed";
+    }
     return [...mergeBars(ended, target), ...running.filter(({ stageId }) => stageIds.includes(stageId))];
   }
 
@@ -245,7 +246,9 @@ export class ApplicationView {
 
   #taskStarted(event: EventOf<"taskStart">): void {
     this.#lanes.taskStarted(event);
-    for (const attempts of this.#attemptCounters(event)) if (attempts !== undefined) attempts.running++;
+    for (const attempts of this.#attemptCounters(event)) {
+      if (attempts !== undefined) attempts.running++;
+    }
   }
 
   #taskEnded(event: EventOf<"taskEnd">): void {

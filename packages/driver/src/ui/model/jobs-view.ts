@@ -111,7 +111,9 @@ export class JobsView {
     this.taskProgressed(event);
     const task = taskOf(event);
     this.#tasks.get(event.stageId)?.add(task, bar);
-    if (bar.state === "succeeded") for (const name of METRICS) stage.totals[name] += task[name];
+    if (bar.state === "succeeded") {
+      for (const name of METRICS) stage.totals[name] += task[name];
+    }
   }
 
   stage(stageId: number): Stage | undefined {
@@ -159,7 +161,9 @@ export class JobsView {
   }
 
   #isBusy(): boolean {
-    for (const { job } of this.#jobs.values()) if (job.state === "running") return true;
+    for (const { job } of this.#jobs.values()) {
+      if (job.state === "running") return true;
+    }
     return false;
   }
 

@@ -36,8 +36,11 @@ export class StorageView {
   }
 
   executorLost(executorId: string): void {
-    for (const { blocks } of this.#entries.values())
-      for (const [key, block] of blocks) if (block.executorId === executorId) blocks.delete(key);
+    for (const { blocks } of this.#entries.values()) {
+      for (const [key, block] of blocks) {
+        if (block.executorId === executorId) blocks.delete(key);
+      }
+    }
   }
 
   list(): CachedRdd[] {

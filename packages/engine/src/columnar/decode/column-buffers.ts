@@ -114,7 +114,9 @@ export class ColumnBuffers {
   #checkItems({ type, children }: ColumnLocation, total: number): void {
     if ((isUnbounded(type) && total > 0) || total > this.source.bodyBytes * 8)
       throw corruptBlock("a list has more items than its bytes can hold");
-    if (type.kind === "struct") for (const child of children) this.#checkItems(child, total);
+    if (type.kind === "struct") {
+      for (const child of children) this.#checkItems(child, total);
+    }
   }
 }
 

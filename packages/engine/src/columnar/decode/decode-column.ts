@@ -124,7 +124,9 @@ export class ColumnDecoder {
     if (this.parts.source.nodeLength(0) !== count) throw corruptBlock("a column's length differs from its batch's");
     const ids = this.parts.array(Int8Array, 0, count);
     const [first = 0] = ids;
-    for (const id of ids) if (id !== first) throw corruptBlock("a batch has more than one row type");
+    for (const id of ids) {
+      if (id !== first) throw corruptBlock("a batch has more than one row type");
+    }
     return first;
   }
 
@@ -186,7 +188,9 @@ export class ColumnDecoder {
     const bits = this.parts.validity(location, count);
     if (bits === undefined) return rows;
     const filler = nullValue(type.nulls);
-    for (let i = 0; i < count; i++) if (!isSet(bits, i)) rows[i] = filler;
+    for (let i = 0; i < count; i++) {
+      if (!isSet(bits, i)) rows[i] = filler;
+    }
     return rows;
   }
 
@@ -281,8 +285,11 @@ function splitVectors(
     const start = offsetOf(i);
     const length = offsetOf(i + 1) - start;
     const copy = new constructor(length);
-    if (length < SPLIT_LOOP_MAX) for (let j = 0; j < length; j++) copy[j] = data[start + j]!;
-    else copy.set(data.subarray(start, start + length));
+    if (length < SPLIT_LOOP_MAX) {
+      for (let j = 0; j < length; j++) copy[j] = data[start + j]!;
+    } else {
+      copy.set(data.subarray(start, start + length));
+    }
     values[i] = copy;
   }
   return values;
@@ -291,7 +298,9 @@ function splitVectors(
 function withHoles(items: readonly unknown[], present: Uint8Array, start: number, end: number): unknown[] {
   const list: unknown[] = [];
   list.length = end - start;
-  for (let j = start; j < end; j++) if (present[j] === 1) list[j - start] = items[j];
+  for (let j = start; j < end; j++) {
+    if (present[j] === 1) list[j - start] = items[j];
+  }
   return list;
 }
 

@@ -24,8 +24,11 @@ export function splitNumbers(data: Numbers, offsets: Int32Array, count: number):
 export function asArray(values: ArrayLike<unknown>): unknown[] {
   if (Array.isArray(values)) return values;
   const array = new Array<unknown>(values.length);
-  if (values instanceof Float64Array) fillDoubles(array as number[], values);
-  else for (let i = 0; i < values.length; i++) array[i] = values[i];
+  if (values instanceof Float64Array) {
+    fillDoubles(array as number[], values);
+  } else {
+    for (let i = 0; i < values.length; i++) array[i] = values[i];
+  }
   return array;
 }
 

@@ -87,7 +87,9 @@ export class BlockStringColumn {
       }
       if (this.coded.has(columns)) codedRows += count;
     }
-    if (codedRows * 2 < rows) for (const columns of this.coded.keys()) this.#decode(columns);
+    if (codedRows * 2 < rows) {
+      for (const columns of this.coded.keys()) this.#decode(columns);
+    }
   }
 }
 

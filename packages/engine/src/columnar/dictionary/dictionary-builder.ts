@@ -211,8 +211,9 @@ function hashOfMiddle(source: DataView, start: number, end: number): number {
 
 /** Compares two strings between their first and last words. */
 function isSame(source: DataView, start: number, length: number, own: DataView, from: number): boolean {
-  for (let at = WORD_BYTES; at < length - WORD_BYTES; at += WORD_BYTES)
+  for (let at = WORD_BYTES; at < length - WORD_BYTES; at += WORD_BYTES) {
     if (source.getInt32(start + at, true) !== own.getInt32(from + at, true)) return false;
+  }
   return true;
 }
 

@@ -71,8 +71,9 @@ export class DictionaryLayout {
 /** Returns an index width in bytes that is sufficient for every batch of the column. */
 function indexBytesOf(column: BlockStringColumn, batches: readonly WrittenBatch[]): number {
   let most = 0;
-  for (const { variant, columns } of batches)
+  for (const { variant, columns } of batches) {
     if (variant === column.variant) most = Math.max(most, column.coded.get(columns)?.count ?? column.countIn(columns));
+  }
   return most <= 1 << 8 ? 1 : most <= 1 << 16 ? 2 : 4;
 }
 

@@ -18,12 +18,14 @@ it("agrees with a simple loop for indices of every width", () => {
 });
 
 it("finds an out-of-range index in each lane", () => {
-  for (const kind of KINDS)
-    for (const count of EDGES.filter((edge) => edge > 0 && edge < 2 ** (8 * kind.BYTES_PER_ELEMENT)))
+  for (const kind of KINDS) {
+    for (const count of EDGES.filter((edge) => edge > 0 && edge < 2 ** (8 * kind.BYTES_PER_ELEMENT))) {
       for (let at = 0; at < 9; at++) {
         const codes = new kind(9).fill(count - 1);
         expect(areBelow(codes, count)).toBe(true);
         codes[at] = count;
         expect(areBelow(codes, count)).toBe(false);
       }
+    }
+  }
 });

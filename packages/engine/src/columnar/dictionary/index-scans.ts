@@ -26,7 +26,9 @@ export function areBelow(codes: DictionaryIndices, count: number): boolean {
     if (count > 0 && !areWordsBelow(wordsOf(codes), count, width === 1 ? BYTES : PAIRS, width * 8)) return false;
     from = count > 0 ? codes.length - (codes.length % (4 / width)) : 0;
   }
-  for (let i = from; i < codes.length; i++) if (codes[i]! >= count) return false;
+  for (let i = from; i < codes.length; i++) {
+    if (codes[i]! >= count) return false;
+  }
   return true;
 }
 

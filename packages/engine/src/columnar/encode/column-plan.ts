@@ -32,7 +32,9 @@ export interface ColumnPlan {
 /** The same values as one column of kind any. */
 export function planAny(values: readonly unknown[], count: number, hasObjects: boolean): ColumnPlan {
   let missing = 0;
-  for (let i = 0; i < count; i++) if (values[i] === MISSING) missing++;
+  for (let i = 0; i < count; i++) {
+    if (values[i] === MISSING) missing++;
+  }
   return plan({ kind: "any", nulls: missing > 0 ? "missing" : "none" }, values, count, {
     nullCount: missing,
     hasObjects,
@@ -107,6 +109,8 @@ export function isNull(value: unknown): boolean {
 
 export function countNulls(values: readonly unknown[], count: number): number {
   let nulls = 0;
-  for (let i = 0; i < count; i++) if (isNull(values[i])) nulls++;
+  for (let i = 0; i < count; i++) {
+    if (isNull(values[i])) nulls++;
+  }
   return nulls;
 }

@@ -47,7 +47,9 @@ export class EncodedBlock {
       };
     });
     let length = this.#schema.length + END_OF_STREAM.length;
-    for (const { messages } of this.#batches) for (const message of messages) length += messageBytes(message);
+    for (const { messages } of this.#batches) {
+      for (const message of messages) length += messageBytes(message);
+    }
     this.length = length;
   }
 

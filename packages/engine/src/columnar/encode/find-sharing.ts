@@ -114,7 +114,9 @@ function duplicateTest(columns: readonly ObjectColumn[]): (row: number) => boole
       for (let at = start; at < end; at++) {
         const value = plan.values[at];
         if (!isObject(value)) continue;
-        for (let earlier = 0; earlier < count; earlier++) if (found[earlier] === value) return true;
+        for (let earlier = 0; earlier < count; earlier++) {
+          if (found[earlier] === value) return true;
+        }
         found[count++] = value;
       }
     }

@@ -51,8 +51,9 @@ it("rows written field by field decode like materialized rows, in order among ot
         }
         const { place, rowOf } = SHAPES[kind as keyof typeof SHAPES];
         const record = records[kind]!;
-        for (const [at, values] of record.values.entries())
+        for (const [at, values] of record.values.entries()) {
           if (at !== place) values[record.count] = at === 3 ? 1 : first;
+        }
         const bytes = new DataView(new TextEncoder().encode(`,${second}    `).buffer);
         if (second === undefined || second === "\ud800") record.strings[place]?.addValue(second);
         else record.strings[place]?.add(bytes, 1, bytes.byteLength - 4);

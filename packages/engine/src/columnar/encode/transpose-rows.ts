@@ -165,7 +165,9 @@ function unionOfNames(rows: readonly unknown[], count: number, prototype: object
 
 function isSame(names: readonly string[], others: readonly string[]): boolean {
   if (names.length !== others.length) return false;
-  for (let index = 0; index < names.length; index++) if (names[index] !== others[index]) return false;
+  for (let index = 0; index < names.length; index++) {
+    if (names[index] !== others[index]) return false;
+  }
   return true;
 }
 

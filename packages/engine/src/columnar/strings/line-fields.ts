@@ -96,7 +96,9 @@ export class LineFields {
   }
 
   #isAsciiIn(start: number, end: number): boolean {
-    for (let at = start; at < end; at++) if (this.bytes[at]! > 127) return false;
+    for (let at = start; at < end; at++) {
+      if (this.bytes[at]! > 127) return false;
+    }
     return true;
   }
 }

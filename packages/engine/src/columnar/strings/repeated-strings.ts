@@ -92,7 +92,8 @@ function number(
 
 /** Compares the bytes between the first and last words. */
 function isSame(view: DataView, one: number, other: number, length: number): boolean {
-  for (let at = WORD_BYTES; at < length - WORD_BYTES; at += WORD_BYTES)
+  for (let at = WORD_BYTES; at < length - WORD_BYTES; at += WORD_BYTES) {
     if (view.getInt32(one + at, true) !== view.getInt32(other + at, true)) return false;
+  }
   return true;
 }

@@ -138,9 +138,11 @@ export class SliceWriter {
           out.view.setInt32(out.at, end - start, true);
         }
         this.#until[index] = end;
-      } else if (width > 0) out.copy(source, from * width, (until - from) * width);
-      else if (source.bytes.length > 0)
+      } else if (width > 0) {
+        out.copy(source, from * width, (until - from) * width);
+      } else if (source.bytes.length > 0) {
         for (let i = from; i < until; i++) out.bytes[out.at++] = isSet(source.bytes, i) ? 1 : 0;
+      }
     }
   }
 }

@@ -129,7 +129,9 @@ export class ByteSource {
   }
 
   #isAt(text: string, start: number): boolean {
-    for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) !== this.#bytes[start + i]) return false;
+    for (let i = 0; i < text.length; i++) {
+      if (text.charCodeAt(i) !== this.#bytes[start + i]) return false;
+    }
     return true;
   }
 }

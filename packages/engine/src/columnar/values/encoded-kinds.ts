@@ -28,12 +28,16 @@ export function isLeaf(value: unknown): boolean {
 }
 
 export function hasHoles(array: readonly unknown[]): boolean {
-  for (let index = 0; index < array.length; index++) if (array[index] === undefined && !(index in array)) return true;
+  for (let index = 0; index < array.length; index++) {
+    if (array[index] === undefined && !(index in array)) return true;
+  }
   return false;
 }
 
 export function isNumbers(value: readonly unknown[]): value is readonly number[] {
-  for (let i = 0; i < value.length; i++) if (typeof value[i] !== "number") return false;
+  for (let i = 0; i < value.length; i++) {
+    if (typeof value[i] !== "number") return false;
+  }
   return true;
 }
 

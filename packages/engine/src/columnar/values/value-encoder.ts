@@ -258,8 +258,11 @@ export class ValueEncoder {
     while (ints < length && isInt32(value[ints]!)) ints++;
     sink.byte(ints === length ? TAG.INTS : TAG.DOUBLES);
     sink.varint(length);
-    if (ints === length) for (let i = 0; i < length; i++) sink.varint(zigzag(value[i]!));
-    else for (let i = 0; i < length; i++) sink.double(value[i]!);
+    if (ints === length) {
+      for (let i = 0; i < length; i++) sink.varint(zigzag(value[i]!));
+    } else {
+      for (let i = 0; i < length; i++) sink.double(value[i]!);
+    }
   }
 
   #sparseArray(value: readonly unknown[], indices: readonly string[]): void {

@@ -13,11 +13,13 @@ export function useOfRow(row: Variable, steps: readonly Step[], output: Expressi
   const add = (variable: Variable, use: Use) => uses.set(variable.name, mergeUses(useOf(variable), use));
   for (const variable of variablesIn(output)) add(variable, ESCAPES);
   for (const step of steps.toReversed()) {
-    if (step.kind === "call")
+    if (step.kind === "call") {
       for (const [index, arg] of step.args.entries()) add(arg, useOfArgument(step.callee, index));
-    else if (step.kind === "unpair")
+    } else if (step.kind === "unpair") {
       add(step.row, { kind: "array", elements: [useOf(step.key), useOf(step.value)], isPair: true });
-    else for (const variable of inputsOf(step).flatMap(variablesIn)) add(variable, ESCAPES);
+    } else {
+      for (const variable of inputsOf(step).flatMap(variablesIn)) add(variable, ESCAPES);
+    }
   }
   return useOf(row);
 }

@@ -134,7 +134,9 @@ export class Int32Table {
     this.#hashedCount = 0;
     // Rehash in bucket order, not group id order. Buckets come from the high bits of the hash, so both tables are
     // accessed sequentially.
-    for (let from = 0; from < old.length; from += 2) if (old[from + 1] !== 0) this.#put(old[from]!, old[from + 1]!);
+    for (let from = 0; from < old.length; from += 2) {
+      if (old[from + 1] !== 0) this.#put(old[from]!, old[from + 1]!);
+    }
   }
 
   /** Widens the window to cover all keys. Returns false if they are too sparse. */

@@ -103,9 +103,13 @@ export class KeyBytes {
       const groupId = groupIds[i]!;
       const first = this.#starts[groupId]!;
       const length = this.#lengths[groupId]!;
-      if (length > COPY_LOOP_MAX) target.set(this.#bytes.subarray(first * 4, first * 4 + length), at);
+      if (length > COPY_LOOP_MAX) {
+        target.set(this.#bytes.subarray(first * 4, first * 4 + length), at);
+      }
       // The next string overwrites any excess bytes of the last word.
-      else for (let done = 0; done < length; done += 4) view.setInt32(at + done, words[first + (done >> 2)]!, true);
+      else {
+        for (let done = 0; done < length; done += 4) view.setInt32(at + done, words[first + (done >> 2)]!, true);
+      }
       at += length;
       offsets[i + 1] = at;
     }
@@ -139,8 +143,11 @@ export class KeyBytes {
     }
     if (index < until) {
       let word = 0;
-      if (length >= 4) word = view.getInt32(until - 4, true) >>> ((index + 4 - until) << 3);
-      else for (let shift = 0; index < until; shift += 8) word |= source[index++]! << shift;
+      if (length >= 4) {
+        word = view.getInt32(until - 4, true) >>> ((index + 4 - until) << 3);
+      } else {
+        for (let shift = 0; index < until; shift += 8) word |= source[index++]! << shift;
+      }
       high |= word;
       words[at] = word;
     }

@@ -97,8 +97,11 @@ export class KeyIndex {
   groupIdsOf(keys: ArrayLike<unknown>): Int32Array {
     const groupIds = this.#groupIdsFor(keys.length);
     if (this.#mode === EMPTY && keys.length > 0) this.#switchMode(keys[0]);
-    if (this.#mode === INTS && keys instanceof Int32Array) this.#ints.groupIdsOf(keys, groupIds, true);
-    else for (let i = 0; i < keys.length; i++) groupIds[i] = this.groupIdOf(keys[i]);
+    if (this.#mode === INTS && keys instanceof Int32Array) {
+      this.#ints.groupIdsOf(keys, groupIds, true);
+    } else {
+      for (let i = 0; i < keys.length; i++) groupIds[i] = this.groupIdOf(keys[i]);
+    }
     return groupIds;
   }
 
@@ -120,8 +123,11 @@ export class KeyIndex {
    */
   findAll(keys: ArrayLike<unknown>): Int32Array {
     const groupIds = this.#groupIdsFor(keys.length);
-    if (this.#mode === INTS && keys instanceof Int32Array) this.#ints.groupIdsOf(keys, groupIds, false);
-    else for (let i = 0; i < keys.length; i++) groupIds[i] = this.find(keys[i]);
+    if (this.#mode === INTS && keys instanceof Int32Array) {
+      this.#ints.groupIdsOf(keys, groupIds, false);
+    } else {
+      for (let i = 0; i < keys.length; i++) groupIds[i] = this.find(keys[i]);
+    }
     return groupIds;
   }
 

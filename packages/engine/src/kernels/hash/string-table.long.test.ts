@@ -91,8 +91,11 @@ describe("StringTable", () => {
   it("preserves group ids as it grows, for short and long keys", () => {
     const table = new StringTable();
     const key = (i: number) => (i % 2 === 0 ? `k${i}` : `a rather long key ${i}${"é".repeat(i % 3)}`);
-    for (let round = 0; round < 2; round++)
-      for (let i = 0; i < 20_000; i++) if (table.groupIdOf(key(i)) !== i) throw new Error(`key ${i}`);
+    for (let round = 0; round < 2; round++) {
+      for (let i = 0; i < 20_000; i++) {
+        if (table.groupIdOf(key(i)) !== i) throw new Error(`key ${i}`);
+      }
+    }
     expect([table.size, table.keyAt(19_999), table.keyAt(0)]).toEqual([20_000, key(19_999), "k0"]);
     const all = Array.from({ length: 20_000 }, (_, i) => key(i));
     expect(groupIdsOfColumn(table, all)).toEqual(all.map((_, i) => i));

@@ -280,6 +280,8 @@ function copyOf(bytes: Uint8Array, start: number, end: number): DataView {
 }
 
 function areEqual(words: Int32Array, first: number, second: number, count: number): boolean {
-  for (let i = 0; i < count; i++) if (words[first + i] !== words[second + i]) return false;
+  for (let i = 0; i < count; i++) {
+    if (words[first + i] !== words[second + i]) return false;
+  }
   return true;
 }

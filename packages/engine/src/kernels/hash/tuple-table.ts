@@ -180,8 +180,9 @@ export class TupleTable {
   sizeAt(groupId: number): number {
     let bytes = 0;
     for (const table of [this.#first, ...this.#further]) bytes += (TripleTable.KEY_BYTES * table.size) / this.size;
-    for (const [position, index] of this.#indices.entries())
+    for (const [position, index] of this.#indices.entries()) {
       if (index !== undefined) bytes += (index.sizeAt(this.codeAt(groupId, position)) * index.size) / this.size;
+    }
     return bytes;
   }
 

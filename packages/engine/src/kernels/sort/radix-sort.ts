@@ -39,7 +39,9 @@ function areMostlyDistinct(high: Uint32Array, indices: Uint32Array): boolean {
   const step = Math.floor(count / SAMPLE);
   const sample = Uint32Array.from({ length: SAMPLE }, (_, i) => high[indices[i * step]!]!).sort();
   let pairs = 0;
-  for (let i = 1; i < SAMPLE; i++) if (sample[i] === sample[i - 1]) pairs++;
+  for (let i = 1; i < SAMPLE; i++) {
+    if (sample[i] === sample[i - 1]) pairs++;
+  }
   // With d equally frequent words, the sample is expected to contain SAMPLE * SAMPLE / 2d equal pairs.
   return pairs * count <= SAMPLE * SAMPLE;
 }
@@ -128,5 +130,7 @@ function insertionSort(low: Uint32Array, indices: Uint32Array, start: number, en
 /** Inverts the keys to reverse their sort order. */
 export function invertKeys({ low, high }: RadixKeys): void {
   for (let i = 0; i < low.length; i++) low[i] = ~low[i]!;
-  if (high !== undefined) for (let i = 0; i < high.length; i++) high[i] = ~high[i]!;
+  if (high !== undefined) {
+    for (let i = 0; i < high.length; i++) high[i] = ~high[i]!;
+  }
 }

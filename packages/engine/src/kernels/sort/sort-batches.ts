@@ -110,8 +110,11 @@ export class PairBatches {
     const rowBytes = isUneven ? this.#rowBytes() : undefined;
     for (let from = 0, until = 0; from < order.length; from = until) {
       const last = Math.min(order.length, from + step);
-      if (rowBytes === undefined) until = last;
-      else for (let bytes = 0; until < last && bytes < UNEVEN_BYTES_MAX; until++) bytes += rowBytes[order[until]!]!;
+      if (rowBytes === undefined) {
+        until = last;
+      } else {
+        for (let bytes = 0; until < last && bytes < UNEVEN_BYTES_MAX; until++) bytes += rowBytes[order[until]!]!;
+      }
       yield [from, until];
     }
   }

@@ -101,7 +101,9 @@ function numbersOf(keys: ArrayLike<unknown>): Float64Array | Int32Array | undefi
 }
 
 function areStrings(keys: ArrayLike<unknown>): boolean {
-  for (let i = 0; i < keys.length; i++) if (typeof keys[i] !== "string") return false;
+  for (let i = 0; i < keys.length; i++) {
+    if (typeof keys[i] !== "string") return false;
+  }
   return true;
 }
 
@@ -112,7 +114,9 @@ function sortNumbers(numbers: Float64Array | Int32Array, indices: Uint32Array, a
 }
 
 function areInt32(numbers: Float64Array): boolean {
-  for (let i = 0; i < numbers.length; i++) if ((numbers[i]! | 0) !== numbers[i]) return false;
+  for (let i = 0; i < numbers.length; i++) {
+    if ((numbers[i]! | 0) !== numbers[i]) return false;
+  }
   return true;
 }
 

@@ -58,12 +58,13 @@ function drawQuotas(
   { fractions, seed, withReplacement }: SampleByKeyExactParams,
 ): readonly (readonly Quota[])[] {
   const totals = new KeyMap<unknown, { left: number; wanted: number; readonly random: Prng }>();
-  for (const part of counts)
+  for (const part of counts) {
     for (const [key, rows] of part) {
       const total = totals.get(key);
       if (total === undefined) totals.set(key, { left: rows, wanted: 0, random: new Prng(mixSeed(seed, totals.size)) });
       else total.left += rows;
     }
+  }
   for (const [key, total] of totals) {
     const fraction = fractions.get(key as never);
     if (typeof fraction !== "number" || !(fraction >= 0))
@@ -88,7 +89,9 @@ function drawQuotas(
 function binomial(draws: number, probability: number, random: Prng): number {
   if (probability >= 1) return draws;
   let hits = 0;
-  for (let draw = 0; draw < draws; draw++) if (random.nextDouble() < probability) hits++;
+  for (let draw = 0; draw < draws; draw++) {
+    if (random.nextDouble() < probability) hits++;
+  }
   return hits;
 }
 

@@ -73,7 +73,9 @@ function windowPartitions(heads: readonly Head[], { size, step }: SlidingParams)
 function rowsAfter(heads: readonly Head[], partition: number, n: number): readonly unknown[] {
   const rows: unknown[] = [];
   for (let next = partition + 1; next < heads.length && rows.length < n; next++) {
-    for (const row of heads[next]![1]) if (rows.length < n) rows.push(row);
+    for (const row of heads[next]![1]) {
+      if (rows.length < n) rows.push(row);
+    }
   }
   return rows;
 }

@@ -66,8 +66,9 @@ export class GroupedValues {
     const order = new Uint32Array(this.#rows);
     const next = this.#starts(size);
     let row = 0;
-    for (const groupIds of this.#groupIds)
+    for (const groupIds of this.#groupIds) {
       for (let i = 0; i < groupIds.length; i++) order[next[groupIds[i]!]!++] = row++;
+    }
     this.#groupIds = [];
     this.#values = [];
     const values = new ColumnValues(pairs.inOrder(order));

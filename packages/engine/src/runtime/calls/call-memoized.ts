@@ -146,9 +146,12 @@ async function callMissing(entries: readonly Entry[], caller: Caller, settings: 
   const entryToFields = new Map<Entry, ReadonlyMap<number, string>>();
   const call = async (chunk: readonly Entry[]): Promise<void> => {
     // A key may be a part of its row, which the function may modify.
-    for (const entry of chunk)
+    for (const entry of chunk) {
       if (typeof entry.key === "object") entry.key = decodeValue(encodeValue(entry.key, NO_CLASSES), NO_CLASSES);
-    if (hasOwnKey) for (const entry of chunk) entryToFields.set(entry, fieldsOf(argumentOf(kind, entry.row)));
+    }
+    if (hasOwnKey) {
+      for (const entry of chunk) entryToFields.set(entry, fieldsOf(argumentOf(kind, entry.row)));
+    }
     await caller.call(chunk, settle);
   };
   const settle = (chunk: readonly Entry[], outcome: Outcome): void => {

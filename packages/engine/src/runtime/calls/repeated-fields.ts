@@ -40,8 +40,11 @@ function isVector(value: object): boolean {
 /** Returns those of a row's fields that also occur in one of the results. */
 export function repeatedFields(rowFields: ReadonlyMap<number, string>, results: readonly unknown[]): FieldHash[] {
   const repeated = new Map<number, string>();
-  for (const result of rowFields.size === 0 ? [] : results)
-    for (const [hash, name] of fieldsOf(result)) if (rowFields.has(hash)) repeated.set(hash, name);
+  for (const result of rowFields.size === 0 ? [] : results) {
+    for (const [hash, name] of fieldsOf(result)) {
+      if (rowFields.has(hash)) repeated.set(hash, name);
+    }
+  }
   return Array.from(repeated, ([hash, name]) => [name, hash]);
 }
 

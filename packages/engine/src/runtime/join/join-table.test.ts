@@ -192,8 +192,9 @@ it.each(Object.keys(kinds).flatMap((kind) => Object.keys(forms).map((form) => [k
       const table = new JoinTable(task(true).io, classes, 0, true);
       const pairs = keys.map((key, value) => [key, value] as const);
       const half = keys.length >> 1;
-      for (const part of [pairs.slice(0, half), pairs.slice(half)])
+      for (const part of [pairs.slice(0, half), pairs.slice(half)]) {
         for (const batch of batchesOf(part)) table.add(batch);
+      }
       const found: string[] = [];
       for (const batch of table.probe(batchesOf(probes.map((key) => [key, 0])))) {
         const values = Array.from(table.values);
@@ -219,8 +220,9 @@ it.each(Object.keys(forms))("reads the values of a frequent key from disk, in in
   // The key null is rare in the first spill, frequent in the following ones, and rare again at the end.
   const keyOf = (row: number) => (row % 1000 === 0 || (row > 6000 && row < 18_000 && row % 4 > 0) ? null : row);
   const build = Array.from({ length: 24_000 }, (_, row) => [keyOf(row), `${row} ${PADDING}`] as const);
-  for (let from = 0; from < build.length; from += 500)
+  for (let from = 0; from < build.length; from += 500) {
     for (const batch of forms[form]!(build.slice(from, from + 500))) table.add(batch);
+  }
   const probe = [...Array.from({ length: 600 }, (_, row) => (row % 200 === 50 ? null : 4 * row + 1)), -1];
   const rowToMatches = probe.map((): number[] => []);
   let valuesMax = 0;
@@ -250,13 +252,16 @@ it.each([
   // The key null is rare in the first spill. The key "frequent" is never stored with the other keys.
   const keyOf = (row: number) => (row === 0 || (row > 6000 && row % 3 === 0) ? null : row % 3 === 1 ? "frequent" : row);
   const build = Array.from({ length: 15_000 }, (_, row) => [keyOf(row), `${row} ${PADDING}`] as const);
-  for (let from = 0; from < build.length; from += 500)
+  for (let from = 0; from < build.length; from += 500) {
     for (const batch of forms["values"]!(build.slice(from, from + 500))) table.add(batch);
+  }
   const found: string[] = [];
-  for (const batch of table.probe(forms["values"]!(probe.map((key) => [key, "left"]))))
-    for (const [index, left] of Array.from(batch.column(1)).entries())
+  for (const batch of table.probe(forms["values"]!(probe.map((key) => [key, "left"])))) {
+    for (const [index, left] of Array.from(batch.column(1)).entries()) {
       for (let at = table.from[index]!; at < table.until[index]!; at++)
         found.push(`${Number.parseInt(table.values[at] as string, 10)} ${left}`);
+    }
+  }
   const expected = build.map(([key], row) => `${row} ${(probe as unknown[]).includes(key) ? "left" : undefined}`);
   expect(found.sort()).toEqual(expected.sort());
   expect(files()).toBe(0);

@@ -124,7 +124,11 @@ export class JoinTable {
     const count = batch.rowCount;
     if (this.#from.length < count) [this.#from, this.#until] = [new Int32Array(count), new Int32Array(count)];
     const groupIds = findSlots(this.#buildSide.keys, batch);
-    if (this.#isOuter) for (let i = 0; i < count; i++) if (groupIds[i]! >= 0) this.#taken[groupIds[i]!] = 1;
+    if (this.#isOuter) {
+      for (let i = 0; i < count; i++) {
+        if (groupIds[i]! >= 0) this.#taken[groupIds[i]!] = 1;
+      }
+    }
     if (this.#hasValues) this.#buildSide.values.ranges(groupIds, count, this.#from, this.#until);
     else {
       for (let i = 0; i < count; i++) {
@@ -141,8 +145,9 @@ export class JoinTable {
     const { keys } = this.#buildSide;
     for (let groupId = 0; this.#isOuter && groupId < keys.size; ) {
       const unmatched: unknown[] = [];
-      for (; groupId < keys.size && unmatched.length < UNMATCHED_BATCH_KEYS; groupId++)
+      for (; groupId < keys.size && unmatched.length < UNMATCHED_BATCH_KEYS; groupId++) {
         if (this.#taken[groupId] === 0) unmatched.push(keys.keyAt(groupId));
+      }
       if (unmatched.length > 0) yield withoutValues(unmatched);
     }
   }
@@ -167,8 +172,9 @@ export class JoinTable {
           else yield* this.#lookUpWithDisk(batch, onDisk);
         }
       }
-      for (const { key, isMatched } of this.#isOuter ? onDisk : [])
+      for (const { key, isMatched } of this.#isOuter ? onDisk : []) {
         if (!isMatched) yield* this.#lookUpWithDisk(withoutValues([key]), onDisk);
+      }
       this.#io.memory.release(reservedBytes);
     }
     this.#large?.remove();
@@ -240,7 +246,9 @@ export class JoinTable {
       const isLarge = this.#spillLargeGroups();
       const rows = new Int32Array(groupIds.length);
       let count = 0;
-      for (let row = 0; row < rows.length; row++) if (isLarge[groupIds[row]!] === 0) rows[count++] = row;
+      for (let row = 0; row < rows.length; row++) {
+        if (isLarge[groupIds[row]!] === 0) rows[count++] = row;
+      }
       this.#spilled.add({ count, keyAt: (at) => keys.keyAt(groupIds[rows[at]!]!), valueAt: (at) => flat[rows[at]!] });
     } else
       this.#spilled.add({

@@ -14,7 +14,9 @@ export function sampleKeyTypes(io: TaskIo, site: number, input: number, batch: B
   const { keyTypes } = io;
   if (batch.rowCount === 0 || keyTypes.some((known) => known.site === site && known.input === input)) return;
   const types = typesOf(batch);
-  if (keyTypes.length + types.length <= KEY_TYPES_MAX) for (const type of types) keyTypes.push({ site, input, type });
+  if (keyTypes.length + types.length <= KEY_TYPES_MAX) {
+    for (const type of types) keyTypes.push({ site, input, type });
+  }
 }
 
 function typesOf(batch: BatchView): string[] {

@@ -49,8 +49,9 @@ function exchanged(batches: readonly BatchView[], { partitions = 3, separateKeys
   const held = new BufferedPairs({ numPartitions: partitions, batchBytes: 1 << 14, separateKeys, writerOf }, classes);
   let id = 0;
   for (const batch of batches) {
-    for (let index = 0; index < batch.rowCount; index++, id++)
+    for (let index = 0; index < batch.rowCount; index++, id++) {
       if (id % 7 !== 6) held.hold(id % partitions, keyOf?.(batch, index) ?? `k${id}`, index);
+    }
     held.take(batch, path);
   }
   held.send();
@@ -60,7 +61,9 @@ function exchanged(batches: readonly BatchView[], { partitions = 3, separateKeys
 
 function expected<T>(rows: readonly T[], partitions = 3, key = (_: T, id: number): unknown => `k${id}`): unknown[][] {
   const parts: unknown[][] = Array.from({ length: partitions }, () => []);
-  for (const [id, row] of rows.entries()) if (id % 7 !== 6) parts[id % partitions]?.push([key(row, id), row]);
+  for (const [id, row] of rows.entries()) {
+    if (id % 7 !== 6) parts[id % partitions]?.push([key(row, id), row]);
+  }
   return parts;
 }
 
@@ -92,7 +95,9 @@ describe("pairs whose values are stored in columns", () => {
     const rows = rowsOf(300, (i) => ({ at: new Date(i), tags: [`${i}`] }));
     const changed = (change: (value: { at: Date; tags: string[] }, id: number) => void) => {
       const copy = structuredClone(rows);
-      for (const [id, { value }] of copy.entries()) if (id % 7 !== 6) change(value as never, id);
+      for (const [id, { value }] of copy.entries()) {
+        if (id % 7 !== 6) change(value as never, id);
+      }
       return copy;
     };
     const moved = exchanged(batchesOf(rows), {

@@ -34,7 +34,9 @@ export class KeySampler {
   mostFrequent(partitions: number): FrequentKey | undefined {
     if (this.#samples < SAMPLES_MIN || partitions < 2) return undefined;
     let top: FrequentKey | undefined;
-    for (const [key, rows] of this.#rowsByKey) if (rows > (top?.rows ?? 0)) top = { key, rows, partitions };
+    for (const [key, rows] of this.#rowsByKey) {
+      if (rows > (top?.rows ?? 0)) top = { key, rows, partitions };
+    }
     return top !== undefined && top.rows >= this.#rows * SHARE_MIN ? top : undefined;
   }
 

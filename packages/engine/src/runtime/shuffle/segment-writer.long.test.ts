@@ -149,7 +149,9 @@ describe("a map output", () => {
       fc.property(fc.array(row, { maxLength: 60 }), fc.integer({ min: 1, max: 40 }), (rows, times) => {
         const pad = "p".repeat(4000);
         function* many(): Generator<[number, unknown, unknown]> {
-          for (let time = 0; time < times; time++) for (const [p, k, v] of rows) yield [p, k, [v, pad]];
+          for (let time = 0; time < times; time++) {
+            for (const [p, k, v] of rows) yield [p, k, [v, pad]];
+          }
         }
         const roomy = written(io(Number.POSITIVE_INFINITY), 5, many());
         const tight = written(io(0), 5, many());

@@ -225,7 +225,9 @@ export class SegmentWriter {
       return this.#spilledBatches++;
     };
     this.#packed?.spill(write);
-    for (const partition of this.#started) for (const writer of this.#chunksOf(partition)) writer.spill(write);
+    for (const partition of this.#started) {
+      for (const writer of this.#chunksOf(partition)) writer.spill(write);
+    }
     this.#encodedBytes = 0;
     this.#io.memory.release(this.#reserved);
     this.#reserved = 0;
@@ -236,7 +238,9 @@ export class SegmentWriter {
     if (this.#packed === undefined) return Uint32Array.from(this.#started).sort();
     const { lengths } = this.#packed;
     const partitions: number[] = [];
-    for (let at = 0; at < lengths.length; at++) if (lengths[at]! > 0 || this.#started.has(at)) partitions.push(at);
+    for (let at = 0; at < lengths.length; at++) {
+      if (lengths[at]! > 0 || this.#started.has(at)) partitions.push(at);
+    }
     return Uint32Array.from(partitions);
   }
 

@@ -35,7 +35,9 @@ export function writeTable(
     packedCount += next.length;
   }
   const { slots, ends } = sortByPartition(partitions.subarray(packedCount), numPartitions);
-  if (packedCount > 0) for (let at = 0; at < slots.length; at++) slots[at]! += packedCount;
+  if (packedCount > 0) {
+    for (let at = 0; at < slots.length; at++) slots[at]! += packedCount;
+  }
   let from = 0;
   for (const [partition, until] of ends.entries()) {
     if (from === until) continue;

@@ -100,7 +100,9 @@ function* cancellable<T>(io: TaskIo, items: Iterable<T>): Generator<T> {
 function concatColumns(columns: readonly ArrayLike<unknown>[]): unknown[] {
   const all = new Array<unknown>(columns.reduce((sum, column) => sum + column.length, 0));
   let at = 0;
-  for (const column of columns) for (let index = 0; index < column.length; index++) all[at++] = column[index];
+  for (const column of columns) {
+    for (let index = 0; index < column.length; index++) all[at++] = column[index];
+  }
   return all;
 }
 

@@ -48,7 +48,9 @@ export function isAscii(bytes: Uint8Array): boolean {
 }
 
 function areAsciiBytes(bytes: Uint8Array, from: number, until: number): boolean {
-  for (let index = from; index < until; index++) if (bytes[index]! > 127) return false;
+  for (let index = from; index < until; index++) {
+    if (bytes[index]! > 127) return false;
+  }
   return true;
 }
 
@@ -59,6 +61,8 @@ function areAsciiWords(words: Uint32Array): boolean {
     const last = words[index + 4]! | words[index + 5]! | words[index + 6]! | words[index + 7]!;
     if (((first | last) & 0x80808080) !== 0) return false;
   }
-  for (; index < words.length; index++) if ((words[index]! & 0x80808080) !== 0) return false;
+  for (; index < words.length; index++) {
+    if ((words[index]! & 0x80808080) !== 0) return false;
+  }
   return true;
 }

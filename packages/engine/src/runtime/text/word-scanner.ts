@@ -30,8 +30,9 @@ export class Separators {
     this.runs = runs;
     this.keepsEmpty = !matchesWords;
     this.#separatorTable = separatorTableOf(character, ignoresCase, matchesWords);
-    for (let code = 0; code < FIRST_NON_ASCII; code++)
+    for (let code = 0; code < FIRST_NON_ASCII; code++) {
       if (this.#separatorTable[code] === 1) this.#kinds[code] = SEPARATOR;
+    }
     // The lead bytes of non-ASCII characters.
     if (this.#separatorTable.indexOf(1, FIRST_NON_ASCII) >= 0) this.#kinds.fill(NON_ASCII, 0xc0);
     this.#kinds[LF] = LINE_END;
