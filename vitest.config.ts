@@ -47,7 +47,7 @@ const ISOLATED_UNITS = [
   "packages/driver/src/capture/packages/package-inspection.test.ts",
   "packages/driver/src/cluster/served-files.test.ts",
   "packages/driver/src/job/shared-variables.test.ts",
-  "packages/engine/src/lib/own-properties.test.ts",
+  "packages/engine/src/lib/values/own-properties.test.ts",
   "packages/executor/src/io/failing-writes.test.ts",
   "packages/executor/src/shared/shared-memory.test.ts",
   "packages/executor/src/shared/collect-in-steps.test.ts",

@@ -40,7 +40,7 @@ const PROMISES = /(?<![.#\w:])(async|await)\s+[\w([*#]|\bnew Promise\b|\bPromise
 const MAY_WAIT =
   /^packages\/engine\/src\/(rdd|operators|runtime|lineage\/broadcast|closure\/global-paths|lib\/(retry|argument-count))\b/;
 /** It replaces `Math.random` with a seeded generator while a task runs. */
-const MAY_NAME_CLOCKS = "packages/engine/src/runtime/task-random.ts";
+const MAY_NAME_CLOCKS = "packages/engine/src/runtime/task/task-random.ts";
 
 const TEXT_FILE = /\.([cm]?[jt]sx?|json|md|txt|ya?ml)$|(^|\/)(\.[\w-]+|run|LICENSE|NOTICE)$/;
 /** Tests and fixtures may contain addresses and paths as data. */

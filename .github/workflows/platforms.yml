@@ -31,7 +31,7 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm start
-      - run: npm test -- packages/storage/src/paths packages/engine/src/lib/call-site
+      - run: npm test -- packages/storage/src/paths packages/engine/src/lib/call-sites/call-site
       - run: npm run stress platforms -- native
 
   macos:

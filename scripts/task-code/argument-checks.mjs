@@ -40,6 +40,6 @@ export function argumentChecksOf(path, isTaskCode) {
     if (declaration.type === "FunctionDeclaration") return `${name} = __check(${name});`;
     return declaration.type === "ClassDeclaration" ? `__check(${name});` : [];
   });
-  const from = isTaskCode ? "volley/extend" : "@volley/engine/lib/argument-count.js";
+  const from = isTaskCode ? "volley/extend" : "@volley/engine/lib/arguments/argument-count.js";
   return checks.length === 0 ? "" : `\nimport { withArgumentCheck as __check } from "${from}";\n${checks.join("\n")}\n`;
 }

@@ -5,7 +5,7 @@
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { lingering, PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.js";
 
 export const ENDINGS = [

@@ -1,6 +1,6 @@
 /** Generates the faults of a run from its seed. */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 
 export type FaultKind =
   /** SIGKILL of an executor. */

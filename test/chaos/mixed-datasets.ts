@@ -3,7 +3,7 @@
  * others.
  */
 
-import type { Prng } from "@volley/engine/lib/prng.js";
+import type { Prng } from "@volley/engine/lib/math/prng.js";
 import type { RDD, VolleyContext } from "volley";
 
 export type Row = [number, number];

@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { StorageLevel, VolleyContext, VolleyError } from "volley";
 import { ACTIONS } from "./mixed-actions.js";
 import { type Dataset, derive, pick, sources } from "./mixed-datasets.js";

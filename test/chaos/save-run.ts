@@ -7,7 +7,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { isRunning, lingering, ScriptProcess } from "../kit/script-process.js";
 import { lineOf, PARTITIONS, ROWS, type SaveLine, type SaveOptions } from "./save-lines.js";
 

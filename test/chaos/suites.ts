@@ -1,6 +1,6 @@
 /** The chaos suites by name: the script to start, the number of runs, and the faults for each seed. */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { type ChaosRun, chaosRun } from "./chaos-run.js";
 import { ENDINGS, endRun } from "./ends.js";
 import { drawDecommissions } from "./faults.js";

@@ -1,4 +1,4 @@
-import { Prng } from "../../packages/engine/src/lib/prng.ts";
+import { Prng } from "../../packages/engine/src/lib/math/prng.ts";
 
 /** Seeded random choices. */
 export class Random {

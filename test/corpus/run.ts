@@ -6,7 +6,7 @@
  */
 
 import { parseArgs } from "node:util";
-import { mixSeed } from "@volley/engine/lib/prng.js";
+import { mixSeed } from "@volley/engine/lib/math/prng.js";
 import { checkFunction, isSelfContained } from "./check-function.ts";
 import { functionsIn } from "./functions-in.ts";
 

@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { afterAll, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";

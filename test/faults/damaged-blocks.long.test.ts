@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { readBlockFile } from "@volley/executor/internal/io/read-block-file.js";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { StorageLevel, VolleyContext } from "volley";

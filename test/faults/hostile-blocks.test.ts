@@ -9,7 +9,7 @@ import { BlockWriter, encodeRows } from "@volley/engine/columnar/block-writer.js
 import type { ColumnType } from "@volley/engine/columnar/column-type.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { encodeSchema } from "@volley/engine/internal/columnar/ipc/arrow-schema.js";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
 import { tableFromArrays, tableToIPC } from "apache-arrow";
 import { afterAll, beforeAll, expect, it } from "vitest";

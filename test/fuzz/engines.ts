@@ -7,7 +7,7 @@ import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
 import { ClassTable } from "@volley/driver/internal/job/class-table.js";
 import { registerValue } from "@volley/engine/closure/known-values.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
-import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
+import { registeredNameOf } from "@volley/engine/runtime/slot/known-classes.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import { createCodeHost } from "@volley/executor/internal/slot/code-host.js";
 import { splitFiles } from "@volley/storage/listing/splits.js";

@@ -1,6 +1,6 @@
 /** Seeded random data for oracle tests. A failure reports its seed, which reproduces it. */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 
 export type Pair = [string | number, number];
 

@@ -2,7 +2,7 @@
  * Random batches of rows of one shape, in which one object of one row is unusual. Such batches are stored as typed
  * columns unless the encoder notices that object. The functions are also captured by tasks and run on executors.
  */
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 
 class Point {
   x: unknown;

@@ -3,7 +3,7 @@
  * throw a VolleyError with a code, within the time for the work plus the worst-case cost of each fault.
  */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { VolleyError } from "volley";
 import { BadNetwork } from "../kit/bad-network.js";
 import type { NetworkFault, ProxiedRequest } from "../kit/http-proxy.js";

@@ -3,7 +3,7 @@
  * oracle. ROUTES_SEEDS, such as "1-500" or "17", selects the programs.
  */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySink, memorySource, readStream } from "volley/streaming";

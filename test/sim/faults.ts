@@ -4,7 +4,7 @@
  */
 
 import type { AllocationLimits } from "@volley/driver/internal/core/limits.js";
-import { mixSeed, Prng } from "@volley/engine/lib/prng.js";
+import { mixSeed, Prng } from "@volley/engine/lib/math/prng.js";
 
 export const FAULT_KINDS = [
   "loss",

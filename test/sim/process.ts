@@ -6,7 +6,7 @@
 import type { TaskDescription } from "@volley/driver/internal/core/events.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
-import type { Prng } from "@volley/engine/lib/prng.js";
+import type { Prng } from "@volley/engine/lib/math/prng.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { Clock } from "./clock.js";
 import type { Faults } from "./faults.js";

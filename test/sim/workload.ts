@@ -5,7 +5,7 @@
  */
 
 import type { JobShape, StageShape } from "@volley/driver/internal/core/events.js";
-import { mixSeed, Prng } from "@volley/engine/lib/prng.js";
+import { mixSeed, Prng } from "@volley/engine/lib/math/prng.js";
 import type { SimOptions } from "./faults.js";
 
 export interface ShuffleWork {

@@ -8,7 +8,7 @@ import type { CoreEvent, CoreNotification, Instruction, TaskDescription } from "
 import type { TransitionProbe } from "@volley/driver/internal/core/transitions.js";
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
-import { mixSeed, Prng } from "@volley/engine/lib/prng.js";
+import { mixSeed, Prng } from "@volley/engine/lib/math/prng.js";
 import { Clock } from "./clock.js";
 import { drawCrashReport } from "./crash-reports.js";
 import { describeEvent } from "./describe-event.js";

@@ -1,6 +1,6 @@
 /** Stateful operators after a join must see every row that the join emits. The oracle is a join of arrays. */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
 import { type DataStream, memorySink, memorySource, readStream } from "volley/streaming";
 import { allRows, sharedContext, sorted } from "./kit.ts";

@@ -1,4 +1,4 @@
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 
 export interface Event {
   readonly id: number;

@@ -5,7 +5,7 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
 import type { DataStream, Sink } from "volley/streaming";
 import { AVAILABLE_NOW, sharedContext, sorted, temporaryDirectories } from "./kit.ts";

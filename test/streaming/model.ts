@@ -5,7 +5,7 @@
 
 import { mkdirSync, readdirSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import type { VolleyContext } from "volley";
 import {
   type DataStream,

@@ -1,7 +1,7 @@
 /** Joins with tables that change. */
 
 import { readFileSync, rmSync } from "node:fs";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
 import {
   type CustomSource,

@@ -1,6 +1,6 @@
 /** What the subcommands that serve until they are stopped have in common. */
 
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import { script, textOf, useExecutors } from "@volley/testkit/executor/executor-fixture.js";
 import type { ExecutorProcess } from "@volley/testkit/executor/executor-process.js";

@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { CRASH_REPORT_FILE } from "@volley/engine/wire/crash-report.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import { script, textOf, useExecutors } from "@volley/testkit/executor/executor-fixture.js";

@@ -11,7 +11,7 @@ import { dirname, join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "@volley/engine/lib/task-warnings.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import type { LaunchReply, LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";

@@ -1,4 +1,4 @@
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import { servicesOf } from "./services-of.js";
 

@@ -1,7 +1,7 @@
 /** Plans the partitions of a file source: large files are cut into ranges, and small ones share a partition. */
 
 import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import type { Planner } from "./planner.js";
 import { createSource } from "./source.js";
 import { alignSplits, type FileRange, scanFileRange } from "./task/csv-boundaries.js";

@@ -6,20 +6,20 @@
  */
 
 export type { UsedParts } from "@volley/engine/columnar/used-parts.js";
-export { CallSite } from "@volley/engine/lib/call-site.js";
-export { withCallSite } from "@volley/engine/lib/call-site-errors.js";
 export {
   type CheckOptionsSettings,
   checkOptions,
   type OptionRule,
   type OptionRules,
-} from "@volley/engine/lib/check-options.js";
+} from "@volley/engine/lib/arguments/check-options.js";
+export { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+export { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 export type { ErrorRow as ErrorDefinition } from "@volley/engine/lib/errors.js";
 export type { FileSystem, ListFilesOptions, StorageDirectory } from "@volley/engine/rdd/file-system.js";
 export { type BatchesOf, type BatchOptions, mapBatches, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 export type { LibraryEvent, QueryOperator, QueryStage } from "@volley/engine/rdd/rdd-context.js";
-export type { Batch } from "@volley/engine/runtime/batch-functions.js";
-export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/stored-files.js";
+export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/files/stored-files.js";
+export type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 export { type ComputationOptions, runComputation } from "./computation.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
@@ -58,9 +58,9 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
-export { formatTable } from "@volley/engine/lib/format-table.js";
+export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 /** @internal */
-export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
+export { formatTable } from "@volley/engine/lib/text/format-table.js";
 /** @internal */
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 /** @internal */

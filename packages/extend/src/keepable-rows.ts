@@ -1,7 +1,7 @@
 /** Lets a writer read rows twice, to infer their types and to write them, without repeating calls that may cost money. */
 
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { ASYNC_KINDS, keptCalls } from "@volley/engine/operators/narrow/kept-calls.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";

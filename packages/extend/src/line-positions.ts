@@ -1,4 +1,4 @@
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { positionedLines } from "@volley/engine/operators/sources/text-file.js";
 import { requireRdd, throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";

@@ -1,4 +1,4 @@
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RetryPolicy } from "@volley/engine/lib/retry.js";
 import {
   type AsyncOptions,

@@ -8,7 +8,7 @@ import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";

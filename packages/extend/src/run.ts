@@ -1,5 +1,5 @@
-import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
-import { checkOptions, SIGNAL_RULE } from "@volley/engine/lib/check-options.js";
+import { checkOptions, SIGNAL_RULE } from "@volley/engine/lib/arguments/check-options.js";
+import { CallSite, optionsToCallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions, ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";

@@ -1,4 +1,4 @@
-import { showValue } from "@volley/engine/lib/show-value.js";
+import { showValue } from "@volley/engine/lib/text/show-value.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";

@@ -1,7 +1,7 @@
 import type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
 import type { EmitNext, ExchangeOperator, PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { LateHashPartitioner } from "@volley/engine/lineage/late-hash-partitioner.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { HashPartitioner } from "@volley/engine/lineage/partitioner.js";

@@ -1,5 +1,5 @@
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { derive } from "@volley/engine/rdd/rdd-base.js";

@@ -1,7 +1,7 @@
 import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { mapBatchesOperator } from "@volley/engine/operators/narrow/map-batches.js";
 import { requireAnyFunction, throwInvalid } from "@volley/engine/rdd/arguments.js";
 import { applyToBatches, type BatchOptions, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";

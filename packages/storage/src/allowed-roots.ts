@@ -6,7 +6,7 @@
 
 import { realpath } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote, withoutSecrets } from "@volley/engine/lib/locations.js";
+import { isRemote, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
 import { absolutePath } from "./listing/input-paths.js";
 import { internalPath, isInside } from "./paths.js";

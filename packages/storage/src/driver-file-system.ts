@@ -2,7 +2,7 @@
 
 import { tmpdir } from "node:os";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
-import { isCloudUrl, isRemote } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isRemote } from "@volley/engine/lib/files/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type {
@@ -14,8 +14,8 @@ import type {
   VendedAccess,
 } from "@volley/engine/rdd/file-system.js";
 import type { SaveMode, TableLog } from "@volley/engine/rdd/rdd-context.js";
-import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/stored-files.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime/files/stored-files.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import type { StoreId } from "@volley/engine/wire/store-settings.js";
 import { isUnder, requireUnderRoots } from "./allowed-roots.js";
 import { applicationDirectoryName, createApplicationDirectory } from "./application-directory.js";

@@ -1,7 +1,7 @@
 /** The errors that all kinds of storage have in common. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { withoutSecrets } from "@volley/engine/lib/locations.js";
+import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
 
 /** Converts an error from opening or reading a local file to a VolleyError. */
 export function inputError(path: string, cause: unknown): VolleyError {

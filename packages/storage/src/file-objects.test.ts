@@ -1,4 +1,4 @@
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { CrashFileStore, SimulatedCrash } from "@volley/testkit/storage/crash-file-store.js";
 import { describe, expect, it } from "vitest";
 import { fileObjects } from "./file-objects.js";

@@ -3,8 +3,8 @@
 import { unescape as unescapeUrl } from "node:querystring";
 import { crc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { withoutSecrets } from "@volley/engine/lib/locations.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import { fileChanged, networkReason } from "./file-errors.js";
 import { httpClient } from "./http-client.js";
 import type { FileReader, StreamRequest } from "./object-store.js";

@@ -20,7 +20,7 @@ import {
 } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { decodeFileName, systemPath } from "@volley/engine/lib/file-names.js";
+import { decodeFileName, systemPath } from "@volley/engine/lib/files/file-names.js";
 import { copyAccessLists } from "./access-lists.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
 import { internalPath } from "./paths.js";

@@ -1,7 +1,7 @@
 /** The `ObjectStore` for the local file system. */
 
 import { type FileHandle, lstat, open } from "node:fs/promises";
-import { systemPath } from "@volley/engine/lib/file-names.js";
+import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import type { StoredObject } from "@volley/engine/rdd/file-system.js";
 import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
 import { createDirectories } from "./commit/create-directories.js";

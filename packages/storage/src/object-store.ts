@@ -1,7 +1,7 @@
 /** The operations of a kind of storage. Paths are absolute, or URLs. Failures are VolleyErrors. */
 
 import type { StoredObject } from "@volley/engine/rdd/file-system.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 
 export interface StreamRequest {
   readonly file: InputFile;

@@ -7,7 +7,7 @@
  */
 
 import nodePath, { type PlatformPath, posix } from "node:path";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 
 /** Returns the functions for one platform, so that tests can check those of Windows anywhere. */
 export function pathFunctions(system: PlatformPath) {

@@ -1,4 +1,4 @@
-import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/files/locations.js";
 import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-settings.js";
 import { CloudStore, type StoreHooks } from "./cloud/cloud-store.js";
 import { driverSettings } from "./cloud/driver-settings.js";

@@ -3,7 +3,7 @@
  * program and replay the rest unchanged. Zero is always the simplest choice, and a missing choice replays as zero.
  */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 
 export interface ChoiceTree {
   readonly values: number[];

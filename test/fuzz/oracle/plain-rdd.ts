@@ -3,7 +3,7 @@
  * output of a shuffle is one partition that is marked as unordered.
  */
 
-import { compareValues } from "@volley/engine/lib/ordering.js";
+import { compareValues } from "@volley/engine/lib/keys/ordering.js";
 import type { Any } from "../program.ts";
 import type { PlainRun, Segment, Task } from "./plain-run.ts";
 import { copyValue, describeValue } from "./values.ts";

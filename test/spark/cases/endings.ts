@@ -3,7 +3,7 @@
  * actions that do not depend on it are used.
  */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import type { RDD } from "volley";
 import { area } from "../kit/area.ts";
 import { type Pair, randomChain } from "../kit/random-chain.ts";

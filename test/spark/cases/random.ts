@@ -3,7 +3,7 @@
  * partition unless their placement and order depend on Spark's key hashing.
  */
 
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { area } from "../kit/area.ts";
 import { type Pair, randomChain } from "../kit/random-chain.ts";
 

@@ -1,6 +1,6 @@
 /** Chains of random steps. Each step has Scala source and an equivalent Volley function. */
 
-import type { Prng } from "@volley/engine/lib/prng.js";
+import type { Prng } from "@volley/engine/lib/math/prng.js";
 import { HashPartitioner, type RDD, type VolleyContext } from "volley";
 import { ByModulo, EqualByModulo } from "./partitioners.ts";
 

@@ -1,5 +1,5 @@
 import { reportOfLog } from "@volley/driver/ui/history.js";
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import { Command } from "commander";
 
 export function reportCommand(): Command {

@@ -1,4 +1,4 @@
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import { Command } from "commander";
 import type { ClusterStatus } from "volley/cluster";
 import { type ConnectionFlags, connectionOf, secretFileOption, standaloneMasterOption } from "../options.js";

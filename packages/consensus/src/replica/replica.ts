@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
+import { rejectSurplusArguments } from "@volley/engine/lib/arguments/argument-count.js";
 import type { Role } from "../core/consensus-node.js";
 import { allMembers } from "../core/membership.js";
 import { messageOf, volleyError } from "../errors.js";

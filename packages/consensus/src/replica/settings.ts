@@ -1,7 +1,7 @@
 /** Validation of the options in `options.ts`. */
 
 import { resolve } from "node:path";
-import { INT32_MAX } from "@volley/engine/lib/int32.js";
+import { INT32_MAX } from "@volley/engine/lib/math/int32.js";
 import { z } from "zod";
 import { volleyError } from "../errors.js";
 import type { ReadOptions, RequestOptions } from "./options.js";

@@ -6,7 +6,7 @@ import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 import { isNode } from "@volley/engine/analysis/syntax.js";
 import { registeredName } from "@volley/engine/closure/known-values.js";
-import { isPlainObject } from "@volley/engine/lib/plain-object.js";
+import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 import { Accumulator } from "@volley/engine/lineage/accumulator.js";
 import { Broadcast } from "@volley/engine/lineage/broadcast.js";
 import { EnvironmentValues } from "./environment-values.js";

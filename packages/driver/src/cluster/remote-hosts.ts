@@ -1,8 +1,8 @@
 /** Serves the executors of a cluster, which have neither Volley nor the user's project. */
 
-import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
-import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
+import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { JoinRequest } from "@volley/engine/wire/cluster.js";
 import { executorVariables } from "../config/executor-variables.js";
 import type { ResolvedOptions } from "../config/options.js";

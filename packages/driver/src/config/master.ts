@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { editDistance } from "@volley/engine/lib/edit-distance.js";
+import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { machineBytes } from "@volley/storage/machine-memory.js";
 

@@ -3,9 +3,9 @@
  * takes precedence over the environment variable, which takes precedence over the default. Unknown names are errors.
  */
 
-import { editDistance } from "@volley/engine/lib/edit-distance.js";
+import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
 import { AzureOptionsSchema, GcsOptionsSchema, S3OptionsSchema } from "@volley/engine/wire/store-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";

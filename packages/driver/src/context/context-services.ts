@@ -6,12 +6,12 @@
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
-import { checkedAt, withCallSite } from "@volley/engine/lib/call-site-errors.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { checkedAt, withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
+import { mixSeed } from "@volley/engine/lib/math/prng.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
-import { mixSeed } from "@volley/engine/lib/prng.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
@@ -35,7 +35,7 @@ import {
   type SaveRequest,
 } from "@volley/engine/rdd/rdd-context.js";
 import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
-import { registeredNameOf } from "@volley/engine/runtime/known-classes.js";
+import { registeredNameOf } from "@volley/engine/runtime/slot/known-classes.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import { saveOutput } from "@volley/storage/commit/save-output.js";
 import { sweepCheckpoints } from "@volley/storage/commit/sweep-checkpoints.js";

@@ -1,4 +1,4 @@
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { describe, expect, it } from "vitest";
 import { TorrentBroadcast, type TorrentPeer } from "./torrent-broadcast.js";
 

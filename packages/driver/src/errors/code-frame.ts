@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { isFilePath } from "@volley/engine/lib/call-site.js";
+import { isFilePath } from "@volley/engine/lib/call-sites/call-site.js";
 import { isProgramFile } from "../capture/inspector/source-position.js";
 
 /** Longer lines are truncated, because minified code would fill the terminal. */

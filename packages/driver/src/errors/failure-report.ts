@@ -3,7 +3,13 @@
  * states what failed, starting with the user's own error message, at which line of user code, and on which record.
  */
 
-import { fileNameOf, isFilePath, isOwnFile, locationOfFrame, locationTextOf } from "@volley/engine/lib/call-site.js";
+import {
+  fileNameOf,
+  isFilePath,
+  isOwnFile,
+  locationOfFrame,
+  locationTextOf,
+} from "@volley/engine/lib/call-sites/call-site.js";
 import { type ErrorDetails, type Failure, type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";

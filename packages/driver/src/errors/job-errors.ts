@@ -1,6 +1,6 @@
 /** Errors that an action rejects with when no task is at fault. */
 
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 

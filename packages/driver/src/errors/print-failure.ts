@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { inspect } from "node:util";
 import { isMainThread } from "node:worker_threads";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import { framesOf } from "./stack-frames.js";
 
 export const REPORT_LINES_MAX = 12;

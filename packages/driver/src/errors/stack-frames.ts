@@ -1,4 +1,4 @@
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 
 export function isFrame(line: string): boolean {
   return /^\s+at /.test(line);

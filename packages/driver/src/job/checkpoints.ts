@@ -6,7 +6,7 @@
 
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import { saveObjects } from "@volley/engine/operators/actions/save-objects.js";

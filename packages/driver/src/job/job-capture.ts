@@ -14,14 +14,14 @@ import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traver
 import type { Sink } from "@volley/engine/compiler/operator.js";
 import { bindingsOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { PARTITIONER_BINDING, userPartitionerOf } from "@volley/engine/operators/shuffle/partitioning.js";
 import type { BindingLocation, BindingScope, CapturedBinding } from "@volley/engine/plan/binding-scope.js";
-import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { KeptCaptures } from "./kept-captures.js";
 
 export interface JobEnvelope {

@@ -1,7 +1,7 @@
 /** Sends the driver's environment variables and working directory with the stages of a job. */
 
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
-import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import { executorVariables } from "../config/executor-variables.js";
 import type { DriverConfig } from "../runtime/driver.js";
 

@@ -6,8 +6,8 @@
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
-import { type CallSite, optionsToCallSite } from "@volley/engine/lib/call-site.js";
-import { withCallSite } from "@volley/engine/lib/call-site-errors.js";
+import { type CallSite, optionsToCallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Optimizations } from "@volley/engine/lib/optimizations.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";

@@ -3,8 +3,8 @@
  * because `7` and `7n` may be in different partitions.
  */
 
-import { placesThatCheckKeyTypes, type SourceLocation } from "@volley/engine/lib/call-site.js";
-import { type KeyType, MANY_TYPES } from "@volley/engine/lib/key-types.js";
+import { placesThatCheckKeyTypes, type SourceLocation } from "@volley/engine/lib/call-sites/call-site.js";
+import { type KeyType, MANY_TYPES } from "@volley/engine/lib/keys/key-types.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 
 interface Join {

@@ -8,7 +8,7 @@ import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import { withCallSite } from "@volley/engine/lib/call-site-errors.js";
+import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { setListings } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";

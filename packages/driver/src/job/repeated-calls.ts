@@ -6,7 +6,7 @@
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { ASYNC_KINDS } from "@volley/engine/operators/narrow/kept-calls.js";

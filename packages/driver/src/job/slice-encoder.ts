@@ -6,7 +6,7 @@
 
 import { BlockWriter } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
-import { useHiddenClassesInApplication } from "@volley/engine/lib/hidden-class.js";
+import { useHiddenClassesInApplication } from "@volley/engine/lib/values/hidden-class.js";
 
 /** A slab holds several batches. A batch larger than a slab is not copied. */
 const SLAB_BYTES = 4 << 20;

@@ -9,7 +9,7 @@ import { types } from "node:util";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { sliceOf } from "@volley/engine/operators/sources/parallelize.js";
 import { SHARED_MEMORY_ADVICE } from "../capture/capture-warnings.js";

@@ -3,7 +3,7 @@
 import { createReadStream, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { absolutePath, joinPath } from "@volley/storage/listing/input-paths.js";
 import { Stores } from "@volley/storage/stores.js";
 

@@ -1,4 +1,4 @@
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import type { Advice } from "./advice/advice.js";
 import { CacheAdvisor } from "./advice/cache-advisor.js";
 import { StageAdvisor } from "./advice/stage-advisor.js";

@@ -1,6 +1,6 @@
 /** Removes secrets from events, before they reach the event log, a report, the web UI or a listener. */
 
-import { withoutSecrets } from "@volley/engine/lib/locations.js";
+import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
 
 const HIDDEN = "[hidden]";
 /** The most recent values are kept, so that a loop of queries does not fill the memory. */

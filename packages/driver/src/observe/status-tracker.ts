@@ -1,4 +1,4 @@
-import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
+import { rejectSurplusArguments } from "@volley/engine/lib/arguments/argument-count.js";
 import type { VolleyEvent } from "./events.js";
 import { evictFinished } from "./retention.js";
 

@@ -1,4 +1,4 @@
-import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { FileGrants } from "@volley/storage/driver-file-system.js";
 import type { ClusterServices } from "../net/cluster-services.js";
 import type { EventLog } from "../observe/event-log.js";

@@ -1,5 +1,5 @@
 import { assert } from "@volley/engine/lib/assert.js";
-import { INT32_MAX } from "@volley/engine/lib/int32.js";
+import { INT32_MAX } from "@volley/engine/lib/math/int32.js";
 
 /** The timer only has to exist. With this delay it practically never fires. */
 const FOREVER_MS = INT32_MAX;

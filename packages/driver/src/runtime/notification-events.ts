@@ -1,4 +1,4 @@
-import { fileNameOf } from "@volley/engine/lib/call-site.js";
+import { fileNameOf } from "@volley/engine/lib/call-sites/call-site.js";
 import type { Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { CoreNotification } from "../core/events.js";
 import type { EventBody } from "../observe/events.js";

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { KeyType } from "@volley/engine/lib/key-types.js";
+import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobShape, StageShape } from "../core/events.js";
 import type { CallTally } from "./services/call-tally.js";

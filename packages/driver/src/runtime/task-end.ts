@@ -1,4 +1,4 @@
-import type { KeyType } from "@volley/engine/lib/key-types.js";
+import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { FrequentKey } from "@volley/engine/runtime/shuffle/key-sampler.js";
 
 /** The output of a successful task, held until the core accepts or discards it. */

@@ -1,5 +1,5 @@
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { TaskDescription } from "../core/events.js";
 
 /** Combines the core's task description with the planner's inputs into the spec that is sent to an executor. */

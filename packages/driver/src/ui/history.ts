@@ -5,7 +5,7 @@
 
 import { statSync } from "node:fs";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { EVENT_LOG_VERSION } from "../observe/event-log-version.js";
 import type { HistoryOptions, UiServer } from "./server.js";
 

@@ -3,7 +3,7 @@
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { absolutePath } from "@volley/storage/listing/input-paths.js";
 import { Stores } from "@volley/storage/stores.js";
 import { toCpuProfile } from "../observe/cpu-profile.js";

@@ -1,7 +1,7 @@
 /** Finds the expressions that may allocate a typed array, and rewrites them to take it from an `ArrayPool`. */
 
 import type { AnyNode, CallExpression, NewExpression } from "acorn";
-import { HEAP_ARRAY_BYTES_MAX, POOL_NAMES, POOLED_TYPES } from "../lib/pooled-arrays.js";
+import { HEAP_ARRAY_BYTES_MAX, POOL_NAMES, POOLED_TYPES } from "../lib/memory/pooled-arrays.js";
 import { analyzeFunction } from "./function-analysis.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import { staticKeyOf } from "./function-tree.js";

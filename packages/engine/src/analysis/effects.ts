@@ -15,7 +15,13 @@ import type {
   VariableDeclaration,
   VariableDeclarator,
 } from "acorn";
-import { CALLBACK_METHODS, GLOBAL_CONSTANTS, PURE_GLOBALS, READ_METHODS, WRITE_METHODS } from "../lib/builtins.js";
+import {
+  CALLBACK_METHODS,
+  GLOBAL_CONSTANTS,
+  PURE_GLOBALS,
+  READ_METHODS,
+  WRITE_METHODS,
+} from "../lib/values/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
 import { isNumeric } from "./numeric-expressions.js";

@@ -1,7 +1,7 @@
 /** Decides whether an expression is a number, which tells an index from a property name. */
 
 import type { AnyNode, VariableDeclaration, VariableDeclarator } from "acorn";
-import { CALLBACK_METHODS } from "../lib/builtins.js";
+import { CALLBACK_METHODS } from "../lib/values/builtins.js";
 import { type FunctionTree, isFunctionLiteral, type LocalVariable, staticKeyOf } from "./function-tree.js";
 
 const ARITHMETIC: ReadonlySet<string> = new Set(["+", "-", "*", "/", "%", "**", "&", "|", "^", "<<", ">>", ">>>"]);

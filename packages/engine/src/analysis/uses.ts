@@ -8,7 +8,7 @@
 
 import type { AnyNode, BinaryExpression, CallExpression, Function as FunctionNode, MemberExpression } from "acorn";
 import { TUPLE_WIDTH_MAX } from "../columnar/column-type.js";
-import { ARRAY_READ_METHODS, CALLBACK_METHODS } from "../lib/builtins.js";
+import { ARRAY_READ_METHODS, CALLBACK_METHODS } from "../lib/values/builtins.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import type { LocalVariable } from "./function-tree.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";

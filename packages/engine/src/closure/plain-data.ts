@@ -14,7 +14,7 @@ import { ByteSource } from "../columnar/values/byte-source.js";
 import { hasHoles } from "../columnar/values/encoded-kinds.js";
 import { decodeValue, encodeValue } from "../columnar/values/value-codec.js";
 import { assert } from "../lib/assert.js";
-import { KeyMap } from "../lib/key-map.js";
+import { KeyMap } from "../lib/keys/key-map.js";
 
 const FORM = {
   /** A single value, written by the value encoder. */

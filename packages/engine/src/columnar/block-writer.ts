@@ -7,8 +7,8 @@
  */
 import { assert } from "../lib/assert.js";
 import { VolleyError } from "../lib/errors.js";
-import { RowSampler, sampledSize } from "../lib/row-sampler.js";
-import { estimateSize } from "../lib/size-estimate.js";
+import { RowSampler, sampledSize } from "../lib/memory/row-sampler.js";
+import { estimateSize } from "../lib/memory/size-estimate.js";
 import type { ColumnType } from "./column-type.js";
 import { BlockDictionaries } from "./dictionary/block-dictionaries.js";
 import { analyzeColumn, analyzeKeyed, analyzePairs } from "./encode/analyze-column.js";

@@ -10,9 +10,9 @@
  * - `exchange` is a shuffle: one stage writes it and the next stage reads it.
  */
 
-import type { CallSite } from "../lib/call-site.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { RddNode } from "../lineage/node.js";
-import type { TaskInput } from "../runtime/task-spec.js";
+import type { TaskInput } from "../runtime/task/task-spec.js";
 import type { OperatorEmitter } from "./emit/operator-emitter.js";
 import type { Expression, Variable } from "./ir/expression.js";
 import type { StepBuilder } from "./ir/step-builder.js";

@@ -1,7 +1,7 @@
 /** The services available to an operator's `prepare`: listing files on the driver and running jobs on its parents. */
 
 import type { RddNode } from "../lineage/node.js";
-import type { FileSplit } from "../runtime/task-io.js";
+import type { FileSplit } from "../runtime/task/task-io.js";
 import type { Sink } from "./operator.js";
 import type { PlanMetadata } from "./plan-metadata.js";
 

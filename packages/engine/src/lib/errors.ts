@@ -5,8 +5,8 @@
  * is generated from this table. When adding a row, also add a test that triggers the error.
  */
 
-import { stripTerminalEscapes } from "./terminal-text.js";
-import { userFrames } from "./user-frames.js";
+import { userFrames } from "./call-sites/user-frames.js";
+import { stripTerminalEscapes } from "./text/terminal-text.js";
 
 /** The description of an error code, as listed in docs/guide/ERRORS.md. */
 export interface ErrorRow {

@@ -1,6 +1,6 @@
 /** Retries with exponential back-off and jitter. The caller provides time and randomness. */
 
-import { INT32_MAX } from "./int32.js";
+import { INT32_MAX } from "./math/int32.js";
 
 export interface RetryPolicy {
   /** The number of attempts, including the first. */

@@ -1,6 +1,6 @@
 /** Values that tasks add to and the driver reads: Spark's AccumulatorV2. */
 
-import { rejectSurplusArguments } from "../lib/argument-count.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { VolleyError } from "../lib/errors.js";
 
 /**

@@ -2,7 +2,7 @@
  * Broadcast variables, which are sent to each executor once, in chunks, and read through `value` (Spark's Broadcast).
  */
 
-import { rejectSurplusArguments } from "../lib/argument-count.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 
 /** The operations that a context provides to its broadcast variables. */
 export interface BroadcastControl {

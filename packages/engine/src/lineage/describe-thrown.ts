@@ -1,4 +1,4 @@
-import { describeRecord } from "../lib/show-value.js";
+import { describeRecord } from "../lib/text/show-value.js";
 
 /**
  * Describes a thrown value: an error by its message, another object by its fields, anything else with `String`. Never

@@ -3,7 +3,7 @@
  * behavior of each operator `kind` (its partitions and its code) is defined in its own file under `operators/`.
  */
 
-import type { CallSite } from "../lib/call-site.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { Partitioner } from "./partitioner.js";
 
 export interface RddNode<P = unknown> {

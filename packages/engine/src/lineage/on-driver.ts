@@ -1,8 +1,8 @@
 /** Wraps user functions that merge task results on the driver, so that their errors look like task errors. */
 
-import type { CallSite } from "../lib/call-site.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
-import { threeWayComparator } from "../lib/three-way-comparator.js";
+import { threeWayComparator } from "../lib/keys/three-way-comparator.js";
 import { describeThrown } from "./describe-thrown.js";
 
 type Merge = (a: never, b: never) => unknown;

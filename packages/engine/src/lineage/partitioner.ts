@@ -3,11 +3,11 @@
  * without a shuffle.
  */
 
-import { rejectSurplusArguments } from "../lib/argument-count.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { VolleyError } from "../lib/errors.js";
-import { hashKey, partitionOfHash } from "../lib/hash.js";
-import { compareValues, isGreater } from "../lib/ordering.js";
-import { threeWayComparator } from "../lib/three-way-comparator.js";
+import { hashKey, partitionOfHash } from "../lib/keys/hash.js";
+import { compareValues, isGreater } from "../lib/keys/ordering.js";
+import { threeWayComparator } from "../lib/keys/three-way-comparator.js";
 
 /**
  * The base class for custom partitioners. `getPartition` runs on executors, so an instance is serialized with its class

@@ -3,9 +3,9 @@
  * algorithm for updates and that of Chan et al. for merging.
  */
 
-import { rejectSurplusArguments } from "../lib/argument-count.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { VolleyError } from "../lib/errors.js";
-import { INSPECT } from "../lib/inspect-symbol.js";
+import { INSPECT } from "../lib/text/inspect-symbol.js";
 
 /** The state of a StatCounter. `m2` is the sum of squared differences from the mean. */
 export type StatState = readonly [count: number, mean: number, m2: number, max: number, min: number];

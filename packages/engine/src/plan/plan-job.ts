@@ -8,7 +8,7 @@ import { isExchange, parentsFirst, stageNodes } from "../compiler/lineage-traver
 import type { Sink } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
-import type { CallSite } from "../lib/call-site.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
 import type { RddNode } from "../lineage/node.js";
 import type { BindingLocation, BindingScope } from "./binding-scope.js";

@@ -1,7 +1,7 @@
 /** The planner's output for the driver: stages with their programs, and a function that returns each task's inputs. */
 
-import type { SourceLocation } from "../lib/call-site.js";
-import type { StageSpec, TaskInput } from "../runtime/task-spec.js";
+import type { SourceLocation } from "../lib/call-sites/call-site.js";
+import type { StageSpec, TaskInput } from "../runtime/task/task-spec.js";
 
 export interface PlannedTask {
   readonly pipeline: number;

@@ -1,7 +1,7 @@
 /** Actions that aggregate all rows into one value. Partition results are merged in partition order. */
 
-import { CallSite } from "../lib/call-site.js";
-import { checkedAt } from "../lib/call-site-errors.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { checkedAt } from "../lib/call-sites/call-site-errors.js";
 import { onDriver } from "../lineage/on-driver.js";
 import { aggregate } from "../operators/actions/aggregate.js";
 import { countByValue } from "../operators/actions/count-by-key.js";

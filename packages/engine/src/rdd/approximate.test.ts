@@ -1,6 +1,6 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import { describe, expect, test } from "vitest";
-import { addToRegisters, estimateDistinct, mergeRegisters, newRegisters } from "../lib/hyper-log-log.js";
+import { addToRegisters, estimateDistinct, mergeRegisters, newRegisters } from "../lib/math/hyper-log-log.js";
 import type { JobRequest } from "./rdd-context.js";
 
 /** Delivers the results of the first few partitions, then waits. */

@@ -1,9 +1,9 @@
 /** Methods that return approximate results. */
 
 import type { Sink } from "../compiler/operator.js";
-import { CallSite } from "../lib/call-site.js";
-import { addToRegisters, estimateDistinct, mergeRegisters, newRegisters } from "../lib/hyper-log-log.js";
-import { KeyMap, mapOfPairs } from "../lib/key-map.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { KeyMap, mapOfPairs } from "../lib/keys/key-map.js";
+import { addToRegisters, estimateDistinct, mergeRegisters, newRegisters } from "../lib/math/hyper-log-log.js";
 import { count } from "../operators/actions/count.js";
 import { countByKey, countByValue } from "../operators/actions/count-by-key.js";
 import { countDistinct } from "../operators/actions/count-distinct.js";

@@ -2,11 +2,11 @@
 
 import { analyzeFunction } from "../analysis/function-analysis.js";
 import type { FunctionNode } from "../analysis/syntax.js";
-import type { CallSite } from "../lib/call-site.js";
-import { withCallSite } from "../lib/call-site-errors.js";
-import { checkOptions, SIGNAL_RULE } from "../lib/check-options.js";
+import { checkOptions, SIGNAL_RULE } from "../lib/arguments/check-options.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
+import { withCallSite } from "../lib/call-sites/call-site-errors.js";
 import { type ErrorCode, VolleyError } from "../lib/errors.js";
-import { showValue } from "../lib/show-value.js";
+import { showValue } from "../lib/text/show-value.js";
 import { Partitioner, RangePartitioner } from "../lineage/partitioner.js";
 import type { RddBase } from "./rdd-base.js";
 

@@ -2,10 +2,10 @@
 
 import { parseFunctionSource } from "../analysis/parse-function.js";
 import { isFunctionNode } from "../analysis/syntax.js";
-import type { CallSite } from "../lib/call-site.js";
-import { checkedAt } from "../lib/call-site-errors.js";
-import { checkOptions, type OptionRule, SIGNAL_RULE } from "../lib/check-options.js";
-import { isHttpUrl } from "../lib/locations.js";
+import { checkOptions, type OptionRule, SIGNAL_RULE } from "../lib/arguments/check-options.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
+import { checkedAt } from "../lib/call-sites/call-site-errors.js";
+import { isHttpUrl } from "../lib/files/locations.js";
 import { DELAY_MS_MAX, type RetryPolicy } from "../lib/retry.js";
 import type { RddNode } from "../lineage/node.js";
 import { mapAsync } from "../operators/narrow/map-async.js";

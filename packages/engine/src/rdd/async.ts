@@ -1,9 +1,9 @@
 /** Methods that take asynchronous functions. Concurrency is limited per partition, and results keep the row order. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { count } from "../operators/actions/count.js";
 import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/narrow/map-partitions-async.js";
-import type { TaskContext } from "../runtime/task-context.js";
+import type { TaskContext } from "../runtime/task/task-context.js";
 import { requireActionOptions, requireAnyFunction, requireInteger, throwInvalid } from "./arguments.js";
 import { type AsyncOptions, callNode } from "./async-options.js";
 import type { RDD } from "./rdd.js";

@@ -3,7 +3,7 @@
  * SumEvaluator.
  */
 
-import { normalQuantile, studentQuantile } from "../lib/quantiles.js";
+import { normalQuantile, studentQuantile } from "../lib/math/quantiles.js";
 import type { StatCounter } from "../lineage/stat-counter.js";
 
 /** Above this sample size, the mean is assumed to be normally distributed (as in Spark). */

@@ -1,11 +1,11 @@
 /** Actions that return rows to the driver or pass them to a user function. */
 
 import type { Schema, Table } from "apache-arrow";
-import { CallSite } from "../lib/call-site.js";
-import { checkOptions } from "../lib/check-options.js";
+import { checkOptions } from "../lib/arguments/check-options.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
-import { formatRows } from "../lib/format-rows.js";
 import { joinArrays } from "../lib/join-arrays.js";
+import { formatRows } from "../lib/text/format-rows.js";
 import { collect } from "../operators/actions/collect.js";
 import { count } from "../operators/actions/count.js";
 import { foreach } from "../operators/actions/foreach.js";

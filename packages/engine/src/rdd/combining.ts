@@ -1,6 +1,6 @@
 /** Key-value transformations that group or aggregate the values of each key. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { combineByKey } from "../operators/shuffle/combine-by-key.js";
 import { groupByKey } from "../operators/shuffle/group-by-key.js";
 import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";

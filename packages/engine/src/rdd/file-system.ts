@@ -1,6 +1,6 @@
 /** The driver's access to files, whether they are local, on an HTTP server or in a cloud store. See docs/libraries/extending.md. */
 
-import type { DirectoryHandle, InputFile } from "../runtime/stored-files.js";
+import type { DirectoryHandle, InputFile } from "../runtime/files/stored-files.js";
 
 /** The options of `FileSystem.listFiles`. */
 export interface ListFilesOptions {

@@ -1,9 +1,9 @@
 /** RDD introspection. Methods that may need to read files or rows return promises; the others are synchronous. */
 
 import { labelOf } from "../compiler/operator-registry.js";
-import { CallSite } from "../lib/call-site.js";
-import { checkedAt } from "../lib/call-site-errors.js";
-import { INSPECT } from "../lib/inspect-symbol.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { checkedAt } from "../lib/call-sites/call-site-errors.js";
+import { INSPECT } from "../lib/text/inspect-symbol.js";
 import type { Partitioner } from "../lineage/partitioner.js";
 import { StorageLevel } from "../lineage/storage-level.js";
 import { requireActionOptions, requireInteger, throwInvalid } from "./arguments.js";

@@ -1,7 +1,7 @@
 /** Streams the rows of an RDD to the driver, in order. A slow reader holds back the jobs. */
 
 import { stageNodes } from "../compiler/lineage-traversal.js";
-import { type CallSite, optionsToCallSite } from "../lib/call-site.js";
+import { type CallSite, optionsToCallSite } from "../lib/call-sites/call-site.js";
 import type { RddNode } from "../lineage/node.js";
 import { collect } from "../operators/actions/collect.js";
 import type { CallParams } from "../operators/narrow/map-async.js";

@@ -2,7 +2,7 @@
  * Joins and cogroups of key-value RDDs. An input that is already partitioned by the target partitioner is not shuffled.
  */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { Partitioner } from "../lineage/partitioner.js";
 import { broadcastJoin, cogroup, join, subtractByKey } from "../operators/shuffle/cogroup.js";
 import { requireSameContext, throwInvalid } from "./arguments.js";

@@ -1,7 +1,7 @@
 /** Stratified sampling of key-value RDDs, with a sampling fraction for each key. */
 
-import { CallSite } from "../lib/call-site.js";
-import { KeyMap } from "../lib/key-map.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { KeyMap } from "../lib/keys/key-map.js";
 import { sampleByKey } from "../operators/narrow/sample.js";
 import { sampleByKeyExact } from "../operators/narrow/sample-by-key-exact.js";
 import { requireNumber, throwInvalid } from "./arguments.js";

@@ -1,7 +1,7 @@
 /** Key-value methods that process pairs individually or return them to the driver. */
 
-import { CallSite } from "../lib/call-site.js";
-import { mapOfPairs } from "../lib/key-map.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { mapOfPairs } from "../lib/keys/key-map.js";
 import { onDriver } from "../lineage/on-driver.js";
 import { type Partitioner, RangePartitioner } from "../lineage/partitioner.js";
 import { collectPairs } from "../operators/actions/collect-pairs.js";

@@ -1,8 +1,8 @@
 /** Functions that process the rows of a partition in batches. `volley/extend` exports them too. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { type MapBatchesParams, mapBatchesAsyncOperator, mapBatchesOperator } from "../operators/narrow/map-batches.js";
-import type { Batch } from "../runtime/batch-functions.js";
+import type { Batch } from "../runtime/partitions/batch-functions.js";
 import { requireAnyFunction, requireRdd, requireSameContext } from "./arguments.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, derive } from "./rdd-base.js";

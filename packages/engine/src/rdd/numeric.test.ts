@@ -1,7 +1,7 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { normalQuantile, studentQuantile } from "../lib/quantiles.js";
+import { normalQuantile, studentQuantile } from "../lib/math/quantiles.js";
 import { StatCounter } from "../lineage/stat-counter.js";
 import { countBounds, meanBounds, sumBounds } from "./bounds.js";
 

@@ -1,6 +1,6 @@
 /** Actions on RDDs of numbers. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { StatCounter, type StatState } from "../lineage/stat-counter.js";
 import { extremes } from "../operators/actions/extremes.js";
 import { histogram } from "../operators/actions/histogram.js";

@@ -3,7 +3,7 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { compareValues } from "../lib/ordering.js";
+import { compareValues } from "../lib/keys/ordering.js";
 
 const SEED = 20_261;
 const values = fc.array(

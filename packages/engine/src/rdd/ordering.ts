@@ -1,8 +1,8 @@
 /** Methods that depend on an ordering of rows or keys: sorting, key ranges, top-k, minimum and maximum. */
 
-import { CallSite } from "../lib/call-site.js";
-import { checkOptions } from "../lib/check-options.js";
-import { compareValues } from "../lib/ordering.js";
+import { checkOptions } from "../lib/arguments/check-options.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { compareValues } from "../lib/keys/ordering.js";
 import type { RddNode } from "../lineage/node.js";
 import { comparatorOnDriver } from "../lineage/on-driver.js";
 import { type Compare, RangePartitioner } from "../lineage/partitioner.js";

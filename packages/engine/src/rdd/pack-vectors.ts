@@ -1,6 +1,6 @@
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { packVectorsNode } from "../operators/narrow/pack-vectors.js";
-import type { VectorBlock } from "../runtime/vector-packer.js";
+import type { VectorBlock } from "../runtime/rows/vector-packer.js";
 import { requireRdd } from "./arguments.js";
 import type { RDD } from "./rdd.js";
 import { derive } from "./rdd-base.js";

@@ -1,10 +1,10 @@
 /** Results that are available before all partitions have finished, for Spark's approximate actions. */
 
 import type { Sink } from "../compiler/operator.js";
-import { rejectSurplusArguments } from "../lib/argument-count.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { assert } from "../lib/assert.js";
-import type { CallSite } from "../lib/call-site.js";
-import { INT32_MAX } from "../lib/int32.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
+import { INT32_MAX } from "../lib/math/int32.js";
 import { requireActionOptions, requireNumber } from "./arguments.js";
 import type { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";

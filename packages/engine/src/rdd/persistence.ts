@@ -1,6 +1,6 @@
 /** Methods that store computed partitions: caching, persistence and checkpoints. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { StorageLevel, withDisk } from "../lineage/storage-level.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";
 import type { RDD } from "./rdd.js";

@@ -1,5 +1,5 @@
-import { rejectSurplusArguments } from "../lib/argument-count.js";
-import { CallSite } from "../lib/call-site.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { barrierMapPartitions } from "../operators/narrow/barrier.js";
 import { requireBoolean, requireFunction } from "./arguments.js";
 import type { RDD } from "./rdd.js";

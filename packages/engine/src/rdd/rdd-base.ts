@@ -1,6 +1,6 @@
 /** The base of all RDD method groups: the lineage node, the services, and helpers for creating derived RDDs. */
 
-import type { CallSite } from "../lib/call-site.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { RDD } from "./rdd.js";

@@ -2,7 +2,7 @@
 
 import type { Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
-import type { CallSite } from "../lib/call-site.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { Partitioner } from "../lineage/partitioner.js";

@@ -7,7 +7,7 @@
  * group it belongs to. A public method captures one `CallSite`, which is shared by all the nodes it creates.
  */
 
-import { rejectSurplusArguments } from "../lib/argument-count.js";
+import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { Aggregating } from "./aggregating.js";
 import { Approximate } from "./approximate.js";
 import { Async } from "./async.js";

@@ -1,7 +1,7 @@
 /** Random sampling. The same seed and rows produce the same sample on any executor. */
 
-import { CallSite } from "../lib/call-site.js";
-import { mixSeed, Prng } from "../lib/prng.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { mixSeed, Prng } from "../lib/math/prng.js";
 import { collect } from "../operators/actions/collect.js";
 import { count } from "../operators/actions/count.js";
 import { poissonSample, sampleInterval } from "../operators/narrow/sample.js";

@@ -1,7 +1,7 @@
 /** Actions that write files. The output directory is committed atomically, and `_SUCCESS` is written last. */
 
-import { CallSite } from "../lib/call-site.js";
-import { checkOptions } from "../lib/check-options.js";
+import { checkOptions } from "../lib/arguments/check-options.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { saveObjects } from "../operators/actions/save-objects.js";
 import { saveText } from "../operators/actions/save-text.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";

@@ -1,6 +1,6 @@
 /** Set and multiset operations on RDDs. Rows are compared by value, like keys. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import { HashPartitioner } from "../lineage/partitioner.js";
 import { cartesian } from "../operators/narrow/cartesian.js";

@@ -1,6 +1,6 @@
 /** General transformations that derive one RDD from another, row by row or partition by partition. */
 
-import { CallSite } from "../lib/call-site.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { coalesce } from "../operators/narrow/coalesce.js";
 import { filter } from "../operators/narrow/filter.js";
 import { flatMap } from "../operators/narrow/flat-map.js";

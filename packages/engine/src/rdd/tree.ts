@@ -3,8 +3,8 @@
  * values regardless of the number of partitions.
  */
 
-import { CallSite } from "../lib/call-site.js";
-import { checkedAt } from "../lib/call-site-errors.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
+import { checkedAt } from "../lib/call-sites/call-site-errors.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import { onDriver } from "../lineage/on-driver.js";
 import { aggregate } from "../operators/actions/aggregate.js";

@@ -1,7 +1,7 @@
 /** Methods that zip RDDs together or number their rows. */
 
-import { requireArgumentCount } from "../lib/argument-count.js";
-import { CallSite } from "../lib/call-site.js";
+import { requireArgumentCount } from "../lib/arguments/argument-count.js";
+import { CallSite } from "../lib/call-sites/call-site.js";
 import { zip, zipPartitions } from "../operators/narrow/zip-partitions.js";
 import { zipWithIndex, zipWithUniqueId } from "../operators/narrow/zip-with-index.js";
 import { requireBoolean, requireFunction, requireSameContext, throwInvalid } from "./arguments.js";

@@ -5,17 +5,17 @@ import type { DeserializeHost } from "../closure/types.js";
 import { NumberGathers } from "../columnar/encode/number-copy-loops.js";
 import { assert } from "../lib/assert.js";
 import type { OpenPipeline } from "./modules/inputs.js";
-import { type PreparedTask, runAttempt } from "./run-attempt.js";
-import { openShared } from "./shared-inputs.js";
-import { deserializeHostOf } from "./slot-setups.js";
+import { openShared } from "./partitions/shared-inputs.js";
+import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
-import { TaskBindings } from "./task-bindings.js";
-import { TaskClasses } from "./task-classes.js";
-import { TaskHandles } from "./task-handles.js";
-import type { MapOutput, TaskIo } from "./task-io.js";
-import { seedRandom } from "./task-random.js";
+import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
+import { TaskBindings } from "./task/task-bindings.js";
+import { TaskClasses } from "./task/task-classes.js";
+import { TaskHandles } from "./task/task-handles.js";
+import type { MapOutput, TaskIo } from "./task/task-io.js";
+import { seedRandom } from "./task/task-random.js";
+import type { PipelineSpec, StageSpec, TaskSpec } from "./task/task-spec.js";
 import { type RunningPipeline, TaskRuntime } from "./task-runtime.js";
-import type { PipelineSpec, StageSpec, TaskSpec } from "./task-spec.js";
 
 type Compiled = (t: TaskRuntime, bindings: readonly unknown[], pipeline: RunningPipeline) => ReturnType<OpenPipeline>;
 

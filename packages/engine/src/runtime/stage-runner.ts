@@ -1,7 +1,7 @@
 /** How a host (a slot thread or a test) runs tasks of a stage. */
 
-import type { MapOutput, TaskIo } from "./task-io.js";
-import type { StageSpec, TaskSpec } from "./task-spec.js";
+import type { MapOutput, TaskIo } from "./task/task-io.js";
+import type { StageSpec, TaskSpec } from "./task/task-spec.js";
 
 /** The host services that user code needs in addition to TaskIo. */
 export interface CodeHost {

@@ -8,10 +8,8 @@ import { compiledFactory } from "../closure/factories.js";
 import type { DeserializeHost } from "../closure/types.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
-import { builtinsAreUnmodified } from "../lib/builtins.js";
-import type { RewrittenSources } from "../lib/pooled-arrays.js";
-import { ArrayPool } from "./array-pool.js";
-import { BATCH_FUNCTIONS } from "./batch-functions.js";
+import type { RewrittenSources } from "../lib/memory/pooled-arrays.js";
+import { builtinsAreUnmodified } from "../lib/values/builtins.js";
 import { TaskBatches } from "./modules/batches.js";
 import { TaskBlocks } from "./modules/blocks.js";
 import { RowChecks } from "./modules/checks.js";
@@ -22,10 +20,12 @@ import { TaskRows } from "./modules/rows.js";
 import { TaskSampling } from "./modules/sampling.js";
 import { TaskShuffle } from "./modules/shuffle.js";
 import { TaskTables } from "./modules/tables.js";
-import { RowFailure } from "./row-failure.js";
-import type { TaskIo } from "./task-io.js";
-import type { TaskInput } from "./task-spec.js";
-import { userFailure } from "./user-failure.js";
+import { BATCH_FUNCTIONS } from "./partitions/batch-functions.js";
+import { ArrayPool } from "./rows/array-pool.js";
+import { RowFailure } from "./task/row-failure.js";
+import type { TaskIo } from "./task/task-io.js";
+import type { TaskInput } from "./task/task-spec.js";
+import { userFailure } from "./task/user-failure.js";
 
 /** A running pipeline of the task's stage: its inputs and the index of its first site. */
 export interface RunningPipeline {

@@ -29,7 +29,7 @@
 
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
-import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/key-types.js";
+import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/keys/key-types.js";
 import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";

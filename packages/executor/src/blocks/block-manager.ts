@@ -12,7 +12,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { type StorageLevel, withDisk } from "@volley/engine/lineage/storage-level.js";
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
-import type { MapOutput, SegmentChunks } from "@volley/engine/runtime/task-io.js";
+import type { MapOutput, SegmentChunks } from "@volley/engine/runtime/task/task-io.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { BlockChange } from "@volley/engine/wire/messages.js";
 import { STORAGE_FRACTION } from "../core/counted-budget.js";

@@ -5,7 +5,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
 import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
-import type { TaskIo } from "@volley/engine/runtime/task-io.js";
+import type { TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { afterRunningFor, isDebugged } from "../shared/debugging.js";
 import type { AskDriver } from "./ask-driver.js";
 import { pauseLimits, startWhenBooked, waitForPermit } from "./permits.js";

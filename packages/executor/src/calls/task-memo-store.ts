@@ -6,9 +6,9 @@
 import { encodeValue, NO_CLASSES } from "@volley/engine/columnar/values/value-codec.js";
 import { ValueDecoder } from "@volley/engine/columnar/values/value-decoder.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 import type { HashRange, Memo, MemoStore, StoredResult } from "@volley/engine/runtime/calls/call-host.js";
-import type { TaskIo } from "@volley/engine/runtime/task-io.js";
+import type { TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { MEMO_FILES_MAX } from "@volley/engine/wire/limits.js";
 import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
 import {

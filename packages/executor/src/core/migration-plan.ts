@@ -8,7 +8,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import { hashKey } from "@volley/engine/lib/hash.js";
+import { hashKey } from "@volley/engine/lib/keys/hash.js";
 
 export interface Push {
   readonly name: string;

@@ -5,7 +5,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 
 export type TaskState =
   | { readonly kind: "queued" }

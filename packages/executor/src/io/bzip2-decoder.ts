@@ -5,7 +5,7 @@
 
 import type Bzip2 from "@foxglove/wasm-bz2";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 
 /** A block holds up to 900,000 bytes, in which every 5 bytes can encode a run of 259. */
 const BLOCK_OUTPUT_BYTES_MAX = (900_000 / 5) * 259;

@@ -4,8 +4,8 @@
  */
 
 import { statSync } from "node:fs";
-import { systemPath } from "@volley/engine/lib/file-names.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { systemPath } from "@volley/engine/lib/files/file-names.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import { localVersion } from "@volley/storage/local-file-store.js";
 import { onSharedMemory } from "../shared/shared-memory.js";
 import type { SlotChannel } from "../shared/slot-channel.js";

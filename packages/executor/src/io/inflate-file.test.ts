@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as zlib from "node:zlib";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { localStore } from "@volley/storage/local-store.js";
 import { afterAll, describe, expect, test } from "vitest";
 import { InflatedFile } from "./inflate-file.js";

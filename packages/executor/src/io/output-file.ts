@@ -7,7 +7,7 @@ import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from "no
 import { gzipSync, crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { OutputFile } from "@volley/engine/runtime/task-io.js";
+import type { OutputFile } from "@volley/engine/runtime/task/task-io.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array, start?: number) => number;

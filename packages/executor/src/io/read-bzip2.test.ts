@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Prng } from "@volley/engine/lib/prng.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { loadBzip2Decoder } from "./bzip2-decoder.js";
 import { readBzip2File } from "./read-bzip2.js";

@@ -1,8 +1,8 @@
 /** Reads the user's input files in the slot, so that a read blocks only its own task. */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { systemPath } from "@volley/engine/lib/file-names.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { systemPath } from "@volley/engine/lib/files/file-names.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import { fileChanged, inputError } from "@volley/storage/file-errors.js";
 import { localVersion } from "@volley/storage/local-file-store.js";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { SpillFile, TaskMetrics } from "@volley/engine/runtime/task-io.js";
+import type { SpillFile, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import { createTemporaryFile } from "./create-temporary-file.js";
 import { diskStep } from "./disk-step.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";

@@ -1,6 +1,6 @@
 /** The stored bytes of an input file, read on the main thread for a slot. */
 
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import type { FileReader } from "@volley/storage/object-store.js";
 import { onSharedMemory } from "../shared/shared-memory.js";
 import type { ChunkSource } from "./chunk-source.js";

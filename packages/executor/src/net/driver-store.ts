@@ -1,7 +1,7 @@
 /** Accesses the driver's local files over the network. See `io/driver-files.ts` for when that is needed. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
 import type { FileReader, StreamRequest } from "@volley/storage/object-store.js";
 import { readAhead } from "@volley/storage/read-ahead.js";

@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { hashKey } from "@volley/engine/lib/hash.js";
+import { hashKey } from "@volley/engine/lib/keys/hash.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { LocationsReply } from "@volley/engine/wire/messages.js";
 import type { BlockClient } from "./block-client.js";

@@ -10,7 +10,7 @@
 
 import { type CallNode, CallTree } from "@volley/engine/lib/call-tree.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
+import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
 import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
 import type { DriverClient } from "./driver-client.js";
 

@@ -1,7 +1,7 @@
 /** Chooses the task to kill when the process exceeds its memory limit, and builds the error for it. */
 
 import type { Failure } from "@volley/engine/lib/errors.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
 import { describeMemoryUse, siteOfLargeTable } from "@volley/engine/wire/memory-description.js";
 import type { SlotThread } from "./slot-thread.js";

@@ -1,7 +1,7 @@
 /** Stores the stages and closure envelopes sent by the driver, until the driver releases them. */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import type { StageSpec } from "@volley/engine/runtime/task-spec.js";
+import type { StageSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { onSharedMemory } from "../shared/shared-memory.js";
 
 interface Incoming {

@@ -1,8 +1,8 @@
 /** Serves the file access that slots cannot do themselves: remote files, decompression, objects and uploads. */
 
-import { isRemote } from "@volley/engine/lib/locations.js";
-import { type DirectoryHandle, objectPath } from "@volley/engine/runtime/stored-files.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
+import { type DirectoryHandle, objectPath } from "@volley/engine/runtime/files/stored-files.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import type { SettingsSource } from "@volley/engine/wire/store-settings.js";
 import { Stores } from "@volley/storage/stores.js";
 import type { ChunkSource } from "../io/chunk-source.js";

@@ -8,8 +8,8 @@
 
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
-import type { TaskMetrics } from "@volley/engine/runtime/task-io.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
 import { TaskTable } from "../core/task-table.js";
 import { failureOf } from "../shared/failure.js";

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
-import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { isDebugged } from "../shared/debugging.js";
 import { failureOf } from "../shared/failure.js";
 import { type HeapSample, readSample } from "../shared/heap-sample.js";

@@ -2,8 +2,8 @@
 
 import type { Failure } from "@volley/engine/lib/errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { TaskMetrics } from "@volley/engine/runtime/task-io.js";
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { INLINE_RESULT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import type { TaskEnd } from "@volley/engine/wire/messages.js";
 import type { BlockManager } from "../blocks/block-manager.js";

@@ -8,7 +8,7 @@ import {
   VolleyError,
 } from "@volley/engine/lib/errors.js";
 import { describeThrown } from "@volley/engine/lineage/describe-thrown.js";
-import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
+import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
 
 /** The maximum length of a message or stack trace that the wire schema allows. */
 const TEXT_MAX = 1 << 16;

@@ -4,7 +4,7 @@
  */
 
 import { getHeapStatistics } from "node:v8";
-import { INT32_MAX } from "@volley/engine/lib/int32.js";
+import { INT32_MAX } from "@volley/engine/lib/math/int32.js";
 import { CONTROL } from "./slot-messages.js";
 
 const KIB = 1024;

@@ -9,10 +9,10 @@
 import type { MessagePort } from "node:worker_threads";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
-import type { KeyType } from "@volley/engine/lib/key-types.js";
-import type { DirectoryHandle } from "@volley/engine/runtime/stored-files.js";
-import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task-io.js";
-import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
+import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
+import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CodeReply, FileRequest } from "@volley/engine/wire/cluster.js";
 import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
 

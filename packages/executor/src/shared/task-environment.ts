@@ -6,7 +6,7 @@
  */
 
 import { parse } from "node:path";
-import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 
 /** The time zone and working directory of the executor process. Only the main thread can change them. */
 export class ProcessSettings {

@@ -1,4 +1,4 @@
-import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
+import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
 import { describe, expect, test } from "vitest";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import {

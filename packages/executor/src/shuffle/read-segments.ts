@@ -2,7 +2,7 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
+import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
 import { segmentChunks } from "../blocks/segment-chunks.js";
 import { type FileRange, readBlockFile } from "../io/read-block-file.js";
 import { readStream } from "../io/read-stream.js";

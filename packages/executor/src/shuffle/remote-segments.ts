@@ -10,7 +10,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { TaskFetchError } from "@volley/engine/runtime/task-io.js";
+import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import type { ChunkSource } from "../io/chunk-source.js";
 import type { BlockClient } from "../net/block-client.js";

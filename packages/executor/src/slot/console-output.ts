@@ -1,7 +1,7 @@
 /** Console output of user code in a slot. */
 
 import { writeSync } from "node:fs";
-import { OutputLimiter } from "@volley/engine/lib/output-limiter.js";
+import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
 import { copyWrites } from "../shared/copy-writes.js";
 
 const RETRY_AFTER_MS = 1;

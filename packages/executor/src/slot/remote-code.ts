@@ -11,7 +11,7 @@ import { setStringTranslator } from "@volley/engine/closure/envelope-reader.js";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
-import type { StageEnvironment } from "@volley/engine/runtime/task-spec.js";
+import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import { setPeerLoader } from "@volley/storage/require-peer.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { FetchedCode } from "../shared/slot-messages.js";

@@ -1,7 +1,7 @@
 /** Turns the cancellation flag of a running task into an AbortSignal. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { TaskCancellation } from "@volley/engine/runtime/task-io.js";
+import type { TaskCancellation } from "@volley/engine/runtime/task/task-io.js";
 import { CONTROL } from "../shared/slot-messages.js";
 
 export class SlotCancellation implements TaskCancellation {

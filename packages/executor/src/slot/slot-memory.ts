@@ -7,7 +7,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import type { TaskMemory } from "@volley/engine/runtime/task-io.js";
+import type { TaskMemory } from "@volley/engine/runtime/task/task-io.js";
 import { STORAGE_FRACTION } from "../core/counted-budget.js";
 import type { GarbageTracker } from "../shared/garbage-tracker.js";
 import type { HeapSampler } from "../shared/heap-sample.js";

@@ -9,12 +9,12 @@
 import { parentPort, threadId, workerData } from "node:worker_threads";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { useHiddenClasses } from "@volley/engine/lib/hidden-class.js";
-import { releaseSlotResources } from "@volley/engine/runtime/slot-resources.js";
-import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot-setups.js";
+import { useHiddenClasses } from "@volley/engine/lib/values/hidden-class.js";
+import { releaseSlotResources } from "@volley/engine/runtime/slot/slot-resources.js";
+import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot/slot-setups.js";
 import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@volley/engine/runtime/stage-runner.js";
-import type { MapOutput } from "@volley/engine/runtime/task-io.js";
-import type { StageSpec } from "@volley/engine/runtime/task-spec.js";
+import type { MapOutput } from "@volley/engine/runtime/task/task-io.js";
+import type { StageSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { loadBzip2Decoder, needsBzip2Decoder } from "../io/bzip2-decoder.js";
 import { failureOf } from "../shared/failure.js";
 import { GarbageTracker } from "../shared/garbage-tracker.js";

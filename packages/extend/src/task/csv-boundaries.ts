@@ -4,7 +4,7 @@
  * could begin, and the driver then chains the results from the start of the file.
  */
 
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import { type CsvDialect, CsvQuotes, QUOTE_STATES, type QuoteState } from "./csv-quotes.js";
 import { readFile } from "./files.js";
 

@@ -1,5 +1,5 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { showValue } from "@volley/engine/lib/show-value.js";
+import { showValue } from "@volley/engine/lib/text/show-value.js";
 
 const UNIT_MS = { millisecond: 1, second: 1000, minute: 60_000, hour: 3_600_000, day: 86_400_000 };
 const TERM = /(\d+(?:\.\d+)?)\s*(millisecond|second|minute|hour|day)s?\b/g;

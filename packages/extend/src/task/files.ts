@@ -2,11 +2,11 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { systemPath } from "@volley/engine/lib/file-names.js";
-import { countedChunks } from "@volley/engine/runtime/counted-chunks.js";
-import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/stored-files.js";
-import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
-import type { FileSplit, TaskIo } from "@volley/engine/runtime/task-io.js";
+import { systemPath } from "@volley/engine/lib/files/file-names.js";
+import { countedChunks } from "@volley/engine/runtime/files/counted-chunks.js";
+import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/files/stored-files.js";
+import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
+import type { FileSplit, TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { toUtf8 } from "./to-utf8.js";
 
 /** The options of `readFile`. */

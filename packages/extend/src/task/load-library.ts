@@ -16,7 +16,7 @@ import { Broadcast } from "@volley/engine/lineage/broadcast.js";
 import { HashPartitioner, Partitioner, RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 import { StatCounter } from "@volley/engine/lineage/stat-counter.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-import { TaskContext } from "@volley/engine/runtime/task-context.js";
+import { TaskContext } from "@volley/engine/runtime/task/task-context.js";
 import * as extend from "./api.js";
 import "./csv-boundaries.js";
 import "./output.js";

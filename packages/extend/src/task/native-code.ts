@@ -1,6 +1,6 @@
 /** Support for tasks whose work is done by a native library. */
 
-import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
+import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 
 /**
  * Adds work that Volley cannot observe to the metrics of the running task. Does nothing on the driver.

@@ -1,11 +1,11 @@
 /** The task side of `saveFiles`. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { type Batch, readBatchesAsync } from "@volley/engine/runtime/batch-functions.js";
-import { attemptOutputName, committedName } from "@volley/engine/runtime/output-name.js";
-import type { OutputFile, TaskIo } from "@volley/engine/runtime/task-io.js";
+import { attemptOutputName, committedName } from "@volley/engine/runtime/files/output-name.js";
+import { type Batch, readBatchesAsync } from "@volley/engine/runtime/partitions/batch-functions.js";
+import type { OutputFile, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskInput } from "@volley/engine/runtime/task/task-spec.js";
 import type { TaskRuntime } from "@volley/engine/runtime/task-runtime.js";
-import type { TaskInput } from "@volley/engine/runtime/task-spec.js";
 import { partName } from "@volley/engine/runtime/text/text-output.js";
 
 /** The options of `TaskOutput.create`. */

@@ -1,8 +1,8 @@
 /** Writes Hive's `key=value` directory names, which `listFiles`, Spark and DuckDB read. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { describeValueAt } from "@volley/engine/lib/show-value.js";
 import { warnOnce } from "@volley/engine/lib/task-warnings.js";
+import { describeValueAt } from "@volley/engine/lib/text/show-value.js";
 
 const NULL_VALUE = "__HIVE_DEFAULT_PARTITION__";
 const EMPTY_VALUE_WARNING =

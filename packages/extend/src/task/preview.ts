@@ -1,4 +1,4 @@
-import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
+import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 
 /**
  * Drops the accumulator updates of the running task. Call it at the end of a task that previews rows which a later job

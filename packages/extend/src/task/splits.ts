@@ -1,8 +1,8 @@
 /** The task side of `createSource` and `createSourceAsync`. */
 
 import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
-import type { Batch } from "@volley/engine/runtime/batch-functions.js";
-import { runningTaskIo } from "@volley/engine/runtime/task-context.js";
+import type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
+import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 
 type Reader<S, R> = (split: S, partition: number, fields?: readonly string[], parts?: UsedParts) => R;
 

@@ -1,7 +1,7 @@
-import { isOwnFile, locationOfFrame } from "@volley/engine/lib/call-site.js";
+import { isOwnFile, locationOfFrame } from "@volley/engine/lib/call-sites/call-site.js";
 import { type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { describeThrown } from "@volley/engine/lineage/describe-thrown.js";
-import { TaskContext } from "@volley/engine/runtime/task-context.js";
+import { TaskContext } from "@volley/engine/runtime/task/task-context.js";
 
 /**
  * Converts a value that a user's function threw to USER_FUNCTION_FAILED, with that value as `cause` and the user's

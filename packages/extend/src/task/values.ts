@@ -1,7 +1,7 @@
 /** The core's semantics of keys and values, for libraries that hash, sort or store them themselves. */
 
 import { decodeValue, encodeValue, NO_CLASSES } from "@volley/engine/columnar/values/value-codec.js";
-import { hashKey, partitionOfHash } from "@volley/engine/lib/hash.js";
+import { hashKey, partitionOfHash } from "@volley/engine/lib/keys/hash.js";
 
 /**
  * Returns the partition that `new HashPartitioner(numPartitions)` assigns to a key.

@@ -3,7 +3,7 @@
  * test/storage/cloud-stores.long.test.ts defines their behavior. Paths are normalized URLs, and failures are VolleyErrors.
  */
 
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 
 export interface ObjectInfo {
   readonly size: number;

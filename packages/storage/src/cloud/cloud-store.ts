@@ -1,7 +1,7 @@
 /** The `ObjectStore` for all cloud object stores. Paths are normalized URLs, and a directory is a key prefix that ends in `/`. */
 
 import type { StoredObject } from "@volley/engine/rdd/file-system.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import type { CloudService, SettingsSource, StoreId } from "@volley/engine/wire/store-settings.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import type { ObjectStore, StreamRequest } from "../object-store.js";

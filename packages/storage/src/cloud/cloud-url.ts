@@ -1,7 +1,7 @@
 /** The URLs of cloud object stores. Keys are literal, without percent escapes, as in the vendors' command-line tools. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { withoutSecrets } from "@volley/engine/lib/locations.js";
+import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
 import type { CloudService, StoreId } from "@volley/engine/wire/store-settings.js";
 
 export interface CloudUrl extends StoreId {

@@ -1,7 +1,7 @@
 /** Sends requests with a vendor's SDK: renews its credentials, repeats temporary failures and converts errors. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { withoutSecrets } from "@volley/engine/lib/locations.js";
+import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
 import type { SharedSettings, StoreReport } from "@volley/engine/wire/store-settings.js";
 import { fileChanged, networkReason } from "../file-errors.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "../retry-request.js";

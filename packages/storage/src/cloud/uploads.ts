@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { committedName } from "@volley/engine/runtime/output-name.js";
+import { committedName } from "@volley/engine/runtime/files/output-name.js";
 import type { OpenUpload, PendingUpload, VersionCondition } from "./cloud-client.js";
 import type { CloudStore } from "./cloud-store.js";
 

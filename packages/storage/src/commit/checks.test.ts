@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { SaveRequest } from "@volley/engine/rdd/rdd-context.js";
-import { committedName } from "@volley/engine/runtime/output-name.js";
+import { committedName } from "@volley/engine/runtime/files/output-name.js";
 import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import type { FileStore } from "../file-store.js";
 import { localFileStore } from "../local-file-store.js";

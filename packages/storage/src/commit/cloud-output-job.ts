@@ -4,7 +4,7 @@
  */
 
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
-import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
+import { appendDirectoryName } from "@volley/engine/runtime/files/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";

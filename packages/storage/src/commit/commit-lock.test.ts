@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { committedName } from "@volley/engine/runtime/output-name.js";
+import { committedName } from "@volley/engine/runtime/files/output-name.js";
 import { afterAll, expect, it } from "vitest";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import type { FileStore } from "../file-store.js";

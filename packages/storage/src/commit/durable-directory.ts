@@ -7,7 +7,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { CLOUD_REQUESTS_MAX } from "../cloud/cloud-store.js";
 import { abortUpload, completeUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";

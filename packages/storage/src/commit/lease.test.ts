@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
-import { committedName } from "@volley/engine/runtime/output-name.js";
+import { committedName } from "@volley/engine/runtime/files/output-name.js";
 import { afterAll, afterEach, expect, it, vi } from "vitest";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import type { FileStore } from "../file-store.js";

@@ -1,5 +1,5 @@
 import { realpathSync } from "node:fs";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { isUnder } from "../allowed-roots.js";

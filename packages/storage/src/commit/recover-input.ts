@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/files/locations.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { CloudListing } from "../listing/cloud-listing.js";
 import { localFileStore as store } from "../local-file-store.js";

@@ -1,5 +1,5 @@
-import { Prng } from "@volley/engine/lib/prng.js";
-import { committedName } from "@volley/engine/runtime/output-name.js";
+import { Prng } from "@volley/engine/lib/math/prng.js";
+import { committedName } from "@volley/engine/runtime/files/output-name.js";
 import { CrashFileStore, SimulatedCrash } from "@volley/testkit/storage/crash-file-store.js";
 import { describe, expect, it } from "vitest";
 import { findFiles } from "../listing/list-files.js";

@@ -4,7 +4,7 @@
  * hard links to the existing files that stay.
  */
 
-import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
+import { appendDirectoryName } from "@volley/engine/runtime/files/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { errorCode } from "../file-store.js";
 import { rejectLoggedTarget, rejectTablesBelow } from "../listing/table-logs.js";

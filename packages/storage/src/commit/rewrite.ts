@@ -4,9 +4,9 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import { isUnder, resolveLinks } from "../allowed-roots.js";
 import { absolutePath, joinPath } from "../listing/input-paths.js";
 import { partitionOf } from "../listing/partition-directories.js";

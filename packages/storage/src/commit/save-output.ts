@@ -2,11 +2,11 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 import { listingsOf } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
-import { acceptedOutputName, committedName } from "@volley/engine/runtime/output-name.js";
+import { acceptedOutputName, committedName } from "@volley/engine/runtime/files/output-name.js";
 import type { Output, PartFile } from "./output.js";
 import { isModulePath } from "./output-names.js";
 import { type ListAgain, Rewrite } from "./rewrite.js";

@@ -2,7 +2,7 @@
 
 import { chmod, stat } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import type { CloudStore } from "../cloud/cloud-store.js";

@@ -1,7 +1,7 @@
 /** Plans a commit to a target that may exist: which of its files are removed, and what `_SUCCESS` holds afterwards. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { parseIsoDate } from "@volley/engine/lib/iso-date.js";
+import { parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { parentOf, partitionOf, partitionValuesOf, selfAndAncestors } from "../listing/partition-directories.js";
 import { rejectTablesBelow } from "../listing/table-logs.js";

@@ -7,9 +7,9 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isRemote } from "@volley/engine/lib/locations.js";
+import { isRemote } from "@volley/engine/lib/files/locations.js";
 import type { TableLog } from "@volley/engine/rdd/rdd-context.js";
-import { appendDirectoryName } from "@volley/engine/runtime/output-name.js";
+import { appendDirectoryName } from "@volley/engine/runtime/files/output-name.js";
 import { requireUnderRoots } from "../allowed-roots.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";

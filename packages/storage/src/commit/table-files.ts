@@ -1,7 +1,7 @@
 /** Lists and removes the files in the directory of a table that has a log. table-files-job.ts writes them. */
 
 import type { TableFile } from "@volley/engine/rdd/file-system.js";
-import { objectPath } from "@volley/engine/runtime/stored-files.js";
+import { objectPath } from "@volley/engine/runtime/files/stored-files.js";
 import { SAVE_STATE } from "../cloud/uploads.js";
 import type { ObjectStore } from "../object-store.js";
 

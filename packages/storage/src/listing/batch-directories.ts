@@ -1,7 +1,7 @@
 /** The `batch-00000000` directories of a streaming file sink, which readers treat as parts of one table. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "../commit/manifest.js";
 import type { FoundPath, ListingStore } from "../file-store.js";

@@ -1,8 +1,8 @@
 /** Rejects incomplete saved output, which would otherwise silently produce a truncated result. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { claimPath } from "../commit/cloud-claim.js";
 import { isMixture, readJournals } from "../commit/cloud-commit.js";

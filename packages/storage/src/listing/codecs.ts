@@ -1,7 +1,7 @@
 /** Chooses a file's compression codec by the extension of its name, as Hadoop does. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 
 const EXTENSION_TO_CODEC: ReadonlyMap<string, FileSplit["codec"]> = new Map([
   ["gz", "gzip"],

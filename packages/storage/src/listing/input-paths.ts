@@ -1,7 +1,7 @@
 /** Parses input locations: paths, file URLs, and comma-separated lists of them. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl, withoutSecrets } from "@volley/engine/lib/locations.js";
+import { isCloudUrl, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 import { normalizeCloudUrl } from "../cloud/cloud-url.js";
 import { internalPath, join, pathOfFileUrl, resolve } from "../paths.js";
 

@@ -8,11 +8,11 @@
  */
 
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
-import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isCloudUrl, isHttpUrl, isRemote } from "@volley/engine/lib/locations.js";
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import { defaultSplitCount } from "@volley/engine/lib/files/default-splits.js";
+import { isCloudUrl, isHttpUrl, isRemote } from "@volley/engine/lib/files/locations.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { errorCode, type FileStat, type FoundPath, type ListingStore } from "../file-store.js";

@@ -1,6 +1,6 @@
 /** Builds the error for missing input, which names the path, the nearest existing directory and similar names in it. */
 
-import { editDistance } from "@volley/engine/lib/edit-distance.js";
+import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { ListingStore } from "../file-store.js";
 import { basename, dirname } from "../paths.js";

@@ -1,6 +1,6 @@
 /** Hive-style `key=value` directories. */
 
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 
 const NULL_VALUE = "__HIVE_DEFAULT_PARTITION__";
 

@@ -1,4 +1,4 @@
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { codecOf } from "./codecs.js";

@@ -4,8 +4,8 @@
  * share partitions (Spark's wholeTextFiles and binaryFiles).
  */
 
-import type { InputFile } from "@volley/engine/runtime/stored-files.js";
-import type { FileSplit } from "@volley/engine/runtime/task-io.js";
+import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
+import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 
 /**
  * Hadoop's local block size (fs.local.block.size), in bytes. It caps the split size, however few partitions are

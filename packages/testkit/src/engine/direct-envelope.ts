@@ -8,7 +8,7 @@ import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "@volley/engine/anal
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { EnvelopeWriter, HOLE_MARK, type NodeDescription } from "@volley/engine/closure/envelope-writer.js";
 import { registeredName, registerValue } from "@volley/engine/closure/known-values.js";
-import { isPlainObject } from "@volley/engine/lib/plain-object.js";
+import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 
 let passedByReference = 0;
 

@@ -14,7 +14,7 @@ import { bindingsOf, operatorOf } from "@volley/engine/compiler/operator-registr
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
@@ -41,7 +41,7 @@ import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
 import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
-import type { MapOutput } from "@volley/engine/runtime/task-io.js";
+import type { MapOutput } from "@volley/engine/runtime/task/task-io.js";
 import { describeDirect, directEnvelope } from "./direct-envelope.js";
 import { LocalStore, localTaskIo } from "./local-task-io.js";
 

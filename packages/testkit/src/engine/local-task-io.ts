@@ -4,7 +4,7 @@ import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
-import type { FileSplit, MapOutput, OutputFile, TaskIo } from "@volley/engine/runtime/task-io.js";
+import type { FileSplit, MapOutput, OutputFile, TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 
 /** Files, cached partitions and sources by name. */

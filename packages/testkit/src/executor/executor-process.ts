@@ -4,7 +4,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
 import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import type { LaunchReply, LaunchRequest, RegisterRequest } from "@volley/engine/wire/messages.js";

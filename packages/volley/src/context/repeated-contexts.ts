@@ -1,7 +1,7 @@
 /** Notices contexts that pile up, as they do when a development server reloads the module that creates one. */
 
 import type { Driver } from "@volley/driver/runtime/driver.js";
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 
 const CONTEXTS_PER_LINE_MAX = 2;
 

@@ -10,7 +10,7 @@ import type { LazyModules } from "@volley/driver/context/context-services.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
 import { coreLimits, DEBUGGING_LIMITS } from "@volley/driver/runtime/core-limits.js";
 import type { Driver } from "@volley/driver/runtime/driver.js";
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { checkPeerVersion } from "@volley/storage/peer-versions.js";

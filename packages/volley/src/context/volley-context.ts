@@ -10,11 +10,11 @@ import { SPARK_LOG_LEVELS, type SparkLogLevel } from "@volley/driver/observe/spa
 import type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
 import { Driver } from "@volley/driver/runtime/driver.js";
 import type { MinPartitions } from "@volley/engine/compiler/prepare-tools.js";
-import { rejectSurplusArguments } from "@volley/engine/lib/argument-count.js";
-import { CallSite } from "@volley/engine/lib/call-site.js";
-import { checkOptions } from "@volley/engine/lib/check-options.js";
-import { defaultSplitCount } from "@volley/engine/lib/default-splits.js";
-import { INSPECT } from "@volley/engine/lib/inspect-symbol.js";
+import { rejectSurplusArguments } from "@volley/engine/lib/arguments/argument-count.js";
+import { checkOptions } from "@volley/engine/lib/arguments/check-options.js";
+import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { defaultSplitCount } from "@volley/engine/lib/files/default-splits.js";
+import { INSPECT } from "@volley/engine/lib/text/inspect-symbol.js";
 import {
   type Accumulator,
   CollectionAccumulator,
@@ -60,7 +60,7 @@ import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
-import { Resource } from "@volley/engine/runtime/resource.js";
+import { Resource } from "@volley/engine/runtime/slot/resource.js";
 import type { Table } from "apache-arrow";
 import { type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
 import { type ContextParts, startContext } from "./start-context.js";

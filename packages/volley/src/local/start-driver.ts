@@ -12,8 +12,8 @@ import { Uploader } from "@volley/driver/observe/uploader.js";
 import { writeStderr } from "@volley/driver/observe/write-stderr.js";
 import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
-import { isCloudUrl } from "@volley/engine/lib/locations.js";
-import { stripTerminalEscapes } from "@volley/engine/lib/terminal-text.js";
+import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
+import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
 
 const PROFILE_REPORT = "volley-report.html";

@@ -8,7 +8,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import type { OwnKey } from "@volley/engine/lib/own-properties.js";
+import type { OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import { Breakpoints, type ScriptLocation } from "./breakpoints.js";
 import { withoutExceptionPauses } from "./exception-pauses.js";
 import { frameEntry } from "./frame-entry.js";

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isFilePath } from "@volley/engine/lib/call-site.js";
+import { isFilePath } from "@volley/engine/lib/call-sites/call-site.js";
 import { memoizePerCapture } from "../capture-memo.js";
 import { NamedFunctions } from "../functions/named-functions.js";
 import { ScriptVariables } from "../functions/script-variables.js";

@@ -4,7 +4,7 @@ import { types } from "node:util";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, INTEGRITY_LEVEL, NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
-import { isIndex, type OwnKey } from "@volley/engine/lib/own-properties.js";
+import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import type { Step } from "../graph.js";
 import { foreignPath } from "./globals.js";
 

@@ -3,12 +3,12 @@
  */
 
 import { openEnvelope } from "@volley/engine/closure/deserialize.js";
-import { KeyMap } from "@volley/engine/lib/key-map.js";
+import { KeyMap } from "@volley/engine/lib/keys/key-map.js";
 import { LateHashPartitioner } from "@volley/engine/lineage/late-hash-partitioner.js";
 import { HashPartitioner, RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 import { StatCounter } from "@volley/engine/lineage/stat-counter.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-import { registeredNameOf, registeredValueOf } from "@volley/engine/runtime/known-classes.js";
+import { registeredNameOf, registeredValueOf } from "@volley/engine/runtime/slot/known-classes.js";
 import { expect, test } from "vitest";
 import { captureEnvelope } from "../capture.js";
 

@@ -6,8 +6,8 @@
 
 import { types } from "node:util";
 import { VIEW_CLASSES } from "@volley/engine/columnar/values/value-tags.js";
-import { KeyMap } from "@volley/engine/lib/key-map.js";
-import { isBareArray, keysBesideElements } from "@volley/engine/lib/own-properties.js";
+import { KeyMap } from "@volley/engine/lib/keys/key-map.js";
+import { isBareArray, keysBesideElements } from "@volley/engine/lib/values/own-properties.js";
 import { isSparse } from "./data-nodes.js";
 
 /** Larger typed arrays get their own nodes and are serialized as raw bytes. */

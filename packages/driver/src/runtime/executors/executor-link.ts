@@ -6,7 +6,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
-import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { ExecutorAddress, LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";
 import type { TaskDescription } from "../../core/events.js";
 import { type ExecutorClient, ExecutorExitedMidCall } from "../../net/executor-client.js";

@@ -4,7 +4,7 @@
  * executor has been sent. This is only an optimization, since an executor requests anything that it lacks.
  */
 
-import type { TaskSpec } from "@volley/engine/runtime/task-spec.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import type { LaunchRequest, LocationsReply, RemoveRequest } from "@volley/engine/wire/messages.js";
 

@@ -3,7 +3,7 @@
  * their files. Only tasks read and write results.
  */
 
-import type { CallSite } from "@volley/engine/lib/call-site.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
 import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";

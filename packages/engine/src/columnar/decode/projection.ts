@@ -1,6 +1,6 @@
 /** Describes a row that is built from only some of a batch's columns, and checks whether a batch has those columns. */
 
-import { builtinsAreUnmodified } from "../../lib/builtins.js";
+import { builtinsAreUnmodified } from "../../lib/values/builtins.js";
 import { ColumnBatch, childOf, isFieldOf } from "../column-batch.js";
 import type { ColumnType } from "../column-type.js";
 import type { BatchView } from "../types.js";

@@ -8,8 +8,8 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
-import { isBareArray, someHaveHiddenProperties } from "../../lib/own-properties.js";
-import { isPlainObject } from "../../lib/plain-object.js";
+import { isBareArray, someHaveHiddenProperties } from "../../lib/values/own-properties.js";
+import { isPlainObject } from "../../lib/values/plain-object.js";
 import { type NullKind, STRUCT_FIELDS_MAX, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { openClassIdOf } from "../values/row-classes.js";

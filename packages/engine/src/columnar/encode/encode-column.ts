@@ -1,6 +1,6 @@
 /** Encodes a column plan as Arrow buffers of its own type or a wider one (see mergeTypes). */
 
-import { INT32_MAX } from "../../lib/int32.js";
+import { INT32_MAX } from "../../lib/math/int32.js";
 import type { ColumnType, VectorType } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { ValueEncoder } from "../values/value-encoder.js";

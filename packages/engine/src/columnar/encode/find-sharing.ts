@@ -3,7 +3,7 @@
  * written as kind `any`, which preserves identity. Columns that cannot share an object are skipped, so a typical row of
  * numbers, strings and one object costs nothing to check.
  */
-import { keysBesideElements } from "../../lib/own-properties.js";
+import { keysBesideElements } from "../../lib/values/own-properties.js";
 import type { ColumnType, StructType } from "../column-type.js";
 import type { ColumnPlan } from "./column-plan.js";
 

@@ -1,8 +1,8 @@
 /** Columns of typed arrays and of bytes. */
 
 import { VolleyError } from "../../lib/errors.js";
-import { INT32_MAX } from "../../lib/int32.js";
-import { extraKeys, keysBesideElements } from "../../lib/own-properties.js";
+import { INT32_MAX } from "../../lib/math/int32.js";
+import { extraKeys, keysBesideElements } from "../../lib/values/own-properties.js";
 import type { BytesForm, NullKind, VectorElement } from "../column-type.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import { type ColumnPlan, plan } from "./column-plan.js";

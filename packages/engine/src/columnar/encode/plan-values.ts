@@ -1,6 +1,6 @@
 /** Columns of primitives and Dates. */
 
-import { someHaveHiddenProperties } from "../../lib/own-properties.js";
+import { someHaveHiddenProperties } from "../../lib/values/own-properties.js";
 import type { NullKind } from "../column-type.js";
 import { encodeStrings } from "../strings/utf8-encode.js";
 import { type ColumnPlan, countNulls, plan, planAny } from "./column-plan.js";

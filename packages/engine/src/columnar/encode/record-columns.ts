@@ -4,7 +4,7 @@
  * calls `added`.
  */
 
-import { type RowSampler, sampledSize } from "../../lib/row-sampler.js";
+import { type RowSampler, sampledSize } from "../../lib/memory/row-sampler.js";
 import { DictionaryEncoder } from "../dictionary/dictionary-encoder.js";
 import { StringColumnBuilder } from "../strings/string-column-builder.js";
 import type { ClassRegistry } from "../types.js";

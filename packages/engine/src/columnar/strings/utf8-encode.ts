@@ -1,5 +1,5 @@
 /** A column of strings as UTF-8 bytes and offsets. */
-import { INT32_MAX } from "../../lib/int32.js";
+import { INT32_MAX } from "../../lib/math/int32.js";
 import { BatchTooLarge } from "../encode/batch-too-large.js";
 
 /** Longer strings use Node's native encoder, whose call overhead equals a loop over this many characters. */

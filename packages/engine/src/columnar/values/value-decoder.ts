@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
-import { KeyMap } from "../../lib/key-map.js";
+import { KeyMap } from "../../lib/keys/key-map.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSource } from "./byte-source.js";
 import { privateMemberError, privateMemberOf } from "./row-classes.js";

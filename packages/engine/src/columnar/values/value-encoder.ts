@@ -4,10 +4,16 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
-import { INT32_MAX } from "../../lib/int32.js";
-import { KeyMap } from "../../lib/key-map.js";
-import { extraKeys, hasHiddenProperties, isIndex, keysBesideElements, type OwnKey } from "../../lib/own-properties.js";
-import { isPlainObject } from "../../lib/plain-object.js";
+import { KeyMap } from "../../lib/keys/key-map.js";
+import { INT32_MAX } from "../../lib/math/int32.js";
+import {
+  extraKeys,
+  hasHiddenProperties,
+  isIndex,
+  keysBesideElements,
+  type OwnKey,
+} from "../../lib/values/own-properties.js";
+import { isPlainObject } from "../../lib/values/plain-object.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSink } from "./byte-sink.js";
 import { copyTransferable, isClientError } from "./client-errors.js";

@@ -8,7 +8,7 @@
  * freely.
  */
 
-import { TYPED_ARRAYS } from "../../lib/typed-arrays.js";
+import { TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
 export const TAG = {
   UNDEFINED: 0,
   NULL: 1,

@@ -6,7 +6,7 @@
  * `$s` holds the number of the current error site: the operator to blame if something throws.
  */
 
-import type { RewrittenSources } from "../../lib/pooled-arrays.js";
+import type { RewrittenSources } from "../../lib/memory/pooled-arrays.js";
 import type { RddNode } from "../../lineage/node.js";
 import { type Expression, substitute } from "../ir/expression.js";
 import type { Owner } from "../ir/pipeline.js";

@@ -3,7 +3,7 @@
  * `cogroup` are built on it: they add rows, and then visit every key once with its aggregate state.
  */
 
-import { SAMPLE_GAP } from "../../lib/row-sampler.js";
+import { SAMPLE_GAP } from "../../lib/memory/row-sampler.js";
 import { type Expression, tuple, type Variable, variable } from "../ir/expression.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
 

@@ -1,6 +1,6 @@
 /** The ends of a pipeline that are not an action or a shuffle: a block of all rows, or rows for another pipeline. */
 
-import { CHUNK_ROWS } from "../../runtime/chunked-rows.js";
+import { CHUNK_ROWS } from "../../runtime/rows/chunked-rows.js";
 import { tuple } from "../ir/expression.js";
 import type { SinkFragments } from "../operator.js";
 import type { OperatorEmitter } from "./operator-emitter.js";

@@ -7,7 +7,7 @@
 import type { ValueInfo } from "../../analysis/function-info.js";
 import type { Projection } from "../../columnar/decode/projection.js";
 import type { UsedParts } from "../../columnar/used-parts.js";
-import type { RewrittenSources } from "../../lib/pooled-arrays.js";
+import type { RewrittenSources } from "../../lib/memory/pooled-arrays.js";
 import type { RddNode } from "../../lineage/node.js";
 import type { WordSplit } from "../../runtime/text/word-split.js";
 import type { RowFragments, Sink, SinkCapability } from "../operator.js";

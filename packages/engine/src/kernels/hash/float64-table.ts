@@ -1,7 +1,7 @@
 /** Maps numbers to dense group ids, like Int32Table. All NaNs are one key, and 0 and -0 are the same key. */
 
-import { hashDouble } from "../../lib/hash.js";
-import { allocateBuckets } from "../../lib/table-allocation.js";
+import { hashDouble } from "../../lib/keys/hash.js";
+import { allocateBuckets } from "../../lib/memory/table-allocation.js";
 import { bucketOf, LOAD_MAX } from "./int32-table.js";
 
 const BITS_MIN = 6;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Prng } from "../../lib/prng.js";
+import { Prng } from "../../lib/math/prng.js";
 import { Int32Table } from "./int32-table.js";
 
 const COUNT = 150_000;

@@ -6,8 +6,8 @@
  * no collisions.
  */
 
-import { INT32_MAX } from "../../lib/int32.js";
-import { allocateBuckets } from "../../lib/table-allocation.js";
+import { INT32_MAX } from "../../lib/math/int32.js";
+import { allocateBuckets } from "../../lib/memory/table-allocation.js";
 
 const BITS_MIN = 6;
 const SMALL_TABLE_WORDS = 1 << 17;

@@ -9,7 +9,7 @@
 
 import { decodeWtf8, encodeWtf8 } from "../../columnar/strings/wtf8.js";
 import { VolleyError } from "../../lib/errors.js";
-import { hashAscii, hashString } from "../../lib/hash.js";
+import { hashAscii, hashString } from "../../lib/keys/hash.js";
 
 /** Longer strings use Node's native encoder, whose call overhead equals a loop over this many characters. */
 const LOOP_UNITS_MAX = 48;

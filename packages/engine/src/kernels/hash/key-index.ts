@@ -8,10 +8,10 @@
 
 import type { StringViews } from "../../columnar/strings/string-views.js";
 import type { DictionaryColumn, StringColumn } from "../../columnar/types.js";
-import { hashDouble, hashKey, hashTime } from "../../lib/hash.js";
-import { isDate } from "../../lib/plain-object.js";
-import { estimateSize } from "../../lib/size-estimate.js";
-import { smallBigint } from "../../lib/small-bigint.js";
+import { hashDouble, hashKey, hashTime } from "../../lib/keys/hash.js";
+import { smallBigint } from "../../lib/math/small-bigint.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
+import { isDate } from "../../lib/values/plain-object.js";
 import { Float64Table } from "./float64-table.js";
 import { Int32Table } from "./int32-table.js";
 import type { KeyBytes } from "./key-bytes.js";

@@ -9,7 +9,7 @@
 
 import { PADDING_BYTES, StringViews } from "../../columnar/strings/string-views.js";
 import type { DictionaryColumn, StringColumn } from "../../columnar/types.js";
-import { allocateBuckets } from "../../lib/table-allocation.js";
+import { allocateBuckets } from "../../lib/memory/table-allocation.js";
 import { KeyBytes } from "./key-bytes.js";
 import { areShortWords, computeProbes, hashOfWords, hashWords, MASKS, SHORT_LENGTH_MAX } from "./string-probes.js";
 

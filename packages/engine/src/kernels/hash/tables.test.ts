@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
-import { hashKey } from "../../lib/hash.js";
-import { KeyMap } from "../../lib/key-map.js";
-import { compareValues } from "../../lib/ordering.js";
-import { Prng } from "../../lib/prng.js";
+import { hashKey } from "../../lib/keys/hash.js";
+import { KeyMap } from "../../lib/keys/key-map.js";
+import { compareValues } from "../../lib/keys/ordering.js";
+import { Prng } from "../../lib/math/prng.js";
 import { sortIndices } from "../sort/sort-indices.js";
 import { Float64Table } from "./float64-table.js";
 import { Int32Table } from "./int32-table.js";
@@ -366,7 +366,7 @@ describe("key tables", () => {
   });
 
   it("spread keys that hash to the same partition", async () => {
-    const { hashKey } = await import("../../lib/hash.js");
+    const { hashKey } = await import("../../lib/keys/hash.js");
     const table = new StringTable();
     const before = process.cpuUsage();
     let count = 0;

@@ -1,5 +1,5 @@
 /** Maps triples of int32s to dense group ids, like Int32Table. Callers with fewer components pass 0 for the rest. */
-import { allocateBuckets } from "../../lib/table-allocation.js";
+import { allocateBuckets } from "../../lib/memory/table-allocation.js";
 import { LOAD_MAX } from "./int32-table.js";
 import { hashOfWords } from "./string-probes.js";
 

@@ -9,9 +9,9 @@
 
 import { RecordFields } from "../../columnar/record-fields.js";
 import type { DictionaryColumn, StringColumn } from "../../columnar/types.js";
-import { hashInt32, hashRecords, hashTuples } from "../../lib/hash.js";
-import { hasHiddenProperties, isBareArray } from "../../lib/own-properties.js";
-import { isPlainObject } from "../../lib/plain-object.js";
+import { hashInt32, hashRecords, hashTuples } from "../../lib/keys/hash.js";
+import { hasHiddenProperties, isBareArray } from "../../lib/values/own-properties.js";
+import { isPlainObject } from "../../lib/values/plain-object.js";
 import type { KeyIndex } from "./key-index.js";
 import { TripleTable } from "./triple-table.js";
 

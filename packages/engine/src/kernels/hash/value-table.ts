@@ -1,8 +1,8 @@
 /** Maps keys of any kind to dense group ids by value, like Int32Table. Used for composites, bigints and mixed kinds. */
 
-import { hashKey } from "../../lib/hash.js";
-import { hashedKeysEqual } from "../../lib/keys-equal.js";
-import { allocateBuckets } from "../../lib/table-allocation.js";
+import { hashKey } from "../../lib/keys/hash.js";
+import { hashedKeysEqual } from "../../lib/keys/keys-equal.js";
+import { allocateBuckets } from "../../lib/memory/table-allocation.js";
 import { bucketOf, LOAD_MAX } from "./int32-table.js";
 
 const BITS_MIN = 6;

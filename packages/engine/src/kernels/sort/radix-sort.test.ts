@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Prng } from "../../lib/prng.js";
+import { Prng } from "../../lib/math/prng.js";
 import { invertKeys, type RadixKeys, radixSort } from "./radix-sort.js";
 
 /** The expected order, computed with Array.prototype.sort, which is also stable. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
-import { compareValues } from "../../lib/ordering.js";
+import { compareValues } from "../../lib/keys/ordering.js";
 import { PairBatches } from "./sort-batches.js";
 
 const classes: ClassRegistry = {

@@ -7,7 +7,7 @@
 
 import { BatchTooLarge } from "../../columnar/encode/batch-too-large.js";
 import { encodeStrings } from "../../columnar/strings/utf8-encode.js";
-import { compareValues } from "../../lib/ordering.js";
+import { compareValues } from "../../lib/keys/ordering.js";
 import { mergeSort } from "./merge-sort.js";
 import { invertKeys, type RadixKeys, radixSort } from "./radix-sort.js";
 import { type SortableStrings, sortStrings, toSortableStrings } from "./sort-strings.js";

@@ -1,5 +1,5 @@
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
-import { addToRegisters, newRegisters } from "../../lib/hyper-log-log.js";
+import { addToRegisters, newRegisters } from "../../lib/math/hyper-log-log.js";
 
 interface CountDistinctParams {
   readonly relativeSD: number;

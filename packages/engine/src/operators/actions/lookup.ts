@@ -1,6 +1,6 @@
 import { tuple } from "../../compiler/ir/expression.js";
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
-import { hashKey } from "../../lib/hash.js";
+import { hashKey } from "../../lib/keys/hash.js";
 
 interface LookupParams {
   readonly key: unknown;

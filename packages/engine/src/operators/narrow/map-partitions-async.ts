@@ -3,7 +3,7 @@ import { type AnyNode, childrenOf, type IdentifierNode, isFunctionNode } from ".
 import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { AsyncPartitionOptions } from "../../runtime/async-partition.js";
+import type { AsyncPartitionOptions } from "../../runtime/partitions/async-partition.js";
 
 type PartitionFunction = (rows: never, context: never) => unknown;
 

@@ -7,10 +7,10 @@ import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { assert } from "../../lib/assert.js";
 import { VolleyError } from "../../lib/errors.js";
-import { KeyMap } from "../../lib/key-map.js";
-import { mixSeed, Prng } from "../../lib/prng.js";
+import { KeyMap } from "../../lib/keys/key-map.js";
+import { mixSeed, Prng } from "../../lib/math/prng.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { CountedInput } from "../../runtime/counted-rows.js";
+import type { CountedInput } from "../../runtime/partitions/counted-rows.js";
 import { countByKey } from "../actions/count-by-key.js";
 import { countingFor, emitCountedInput } from "./counted-input.js";
 

@@ -1,6 +1,6 @@
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { CountedInput } from "../../runtime/counted-rows.js";
+import type { CountedInput } from "../../runtime/partitions/counted-rows.js";
 import { partitionHeads } from "../actions/head.js";
 import { countingFor, emitCountedInput } from "./counted-input.js";
 

@@ -2,7 +2,7 @@ import { tuple } from "../../compiler/ir/expression.js";
 import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { CountedInput } from "../../runtime/counted-rows.js";
+import type { CountedInput } from "../../runtime/partitions/counted-rows.js";
 import { count } from "../actions/count.js";
 import { countingFor, emitCountedInput } from "./counted-input.js";
 

@@ -4,8 +4,8 @@
  */
 
 import type { PrepareTools } from "../../compiler/prepare-tools.js";
-import type { CallSite } from "../../lib/call-site.js";
-import { compareValues } from "../../lib/ordering.js";
+import type { CallSite } from "../../lib/call-sites/call-site.js";
+import { compareValues } from "../../lib/keys/ordering.js";
 import type { RddNode } from "../../lineage/node.js";
 import { comparatorOnDriver } from "../../lineage/on-driver.js";
 import type { Compare, RangePartitioner } from "../../lineage/partitioner.js";

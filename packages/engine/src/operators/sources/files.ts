@@ -6,7 +6,7 @@ import type { EmitNext, SourceOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { type ListOptions, type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { FileSplit } from "../../runtime/task-io.js";
+import type { FileSplit } from "../../runtime/task/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
 
 interface FilesParams {

@@ -2,7 +2,7 @@ import type { SourceOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { FileSplit } from "../../runtime/task-io.js";
+import type { FileSplit } from "../../runtime/task/task-io.js";
 
 export interface TextFileParams {
   readonly paths: readonly string[];

@@ -4,7 +4,7 @@
  * million entries.
  */
 
-import { doubledNumbers } from "../../lib/table-allocation.js";
+import { doubledNumbers } from "../../lib/memory/table-allocation.js";
 
 export type AggregateStates = Float64Array<ArrayBuffer> | unknown[];
 

@@ -5,7 +5,7 @@ import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { groupIdsOf, valuesOf } from "../../kernels/hash/pair-columns.js";
 import { joinArrays } from "../../lib/join-arrays.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
-import type { TaskIo } from "../task-io.js";
+import type { TaskIo } from "../task/task-io.js";
 import { PairTable } from "./pair-table.js";
 
 /** Keys, and the values of each. */

@@ -7,7 +7,7 @@
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { valuesOf } from "../../kernels/hash/pair-columns.js";
 import { PairBatches } from "../../kernels/sort/sort-batches.js";
-import { doubled } from "../../lib/table-allocation.js";
+import { doubled } from "../../lib/memory/table-allocation.js";
 
 type Numbers = Int32Array | Float64Array;
 

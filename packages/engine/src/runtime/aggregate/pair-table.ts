@@ -8,10 +8,10 @@ import type { ColumnType } from "../../columnar/column-type.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { groupIdsOf, hasPairs, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
-import { sampledSize } from "../../lib/row-sampler.js";
-import { estimateSize } from "../../lib/size-estimate.js";
+import { sampledSize } from "../../lib/memory/row-sampler.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
-import type { TaskIo } from "../task-io.js";
+import type { TaskIo } from "../task/task-io.js";
 import { GroupedValues } from "./grouped-values.js";
 
 /** V8 converts an array with more than 2^25 elements to a hash table. */

@@ -1,7 +1,7 @@
 /** What the asynchronous operators need from the host of their task: timers, rate limits and stored results. */
 
 import type { RetryHost } from "../../lib/retry.js";
-import type { DirectoryHandle } from "../stored-files.js";
+import type { DirectoryHandle } from "../files/stored-files.js";
 import type { FieldHash } from "./repeated-fields.js";
 
 /** A limit that is shared by all calls with the same `limitId`. */

@@ -6,13 +6,13 @@
 
 import { decodeValue, encodeValue, NO_CLASSES } from "../../columnar/values/value-codec.js";
 import { VolleyError } from "../../lib/errors.js";
-import { hashKey } from "../../lib/hash.js";
-import { keysEqual } from "../../lib/keys-equal.js";
-import { showValue } from "../../lib/show-value.js";
-import { estimateSize } from "../../lib/size-estimate.js";
-import { checkedIterable } from "../checked-iterable.js";
-import { RowFailure } from "../row-failure.js";
-import type { TaskIo } from "../task-io.js";
+import { hashKey } from "../../lib/keys/hash.js";
+import { keysEqual } from "../../lib/keys/keys-equal.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
+import { showValue } from "../../lib/text/show-value.js";
+import { checkedIterable } from "../rows/checked-iterable.js";
+import { RowFailure } from "../task/row-failure.js";
+import type { TaskIo } from "../task/task-io.js";
 import type { HashRange, Memo, MemoStore } from "./call-host.js";
 import { chunksOf } from "./call-rows.js";
 import { argumentOf, Caller, type CallSettings, type Outcome, outputOf } from "./caller.js";

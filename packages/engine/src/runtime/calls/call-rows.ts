@@ -1,6 +1,6 @@
 /** The runtime of the asynchronous operators without `memoize`. */
 
-import type { TaskIo } from "../task-io.js";
+import type { TaskIo } from "../task/task-io.js";
 import { Caller, type CallSettings, outputOf } from "./caller.js";
 import { CountedInput } from "./counted-input.js";
 

@@ -3,12 +3,12 @@
 import { assert } from "../../lib/assert.js";
 import { VolleyError } from "../../lib/errors.js";
 import { type RetryPolicy, withRetries } from "../../lib/retry.js";
-import { showValue } from "../../lib/show-value.js";
+import { showValue } from "../../lib/text/show-value.js";
 import { describeThrown } from "../../lineage/describe-thrown.js";
-import { isCreationError } from "../resource.js";
-import { RowFailure } from "../row-failure.js";
-import type { TaskIo } from "../task-io.js";
-import { isTaskError } from "../user-failure.js";
+import { isCreationError } from "../slot/resource.js";
+import { RowFailure } from "../task/row-failure.js";
+import type { TaskIo } from "../task/task-io.js";
+import { isTaskError } from "../task/user-failure.js";
 import type { CallSession, CountInput, LimitUse, RateLimit } from "./call-host.js";
 import { FailureSeries } from "./failure-series.js";
 import { isProgrammingError, statusOf } from "./http-errors.js";

@@ -1,5 +1,5 @@
-import { estimateSize } from "../../lib/size-estimate.js";
-import type { TaskMemory } from "../task-io.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
+import type { TaskMemory } from "../task/task-io.js";
 
 /** A larger partition is not counted until the rest of it fits. */
 const AHEAD_BYTES_MAX = 32 << 20;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { TaskIo } from "../task-io.js";
+import type { TaskIo } from "../task/task-io.js";
 import { mapInOrder } from "./map-in-order.js";
 
 it.each([

@@ -1,5 +1,5 @@
-import { estimateSize } from "../../lib/size-estimate.js";
-import type { TaskIo } from "../task-io.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
+import type { TaskIo } from "../task/task-io.js";
 
 /** No further call overtakes a slow one while the results that wait for it take this much memory. */
 const WAITING_BYTES_MAX = 16 << 20;

@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
-import { hashKey } from "../../lib/hash.js";
+import { hashKey } from "../../lib/keys/hash.js";
 
 /** A field's name, and the hash of its name and value. These are stored with results, so the hash must not change. */
 export type FieldHash = readonly [name: string, hash: number];

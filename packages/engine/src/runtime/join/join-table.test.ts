@@ -4,9 +4,9 @@ import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
-import { KeyMap } from "../../lib/key-map.js";
-import { Prng } from "../../lib/prng.js";
-import type { SpillFile, TaskIo } from "../task-io.js";
+import { KeyMap } from "../../lib/keys/key-map.js";
+import { Prng } from "../../lib/math/prng.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 import { JoinTable } from "./join-table.js";
 
 const classes: ClassRegistry = { idOf: () => undefined, classOf: () => undefined } as never;

@@ -7,11 +7,11 @@
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { findSlots, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
-import { estimateSize } from "../../lib/size-estimate.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { bytesOfPairs, PairTable } from "../aggregate/pair-table.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
-import type { TaskIo } from "../task-io.js";
+import type { TaskIo } from "../task/task-io.js";
 import { type LargeGroup, LargeGroups } from "./large-groups.js";
 import { sampleKeyTypes } from "./sample-key-types.js";
 

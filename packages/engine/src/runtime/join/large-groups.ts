@@ -8,10 +8,10 @@ import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { findSlots, groupIdsOf } from "../../kernels/hash/pair-columns.js";
-import { hashKey } from "../../lib/hash.js";
+import { hashKey } from "../../lib/keys/hash.js";
 import { pairBlocks } from "../spill/pair-blocks.js";
 import { bucketOf } from "../spill/spilled-pairs.js";
-import type { SpillFile, TaskIo } from "../task-io.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 
 export interface LargeGroup {
   readonly key: unknown;

@@ -2,8 +2,8 @@
 
 import type { BatchView } from "../../columnar/types.js";
 import { hasPairs, keysOf } from "../../kernels/hash/pair-columns.js";
-import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX, MANY_TYPES, typeOfKey } from "../../lib/key-types.js";
-import type { TaskIo } from "../task-io.js";
+import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX, MANY_TYPES, typeOfKey } from "../../lib/keys/key-types.js";
+import type { TaskIo } from "../task/task-io.js";
 
 const SAMPLED_KEYS = 32;
 const TYPES_PER_INPUT_MAX = 4;

@@ -6,7 +6,7 @@ import { canProject, holdsPlainData } from "../../columnar/decode/projection.js"
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { BatchView, RowSource } from "../../columnar/types.js";
 import { hasPairs, keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
-import { VectorPacker } from "../vector-packer.js";
+import { VectorPacker } from "../rows/vector-packer.js";
 
 export class TaskBatches {
   readonly canProject = canProject;

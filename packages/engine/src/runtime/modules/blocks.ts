@@ -5,9 +5,9 @@ import { BlockWriter } from "../../columnar/block-writer.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { assert } from "../../lib/assert.js";
-import { type CachedInput, getOrCompute, getOrComputeAsync } from "../cached-partitions.js";
-import type { TaskIo } from "../task-io.js";
-import type { TaskInput } from "../task-spec.js";
+import { type CachedInput, getOrCompute, getOrComputeAsync } from "../partitions/cached-partitions.js";
+import type { TaskIo } from "../task/task-io.js";
+import type { TaskInput } from "../task/task-spec.js";
 import type { OpenPipeline, TaskInputs } from "./inputs.js";
 
 export class TaskBlocks {

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
-import { checkedIterable, describeKind } from "../checked-iterable.js";
+import { checkedIterable, describeKind } from "../rows/checked-iterable.js";
 
 export class RowChecks {
   fractionOf(fractions: { get(key: unknown): unknown }, key: unknown): number {

@@ -1,7 +1,7 @@
 /** `t.inputs` in generated code: opens the inputs of a task as rows. */
 
 import { assert } from "../../lib/assert.js";
-import type { TaskInput } from "../task-spec.js";
+import type { TaskInput } from "../task/task-spec.js";
 
 /** Runs a compiled pipeline, which either yields rows or fills a block. */
 export type OpenPipeline = (

@@ -2,9 +2,9 @@
 
 import { BoundedHeap } from "../../lib/bounded-heap.js";
 import { identity } from "../../lib/identity.js";
-import { keysEqual } from "../../lib/keys-equal.js";
-import { compareValues } from "../../lib/ordering.js";
-import { threeWayComparator } from "../../lib/three-way-comparator.js";
+import { keysEqual } from "../../lib/keys/keys-equal.js";
+import { compareValues } from "../../lib/keys/ordering.js";
+import { threeWayComparator } from "../../lib/keys/three-way-comparator.js";
 
 export class TaskOrder {
   readonly compare = compareValues;

@@ -1,16 +1,16 @@
 /** `t.rows` in generated code: iterates over and buffers rows. */
 
 import type { ClassRegistry } from "../../columnar/types.js";
-import { mapPartitionAsync } from "../async-partition.js";
-import { BorrowedIterators } from "../borrowed-iterators.js";
 import { callMemoized, memoHash } from "../calls/call-memoized.js";
 import { callRows } from "../calls/call-rows.js";
 import type { CallSettings } from "../calls/caller.js";
-import { ChunkedRows, emptyChunk } from "../chunked-rows.js";
-import { countedRows, seedCountedInput } from "../counted-rows.js";
+import { mapPartitionAsync } from "../partitions/async-partition.js";
+import { countedRows, seedCountedInput } from "../partitions/counted-rows.js";
+import { BorrowedIterators } from "../rows/borrowed-iterators.js";
+import { ChunkedRows, emptyChunk } from "../rows/chunked-rows.js";
+import { windows } from "../rows/windows.js";
 import { RowBuffer } from "../spill/row-buffer.js";
-import type { TaskIo } from "../task-io.js";
-import { windows } from "../windows.js";
+import type { TaskIo } from "../task/task-io.js";
 
 type Call = (argument: unknown) => unknown;
 

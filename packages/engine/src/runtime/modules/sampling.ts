@@ -1,9 +1,9 @@
 /** `t.sampling` in generated code: draws samples that are the same in every attempt of a task. */
 
-import { mixSeed, Prng } from "../../lib/prng.js";
-import { ExactDraws } from "../exact-draws.js";
-import { Reservoir } from "../reservoir.js";
-import type { TaskIo } from "../task-io.js";
+import { mixSeed, Prng } from "../../lib/math/prng.js";
+import { ExactDraws } from "../sampling/exact-draws.js";
+import { Reservoir } from "../sampling/reservoir.js";
+import type { TaskIo } from "../task/task-io.js";
 
 export class TaskSampling {
   readonly #io: TaskIo;

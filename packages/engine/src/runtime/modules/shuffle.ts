@@ -5,9 +5,9 @@ import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
 import { assert } from "../../lib/assert.js";
-import { hashKey, partitionOfHash } from "../../lib/hash.js";
-import { roundRobinStart } from "../../lib/round-robin.js";
-import { threeWayComparator } from "../../lib/three-way-comparator.js";
+import { hashKey, partitionOfHash } from "../../lib/keys/hash.js";
+import { threeWayComparator } from "../../lib/keys/three-way-comparator.js";
+import { roundRobinStart } from "../../lib/math/round-robin.js";
 import { rangeOf } from "../../lineage/partitioner.js";
 import type { AggregateStates } from "../aggregate/aggregate-states.js";
 import { type Groups, groupPairs } from "../aggregate/group-pairs.js";
@@ -15,8 +15,8 @@ import { readSegmentBatches } from "../shuffle/packed-segments.js";
 import { SegmentWriter } from "../shuffle/segment-writer.js";
 import { writeTable } from "../shuffle/write-table.js";
 import { sortPairs } from "../spill/external-sort.js";
-import type { TaskIo } from "../task-io.js";
-import type { TaskInput } from "../task-spec.js";
+import type { TaskIo } from "../task/task-io.js";
+import type { TaskInput } from "../task/task-spec.js";
 
 export class TaskShuffle {
   readonly hash = hashKey;

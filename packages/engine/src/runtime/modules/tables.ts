@@ -3,15 +3,15 @@
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { groupIdsOf, groupIdsOfColumn } from "../../kernels/hash/pair-columns.js";
-import { sampledSize } from "../../lib/row-sampler.js";
-import { estimateSize } from "../../lib/size-estimate.js";
+import { sampledSize } from "../../lib/memory/row-sampler.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { type AggregateStates, createAggregateStates, roomFor } from "../aggregate/aggregate-states.js";
 import { JoinTable } from "../join/join-table.js";
 import { sampleKeyTypes } from "../join/sample-key-types.js";
+import { valueCopier } from "../rows/value-copier.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
-import type { TaskIo } from "../task-io.js";
-import { valueCopier } from "../value-copier.js";
+import type { TaskIo } from "../task/task-io.js";
 
 export class TaskTables {
   readonly entries = createAggregateStates;

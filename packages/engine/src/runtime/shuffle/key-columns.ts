@@ -4,7 +4,7 @@ import { BATCH_ROWS } from "../../columnar/block-writer.js";
 import type { ColumnPlan } from "../../columnar/encode/column-plan.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { keyPlans } from "../../kernels/hash/key-plan.js";
-import { estimateSize } from "../../lib/size-estimate.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
 
 /** The estimated memory of the values of a batch, which a reader decodes at once. */
 const VALUE_BYTES_MAX = 4 << 20;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hashKey } from "../../lib/hash.js";
+import { hashKey } from "../../lib/keys/hash.js";
 import { KeyDigest } from "./key-digest.js";
 
 function digestOf(keys: readonly unknown[]): KeyDigest {

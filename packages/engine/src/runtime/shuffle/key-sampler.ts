@@ -1,6 +1,6 @@
 /** Estimates the most frequent key that a map task writes, so that the driver can name the cause of skew. */
 
-import { describeRecord } from "../../lib/show-value.js";
+import { describeRecord } from "../../lib/text/show-value.js";
 
 export interface FrequentKey {
   /** The key in JavaScript notation. */

@@ -26,8 +26,8 @@ import { type ColumnPiece, rowsOf } from "../../columnar/take/column-pieces.js";
 import { ByteCursor, SliceJoiner, SliceWriter } from "../../columnar/take/column-slices.js";
 import { columnGather } from "../../columnar/take/gather-columns.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
-import { hashKey } from "../../lib/hash.js";
-import type { TaskIo } from "../task-io.js";
+import { hashKey } from "../../lib/keys/hash.js";
+import type { TaskIo } from "../task/task-io.js";
 import { sortByPartition } from "./sort-by-partition.js";
 
 const HEADER_BYTES = 20;

@@ -5,7 +5,7 @@
 
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { haveColumns } from "../../kernels/hash/key-plan.js";
-import { partitionOfHash } from "../../lib/hash.js";
+import { partitionOfHash } from "../../lib/keys/hash.js";
 import type { AggregateStates } from "../aggregate/aggregate-states.js";
 import { pushKeyColumns } from "./key-columns.js";
 import type { KeyDigest } from "./key-digest.js";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { TaskMemory } from "../task-io.js";
+import type { TaskMemory } from "../task/task-io.js";
 import { MemoryWatch } from "./memory-watch.js";
 
 /** A fixed-size memory pool that tracks the reserved bytes. */

@@ -1,7 +1,7 @@
 /** Tracks the size of a growing table or buffer and signals a spill when the task cannot reserve more memory. */
 
-import { RowSampler, SAMPLE_GAP } from "../../lib/row-sampler.js";
-import type { TaskMemory } from "../task-io.js";
+import { RowSampler, SAMPLE_GAP } from "../../lib/memory/row-sampler.js";
+import type { TaskMemory } from "../task/task-io.js";
 import type { TableSpills } from "./spill-history.js";
 
 /** The number of rows before the first size check, which measures how large they are. */

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import { keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
-import { compareValues, isGreater } from "../../lib/ordering.js";
+import { compareValues, isGreater } from "../../lib/keys/ordering.js";
 import { mergeRuns } from "./merge-runs.js";
 
 type Pair = readonly [key: unknown, value: string];

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ClassRegistry } from "../../columnar/types.js";
-import type { SpillFile, TaskIo } from "../task-io.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 import { RowBuffer } from "./row-buffer.js";
 
 const classes: ClassRegistry = { idOf: () => undefined, classOf: () => undefined } as never;

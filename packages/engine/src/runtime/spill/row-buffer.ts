@@ -7,9 +7,9 @@ import { readBatches } from "../../columnar/block-reader.js";
 import { BlockWriter } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { VolleyError } from "../../lib/errors.js";
-import { SAMPLE_GAP, sampledSize } from "../../lib/row-sampler.js";
-import { estimateSize } from "../../lib/size-estimate.js";
-import type { SpillFile, TaskIo } from "../task-io.js";
+import { SAMPLE_GAP, sampledSize } from "../../lib/memory/row-sampler.js";
+import { estimateSize } from "../../lib/memory/size-estimate.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 import { MemoryWatch } from "./memory-watch.js";
 import { SPILL_BLOCK_BYTES } from "./pair-blocks.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
-import type { SpillFile, TaskIo } from "../task-io.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 import { type Pairs, SpilledPairs } from "./spilled-pairs.js";
 
 const classes: ClassRegistry = { idOf: () => undefined, classOf: () => undefined } as never;

@@ -8,10 +8,10 @@ import { BlockWriter } from "../../columnar/block-writer.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { haveColumns } from "../../kernels/hash/key-plan.js";
-import { hashKey } from "../../lib/hash.js";
+import { hashKey } from "../../lib/keys/hash.js";
 import { pushKeyColumns } from "../shuffle/key-columns.js";
 import { sortByPartition } from "../shuffle/sort-by-partition.js";
-import type { SpillFile, TaskIo } from "../task-io.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 import { type IndexedPairs, pairBlocks, SPILL_BLOCK_BYTES } from "./pair-blocks.js";
 
 /** With b buckets and memory for m bytes, b * m bytes are aggregated in one pass. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { FileSplit, TaskIo } from "../task-io.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { readDelimitedText, type TextFormat } from "./delimited-text.js";
 
 /** The lines of each split, when the file is cut at `cuts` and read in chunks of `chunkBytes`. */

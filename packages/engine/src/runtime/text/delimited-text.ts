@@ -8,8 +8,8 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
-import { countedChunks } from "../counted-chunks.js";
-import type { FileSplit, TaskIo } from "../task-io.js";
+import { countedChunks } from "../files/counted-chunks.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { encodingOfMark, requireText } from "./file-signatures.js";
 import { chunkDecoder, codeUnitBytes, searchableBytes } from "./text-encodings.js";
 

@@ -2,7 +2,7 @@
 
 import { LINES_MAX, LineFields } from "../../columnar/strings/line-fields.js";
 import { WORD_BYTES } from "../../columnar/strings/string-column-builder.js";
-import type { FileSplit, TaskIo } from "../task-io.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { stripByteOrderMark } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 

@@ -1,8 +1,8 @@
 /** Formats a row as a line of text for `saveAsTextFile` and `pipe`. docs/guide/files.md lists the conversions. */
 
 import { VolleyError } from "../../lib/errors.js";
-import { withExactIntegers } from "../../lib/json-integers.js";
-import { isDate, isPlainObject } from "../../lib/plain-object.js";
+import { withExactIntegers } from "../../lib/text/json-integers.js";
+import { isDate, isPlainObject } from "../../lib/values/plain-object.js";
 
 /**
  * Returns primitives as `String` formats them, Dates in ISO 8601 form, and other objects as JSON. A value that

@@ -1,6 +1,6 @@
 /** Writes rows to an external program as lines and yields its output lines. */
 
-import type { TaskIo } from "../task-io.js";
+import type { TaskIo } from "../task/task-io.js";
 import { formatRow } from "./format-row.js";
 
 /** The number of characters per write to the program. */

@@ -1,6 +1,6 @@
 /** Reads lines together with their positions, like Hadoop's TextInputFormat. */
 
-import type { FileSplit, TaskIo } from "../task-io.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { decodeLines } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 

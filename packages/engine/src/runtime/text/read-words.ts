@@ -1,7 +1,7 @@
 /** Splits the lines of text files into words in their UTF-8 bytes, without creating a string per line or word. */
 
 import { PADDING_BYTES, StringViews } from "../../columnar/strings/string-views.js";
-import type { FileSplit, TaskIo } from "../task-io.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { decodeText, isAscii, linesOf, stripByteOrderMark } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 import { Separators, WordScanner } from "./word-scanner.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { FileSplit, TaskIo, TaskMetrics } from "../task-io.js";
+import type { FileSplit, TaskIo, TaskMetrics } from "../task/task-io.js";
 import { readPositionedLines } from "./positioned-lines.js";
 import { readLines } from "./text-lines.js";
 

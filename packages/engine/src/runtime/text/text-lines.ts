@@ -11,8 +11,8 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
-import { countedChunks } from "../counted-chunks.js";
-import type { FileSplit, TaskIo } from "../task-io.js";
+import { countedChunks } from "../files/counted-chunks.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { decodeLines } from "./decode-lines.js";
 
 const LF = 10;

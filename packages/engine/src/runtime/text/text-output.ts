@@ -1,7 +1,7 @@
 /** Rows as lines of an output file. */
 
-import { attemptOutputName } from "../output-name.js";
-import type { OutputFile, TaskIo } from "../task-io.js";
+import { attemptOutputName } from "../files/output-name.js";
+import type { OutputFile, TaskIo } from "../task/task-io.js";
 import { formatRow } from "./format-row.js";
 
 /** The number of characters to buffer before encoding and writing them. */

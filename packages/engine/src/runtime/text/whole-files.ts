@@ -1,8 +1,8 @@
 /** Files that are read whole or in records of equal length. */
 
 import { VolleyError } from "../../lib/errors.js";
-import { countedChunks } from "../counted-chunks.js";
-import type { FileSplit, TaskIo } from "../task-io.js";
+import { countedChunks } from "../files/counted-chunks.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { requireText } from "./file-signatures.js";
 
 /** Yields `[path, bytes]` for each file, reading each file on demand. */

@@ -1,0 +1,35 @@
+/** Attributes errors to the user's call site. */
+
+import { VolleyError } from "../errors.js";
+import { INSPECT } from "../text/inspect-symbol.js";
+import type { CallSite } from "./call-site.js";
+
+/**
+ * Returns a copy of the error with the call site in its message, details and stack. Errors that already have a
+ * location, and errors that are not VolleyErrors, are returned unchanged. Use this for errors thrown after an `await`,
+ * whose stack no longer includes the user's frame.
+ */
+export function withCallSite(error: unknown, site: CallSite): unknown {
+  if (!VolleyError.is(error) || error.details.place !== undefined) return error;
+  const { place } = site;
+  if (place.file === "") return error;
+  const at = `${place.file}:${place.line}:${place.column}`;
+  const located = new VolleyError(error.code, `${error.message}\n  at ${at}`, {
+    ...(error.cause === undefined ? {} : { cause: error.cause }),
+    details: { ...error.details, operator: error.details.operator ?? site.operator, place },
+  });
+  located.stack = `VolleyError [${located.code}]: ${located.message}\n    at ${site.operator} (${at})`;
+  // A task failure has its own printed form, which the copy keeps.
+  const printer = Object.getOwnPropertyDescriptor(error, INSPECT);
+  if (printer !== undefined) Object.defineProperty(located, INSPECT, printer);
+  return located;
+}
+
+/** Runs a check and attributes any error it throws to the call site. */
+export function checkedAt<T>(site: CallSite, check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    throw withCallSite(error, site);
+  }
+}

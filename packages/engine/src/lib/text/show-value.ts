@@ -1,0 +1,81 @@
+/** Formats values for error messages, on one line and in JavaScript notation. */
+
+import { isDate, isPlainObject } from "../values/plain-object.js";
+
+/** Enough characters to identify a value without flooding a screen or a log. */
+const LENGTH_MAX = 200;
+const DEPTH_MAX = 4;
+const ITEMS_MAX = 10;
+
+/**
+ * Formats a value for an error message, in at most `lengthMax` characters and an ellipsis. An instance of a class is
+ * only named, because its fields may be a whole session or hold credentials. Never throws.
+ *
+ * @example showValue({ id: 1n, tags: ["a"] }) // '{ id: 1n, tags: ["a"] }'
+ */
+export function showValue(value: unknown, lengthMax = LENGTH_MAX): string {
+  return format(value, lengthMax, false);
+}
+
+/** Like `showValue`, but also shows the fields of class instances, as rows may be. Never runs the record's getters. */
+export function describeRecord(value: unknown): string {
+  return format(value, LENGTH_MAX, true);
+}
+
+function format(value: unknown, lengthMax: number, showsInstances: boolean): string {
+  let text: string;
+  try {
+    text = describe(value, 0, showsInstances);
+  } catch {
+    // A proxy whose traps throw.
+    return "(cannot be shown)";
+  }
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+}
+
+function describe(value: unknown, depth: number, showsInstances: boolean): string {
+  switch (typeof value) {
+    case "string":
+      return JSON.stringify(value.length > LENGTH_MAX ? `${value.slice(0, LENGTH_MAX)}…` : value);
+    case "bigint":
+      return `${value}n`;
+    case "object":
+      return value === null ? "null" : describeObject(value, depth, showsInstances);
+    case "function":
+      return depth === 0 && !showsInstances ? "a function" : "[function]";
+    default:
+      return Object.is(value, -0) ? "-0" : String(value);
+  }
+}
+
+function describeObject(value: object, depth: number, showsInstances: boolean): string {
+  if (isDate(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
+  if (value instanceof RegExp) return RegExp.prototype.toString.call(value);
+  if (depth >= DEPTH_MAX) return Array.isArray(value) ? "[…]" : "{…}";
+  if (ArrayBuffer.isView(value))
+    return `${Object.prototype.toString.call(value).slice(8, -1)}(${value.byteLength} bytes)`;
+  if (value instanceof Map) return `Map(${value.size})`;
+  if (value instanceof Set) return `Set(${value.size})`;
+  const show = (part: unknown) => describe(part, depth + 1, showsInstances);
+  if (Array.isArray(value)) {
+    const items = value.slice(0, ITEMS_MAX).map(show);
+    return `[${items.join(", ")}${value.length > ITEMS_MAX ? `, … ${value.length} in all` : ""}]`;
+  }
+  if (!showsInstances && !isPlainObject(value)) return nameInstance(value);
+  const entries = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([, property]) => property.enumerable);
+  if (entries.length === 0) return "{}";
+  const fields = entries
+    .slice(0, ITEMS_MAX)
+    .map(([key, property]) => `${key}: ${"value" in property ? show(property.value) : "(getter)"}`);
+  return `{ ${fields.join(", ")}${entries.length > ITEMS_MAX ? ", …" : ""} }`;
+}
+
+function nameInstance(value: object): string {
+  const name: unknown = value.constructor?.name;
+  return typeof name === "string" && name !== "" ? `an instance of ${name}` : "an object";
+}
+
+/** Names a value in a message, such as `field "age" has the value "x"`. */
+export function describeValueAt(path: string, value: unknown): string {
+  return `${path === "" ? "the row is" : `field ${JSON.stringify(path)} has the value`} ${describeRecord(value)}`;
+}

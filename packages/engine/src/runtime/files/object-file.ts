@@ -1,0 +1,179 @@
+/**
+ * The object file format: a magic number followed by frames. Each frame has a length and a checksum (both little-endian
+ * uint32) and a block. Any valid row round-trips unchanged. Instances of user classes are supported only within one
+ * application (checkpoints), and are not allowed in files that outlive it.
+ */
+
+import { readBatches } from "../../columnar/block-reader.js";
+import { BlockWriter } from "../../columnar/block-writer.js";
+import type { BatchView, ClassRegistry } from "../../columnar/types.js";
+import { VolleyError } from "../../lib/errors.js";
+import type { FileSplit, OutputFile, TaskIo } from "../task/task-io.js";
+import { partName } from "../text/text-output.js";
+import { attemptOutputName } from "./output-name.js";
+
+/** "VOLO", then the version of the format. */
+const MAGIC = new Uint8Array([0x56, 0x4f, 0x4c, 0x4f, 1, 0, 0, 0]);
+const FRAME_HEAD_BYTES = 8;
+/** A frame ends at either limit. A reader holds one frame in memory at a time. */
+const FRAME_ROWS = 16_384;
+const FRAME_BYTES = 8 << 20;
+/** Far larger than any frame this engine writes, so a larger length indicates corruption. */
+const FRAME_BYTES_MAX = 2 ** 31;
+
+/** An empty class registry, for files that outlive the application. */
+const NO_CLASSES: ClassRegistry = {
+  idOf: () => undefined,
+  byId: () => {
+    throw new VolleyError(
+      "FILE_DAMAGED",
+      "the file contains a class instance, which can only be read by the application that wrote it",
+    );
+  },
+};
+
+function classesFor(keepsClasses: boolean, classes: ClassRegistry): ClassRegistry {
+  return keepsClasses ? classes : NO_CLASSES;
+}
+
+export class ObjectOutput {
+  readonly #io: TaskIo;
+  readonly #classes: ClassRegistry;
+  readonly #file: OutputFile;
+  readonly #name: string;
+  #writer: BlockWriter;
+  #framed = 0;
+  #rows = 0;
+
+  constructor(io: TaskIo, directory: string, keepsClasses: boolean, classes: ClassRegistry) {
+    this.#io = io;
+    this.#classes = classesFor(keepsClasses, classes);
+    this.#writer = new BlockWriter(this.#classes);
+    this.#name = attemptOutputName(partName(io.partition), io.taskId);
+    this.#file = io.createOutput(directory, partName(io.partition));
+    this.#file.write(MAGIC);
+  }
+
+  push(row: unknown): void {
+    this.#writer.push(row);
+    this.#rows++;
+    if (++this.#framed >= FRAME_ROWS || this.#writer.encodedBytes >= FRAME_BYTES) this.#flush();
+  }
+
+  #flush(): void {
+    if (this.#framed === 0) return;
+    const block = this.#writer.finish();
+    const head = new DataView(new ArrayBuffer(FRAME_HEAD_BYTES));
+    head.setUint32(0, block.byteLength, true);
+    head.setUint32(4, this.#io.crc32(block), true);
+    this.#file.write(new Uint8Array(head.buffer));
+    this.#file.write(block);
+    this.#writer = new BlockWriter(this.#classes);
+    this.#framed = 0;
+  }
+
+  /** `[file name, bytes, crc32, rows]`. */
+  finish(): [string, number, number, number] {
+    this.#flush();
+    const { bytes, crc32 } = this.#file.close();
+    return [this.#name, bytes, crc32, this.#rows];
+  }
+}
+
+/** Batches of the rows of object files. */
+export function* objectBatches(
+  io: TaskIo,
+  splits: readonly FileSplit[],
+  keepsClasses: boolean,
+  classes: ClassRegistry,
+): Generator<BatchView> {
+  for (const split of splits) {
+    for (const block of frames(io, split)) {
+      for (const batch of readBatches(block, classesFor(keepsClasses, classes))) {
+        io.checkCancelled();
+        io.metrics.rowsRead += batch.rowCount;
+        yield batch;
+      }
+    }
+  }
+}
+
+function* frames(io: TaskIo, split: FileSplit): Generator<Uint8Array> {
+  const bytes = new ByteSource(io, split);
+  try {
+    yield* framesOf(io, split, bytes);
+  } finally {
+    // The consumer may have stopped before the end of the file.
+    bytes.close();
+  }
+}
+
+function* framesOf(io: TaskIo, split: FileSplit, bytes: ByteSource): Generator<Uint8Array> {
+  const magic = bytes.take(MAGIC.byteLength);
+  if (magic === undefined || magic.some((byte, index) => byte !== MAGIC[index])) {
+    throw new VolleyError("FILE_DAMAGED", `${split.path} was not written by saveAsObjectFile of this version`);
+  }
+  for (;;) {
+    const head = bytes.take(FRAME_HEAD_BYTES);
+    if (head === undefined) return;
+    const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
+    const length = view.getUint32(0, true);
+    const block = length > FRAME_BYTES_MAX ? undefined : bytes.take(length);
+    if (block === undefined) throw new VolleyError("FILE_DAMAGED", `${split.path} ends inside a frame`);
+    if (io.crc32(block) !== view.getUint32(4, true))
+      throw new VolleyError("FILE_DAMAGED", `a checksum of ${split.path} does not match`);
+    yield block;
+  }
+}
+
+/** Reads a file in pieces of the requested length. */
+class ByteSource {
+  readonly #chunks: Iterator<Uint8Array>;
+  readonly #io: TaskIo;
+  readonly #path: string;
+  #chunk = new Uint8Array(0);
+
+  constructor(io: TaskIo, split: FileSplit) {
+    this.#io = io;
+    this.#path = split.path;
+    this.#chunks = io.readFile({ ...split, start: 0, length: split.fileLength })[Symbol.iterator]();
+  }
+
+  /** Returns a copy of the next `length` bytes, or undefined at the end of the file. */
+  take(length: number): Uint8Array | undefined {
+    const parts: Uint8Array[] = [];
+    let missing = length;
+    while (missing > 0) {
+      if (this.#chunk.byteLength === 0 && !this.#readChunk()) break;
+      const part = this.#chunk.subarray(0, missing);
+      parts.push(part.slice());
+      this.#chunk = this.#chunk.subarray(part.byteLength);
+      missing -= part.byteLength;
+    }
+    if (missing === length && length > 0) return undefined;
+    if (missing > 0) throw new VolleyError("FILE_DAMAGED", `${this.#path} ends too early`);
+    return join(parts, length);
+  }
+
+  close(): void {
+    this.#chunks.return?.();
+  }
+
+  #readChunk(): boolean {
+    const next = this.#chunks.next();
+    if (next.done === true) return false;
+    this.#io.metrics.bytesRead += next.value.byteLength;
+    this.#chunk = next.value as Uint8Array<ArrayBuffer>;
+    return true;
+  }
+}
+
+function join(parts: readonly Uint8Array[], length: number): Uint8Array {
+  const all = new Uint8Array(length);
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.byteLength;
+  }
+  return all;
+}

@@ -1,0 +1,66 @@
+/**
+ * Avoids exponential recomputation of shared inputs. Repeating `z = z.zip(z)` thirty times references one pipeline a
+ * billion times. As in Spark, each use reruns the pipeline, but only up to a limit. Beyond that, its rows are computed
+ * once and cached for the task.
+ */
+
+import type { TaskInput } from "../task/task-spec.js";
+
+/** The maximum number of times a task reruns one pipeline. More runs indicate nested diamonds in the lineage. */
+const RUNS_MAX = 64;
+
+type Pipeline = TaskInput & { readonly kind: "pipeline" };
+/** Rows, or the block that they were written to. */
+type Open = (input: Pipeline) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
+
+/** Wraps `open` so that pipelines that would run too often are computed once and then served from memory. */
+export function openShared(table: readonly TaskInput[], roots: readonly number[], open: Open): Open {
+  const tooOften = pipelinesRunTooOften(table, roots);
+  if (tooOften.size === 0) return open;
+  const cache = new Map<Pipeline, unknown[] | Uint8Array>();
+  return (input) => {
+    if (!tooOften.has(input)) return open(input);
+    const rows = cache.get(input) ?? open(input);
+    if ("then" in rows || Symbol.asyncIterator in rows) return rows;
+    if (rows instanceof Uint8Array) cache.set(input, rows);
+    else if (!Array.isArray(rows)) cache.set(input, [...rows]);
+    return cache.get(input) as unknown[] | Uint8Array;
+  };
+}
+
+function childrenOf(input: TaskInput): readonly number[] {
+  switch (input.kind) {
+    case "pipeline":
+      return input.inputs;
+    case "list":
+      return input.items;
+    case "cached":
+      return [input.compute];
+    default:
+      return [];
+  }
+}
+
+/** Counts how often each entry is reached from the roots, visiting consumers before their inputs. */
+function pipelinesRunTooOften(table: readonly TaskInput[], roots: readonly number[]): ReadonlySet<TaskInput> {
+  const usersLeft = new Uint32Array(table.length);
+  for (const input of table) {
+    for (const child of childrenOf(input)) usersLeft[child] = usersLeft[child]! + 1;
+  }
+  const runs = new Float64Array(table.length);
+  for (const root of roots) runs[root] = runs[root]! + 1;
+  const ready = Array.from(table.keys()).filter((index) => usersLeft[index] === 0);
+  const found = new Set<TaskInput>();
+  for (let index = ready.pop(); index !== undefined; index = ready.pop()) {
+    const input = table[index]!;
+    if (input.kind === "pipeline" && runs[index]! > RUNS_MAX) found.add(input);
+    // A cached pipeline runs only once.
+    const own = found.has(input) ? 1 : runs[index]!;
+    for (const child of childrenOf(input)) {
+      runs[child] = runs[child]! + own;
+      usersLeft[child] = usersLeft[child]! - 1;
+      if (usersLeft[child] === 0) ready.push(child);
+    }
+  }
+  return found;
+}

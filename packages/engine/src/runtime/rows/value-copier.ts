@@ -1,0 +1,107 @@
+/** Copies a zero value for each use, so that functions may mutate it. Spark does this by serializing the value. */
+
+import { decodeRows } from "../../columnar/block-reader.js";
+import { encodeRows } from "../../columnar/block-writer.js";
+import type { ClassRegistry } from "../../columnar/types.js";
+import { isLeaf } from "../../columnar/values/encoded-kinds.js";
+import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
+import { isPlainObject } from "../../lib/values/plain-object.js";
+
+/**
+ * The most objects in a value that is copied directly. Larger values are copied through the row format, which also
+ * preserves shared references.
+ */
+const SIMPLE_PARTS_MAX = 64;
+
+const COPIES_AT_ONCE = 128;
+const SMALL_BYTES = 8 << 10;
+
+/**
+ * Returns a function that returns a new copy on each call. Primitives and functions are returned as is. Throws
+ * ROW_NOT_TRANSFERABLE if the value is not a valid row.
+ */
+export function valueCopier(value: unknown, classes: ClassRegistry): () => unknown {
+  if (typeof value !== "object" || value === null) return () => value;
+  if (!isSimple(value, new Set())) return blockCopier(value, classes);
+  if (value.constructor !== Object || !Object.values(value).every(isLeaf)) return () => copySimple(value);
+  return () => ({ ...value });
+}
+
+/** Opening a block costs as much as decoding dozens of small copies, so frequent callers get a block of many copies. */
+function blockCopier(value: object, classes: ClassRegistry): () => unknown {
+  let bytes = encodeRows([value], classes);
+  let ready: unknown[] = [];
+  let opened: number = 0;
+  const copies = () => [...decodeRows(bytes, classes)];
+  return () => {
+    if (ready.length > 0) return ready.pop();
+    if (++opened === COPIES_AT_ONCE && bytes.length <= SMALL_BYTES)
+      bytes = encodeRows(Array.from({ length: COPIES_AT_ONCE }, copies).flat(), classes);
+    ready = copies();
+    return ready.pop();
+  };
+}
+
+/** Whether the value is a small tree of arrays, plain objects, Maps, Sets and Dates. */
+function isSimple(value: unknown, seen: Set<object>): boolean {
+  if (typeof value !== "object" || value === null) return typeof value !== "function" && typeof value !== "symbol";
+  if (seen.has(value) || seen.size >= SIMPLE_PARTS_MAX) return false;
+  seen.add(value);
+  if (Array.isArray(value)) return isBareArray(value) && value.every((item) => isSimple(item, seen));
+  if (isTypedArray(value)) return extraKeys(value).length === 0;
+  const prototype = Object.getPrototypeOf(value) as object;
+  if (Object.getOwnPropertySymbols(value).length > 0) return false;
+  if (prototype === Map.prototype)
+    return (
+      hasNoProperties(value) &&
+      [...(value as Map<unknown, unknown>)].every(([k, v]) => isSimple(k, seen) && isSimple(v, seen))
+    );
+  if (prototype === Set.prototype)
+    return hasNoProperties(value) && [...(value as Set<unknown>)].every((item) => isSimple(item, seen));
+  if (prototype === Date.prototype) return hasNoProperties(value);
+  if (!isPlainObject(value) || prototype !== Object.prototype) return false;
+  return Object.values(Object.getOwnPropertyDescriptors(value)).every(
+    (property) => property.enumerable === true && "value" in property && isSimple(property.value, seen),
+  );
+}
+
+/** Whether the value is a built-in typed array, and not an instance of a subclass such as Buffer. */
+function isTypedArray(value: object): value is Uint8Array {
+  return (
+    ArrayBuffer.isView(value) &&
+    !(value instanceof DataView) &&
+    Object.getPrototypeOf(Object.getPrototypeOf(value) as object) === TYPED_ARRAY
+  );
+}
+
+const TYPED_ARRAY: unknown = Object.getPrototypeOf(Uint8Array.prototype);
+
+function hasNoProperties(value: object): boolean {
+  return Object.getOwnPropertyNames(value).length === 0;
+}
+
+function copySimple(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return copyArray(value);
+  if (isTypedArray(value)) return value.slice();
+  if (value instanceof Map) return new Map([...value].map(([key, item]) => [copySimple(key), copySimple(item)]));
+  if (value instanceof Set) return new Set([...value].map(copySimple));
+  if (value instanceof Date) return new Date(value.getTime());
+  // Spreading, unlike assigning each field, keeps the original's hidden class and keeps a field named __proto__ as a
+  // field.
+  const copy: Record<string, unknown> = { ...value };
+  for (const name of Object.keys(copy)) {
+    const part = copy[name];
+    if (typeof part === "object") copy[name] = copySimple(part);
+  }
+  return copy;
+}
+
+function copyArray(items: readonly unknown[]): unknown[] {
+  const copy = items.slice();
+  for (let i = 0; i < copy.length; i++) {
+    const part = copy[i];
+    if (typeof part === "object") copy[i] = copySimple(part);
+  }
+  return copy;
+}
