@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { hostKey } from "@volley/storage/process-identity.js";
+import { hostKey } from "@volley/storage/host/process-identity.js";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { testSaveModes } from "./save-modes.ts";

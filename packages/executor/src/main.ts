@@ -11,7 +11,7 @@ import { availableParallelism, constants } from "node:os";
 import { parentPort } from "node:worker_threads";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
-import { machineBytes } from "@volley/storage/machine-memory.js";
+import { machineBytes } from "@volley/storage/host/machine-memory.js";
 import { rssLimit, slotHeap } from "./core/slot-heap.js";
 import type { Executor } from "./executor.js";
 import { ProgramStore } from "./pool/program-store.js";

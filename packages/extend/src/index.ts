@@ -70,13 +70,13 @@ export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js"
 /** @internal */
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 /** @internal */
+export { outsideClient } from "@volley/storage/http/outside-client.js";
+/** @internal */
+export { requestText } from "@volley/storage/http/request-text.js";
+/** @internal */
 export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
 /** @internal */
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
-/** @internal */
-export { outsideClient } from "@volley/storage/outside-client.js";
-/** @internal */
-export { requestText } from "@volley/storage/request-text.js";
 /** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */

@@ -4,7 +4,7 @@
  */
 
 import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
-import { withChecksum } from "./checksum.js";
+import { withChecksum } from "./checksums/checksum.js";
 
 /** The result of `claimDirectory`. */
 export interface DirectoryClaim {

@@ -18,7 +18,6 @@ import { type InputFile, lengthInFile, objectPath } from "@volley/engine/runtime
 import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import type { StoreId } from "@volley/engine/wire/store-settings.js";
 import { isUnder, requireUnderRoots } from "./allowed-roots.js";
-import { applicationDirectoryName, createApplicationDirectory } from "./application-directory.js";
 import { parseCloudUrl } from "./cloud/cloud-url.js";
 import { signAwsRequest } from "./cloud/s3-settings.js";
 import { openOutput } from "./commit/open-output.js";
@@ -30,7 +29,8 @@ import type { WaitTools } from "./commit/wait.js";
 import { CloudListing } from "./listing/cloud-listing.js";
 import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths.js";
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
-import { localFileStore } from "./local-file-store.js";
+import { applicationDirectoryName, createApplicationDirectory } from "./local/application-directory.js";
+import { localFileStore } from "./local/local-file-store.js";
 import { join } from "./paths.js";
 import type { Stores } from "./stores.js";
 

@@ -3,8 +3,8 @@ import type { SettingsSource, StoreOptions } from "@volley/engine/wire/store-set
 import { CloudStore, type StoreHooks } from "./cloud/cloud-store.js";
 import { driverSettings } from "./cloud/driver-settings.js";
 import type { VendedCredentials } from "./cloud/vended-credentials.js";
-import { httpStore } from "./http-store.js";
-import { localStore } from "./local-store.js";
+import { httpStore } from "./http/http-store.js";
+import { localStore } from "./local/local-store.js";
 import type { FileReader, ObjectStore } from "./object-store.js";
 
 /** Chooses the storage for a path by its scheme. The driver and each executor have one instance. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { createInterface, type Key } from "node:readline";
 import type { REPLEval, REPLServer } from "node:repl";
 import { PassThrough } from "node:stream";
-import { homeDirectory } from "@volley/storage/home-directory.js";
+import { homeDirectory } from "@volley/storage/host/home-directory.js";
 import { Command } from "commander";
 import { VolleyContext } from "volley";
 import { masterOption } from "../options.js";

@@ -16,7 +16,7 @@ import {
   applicationDirectoryName,
   createApplicationDirectory,
   removeApplicationDirectory,
-} from "@volley/storage/application-directory.js";
+} from "@volley/storage/local/application-directory.js";
 import { checkSecret, readSecretFile } from "../net/shared-secret.js";
 import { type BootOptions, DEFAULT_WAIT_MS, STOP_SIGNALS } from "./boot-options.js";
 import { DriverConnection } from "./driver-connection.js";

@@ -5,7 +5,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
 import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
-import { localVersion } from "@volley/storage/local-file-store.js";
+import { localVersion } from "@volley/storage/local/local-file-store.js";
 import { Stores } from "@volley/storage/stores.js";
 import { afterAll, expect, it } from "vitest";
 import { ServedFiles } from "./served-files.js";

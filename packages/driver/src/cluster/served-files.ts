@@ -17,7 +17,7 @@ import { storeKey } from "@volley/storage/cloud/cloud-url.js";
 import { isModulePath } from "@volley/storage/commit/output-names.js";
 import type { FileGrants, PathKind } from "@volley/storage/driver-file-system.js";
 import { outputError } from "@volley/storage/file-errors.js";
-import { localStore } from "@volley/storage/local-store.js";
+import { localStore } from "@volley/storage/local/local-store.js";
 
 const WARNING_BYTES = 1 << 30;
 const FILE_MODE = 0o644;

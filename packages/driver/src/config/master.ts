@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { machineBytes } from "@volley/storage/machine-memory.js";
+import { machineBytes } from "@volley/storage/host/machine-memory.js";
 
 /** The maximum length of a master string quoted in an error message. */
 const TEXT_MAX = 80;

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hostKey } from "@volley/storage/host/process-identity.js";
 import {
   applicationDirectoryName,
   createApplicationDirectory,
   removeApplicationDirectory,
   removeStaleDirectories,
-} from "@volley/storage/application-directory.js";
-import { hostKey } from "@volley/storage/process-identity.js";
+} from "@volley/storage/local/application-directory.js";
 import { afterEach, describe, expect, it } from "vitest";
 import { LagFreeClock } from "../runtime/lag-free-clock.js";
 import { onceAborted } from "../runtime/signal-fan-out.js";

@@ -10,7 +10,7 @@ import { isRemote } from "@volley/engine/lib/files/locations.js";
 import type { HashRange, Memo, MemoStore, StoredResult } from "@volley/engine/runtime/calls/call-host.js";
 import type { TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { MEMO_FILES_MAX } from "@volley/engine/wire/limits.js";
-import { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
+import { checkedPayload, withChecksum } from "@volley/storage/checksums/checksum.js";
 import {
   encodeEntry,
   forEachEntry,

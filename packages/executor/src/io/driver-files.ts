@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
-import { localVersion } from "@volley/storage/local-file-store.js";
+import { localVersion } from "@volley/storage/local/local-file-store.js";
 import { onSharedMemory } from "../shared/shared-memory.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { OutputDestination } from "./output-file.js";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as zlib from "node:zlib";
 import { Prng } from "@volley/engine/lib/math/prng.js";
-import { localStore } from "@volley/storage/local-store.js";
+import { localStore } from "@volley/storage/local/local-store.js";
 import { afterAll, describe, expect, test } from "vitest";
 import { InflatedFile } from "./inflate-file.js";
 import { READ_CHUNK_BYTES } from "./read-file.js";

@@ -4,7 +4,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import { fileChanged, inputError } from "@volley/storage/file-errors.js";
-import { localVersion } from "@volley/storage/local-file-store.js";
+import { localVersion } from "@volley/storage/local/local-file-store.js";
 
 /** Large enough to amortize the call, and small enough that the string decoded from a chunk fits in the CPU cache. */
 export const READ_CHUNK_BYTES = 1 << 20;

@@ -12,7 +12,7 @@ import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
-import { setPeerLoader } from "@volley/storage/require-peer.js";
+import { setPeerLoader } from "@volley/storage/peers/require-peer.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { FetchedCode } from "../shared/slot-messages.js";
 

@@ -21,11 +21,11 @@ export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hi
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";
 export { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
-export { checkedPayload, withChecksum } from "@volley/storage/checksum.js";
+export { checkedPayload, withChecksum } from "@volley/storage/checksums/checksum.js";
 /** @internal */
-export { outsideClient } from "@volley/storage/outside-client.js";
+export { outsideClient } from "@volley/storage/http/outside-client.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
-export { requirePeer } from "@volley/storage/require-peer.js";
+export { requirePeer } from "@volley/storage/peers/require-peer.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";

@@ -4,7 +4,7 @@ import type { TokenCredential } from "@azure/identity";
 import type { StorageSharedKeyCredential } from "@azure/storage-blob";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { AzureOptions, AzureSettings } from "@volley/engine/wire/store-settings.js";
-import { requirePeer } from "../require-peer.js";
+import { requirePeer } from "../peers/require-peer.js";
 
 export const AZURE_PACKAGE = "@azure/storage-blob";
 const SCOPE = "https://storage.azure.com/.default";

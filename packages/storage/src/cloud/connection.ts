@@ -4,7 +4,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
 import type { SharedSettings, StoreReport } from "@volley/engine/wire/store-settings.js";
 import { fileChanged, networkReason } from "../file-errors.js";
-import { isTemporaryStatus, retryRequest, temporary, unanswered } from "../retry-request.js";
+import { isTemporaryStatus, retryRequest, temporary, unanswered } from "../http/retry-request.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Outage } from "./outage.js";
 

@@ -3,7 +3,7 @@
 import type { Storage } from "@google-cloud/storage";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { GcsOptions, GcsSettings } from "@volley/engine/wire/store-settings.js";
-import { requirePeer } from "../require-peer.js";
+import { requirePeer } from "../peers/require-peer.js";
 
 const GCS_PACKAGE = "@google-cloud/storage";
 const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";

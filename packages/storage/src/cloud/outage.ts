@@ -4,7 +4,7 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { RetryDeadline } from "../retry-request.js";
+import type { RetryDeadline } from "../http/retry-request.js";
 
 const WARN_AFTER_MS = 10_000;
 /** The limit on an outage after a cancellation. A commit still outlasts a short fault, and the process ends soon. */

@@ -1,6 +1,6 @@
 /** Sends the requests of the AWS SDK, which ignores the proxy variables, through the client for outside services. */
 
-import { httpClient } from "../http-client.js";
+import { httpClient } from "../http/http-client.js";
 
 /** The fields of the SDK's `HttpRequest` that describe a request. */
 interface SdkRequest {

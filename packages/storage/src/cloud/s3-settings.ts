@@ -4,8 +4,8 @@ import type { S3, S3ClientConfig } from "@aws-sdk/client-s3";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { AwsRequest } from "@volley/engine/rdd/file-system.js";
 import type { S3Options, S3Settings } from "@volley/engine/wire/store-settings.js";
-import { hasProxy } from "../outside-client.js";
-import { requirePeer } from "../require-peer.js";
+import { hasProxy } from "../http/outside-client.js";
+import { requirePeer } from "../peers/require-peer.js";
 import { s3ProxyHandler } from "./s3-proxy-handler.js";
 
 type Sdk = typeof import("@aws-sdk/client-s3");

@@ -13,7 +13,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { errorCode, type FileStore } from "../file-store.js";
+import { errorCode, type FileStore } from "../local/file-store.js";
 import { dirname, join } from "../paths.js";
 import { createDirectories } from "./create-directories.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";

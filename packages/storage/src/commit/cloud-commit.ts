@@ -18,7 +18,7 @@ import { mapBounded } from "../bounded-concurrency.js";
 import type { PendingUpload } from "../cloud/cloud-client.js";
 import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
 import { abortUpload, completeUpload, JOB_OPEN, SAVE_STATE } from "../cloud/uploads.js";
-import type { ListingStore } from "../file-store.js";
+import type { ListingStore } from "../local/file-store.js";
 import { basename } from "../paths.js";
 import { leaseLost } from "./lease.js";
 import { MANIFEST_BYTES_MAX, SUCCESS_NAME } from "./manifest.js";

@@ -3,7 +3,7 @@
  * save commits to it, or to one of its partition directories, in the meantime.
  */
 
-import { errorCode } from "../file-store.js";
+import { errorCode } from "../local/file-store.js";
 import { join } from "../paths.js";
 import { leaseLost, renewLeases } from "./lease.js";
 import { leftoverOf, type Output } from "./output.js";

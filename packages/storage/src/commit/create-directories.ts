@@ -1,4 +1,4 @@
-import { errorCode, type FileStore, fileError } from "../file-store.js";
+import { errorCode, type FileStore, fileError } from "../local/file-store.js";
 import { dirname } from "../paths.js";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ListingStore } from "../file-store.js";
-import { localFileStore } from "../local-file-store.js";
+import type { ListingStore } from "../local/file-store.js";
+import { localFileStore } from "../local/local-file-store.js";
 import { requireExactNames, requireExactPartition } from "./exact-names.js";
 
 /** Has these entries in every directory. `npm run stress platforms` tests real file systems. */

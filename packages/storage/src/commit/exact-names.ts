@@ -5,8 +5,8 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { errorCode, type ListingStore } from "../file-store.js";
 import { tableRoot } from "../listing/table-logs.js";
+import { errorCode, type ListingStore } from "../local/file-store.js";
 import { basename, dirname } from "../paths.js";
 
 /** Rejects with OUTPUT_FAILED if one of the paths leads to an entry that has another name. They need not exist. */

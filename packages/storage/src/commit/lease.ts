@@ -8,8 +8,8 @@
 
 import { utimes } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { errorCode } from "../file-store.js";
-import { localFileStore as store } from "../local-file-store.js";
+import { errorCode } from "../local/file-store.js";
+import { localFileStore as store } from "../local/local-file-store.js";
 import { join } from "../paths.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import type { Output } from "./output.js";

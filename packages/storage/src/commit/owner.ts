@@ -5,7 +5,7 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { hostKey, isProcessAlive, isStartKnown, processStart } from "../process-identity.js";
+import { hostKey, isProcessAlive, isStartKnown, processStart } from "../host/process-identity.js";
 
 /** Letters, digits and "-" only: `<pid>-<start>-<host>-<nonce>`. */
 export type OwnerName = string;

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { mapBounded } from "../bounded-concurrency.js";
-import { errorCode, type FileStore } from "../file-store.js";
+import { errorCode, type FileStore } from "../local/file-store.js";
 import { join } from "../paths.js";
 import { requireExactNames } from "./exact-names.js";
 import type { PartFile } from "./output.js";

@@ -5,7 +5,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isHttpUrl } from "@volley/engine/lib/files/locations.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { CloudListing } from "../listing/cloud-listing.js";
-import { localFileStore as store } from "../local-file-store.js";
+import { localFileStore as store } from "../local/local-file-store.js";
 import { dirname } from "../paths.js";
 import { readJournals } from "./cloud-commit.js";
 import { recoverCloudTarget } from "./cloud-output-job.js";

@@ -1,4 +1,4 @@
-import { errorCode, type FileStore } from "../file-store.js";
+import { errorCode, type FileStore } from "../local/file-store.js";
 import { join } from "../paths.js";
 
 /**

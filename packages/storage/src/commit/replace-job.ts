@@ -6,8 +6,8 @@
 
 import { appendDirectoryName } from "@volley/engine/runtime/files/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
-import { errorCode } from "../file-store.js";
 import { rejectLoggedTarget, rejectTablesBelow } from "../listing/table-logs.js";
+import { errorCode } from "../local/file-store.js";
 import { dirname, join, resolve } from "../paths.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";

@@ -9,7 +9,7 @@ import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js"
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { DriverFileSystem } from "../driver-file-system.js";
 import { listFiles } from "../listing/list-files.js";
-import { localFileStore } from "../local-file-store.js";
+import { localFileStore } from "../local/local-file-store.js";
 import { Stores } from "../stores.js";
 import { leftoverOf, type Output } from "./output.js";
 import { jobDirectory } from "./output-names.js";

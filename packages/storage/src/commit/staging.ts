@@ -6,7 +6,7 @@
  * `work` to `fenced`, after which an owner that was only paused can do neither.
  */
 
-import { errorCode, type FileStore } from "../file-store.js";
+import { errorCode, type FileStore } from "../local/file-store.js";
 import { basename, dirname, join } from "../paths.js";
 import { looseName } from "./exact-names.js";
 import { hiddenSibling, SIBLING_MARK } from "./output-names.js";

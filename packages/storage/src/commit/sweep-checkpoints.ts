@@ -5,8 +5,8 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { errorCode } from "../file-store.js";
-import { localFileStore } from "../local-file-store.js";
+import { errorCode } from "../local/file-store.js";
+import { localFileStore } from "../local/local-file-store.js";
 import { dirname, join } from "../paths.js";
 import { isOwnerAlive } from "./lease.js";
 import { OutputJob } from "./output-job.js";

@@ -4,7 +4,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "../commit/manifest.js";
-import type { FoundPath, ListingStore } from "../file-store.js";
+import type { FoundPath, ListingStore } from "../local/file-store.js";
 import { joinPath } from "./input-paths.js";
 
 const BATCH_NAME = /^batch-\d{8,}$/;

@@ -17,7 +17,7 @@ import {
   TEMPORARY_NAME,
 } from "../commit/manifest.js";
 import { parseOwnerName } from "../commit/owner.js";
-import { errorCode, type ListingStore } from "../file-store.js";
+import { errorCode, type ListingStore } from "../local/file-store.js";
 import { dirname } from "../paths.js";
 import { joinPath } from "./input-paths.js";
 import { type ListedLogs, tableRoot, unlessDenied } from "./table-logs.js";

@@ -3,7 +3,7 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CloudStore } from "../cloud/cloud-store.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";
-import { type FileStat, fileError, type ListingStore } from "../file-store.js";
+import { type FileStat, fileError, type ListingStore } from "../local/file-store.js";
 
 const DIRECTORY: FileStat = { kind: "directory", size: 0 };
 

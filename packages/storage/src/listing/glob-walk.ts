@@ -2,7 +2,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
-import { errorCode, type FoundPath, type ListingStore } from "../file-store.js";
+import { errorCode, type FoundPath, type ListingStore } from "../local/file-store.js";
 import { splitAtRoot } from "../paths.js";
 import { expandBraces, type NamePattern, namePattern } from "./glob.js";
 import { joinPath } from "./input-paths.js";

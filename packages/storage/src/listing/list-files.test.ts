@@ -7,8 +7,8 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { encodeManifest } from "../commit/manifest.js";
 import { newOwnerName } from "../commit/owner.js";
-import { fileError } from "../file-store.js";
-import { localFileStore } from "../local-file-store.js";
+import { fileError } from "../local/file-store.js";
+import { localFileStore } from "../local/local-file-store.js";
 import { listFiles } from "./list-files.js";
 
 const TEXT: ListOptions = { minPartitions: 0, combineSmall: false };

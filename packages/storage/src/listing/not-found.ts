@@ -2,7 +2,7 @@
 
 import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { ListingStore } from "../file-store.js";
+import type { ListingStore } from "../local/file-store.js";
 import { basename, dirname } from "../paths.js";
 import { expandBraces, isGlob, namePattern } from "./glob.js";
 import { isHidden } from "./glob-walk.js";

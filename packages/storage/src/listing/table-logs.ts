@@ -5,7 +5,7 @@
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { TEMPORARY_NAME } from "../commit/manifest.js";
-import { errorCode, type ListingStore } from "../file-store.js";
+import { errorCode, type ListingStore } from "../local/file-store.js";
 import { basename, dirname } from "../paths.js";
 import { joinPath } from "./input-paths.js";
 import { isPartitionDirectory } from "./partition-directories.js";

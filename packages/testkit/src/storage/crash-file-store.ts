@@ -9,7 +9,7 @@
 
 import { basename, dirname, sep } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
-import { type FileStat, type FileStore, fileError } from "@volley/storage/file-store.js";
+import { type FileStat, type FileStore, fileError } from "@volley/storage/local/file-store.js";
 
 interface FileNode {
   bytes: Uint8Array;

@@ -17,7 +17,7 @@ import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExitRequest, type JoinReply, JoinReplySchema } from "@volley/engine/wire/cluster.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { isLoopback, isWildcard } from "@volley/engine/wire/loopback.js";
-import { removeApplicationDirectory, removeStaleDirectories } from "@volley/storage/application-directory.js";
+import { removeApplicationDirectory, removeStaleDirectories } from "@volley/storage/local/application-directory.js";
 import { ExecutorProcess } from "../local/executor-process.js";
 
 /** The driver also notices a dead executor by its silence, so the report is not worth a long wait. */

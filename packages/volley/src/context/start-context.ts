@@ -13,7 +13,7 @@ import type { Driver } from "@volley/driver/runtime/driver.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
-import { checkPeerVersion } from "@volley/storage/peer-versions.js";
+import { checkPeerVersion } from "@volley/storage/peers/peer-versions.js";
 import { rejectOtherRuntimes } from "../local/other-runtimes.js";
 import { startLocal } from "../local/start-local.js";
 import { formatsLoader, importArrow } from "./lazy-modules.js";

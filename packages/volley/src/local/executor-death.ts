@@ -4,7 +4,7 @@ import { closeSync, constants, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { CRASH_REPORT_FILE, type CrashReport, CrashReportSchema } from "@volley/engine/wire/crash-report.js";
-import { machineBytes } from "@volley/storage/machine-memory.js";
+import { machineBytes } from "@volley/storage/host/machine-memory.js";
 
 /** The signals with which V8 and Node end a process that is out of memory: an abort or a trap instruction. */
 const FATAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(["SIGABRT", "SIGTRAP", "SIGILL"]);

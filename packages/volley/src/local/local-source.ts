@@ -9,7 +9,7 @@ import {
   createApplicationDirectory,
   removeApplicationDirectory,
   removeStaleDirectories,
-} from "@volley/storage/application-directory.js";
+} from "@volley/storage/local/application-directory.js";
 import { ExecutorProcess, type ProcessListener } from "./executor-process.js";
 
 /**

@@ -14,7 +14,7 @@ import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
 import type { DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
-import { machineBytes } from "@volley/storage/machine-memory.js";
+import { machineBytes } from "@volley/storage/host/machine-memory.js";
 import { executorEntry } from "./entries.js";
 import { LocalSource } from "./local-source.js";
 import { newApplicationId, type StartedDriver, startDriver } from "./start-driver.js";

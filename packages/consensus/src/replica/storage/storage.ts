@@ -11,7 +11,7 @@
 import { randomUUID } from "node:crypto";
 import { type FileHandle, open, readdir, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { lockDirectory, type Unlock } from "@volley/storage/directory-lock.js";
+import { lockDirectory, type Unlock } from "@volley/storage/local/directory-lock.js";
 import type { Snapshot, Stored } from "../../core/consensus-node.js";
 import { isVolleyError, messageOf, volleyError } from "../../errors.js";
 import { decode, encode } from "../codec.js";

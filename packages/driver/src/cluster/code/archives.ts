@@ -7,7 +7,7 @@ import {
   applicationDirectoryName,
   createApplicationDirectory,
   removeApplicationDirectory,
-} from "@volley/storage/application-directory.js";
+} from "@volley/storage/local/application-directory.js";
 // The default entry is a bundle, which would hide its dependencies from our license list.
 import { create } from "tar/raw";
 

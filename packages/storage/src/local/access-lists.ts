@@ -7,8 +7,8 @@ import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { join } from "../paths.js";
 import { errorCode } from "./file-store.js";
-import { join } from "./paths.js";
 
 /** Keeps the arguments of one program below the system's limit. */
 const NAMES_MAX = 200;

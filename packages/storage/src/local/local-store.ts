@@ -3,13 +3,13 @@
 import { type FileHandle, lstat, open } from "node:fs/promises";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import type { StoredObject } from "@volley/engine/rdd/file-system.js";
-import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
-import { createDirectories } from "./commit/create-directories.js";
+import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
+import { createDirectories } from "../commit/create-directories.js";
+import { fileChanged, inputError, outputError } from "../file-errors.js";
+import type { ObjectStore } from "../object-store.js";
 import { lockDirectory } from "./directory-lock.js";
-import { fileChanged, inputError, outputError } from "./file-errors.js";
 import { fileObjects, unlessMissing } from "./file-objects.js";
 import { localFileStore, localVersion } from "./local-file-store.js";
-import type { ObjectStore } from "./object-store.js";
 
 /** Node rejects single reads of 2 GiB or more. */
 const READ_BYTES_MAX = 1 << 30;

@@ -21,9 +21,9 @@ import {
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { decodeFileName, systemPath } from "@volley/engine/lib/files/file-names.js";
+import { internalPath } from "../paths.js";
 import { copyAccessLists } from "./access-lists.js";
 import { errorCode, type FileStat, type FileStore, fileError } from "./file-store.js";
-import { internalPath } from "./paths.js";
 
 const READ_BY_ALL = constants.S_IRUSR | constants.S_IRGRP | constants.S_IROTH;
 

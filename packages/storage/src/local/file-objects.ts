@@ -2,14 +2,14 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { LOOKUPS_MAX, mapBounded } from "./bounded-concurrency.js";
-import { createDirectories } from "./commit/create-directories.js";
-import { removeTree } from "./commit/remove-tree.js";
-import { renameIfPresent } from "./commit/staging.js";
-import { inputError, outputError } from "./file-errors.js";
+import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
+import { createDirectories } from "../commit/create-directories.js";
+import { removeTree } from "../commit/remove-tree.js";
+import { renameIfPresent } from "../commit/staging.js";
+import { inputError, outputError } from "../file-errors.js";
+import type { FileReader, ObjectStore } from "../object-store.js";
+import { basename, dirname, join } from "../paths.js";
 import { errorCode, type FileStore } from "./file-store.js";
-import type { FileReader, ObjectStore } from "./object-store.js";
-import { basename, dirname, join } from "./paths.js";
 
 const DRAFT_PREFIX = ".volley-draft-";
 /** Writers that have fenced each other try again after a random part of this time. */

@@ -7,8 +7,8 @@
 import { randomBytes } from "node:crypto";
 import { lstatSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { join } from "./paths.js";
-import { hostKey, isProcessAlive, processStart } from "./process-identity.js";
+import { hostKey, isProcessAlive, processStart } from "../host/process-identity.js";
+import { join } from "../paths.js";
 
 const NAME = /^volley-(\d{1,10})-([0-9a-f]{1,24})-([0-9a-f]{8})-[0-9a-f]{12}$/;
 

@@ -5,10 +5,10 @@ import { crc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
-import { fileChanged, networkReason } from "./file-errors.js";
+import { fileChanged, networkReason } from "../file-errors.js";
+import type { FileReader, StreamRequest } from "../object-store.js";
+import { readAhead } from "../read-ahead.js";
 import { httpClient } from "./http-client.js";
-import type { FileReader, StreamRequest } from "./object-store.js";
-import { readAhead } from "./read-ahead.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 
 /** Finds the size and version of a file. It uses GET, because a presigned URL does not allow HEAD. */

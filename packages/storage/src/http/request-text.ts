@@ -1,7 +1,7 @@
 /** Sends a request to a web service, and repeats it after temporary failures. */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { networkReason } from "./file-errors.js";
+import { networkReason } from "../file-errors.js";
 import { httpClient } from "./http-client.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { constants, open, realpath, stat } from "node:fs/promises";
 import { createServer } from "node:net";
-import { join } from "./paths.js";
+import { join } from "../paths.js";
 
 export type Unlock = () => Promise<void>;
 
