@@ -46,7 +46,7 @@ const ISOLATED_UNITS = [
   "packages/driver/src/capture/capture-errors.test.ts",
   "packages/driver/src/capture/packages/package-inspection.test.ts",
   "packages/driver/src/cluster/served-files.test.ts",
-  "packages/driver/src/job/shared-variables.test.ts",
+  "packages/driver/src/shared/shared-variables.test.ts",
   "packages/engine/src/lib/values/own-properties.test.ts",
   "packages/executor/src/io/failing-writes.test.ts",
   "packages/executor/src/shared/shared-memory.test.ts",

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
-import { ClassTable } from "@volley/driver/internal/job/class-table.js";
+import { ClassTable } from "@volley/driver/internal/shared/class-table.js";
 import { registerValue } from "@volley/engine/closure/known-values.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { registeredNameOf } from "@volley/engine/runtime/slot/known-classes.js";

@@ -22,7 +22,7 @@ import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { PARTITIONER_BINDING, userPartitionerOf } from "@volley/engine/operators/shuffle/partitioning.js";
 import type { BindingLocation, BindingScope, CapturedBinding } from "@volley/engine/plan/binding-scope.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
-import type { KeptCaptures } from "./kept-captures.js";
+import type { KeptCaptures } from "../stored/kept-captures.js";
 
 export interface JobEnvelope {
   readonly id: number;

@@ -25,17 +25,17 @@ import { smallJoinSideAdvice } from "../observe/advice/join-advice.js";
 import type { Driver } from "../runtime/driver.js";
 import { CallTally } from "../runtime/services/call-tally.js";
 import { onceAborted } from "../runtime/signal-fan-out.js";
-import type { ClassTable } from "./class-table.js";
+import type { ClassTable } from "../shared/class-table.js";
+import type { SourceStore } from "../sources/source-store.js";
+import { KeptCaptures } from "../stored/kept-captures.js";
 import { type CaptureHost, type CaptureValues, JobCapture } from "./job-capture.js";
 import { JobDescriptions } from "./job-descriptions.js";
 import { currentEnvironment, withEnvironment } from "./job-environment.js";
 import { JoinKeyTypes } from "./join-key-types.js";
-import { KeptCaptures } from "./kept-captures.js";
 import type { MetadataStore, ToolsFor } from "./metadata-store.js";
 import { RepeatedCalls } from "./repeated-calls.js";
 import { type MapStagePlan, RetainedStages } from "./retained-stages.js";
 import { RowsRead } from "./rows-read.js";
-import type { SourceStore } from "./source-store.js";
 
 /** Group, tags and pool of the async context in which an action was called. */
 export interface JobLabels {

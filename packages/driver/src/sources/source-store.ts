@@ -14,7 +14,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { sliceOf } from "@volley/engine/operators/sources/parallelize.js";
 import { SHARED_MEMORY_ADVICE } from "../capture/capture-warnings.js";
 import type { Driver } from "../runtime/driver.js";
-import type { ClassTable } from "./class-table.js";
+import type { ClassTable } from "../shared/class-table.js";
 import { SliceEncoder } from "./slice-encoder.js";
 
 const SOURCE_MEMORY_BYTES_MAX = 16 << 20;

@@ -18,7 +18,10 @@ import type { JobRequest, RddServices } from "@volley/engine/rdd/rdd-context.js"
 import { CLOUD_REQUESTS_MAX } from "@volley/storage/cloud/cloud-store.js";
 import { type DurableContents, DurableDirectory } from "@volley/storage/commit/durable-directory.js";
 import { exactFingerprintOf } from "../capture/fingerprint.js";
+import type { JobCapture } from "../job/job-capture.js";
+import type { JobRunner } from "../job/job-runner.js";
 import type { Driver } from "../runtime/driver.js";
+import type { SourceStore } from "../sources/source-store.js";
 import {
   type DurablePlan,
   describeSources,
@@ -34,9 +37,6 @@ import {
   settingsOf,
   withRegrouping,
 } from "./durable-plan.js";
-import type { JobCapture } from "./job-capture.js";
-import type { JobRunner } from "./job-runner.js";
-import type { SourceStore } from "./source-store.js";
 
 type Host = RddServices & { readonly driver: Driver; readonly jobs: JobRunner; readonly sources: SourceStore };
 type Request = Pick<JobRequest, "node" | "site" | "options">;
