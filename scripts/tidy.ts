@@ -15,7 +15,7 @@ import { LIBRARIES, ROOT } from "./workspace.mjs";
  */
 const LAYERS: Readonly<Record<string, string>> = {
   engine: "lib wire columnar kernels closure lineage runtime analysis compiler operators plan rdd",
-  driver: "config core observe capture errors net ui runtime job cluster context",
+  driver: "config core observe capture errors net ui runtime shared sources stored job durable cluster context",
   executor: "core shared io blocks net shuffle calls slot pool",
   formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
@@ -38,7 +38,7 @@ const CLOCKS = /\b(Date\.now|new Date\(\)|Math\.random|Atomics\.wait|crypto\.ran
 const PROMISES = /(?<![.#\w:])(async|await)\s+[\w([*#]|\bnew Promise\b|\bPromise\.|instanceof Promise/;
 /** Actions return promises, plans may need jobs, and user functions may be asynchronous. */
 const MAY_WAIT =
-  /^packages\/engine\/src\/(rdd|operators|runtime|lineage\/broadcast|closure\/global-paths|lib\/(retry|argument-count))\b/;
+  /^packages\/engine\/src\/(rdd|operators|runtime|lineage\/broadcast|closure\/global-paths|lib\/(retry|arguments\/argument-count))\b/;
 /** It replaces `Math.random` with a seeded generator while a task runs. */
 const MAY_NAME_CLOCKS = "packages/engine/src/runtime/task/task-random.ts";
 

@@ -2,7 +2,7 @@
  * Effect analysis: decides whether a function, including everything it calls, is free of side effects.
  *
  * The analysis is an allowlist. A function passes only if it captures nothing but plain data and other functions that
- * pass, calls nothing but those functions and the built-ins in `lib/builtins.ts`, and writes only to its own variables
+ * pass, calls nothing but those functions and the built-ins in `lib/values/builtins.ts`, and writes only to its own variables
  * and to objects that it has allocated. Such a function cannot create a getter, a proxy or a closure that outlives the
  * call, so if its arguments are plain data, its result is plain data too. It may still throw.
  */

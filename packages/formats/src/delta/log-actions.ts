@@ -74,10 +74,10 @@ export interface Action {
 /** A filter skips a block as a whole if it can, and otherwise tests its files in one query. */
 const FILES_PER_BLOCK = 4096;
 
-const TEXT = { kind: "string" };
-const INT = { kind: "int32" };
-const LONG = { kind: "bigint" };
-const FLAG = { kind: "boolean" };
+const TEXT = { kind: "string" } as const;
+const INT = { kind: "int32" } as const;
+const LONG = { kind: "bigint" } as const;
+const FLAG = { kind: "boolean" } as const;
 const STRINGS: ValueType = { kind: "list", item: TEXT };
 const TEXT_MAP: ValueType = { kind: "map", key: TEXT, value: TEXT };
 const FILE_FIELDS = {
