@@ -128,7 +128,9 @@ export class FunctionCapturer {
     }
     if (!url.startsWith("node:")) return false;
     if (expandUtilFunction(this.#run, node, fn, url)) return true;
-    // `emitter.once` wraps its listener in a function that depends only on `this`, so it can be copied.
+    // `emitter.once` wraps its listener in a function that can be copied. On Node 24 and later, it is a closure over the
+    // emitter and the listener. Before that, it is bound to them and uses only globals.
+    if (url === "node:events" && Object.hasOwn(fn, "listener")) return false;
     const { free } = analyzeFunction(functionToString.call(fn));
     if (free !== undefined && [...free.names.keys()].every(isGlobalName)) return false;
     throw this.#run.captureError(node, {

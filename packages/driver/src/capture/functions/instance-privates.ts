@@ -6,6 +6,7 @@ import { types } from "node:util";
 import type { CaptureRun } from "../capture-run.js";
 import type { GraphNode } from "../graph.js";
 import { requestPackageByValue } from "../packages/package-state.js";
+import { unserializableInstance } from "../values/unserializable.js";
 import type { FunctionCapturer } from "./function-nodes.js";
 
 export interface OwnedPrivates {
@@ -34,7 +35,10 @@ export class InstancePrivates {
     return owners.map(({ constructor, names }) => {
       const byReference = this.#functions.isByReference(constructor);
       if (byReference) {
-        requestPackageByValue(this.#functions.urlOf(constructor));
+        const url = this.#functions.urlOf(constructor);
+        const problem = url.startsWith("node:") ? unserializableInstance(constructor) : undefined;
+        if (problem !== undefined) throw this.#run.captureError(node, problem);
+        requestPackageByValue(url);
         throw this.#run.captureError(node, {
           what: `an instance of the package's class ${constructor.name}, which has private fields`,
           hint: "Create the instance inside the function, in vc.setup(() => ...), or in vc.resource if the driver must not create it.",

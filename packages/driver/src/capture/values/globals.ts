@@ -14,12 +14,12 @@ Temporal decodeURI decodeURIComponent encodeURI encodeURIComponent escape eval g
 
 /** Node globals. */
 const NODE = `Buffer URL URLSearchParams TextEncoder TextDecoder AbortController AbortSignal Event EventTarget DOMException MessageChannel
-MessagePort MessageEvent BroadcastChannel Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
+MessagePort BroadcastChannel Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
 PerformanceObserverEntryList PerformanceResourceTiming clearImmediate clearInterval clearTimeout global process queueMicrotask setImmediate
 setInterval setTimeout structuredClone atob btoa performance`;
 
 /** Globals that Node loads on first access. They are only searched when no other lookup finds a value. */
-const LAZY = `fetch Headers Request Response FormData WebSocket EventSource CloseEvent Blob File crypto Crypto CryptoKey SubtleCrypto navigator
+const LAZY = `fetch Headers Request Response FormData WebSocket EventSource MessageEvent CloseEvent Blob File crypto Crypto CryptoKey SubtleCrypto navigator
 Navigator ReadableStream WritableStream TransformStream CompressionStream DecompressionStream TextDecoderStream TextEncoderStream
 ByteLengthQueuingStrategy CountQueuingStrategy ReadableByteStreamController ReadableStreamBYOBReader ReadableStreamBYOBRequest
 ReadableStreamDefaultController ReadableStreamDefaultReader TransformStreamDefaultController WritableStreamDefaultController
