@@ -26,13 +26,14 @@ jobs:
       # The slow tests install PostgreSQL from a Debian package, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
 
-  older-node:
+  # `.ci/run` covers the oldest and the newest Node.
+  other-nodes:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22]
+        node: [22, 24]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
