@@ -194,7 +194,7 @@ it("rejects a second application on a local path until the first has stopped", a
 it("gives tasks access only to the subdirectory of results", async () => {
   const path = temporaryDirectory();
   const { services } = (await start()).range(1) as unknown as {
-    services: { openMemo(path: string, source: string): Promise<unknown> };
+    services: { files: { openMemo(path: string, source: string): Promise<unknown> } };
   };
-  expect(await services.openMemo(path, "00000000")).toMatchObject({ directory: { path: join(path, "results") } });
+  expect(await services.files.openMemo(path, "00000000")).toMatchObject({ directory: { path: join(path, "results") } });
 });

@@ -28,7 +28,7 @@ it("spills to disk under memory pressure even if the RDD was MEMORY_ONLY, whethe
   }
 }, 90_000);
 
-it("is removed when the RDD is unpersisted, which is then recomputed from its parents", async () => {
+it("stays when the RDD is unpersisted, because its lineage is gone", async () => {
   const vc = await cluster();
   const computed = vc.longAccumulator();
   const rows = vc
@@ -41,9 +41,9 @@ it("is removed when the RDD is unpersisted, which is then recomputed from its pa
   expect(await rows.sum()).toBe(4_950);
   expect([rows.isCheckpointed, computed.value]).toEqual([true, 100]);
   await rows.unpersist();
-  expect(rows.isCheckpointed).toBe(false);
+  expect([rows.isCheckpointed, vc.getPersistentRDDs().has(rows.id)]).toEqual([true, false]);
   expect(await rows.sum()).toBe(4_950);
-  expect(computed.value).toBe(200);
+  expect(computed.value).toBe(100);
 }, 40_000);
 
 it("is not created if the RDD is unpersisted first", async () => {
@@ -67,5 +67,5 @@ it("fails the job with a clear error if it is lost with its executor", async () 
     message: expect.stringMatching(/was lost with its executor, and a local checkpoint has no lineage/),
   });
   await rows.unpersist();
-  expect(await rows.sum()).toBe(4_950);
+  await expect(rows.sum()).rejects.toMatchObject({ code: "BLOCK_LOST" });
 }, 40_000);

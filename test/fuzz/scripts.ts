@@ -10,13 +10,21 @@ import { arrayContext } from "./oracle/array-rdd.ts";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
-async function printedBy(source: string, vc: unknown, evict: unknown, kill: unknown): Promise<string[]> {
+async function printedBy(source: string, vc: unknown, helpers: Record<string, unknown>): Promise<string[]> {
   const printed: string[] = [];
   const print = (value: unknown) => printed.push(JSON.stringify(value));
-  const run = new AsyncFunction("vc", "print", "Partitioner", "evict", "kill", source);
-  await run(vc, print, Partitioner, evict, kill).catch((error: Error) => printed.push(String(error.stack)));
+  const run = new AsyncFunction("vc", "print", "Partitioner", ...Object.keys(helpers), source);
+  await run(vc, print, Partitioner, ...Object.values(helpers)).catch((error: Error) =>
+    printed.push(String(error.stack)),
+  );
   return printed;
 }
+
+/** The partitions of a local checkpoint move to disk instead. */
+const isEvictable = (rdd: RDD<unknown>) => !rdd.isCheckpointed || rdd.getCheckpointFile() !== undefined;
+
+/** Whether the only parent of an RDD is its checkpoint, which is younger. */
+const isCut = (rdd: RDD<unknown>) => rdd.dependencies.every((dependency) => dependency.rdd.id > rdd.id);
 
 export async function startScriptCheck(master: string): Promise<{ check: Check; stop(): Promise<void> }> {
   const vc = await VolleyContext.create({ master, logLevel: "silent", speculation: false });
@@ -24,15 +32,15 @@ export async function startScriptCheck(master: string): Promise<{ check: Check; 
   vc.setCheckpointDir(directory);
   const persisted = () => [...vc.getPersistentRDDs().values()];
   const evict = (rdd?: RDD<unknown>, parity?: number) =>
-    evictCached(vc, rdd === undefined ? persisted() : [rdd], (partition) => partition % 2 !== parity);
-  const check: Check = async (source) => {
-    const expected = await printedBy(
-      source,
-      arrayContext,
-      () => {},
-      () => {},
+    evictCached(
+      vc,
+      (rdd === undefined ? persisted() : [rdd]).filter(isEvictable),
+      (partition) => partition % 2 !== parity,
     );
-    const actual = await printedBy(source, vc, evict, () => killExecutor(vc));
+  const check: Check = async (source) => {
+    const expected = await printedBy(source, arrayContext, { evict() {}, kill() {}, isCut: () => true });
+    const actual = await printedBy(source, vc, { evict, kill: () => killExecutor(vc), isCut });
+    vc.services.stored.validateIdle();
     await Promise.all(persisted().map((rdd) => rdd.unpersist()));
     return { oracle: "answers", difference: compareLists("wrong result of a script", actual, expected) };
   };

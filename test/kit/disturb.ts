@@ -9,7 +9,9 @@ export function evictCached(
   matches: (partition: number) => boolean = () => true,
 ): Promise<void> {
   const blocksOf = ({ id: rddId }: RDD<unknown>) =>
-    vc.driver.cachedBlocks(rddId).map(({ partition }) => ({ kind: "rdd", rddId, partition }) as const);
+    vc.driver
+      .cachedBlocks(rddId)
+      .map(({ partition, version }) => ({ kind: "rdd", rddId, partition, version }) as const);
   return vc.driver.removeBlocks(rdds.flatMap(blocksOf).filter(({ partition }) => matches(partition)));
 }
 

@@ -104,17 +104,21 @@ it.each(["checkpoint", "localCheckpoint"] as const)("keeps a loop's lineage shor
   expect(await state.values().sum()).toBe(11 * 10);
 });
 
-it("rejects reading an unpersisted local checkpoint whose parents were released", async () => {
-  const first = source()
-    .mapValues((value) => value + 1)
-    .localCheckpoint();
-  await first.count();
-  await first.keys().localCheckpoint().count();
-  await first.unpersist();
-  await expect(first.collect()).rejects.toMatchObject({
-    code: "BLOCK_LOST",
-    message: expect.stringContaining("unpersisted"),
-  });
+it("keeps the partitions of an unpersisted local checkpoint for as long as an RDD needs them", async () => {
+  /** In a function of its own, so that no variable of the test refers to the checkpoint. */
+  async function readAfterUnpersist() {
+    const { rdd, ancestor } = derive((pairs) => pairs.values());
+    await rdd.localCheckpoint().count();
+    expect(await countAlive([ancestor])).toBe(0);
+    await rdd.unpersist();
+    expect(await rdd.collect()).toEqual([1, 2, 3, 4]);
+    return { id: rdd.id, readers: [rdd.map(String)] };
+  }
+  const { id, readers } = await readAfterUnpersist();
+  await countAlive([]);
+  expect(await readers[0]?.collect()).toEqual(["1", "2", "3", "4"]);
+  readers.length = 0;
+  await expect.poll(async () => [await countAlive([]), vc.driver.cachedBlocks(id)]).toEqual([0, []]);
 });
 
 it("recomputes a lost shuffle from the checkpoint, with the values that were captured for the shuffle", async () => {

@@ -1,26 +1,13 @@
 /** A loop that caches each round, unpersists the last one and checkpoints every ten holds a bounded amount of memory. */
 
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import { VolleyContext } from "volley";
+import { liveBytes } from "../kit/live-bytes.ts";
 import { temporaryDirectory } from "../kit/marker-files.ts";
 
 const ROUNDS = 1000;
 /** A round that stayed in memory would hold ten times as much, in its captured weights alone. */
 const GROWTH_PER_ROUND_BYTES_MAX = 8000;
-
-async function liveBytes(): Promise<number> {
-  setFlagsFromString("--expose-gc");
-  const collectGarbage = runInNewContext("gc") as () => void;
-  // Finalizers run between the collections, and release more.
-  for (let pass = 0; pass < 3; pass++) {
-    collectGarbage();
-    await new Promise(setImmediate);
-  }
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
-}
 
 it("the driver and a slot stop growing during 1,000 rounds", { timeout: 600_000 }, async () => {
   await using vc = await VolleyContext.create({ master: "local[1]", logLevel: "silent" });

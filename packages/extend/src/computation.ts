@@ -26,5 +26,5 @@ export function runComputation<T>(
   { library, name, site = new CallSite(name), text }: ComputationOptions,
   body: (isRecorded: boolean) => Promise<T>,
 ): Promise<T> {
-  return servicesOf(context, name).runComputation({ library, name, site, text }, body);
+  return servicesOf(context, name).events.runComputation({ library, name, site, text }, body);
 }

@@ -8,5 +8,5 @@ import { servicesOf } from "./services-of.js";
  * @example const files = await fileSystem(vc).listFiles("s3://logs/2026-*.jsonl.gz")
  */
 export function fileSystem(context: ContextOfRdds): FileSystem {
-  return servicesOf(context, "fileSystem").fileSystem;
+  return servicesOf(context, "fileSystem").files.fileSystem;
 }

@@ -21,7 +21,7 @@ export interface KeepableRows<T> {
 /** @example const { rdd, keep, release } = keepableRows(labels, "save") */
 export function keepableRows<T>(rows: RDD<T>, method: string): KeepableRows<T> {
   const { services, node: root } = baseOf(rows);
-  const isComputedOnce = (node: RddNode) => isExchange(node) || isStored(services, node);
+  const isComputedOnce = (node: RddNode) => isExchange(node) || isStored(services.lineage, node);
   const stage = [...parentsFirst([root], (node) => (isComputedOnce(node) ? [] : node.inputs))];
   if (!stage.some((node) => ASYNC_KINDS.has(node.kind) && !isComputedOnce(node)))
     return { rdd: rows, keep() {}, async release() {} };

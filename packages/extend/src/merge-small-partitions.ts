@@ -16,7 +16,7 @@ import { count } from "@volley/engine/operators/actions/count.js";
 import { hasDefaultCount } from "@volley/engine/rdd/default-partitioner.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
-import type { RddServices } from "@volley/engine/rdd/rdd-context.js";
+import type { LineageServices, RddServices } from "@volley/engine/rdd/rdd-context.js";
 import { isOptimized } from "./optimizations.js";
 import { awaitMapStage } from "./shuffle-blocks.js";
 
@@ -61,8 +61,8 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
  */
 export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
   const { services, node: root } = baseOf(rdd);
-  const exchanges = isOptimized(rdd.context, "mergeSmallPartitions") ? exchangesBefore(services, root) : [];
-  const known = services.knownPartitions(root) ?? Number.POSITIVE_INFINITY;
+  const exchanges = isOptimized(rdd.context, "mergeSmallPartitions") ? exchangesBefore(services.lineage, root) : [];
+  const known = services.lineage.knownPartitions(root) ?? Number.POSITIVE_INFINITY;
   if (exchanges.length === 0 || known <= services.defaultParallelism) return rdd;
 
   const site = new CallSite(method);
@@ -77,8 +77,8 @@ export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
 }
 
 /** Whether a node is cached or checkpointed, so that its own partitions must be computed. */
-export function isStored(services: RddServices, node: RddNode): boolean {
-  const { storageLevel, requestedCheckpoint, checkpointed } = services.settingsOf(node);
+export function isStored(lineage: LineageServices, node: RddNode): boolean {
+  const { storageLevel, requestedCheckpoint, checkpointed } = lineage.settingsOf(node);
   return storageLevel !== StorageLevel.NONE || requestedCheckpoint !== "no" || checkpointed !== undefined;
 }
 
@@ -87,16 +87,16 @@ export function isStored(services: RddServices, node: RddNode): boolean {
  * an executor has just been lost.
  */
 async function measureShuffle(
-  services: RddServices,
+  services: Pick<RddServices, "lineage" | "plans">,
   reader: RddNode,
   exchanges: readonly RddNode[],
   tools: PrepareTools,
   site: CallSite,
 ): Promise<number[] | undefined> {
-  await tools.run(awaitMapStage(services.nodeFactoryAt(site), reader), count(), [0], "measuring a shuffle");
+  await tools.run(awaitMapStage(services.lineage.nodeFactoryAt(site), reader), count(), [0], "measuring a shuffle");
   const sizes = new Array<number>(tools.metadata.numPartitions(reader)).fill(0);
   for (const { id } of exchanges) {
-    const bytes = services.shuffleSizes(id, sizes.length);
+    const bytes = services.plans.shuffleSizes(id, sizes.length);
     if (bytes === undefined) return undefined;
     for (const [partition, size] of bytes.entries()) sizes[partition] = sizes[partition]! + size;
   }
@@ -104,11 +104,11 @@ async function measureShuffle(
 }
 
 /** Returns the shuffles that all rows of the last stage come from, or none if its partitions must stay as they are. */
-function exchangesBefore(services: RddServices, root: RddNode): RddNode[] {
+function exchangesBefore(lineage: LineageServices, root: RddNode): RddNode[] {
   const exchanges: RddNode[] = [];
   const nodes = new Set([root]);
   for (const node of nodes) {
-    if (isStored(services, node)) return [];
+    if (isStored(lineage, node)) return [];
     if (isExchange(node)) {
       if (!hasDefaultCount((node.params as { partitioner?: Partitioner }).partitioner)) return [];
       exchanges.push(node);

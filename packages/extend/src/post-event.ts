@@ -7,5 +7,5 @@ import { servicesOf } from "./services-of.js";
  * @example postEvent(vc, { kind: "libraryProgress", library: "ml", id: "fit-1", metrics: { iteration: 3, loss: 0.2 } })
  */
 export function postEvent(context: ContextOfRdds, event: LibraryEvent): void {
-  servicesOf(context, "postEvent").postEvent(event);
+  servicesOf(context, "postEvent").events.postEvent(event);
 }

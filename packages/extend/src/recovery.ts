@@ -14,7 +14,7 @@ import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
 export function onBlockLost<T>(rdd: RDD<T>, recover: (options: ActionOptions) => Promise<void>): void {
   const { services, node } = baseOf(rdd);
   let previous: Promise<unknown> = Promise.resolve();
-  services.settingsOf(node).recover = (options) => {
+  services.lineage.settingsOf(node).recover = (options) => {
     const next = () => recover(options);
     // The job that made the previous call gets its error.
     const current = previous.then(next, next);
@@ -31,7 +31,7 @@ export function onBlockLost<T>(rdd: RDD<T>, recover: (options: ActionOptions) =>
  */
 export async function refillCheckpoint<T>(checkpoint: RDD<T>, rows: RDD<T>, options?: ActionOptions): Promise<void> {
   const { services, node } = baseOf(checkpoint);
-  const settings = services.settingsOf(node);
+  const settings = services.lineage.settingsOf(node);
   const { checkpointed } = settings;
   assert(checkpointed?.path === undefined, "only a local checkpoint can be refilled");
   settings.checkpointed = { node: baseOf(rows).node, path: undefined };

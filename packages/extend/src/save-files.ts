@@ -82,8 +82,9 @@ export async function saveFiles<T, R, P = undefined>(
   const { services, node } = baseOf(rdd);
   const site = new CallSite(name);
   const results: R[] = [];
-  await services.saveOutput({
-    node: (directory) => services.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
+  await services.files.saveOutput({
+    node: (directory) =>
+      services.lineage.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
     path: target,
     mode,
     singleFile,

@@ -138,10 +138,10 @@ export function shuffleBlocks<T>(
     slices: (slices) => derive(shuffled, site, (make, parent) => make(slicesOperator.kind, [parent], { slices })),
     async runMapStage(options) {
       const { services, node: exchange } = baseOf(shuffled);
-      const node = awaitMapStage(services.nodeFactoryAt(site), exchange);
+      const node = awaitMapStage(services.lineage.nodeFactoryAt(site), exchange);
       // An executor may be lost between the end of the job and the lookup, in which case the stage must run again.
       for (;;) {
-        await services.runJob({
+        await services.jobs.runJob({
           node,
           sink: count(),
           partitions: [0],
@@ -149,7 +149,7 @@ export function shuffleBlocks<T>(
           options,
           purpose: `writing shuffle ${exchange.id}`,
         });
-        const sizes = services.shuffleSizes(exchange.id, partitioner.numPartitions);
+        const sizes = services.plans.shuffleSizes(exchange.id, partitioner.numPartitions);
         if (sizes !== undefined) return sizes;
       }
     },

@@ -102,5 +102,5 @@ function splitsRdd(context: ContextOfRdds, splits: Splits<unknown>, name: string
   const services = servicesOf(context, name);
   services.assertRunning();
   const params: Params = { splits: typeof splits === "function" ? splits : [...splits], isStable };
-  return new RDD(services, services.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
+  return new RDD(services, services.lineage.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
 }

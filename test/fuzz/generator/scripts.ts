@@ -1,6 +1,7 @@
 /**
  * Generates scripts that go on between their actions: they change variables and arrays, cache and unpersist, and lose cached
- * partitions and executors. A script is the body of an async function of `vc`, `print`, `Partitioner`, `evict` and `kill`.
+ * partitions and executors. Some of their actions fail, and some of their rows are random. A script is the body of an async
+ * function of `vc`, `print`, `Partitioner`, `evict`, `kill` and `isCut`.
  */
 
 import type { Choices } from "./choices.ts";
@@ -16,7 +17,14 @@ class Order {
 }
 class ByShift extends Partitioner { getPartition(key) { return (key + options.shift) % 3; } }
 const partitioner = new ByShift(3);
-const next = (order, amount) => new Order(order.key, amount % 1009);
+const plain = (order, amount) => new Order(order.key, amount % 1009);
+const next = (order, amount) => Object.assign(plain(order, amount), { noise: order.noise });
+let parse = (order) => order.amount;
+const breakAt = (key) => { if (key === 1) throw new Error("planned failure"); };
+const outcome = (action) => action.then(() => "succeeded", (error) => /planned failure/.test(error.message) ? "failed" : error.stack);
+const cache = (rdd) => rdd.isCheckpointed || rdd.cache();
+const seen = new Set([undefined]);
+const countNew = (values) => -seen.size + values.reduce((all, value) => all.add(value), seen).size;
 const linked = (order) => {
   const tags = [order.key];
   order.items = [0, 1, 2].map((at) => ({ order, tags, at }));
@@ -41,14 +49,17 @@ const AMOUNTS = [
   "order.total",
   "order.amount + options.shift",
   "order.amount + 1",
+  "parse(order)",
 ];
 const PAIRS = "map((order) => [order.key, order])";
-const SUMS = "reduceByKey((a, b) => next(a, a.amount + b.amount + rate))";
+const SUMS = "reduceByKey((a, b) => plain(a, a.amount + b.amount + rate))";
 
 class Script {
   readonly lines: string[] = [];
   readonly #handles: Handle[] = [];
   readonly #choices: Choices;
+  /** A local checkpoint does not survive the loss of its executor. */
+  #hasLocalCheckpoint = false;
 
   constructor(choices: Choices) {
     this.#choices = choices;
@@ -80,12 +91,16 @@ class Script {
       () => narrow(`map((order) => next(order, ${amount})).cache()`),
       () => narrow(`map((order) => linked(next(order, ${amount}))).cache()`),
       () => narrow(`filter((order) => (${amount}) % 4 !== 0)`),
-      () => shuffled(`map((order) => [order.key, next(order, ${amount})]).${SUMS}.values()`),
+      () =>
+        narrow(
+          `map((order) => Object.assign(next(order, ${amount}), { noise: Math.random() }))${choices.pick(".cache()", "")}`,
+        ),
+      () => shuffled(`map((order) => [order.key, plain(order, ${amount})]).${SUMS}.values()`),
       () => shuffled(`${PAIRS}.partitionBy(partitioner)`, { isPlaced: true }),
       () => {
         const compare = `(a, b) => ${rank} || a.amount - b.amount || a.key - b.key`;
         return shuffled(
-          `map((order) => next(order, ${amount})).sortBy((order) => order.amount * 4 + order.key, { compare: (x, y) => (${compare})(new Order(x % 4, x >> 2), new Order(y % 4, y >> 2)) })`,
+          `map((order) => plain(order, ${amount})).sortBy((order) => order.amount * 4 + order.key, { compare: (x, y) => (${compare})(new Order(x % 4, x >> 2), new Order(y % 4, y >> 2)) })`,
           { isOrdered: true },
         );
       },
@@ -101,10 +116,12 @@ class Script {
       },
       () => {
         const saved = this.#add(`${name}.map((order) => next(order, ${amount}))`, { isOrdered, hasUnion });
+        const method = choices.pick("checkpoint", "localCheckpoint");
+        this.#hasLocalCheckpoint ||= method === "localCheckpoint";
         // The variable changes while the action is pending, and before the checkpoint is written.
         this.lines.push(
-          `${saved}.checkpoint();`,
-          `{ const counting = ${saved}.count(); rate++; print(await counting); }`,
+          `${saved}.${method}();`,
+          `{ const counting = ${saved}.count(); rate++; print(await counting); print(isCut(${saved})); }`,
         );
       },
     );
@@ -132,8 +149,44 @@ class Script {
 
   disturb(): void {
     const { name } = this.#pick();
-    const steps = [`await evict(${name}, ${this.#choices.below(2)})`, `await ${name}.unpersist()`, `${name}.cache()`];
-    this.lines.push(`${this.#choices.oneIn(150) ? "await kill()" : this.#choices.pick(...steps, "await evict()")};`);
+    const steps = [`await evict(${name}, ${this.#choices.below(2)})`, `await ${name}.unpersist()`, `cache(${name})`];
+    const kills = this.#choices.oneIn(150) && !this.#hasLocalCheckpoint;
+    this.lines.push(`${kills ? "await kill()" : this.#choices.pick(...steps, "await evict()")};`);
+  }
+
+  /** Unpersists an RDD after an action has stored it, and after another RDD has been derived from it. */
+  retire(): void {
+    const { name } = this.#pick();
+    this.lines.push(`cache(${name});`);
+    this.act();
+    this.derive();
+    this.lines.push(`await ${name}.unpersist();`);
+    if (this.#choices.oneIn(2)) this.lines.push(`cache(${name});`);
+    this.change();
+  }
+
+  /** Runs an action that fails for some rows, in a helper of its lineage or in a function of its own. */
+  fail(): void {
+    const choices = this.#choices;
+    const { name, isPlaced } = this.#pick();
+    if (isPlaced) return this.act();
+    choices.oneOf<unknown>(
+      () =>
+        this.lines.push(
+          "parse = (order) => breakAt(order.key) ?? order.amount + 500;",
+          `print(await outcome(${name}.count()));`,
+          `parse = (order) => order.amount + ${choices.below(5)};`,
+        ),
+      () => this.lines.push(`print(await outcome(${name}.map((order) => breakAt(order.key)).count()));`),
+      // Nothing changes, so the second action reuses the shuffle.
+      () =>
+        this.lines.push(`{
+  const calls = vc.longAccumulator();
+  const sums = ${name}.map((order) => (calls.add(1), [order.key, 1])).reduceByKey((a, b) => a + b);
+  print(await outcome(sums.map(([key]) => breakAt(key)).count()));
+  print((await sums.values().collect()).reduce((a, b) => a + b, 0) >= calls.value);
+}`),
+    );
   }
 
   act(): void {
@@ -145,6 +198,8 @@ class Script {
       all,
       all,
       `(await ${name}.collect()).map(describe)${sort}`,
+      `countNew(await ${name}.map((order) => order.noise).collect())`,
+      `countNew(await ${name}.map((order) => order.noise).collect())`,
       hasUnion ? all : `(await ${name}.take(1)).length`,
       `(await ${random}.collect()).every((index, at) => index === at)`,
     );
@@ -182,6 +237,8 @@ export const script: Generator = (choices) => {
         "disturb",
         "disturb",
         "source",
+        "retire",
+        "fail",
       )
     ](),
   );

@@ -13,6 +13,8 @@ interface Copy {
 /** A cached partition. `where` and `bytes` describe the copy of the first executor. */
 export interface CachedBlock extends Copy {
   readonly partition: number;
+  /** See `BlockId`. */
+  readonly version?: number | undefined;
   readonly executorIds: readonly string[];
 }
 
@@ -47,7 +49,8 @@ export class BlockLocations {
       assert(id?.kind === "rdd", "only cached partitions are tracked");
       const holders = this.holdersOf(name);
       const copy = this.#holderToCopies.get(holders[0]!.index)!.get(name)!;
-      return { partition: id.partition, executorIds: holders.map(({ executorId }) => executorId), ...copy };
+      const { kind: _, rddId: __, ...position } = id;
+      return { ...position, executorIds: holders.map(({ executorId }) => executorId), ...copy };
     }).sort((a, b) => a.partition - b.partition);
   }
 

@@ -14,14 +14,17 @@ import type { RddNode } from "@volley/engine/lineage/node.js";
 import { saveObjects } from "@volley/engine/operators/actions/save-objects.js";
 import { durableFile } from "@volley/engine/operators/sources/files.js";
 import { baseOf, RddBase } from "@volley/engine/rdd/rdd-base.js";
-import type { JobRequest, RddServices } from "@volley/engine/rdd/rdd-context.js";
+import type { JobRequest, LineageServices } from "@volley/engine/rdd/rdd-context.js";
 import { CLOUD_REQUESTS_MAX } from "@volley/storage/cloud/cloud-store.js";
 import { type DurableContents, DurableDirectory } from "@volley/storage/commit/durable-directory.js";
+import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { exactFingerprintOf } from "../capture/fingerprint.js";
+import type { Actions } from "../job/actions.js";
 import type { JobCapture } from "../job/job-capture.js";
 import type { JobRunner } from "../job/job-runner.js";
 import type { Driver } from "../runtime/driver.js";
 import type { SourceStore } from "../sources/source-store.js";
+import type { StoredResults } from "../stored/stored-results.js";
 import {
   type DurablePlan,
   describeSources,
@@ -38,16 +41,27 @@ import {
   withRegrouping,
 } from "./durable-plan.js";
 
-type Host = RddServices & { readonly driver: Driver; readonly jobs: JobRunner; readonly sources: SourceStore };
+export interface DurableParts {
+  readonly driver: Driver;
+  readonly lineage: LineageServices;
+  readonly metadata: PlanMetadata;
+  readonly stored: StoredResults<JobCapture>;
+  readonly sources: SourceStore;
+  readonly runner: JobRunner;
+  readonly actions: Actions;
+  readonly fileSystem: DriverFileSystem;
+  readonly defaultParallelism: number;
+}
+
 type Request = Pick<JobRequest, "node" | "site" | "options">;
 
 /** Captures the RDD's variables before it returns. Resolves with the node that reads the directory. */
-export function makeDurable(host: Host, metadata: PlanMetadata, request: Request, path: string): Promise<RddNode> {
-  return new DurableRun(host, metadata, request, path).run();
+export function makeDurable(parts: DurableParts, request: Request, path: string): Promise<RddNode> {
+  return new DurableRun(parts, request, path).run();
 }
 
 class DurableRun {
-  readonly #host: Host;
+  readonly #parts: DurableParts;
   readonly #metadata: PlanMetadata;
   readonly #directory: DurableDirectory;
   /** Its jobs share one capture. */
@@ -56,22 +70,27 @@ class DurableRun {
   /** The node because of which the RDD is stored whole, if there is one. */
   readonly #obstacle: RddNode | undefined;
 
-  constructor(host: Host, metadata: PlanMetadata, request: Request, path: string) {
-    this.#host = host;
+  constructor(parts: DurableParts, request: Request, path: string) {
+    this.#parts = parts;
+    const { metadata, stored } = parts;
     this.#metadata = metadata;
-    this.#directory = new DurableDirectory(host.fileSystem.directory(path).path, host.driver.stores);
+    this.#directory = new DurableDirectory(parts.fileSystem.directory(path).path, parts.driver.stores);
     this.#request = { ...request, sink: saveObjects(this.#directory.jobDirectory), action: {} };
     this.#nodes = lineageOf(request.node);
     // A copy of the lineage could not read a checkpoint, or convert rows between the classes of two captures.
-    const cannotBeCopied = (node: RddNode) =>
-      metadata.checkpoint(node) !== undefined || (host.jobs.kept.ownerOf(node)?.classEnvelopeIds.length ?? 0) > 0;
+    const originsOf = (node: RddNode) => [
+      stored.records.of(node).origin,
+      ...node.inputs.map((_, index) => stored.records.retiredOrigin(node, index)),
+    ];
+    const hasClasses = (node: RddNode) => originsOf(node).some((origin) => origin?.capture.classEnvelopeIds.length);
+    const cannotBeCopied = (node: RddNode) => metadata.checkpoint(node) !== undefined || hasClasses(node);
     this.#obstacle = findObstacle(this.#nodes) ?? this.#nodes.find(cannotBeCopied);
   }
 
   async run(): Promise<RddNode> {
     const { site, node: origin, options } = this.#request;
     const directory = this.#directory;
-    const [capture, fingerprint] = await Promise.all([this.#host.jobs.capture(this.#request), this.#fingerprint()]);
+    const [capture, fingerprint] = await Promise.all([this.#parts.runner.capture(this.#request), this.#fingerprint()]);
     const { root, contents } = await this.#plan(capture, fingerprint);
     const total = this.#obstacle === undefined ? this.#metadata.numPartitions(root) : undefined;
     const missingIn = ({ partitions }: DurableContents) =>
@@ -93,8 +112,8 @@ class DurableRun {
     const rows = rowsIn(latest);
     if (rows === undefined) throw failure ?? directory.conflict("some of its files were removed while it was written");
     if (latest !== contents || latest.hasLeftovers) await this.#cleanUp(directory.removeLeftovers(rows));
-    const stored = durableFile(this.#host.nodeFactoryAt(site), rows, origin);
-    const count = await this.#host.numPartitions(stored, options);
+    const stored = durableFile(this.#parts.lineage.nodeFactoryAt(site), rows, origin);
+    const count = await this.#parts.actions.numPartitions({ node: stored, site, options });
     if (count !== (total ?? count)) throw directory.conflict(`it has ${count} partitions instead of ${total}`);
     return stored;
   }
@@ -104,7 +123,7 @@ class DurableRun {
     // The numbers that sources and shuffles bind may be the default parallelism, which a rerun is free to change.
     const counts = (node: RddNode, value: unknown, index: number) =>
       typeof value !== "number" || (node.inputs.length > 0 && !(isExchange(node) && index === 0));
-    const { sources } = this.#host;
+    const { sources } = this.#parts;
     // The rows of an array count as an input, unless they are hidden in a query.
     function* partsOf(nodes: readonly RddNode[], isInQuery: boolean): Generator<unknown> {
       for (const node of nodes) {
@@ -127,8 +146,8 @@ class DurableRun {
       const stored = contents.plan === undefined ? undefined : parsePlan(contents.plan);
       if (contents.plan !== undefined && stored === undefined)
         throw directory.conflict("its _plan is damaged, or was written by another version of Volley");
-      const parallelism = stored?.parallelism ?? this.#host.defaultParallelism;
-      const isResplit = this.#obstacle === undefined && parallelism !== this.#host.defaultParallelism;
+      const parallelism = stored?.parallelism ?? this.#parts.defaultParallelism;
+      const isResplit = this.#obstacle === undefined && parallelism !== this.#parts.defaultParallelism;
       const root = isResplit ? this.#copyLineage(parallelism, capture) : this.#request.node;
       const plan: DurablePlan = { format: PLAN_FORMAT, parallelism, fingerprint, ...(await this.#describe(root)) };
       const difference = stored && firstDifference(stored, plan);
@@ -143,7 +162,7 @@ class DurableRun {
     for (const node of this.#nodes) {
       const inputs = node.inputs.map((input) => nodeToCopy.get(input)!);
       const params = paramsFor(node, parallelism) ?? node.params;
-      nodeToCopy.set(node, this.#host.nodeFactoryAt(node.site)(node.kind, inputs, params));
+      nodeToCopy.set(node, this.#parts.lineage.nodeFactoryAt(node.site)(node.kind, inputs, params));
     }
     capture.includeCopy(this.#request.node, nodeToCopy);
     return nodeToCopy.get(this.#request.node)!;
@@ -151,20 +170,20 @@ class DurableRun {
 
   /** Prepares only the sources of an RDD that is stored whole, because preparing a sort would already run its input. */
   async #describe(root: RddNode): Promise<Pick<DurablePlan, "inputs" | "splits">> {
-    const host = this.#host;
+    const parts = this.#parts;
     const nodes = lineageOf(root);
     const sources = nodes.filter((node) => parentsOf(node).length === 0);
     const stable = sources.filter(isStableSource);
     const isWhole = this.#obstacle !== undefined;
-    for (const node of isWhole ? stable : [root]) await host.jobs.numPartitions({ ...this.#request, node });
+    for (const node of isWhole ? stable : [root]) await parts.runner.numPartitions({ ...this.#request, node });
     const { inputs, splits } = describeSources(stable, this.#metadata);
     if (!isWhole) return { inputs: [...inputs], splits: withRegrouping(splits, nodes, this.#metadata) };
     const arrays = sources.filter(({ kind }) => kind === "parallelize");
     for (const [index, { id }] of arrays.entries())
-      inputs.set(`array ${index + 1} (parallelize)`, exactFingerprintOf(host.sources.rowsOf(id)));
+      inputs.set(`array ${index + 1} (parallelize)`, exactFingerprintOf(parts.sources.rowsOf(id)));
     const listed = stable.length + arrays.length < sources.length ? listingsOf(root).flatMap(inputsOfListing) : [];
     // The files of a checkpoint are in a directory that is named after the application.
-    const lasting = listed.filter(([path]) => !path.includes(host.driver.config.applicationId));
+    const lasting = listed.filter(([path]) => !path.includes(parts.driver.config.applicationId));
     return { inputs: [...new Map([...inputs, ...lasting])] };
   }
 
@@ -190,7 +209,8 @@ class DurableRun {
     const directory = this.#directory;
     const isWhole = this.#obstacle !== undefined;
     if (isWhole || missing.length > 0) await directory.recordFunctions(fingerprint);
-    if (isWhole) await this.#host.saveOutput({ ...this.#request, path: directory.runDirectory, sink: saveObjects });
+    if (isWhole)
+      await this.#parts.actions.saveOutput({ ...this.#request, path: directory.runDirectory, sink: saveObjects });
     else if (missing.length > 0) await this.#computePartitions(root, missing);
     await directory.complete(isWhole);
   }
@@ -208,9 +228,9 @@ class DurableRun {
       chains.push(published.catch((error: unknown) => failed.abort(error)));
     };
     await directory.openJob();
-    const withdraw = this.#host.driver.config.cluster?.files.allowOutput(directory.jobDirectory);
+    const withdraw = this.#parts.driver.config.cluster?.files.allowOutput(directory.jobDirectory);
     const request = { ...this.#request, node, partitions, options: { signal } };
-    const [job] = await Promise.allSettled([this.#host.runJobEach(request, publish)]);
+    const [job] = await Promise.allSettled([this.#parts.actions.runJobEach(request, publish)]);
     withdraw?.();
     // The partitions that were finished before a failure are kept too.
     await Promise.all(chains);
@@ -228,6 +248,6 @@ class DurableRun {
   }
 
   #log(level: "info" | "warn", message: string): void {
-    this.#host.postEvent({ kind: "log", level, message });
+    this.#parts.driver.post({ kind: "log", level, message });
   }
 }

@@ -5,26 +5,28 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
+import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
+import type { Driver } from "../runtime/driver.js";
 
 export class RowsRead {
   /** Action -> shuffle -> version of its rows. */
   readonly #read = new WeakMap<object, Map<number, number>>();
-  readonly #versionOf: (shuffleId: number) => number;
+  readonly #driver: Pick<Driver, "rowsVersion">;
 
-  constructor(versionOf: (shuffleId: number) => number) {
-    this.#versionOf = versionOf;
+  constructor(driver: Pick<Driver, "rowsVersion">) {
+    this.#driver = driver;
   }
 
   /**
    * Called after each job of the action, before its rows are returned. Throws NONDETERMINISTIC_OUTPUT if the shuffle
    * data has changed.
    */
-  check(action: object, { stageId, parentShuffleIds }: PlannedStage): void {
+  check(action: object, { stages }: PlannedJob): void {
+    const { stageId, parentShuffleIds } = stages.at(-1) as PlannedStage;
     const read = this.#read.get(action) ?? new Map<number, number>();
     this.#read.set(action, read);
     for (const shuffleId of parentShuffleIds) {
-      const version = this.#versionOf(shuffleId);
+      const version = this.#driver.rowsVersion(shuffleId);
       if ((read.get(shuffleId) ?? version) !== version) {
         throw new VolleyError(
           "NONDETERMINISTIC_OUTPUT",

@@ -165,7 +165,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
   }),
   /**
    * `site` is the call that created the RDD, such as `map at words.ts:12`. Its blocks are named
-   * `rdd_<rddId>_<partition>`.
+   * `rdd_<rddId>_<partition>`, followed by `_<version>` if the RDD is cached for a second time.
    */
   z.object({
     ...base,

@@ -10,6 +10,7 @@ import { ListenerBus } from "./listener-bus.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
 import { StatusTracker } from "./status-tracker.js";
 import { StreamingQueries } from "./streaming-queries.js";
+import { Warnings } from "./warnings.js";
 import { writeStderr } from "./write-stderr.js";
 
 /** In order of increasing verbosity. Each level includes the ones before it. */
@@ -39,6 +40,7 @@ export interface ObserverOptions {
 /** An application's event log and its subscribers. */
 export class Observers {
   readonly log: EventLog;
+  readonly warnings: Warnings;
   readonly status = new StatusTracker();
   readonly streamingQueries = new StreamingQueries();
   readonly listeners: ListenerBus;
@@ -55,6 +57,7 @@ export class Observers {
 
   constructor(options: ObserverOptions) {
     this.log = new EventLog(Date.now, options.onDefect);
+    this.warnings = new Warnings(this.log);
     this.listeners = new ListenerBus(options.onDefect);
     this.log.subscribe((event) => this.status.add(event));
     this.log.subscribe((event) => this.#summary.add(event));

@@ -28,6 +28,7 @@ import { type ApplicationSecrets, createSecrets } from "../net/secrets.js";
 import type { DriverServer } from "../net/server.js";
 import type { EventLog } from "../observe/event-log.js";
 import { EVENT_LOG_VERSION } from "../observe/event-log-version.js";
+import type { EventBody } from "../observe/events.js";
 import { Observers } from "../observe/observers.js";
 import { DriverBlocks } from "./blocks/driver-blocks.js";
 import type { ClusterSupport } from "./cluster-support.js";
@@ -96,6 +97,16 @@ export interface DriverConfig {
   readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
 }
 
+/** The context of a driver. */
+export interface DriverOwner {
+  /** Whether executors may keep the cached partitions of an RDD. */
+  mayHaveBlocks(rddId: number): boolean;
+  /** Called just before shutdown begins, as the last chance to log anything. */
+  onStopping(reason: string): void;
+  /** Awaited after the executors have stopped. */
+  onStopped(): Promise<void>;
+}
+
 export class Driver {
   readonly config: DriverConfig;
   readonly secrets: ApplicationSecrets;
@@ -120,12 +131,8 @@ export class Driver {
   #ticker: NodeJS.Timeout | undefined;
   #server: DriverServer | undefined;
   #stopped: Promise<void> | undefined;
-  /** Called just before shutdown begins, as the last chance to log anything. */
-  onStopping: ((reason: string) => void) | undefined;
-  /** Awaited after the executors have stopped. */
-  onStopped: (() => Promise<void>) | undefined;
-  /** Whether an RDD is still persisted. */
-  isPersisted: (rddId: number) => boolean = () => true;
+  /** Is set once the context has been constructed. */
+  owner: DriverOwner | undefined;
   #jobIds = 0;
 
   private constructor(config: DriverConfig) {
@@ -192,7 +199,7 @@ export class Driver {
       events: this.events,
       now,
       post: (events) => loop.postBatch(events),
-      isPersisted: (rddId) => this.isPersisted(rddId),
+      mayHaveBlocks: (rddId) => this.owner?.mayHaveBlocks(rddId) ?? true,
     });
     const performer = new InstructionExecutor({
       loop,
@@ -277,6 +284,15 @@ export class Driver {
 
   get isStopped(): boolean {
     return this.#stopped !== undefined;
+  }
+
+  assertRunning(): void {
+    if (this.isStopped) throw new VolleyError("CONTEXT_STOPPED", "the context has been stopped; create another one");
+  }
+
+  /** Appends an event to the log, unless the log is being closed. */
+  post(event: EventBody): void {
+    if (!this.isStopped) this.events.append(event);
   }
 
   // --- jobs ----------------------------------------------------------------------------------------------------------------------
@@ -441,7 +457,7 @@ export class Driver {
 
   /** Stops all executors, rejects running jobs and closes the server. Repeated calls return the same promise. */
   stop(reason = "the context was stopped"): Promise<void> {
-    if (this.#stopped === undefined) this.onStopping?.(reason);
+    if (this.#stopped === undefined) this.owner?.onStopping(reason);
     this.#stopped ??= this.#keepAlive(this.#stop(reason));
     return this.#stopped;
   }
@@ -461,7 +477,7 @@ export class Driver {
     }
     for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
     await commits;
-    await this.onStopped?.();
+    await this.owner?.onStopped();
     await this.memos.close();
     this.#blocks.clear();
     this.#envelopes.clear();

@@ -4,7 +4,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobShape, StageShape } from "../core/events.js";
-import type { CallTally } from "./services/call-tally.js";
+import type { CallTally } from "../observe/jobs/call-tally.js";
 
 export interface RunJobOptions {
   /** Shared by the jobs of one action. */

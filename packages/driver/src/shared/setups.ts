@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 import { type SetupState, setupChangeWarning, setupStateOf } from "../capture/setup-changes.js";
+import type { Warnings } from "../observe/warnings.js";
 
 /** Large results are tables of data, whose inner objects can be copied. */
 const NAMES_MAX = 10_000;
@@ -27,7 +28,7 @@ interface Setup<T> {
 export class Setups {
   /** The blocks of the functions, in the order in which slots run them. */
   ids: readonly number[] = [];
-  readonly #warn: (message: string) => void;
+  readonly #warnings: Warnings;
   readonly #code: SetupCode[] = [];
   readonly #valueToName = new WeakMap<object, string>();
   readonly #disposers: (() => unknown)[] = [];
@@ -35,8 +36,8 @@ export class Setups {
   readonly #resultToState = new Map<unknown, SetupState>();
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(warn: (message: string) => void) {
-    this.#warn = warn;
+  constructor(warnings: Warnings) {
+    this.#warnings = warnings;
   }
 
   /** Runs a function on the driver and in one slot, after the earlier ones. Other jobs depend on it only if both succeed. */
@@ -75,7 +76,7 @@ export class Setups {
       const warning = setupChangeWarning(state, result, this.code().sources);
       if (warning === undefined) continue;
       this.#resultToState.delete(result);
-      this.#warn(warning);
+      this.#warnings.once(warning);
     }
   }
 
@@ -108,7 +109,7 @@ export class Setups {
     try {
       await dispose();
     } catch (error) {
-      this.#warn(`disposing of the result of vc.setup failed: ${error}`);
+      this.#warnings.once(`disposing of the result of vc.setup failed: ${error}`);
     }
   }
 }

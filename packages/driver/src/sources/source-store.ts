@@ -28,15 +28,16 @@ const TRANSFER_BYTES_MAX = 1 << 30;
 /** Returns the bytes of a stored block. */
 export type StoredBlock = () => Uint8Array;
 
-export interface SourceStoreHost {
-  readonly driver: Pick<Driver, "putBlock" | "removeSource" | "config">;
+interface SourceStoreParts {
+  readonly driver: Pick<Driver, "putBlock" | "removeSource" | "config" | "observers">;
   readonly classes: ClassTable;
-  /** Tells the scheduler of garbage collections how much a source holds. */
-  onStored(rddId: number, bytes: number): void;
-  /** Reports how long the rows of an array took to encode. */
-  onEncoded(rddId: number, site: CallSite, ms: number): void;
-  /** Logs a message, unless it has been logged before. */
-  warn(message: string): void;
+  /** The scheduler of garbage collections, which needs to know how much a source holds. */
+  readonly gc: { stored(kind: "rdd", rddId: number, bytes: number): void };
+}
+
+/** A cursor that the user has passed, and that must be closed even if no action reads it. */
+interface OpenCursor {
+  closeUnread(): void;
 }
 
 interface StoredSource {
@@ -47,15 +48,16 @@ interface StoredSource {
 }
 
 export class SourceStore {
-  readonly #host: SourceStoreHost;
+  readonly #parts: SourceStoreParts;
   readonly #encoder = new SliceEncoder();
   readonly #rddIdToSource = new Map<number, StoredSource>();
   readonly #rddIdToClasses = new Map<number, Set<Function>>();
   readonly #rddIdToCopies = new Map<number, readonly StoredBlock[]>();
+  readonly #rddIdToCursor = new Map<number, WeakRef<OpenCursor>>();
   #memoryBytes = 0;
 
-  constructor(host: SourceStoreHost) {
-    this.#host = host;
+  constructor(parts: SourceStoreParts) {
+    this.#parts = parts;
   }
 
   /** Encodes the slices now. A slice with a row that cannot be encoded fails the actions that read it. */
@@ -70,32 +72,37 @@ export class SourceStore {
       }
     });
     this.#rddIdToCopies.set(rddId, blocks);
-    this.#host.onEncoded(rddId, site, performance.now() - start);
+    this.#parts.driver.observers.stageAdvisor.encodedSource(rddId, site, performance.now() - start);
     this.serve(rddId, blocks);
   }
 
   /** Encodes a slice whenever an executor requests it, for rows that the user cannot change. */
   serveLazily(rddId: number, numSlices: number, slice: (index: number) => readonly unknown[]): void {
-    const encode = (index: number) => () => this.#encoder.encode(slice(index), this.#host.classes);
+    const encode = (index: number) => () => this.#encoder.encode(slice(index), this.#parts.classes);
     this.serve(
       rddId,
       Array.from({ length: numSlices }, (_, index) => encode(index)),
     );
   }
 
+  /** Serves the slices that an operator has computed on the driver. */
+  serveSlices(rddId: number, slices: readonly (readonly unknown[])[]): void {
+    this.serveLazily(rddId, slices.length, (index) => slices[index] ?? []);
+  }
+
   serve(rddId: number, blocks: readonly StoredBlock[]): void {
     for (const [partition, block] of blocks.entries())
-      this.#host.driver.putBlock({ kind: "source", rddId, partition }, block);
+      this.#parts.driver.putBlock({ kind: "source", rddId, partition }, block);
   }
 
   /** Decodes the rows of a source that `copy` has stored, one slice at a time. */
   *rowsOf(rddId: number): Iterable<unknown> {
-    for (const block of this.#rddIdToCopies.get(rddId) ?? []) yield* decodeRows(block(), this.#host.classes);
+    for (const block of this.#rddIdToCopies.get(rddId) ?? []) yield* decodeRows(block(), this.#parts.classes);
   }
 
   /** Returns the registry to encode a source's rows with. It notes their classes, which each action captures again. */
   registryFor(rddId: number, site: CallSite): ClassRegistry {
-    const { classes, warn } = this.#host;
+    const { classes, driver } = this.#parts;
     const found = this.classesOf(rddId);
     return {
       byId: (classId) => classes.byId(classId),
@@ -106,7 +113,7 @@ export class SourceStore {
       },
       onView({ buffer }) {
         if (types.isSharedArrayBuffer(buffer))
-          warn(`a row of ${site} is in a SharedArrayBuffer. ${SHARED_MEMORY_ADVICE}`);
+          driver.observers.warnings.once(`a row of ${site} is in a SharedArrayBuffer. ${SHARED_MEMORY_ADVICE}`);
       },
     };
   }
@@ -122,12 +129,12 @@ export class SourceStore {
   add(rddId: number, bytes: Uint8Array): StoredBlock {
     const source = this.#rddIdToSource.get(rddId) ?? { memoryBytes: 0, fileBytes: 0, file: undefined };
     this.#rddIdToSource.set(rddId, source);
-    this.#host.onStored(rddId, bytes.length);
+    this.#parts.gc.stored("rdd", rddId, bytes.length);
     const room = Math.min(
       SOURCE_MEMORY_BYTES_MAX - source.memoryBytes,
       Math.max(SOURCE_MEMORY_BYTES_MIN - source.memoryBytes, MEMORY_BYTES_MAX - this.#memoryBytes),
     );
-    const directory = bytes.length > room ? this.#host.driver.config.localDirectory?.() : undefined;
+    const directory = bytes.length > room ? this.#parts.driver.config.localDirectory?.() : undefined;
     if (directory === undefined) {
       source.memoryBytes += bytes.length;
       this.#memoryBytes += bytes.length;
@@ -151,7 +158,7 @@ export class SourceStore {
       return this.add(rddId, bytes);
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
-      this.#host.warn(`${error.message}. The rows stay in the driver's memory`);
+      this.warn(`${error.message}. The rows stay in the driver's memory`);
       return inMemory(bytes);
     }
   }
@@ -168,19 +175,28 @@ export class SourceStore {
 
   /** Logs a message, unless it has been logged before. */
   warn(message: string): void {
-    this.#host.warn(message);
+    this.#parts.driver.observers.warnings.once(message);
+  }
+
+  addCursor(rddId: number, cursor: OpenCursor): void {
+    this.#rddIdToCursor.set(rddId, new WeakRef(cursor));
+  }
+
+  closeUnreadCursors(): void {
+    for (const cursor of this.#rddIdToCursor.values()) cursor.deref()?.closeUnread();
   }
 
   close(): void {
     for (const rddId of this.#rddIdToSource.keys()) this.discard(rddId);
   }
 
-  /** Called when the source's node has been garbage-collected. */
+  /** Called when a node has been garbage-collected. It need not be a source. */
   remove(rddId: number): void {
     this.discard(rddId);
     this.#rddIdToClasses.delete(rddId);
     this.#rddIdToCopies.delete(rddId);
-    void this.#host.driver.removeSource(rddId);
+    this.#rddIdToCursor.delete(rddId);
+    void this.#parts.driver.removeSource(rddId);
   }
 }
 

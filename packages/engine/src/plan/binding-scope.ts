@@ -20,8 +20,8 @@ export interface CapturedBinding {
 export interface BindingScope {
   /** Returns the scope of a node and its ancestors, for a consumer in this scope. */
   enter(node: RddNode): BindingScope;
-  /** Whether a consumer in this scope reads the node's partitions as blocks. */
-  readsBlocks(node: RddNode): boolean;
+  /** Returns the version of the blocks that a consumer in this scope reads for the node, or undefined if it reads none. */
+  blockVersion(node: RddNode): number | undefined;
   /** The level at which such a block is cached now. With NONE, a task computes it and does not use the cache. */
   cacheLevel(node: RddNode): StorageLevel;
   /** Returns undefined if the owner was not captured in this scope. */

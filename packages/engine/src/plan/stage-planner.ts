@@ -50,7 +50,7 @@ interface Position {
 interface ScopeState {
   readonly id: number;
   /** Calls to persist and unpersist after planning must not change the path that a task takes through the lineage. */
-  readonly readsBlocks: Map<RddNode, boolean>;
+  readonly blockVersions: Map<RddNode, number | undefined>;
   readonly unionLeaves: Map<RddNode, UnionLeaves>;
 }
 
@@ -185,17 +185,20 @@ export class StagePlanner {
   #stateOf(scope: BindingScope): ScopeState {
     let state = this.#scopes.get(scope);
     if (state === undefined) {
-      state = { id: this.#scopes.size, readsBlocks: new Map(), unionLeaves: new Map() };
+      state = { id: this.#scopes.size, blockVersions: new Map(), unionLeaves: new Map() };
       this.#scopes.set(scope, state);
     }
     return state;
   }
 
+  #blockVersion(scope: BindingScope, node: RddNode): number | undefined {
+    const { blockVersions } = this.#stateOf(scope);
+    if (!blockVersions.has(node)) blockVersions.set(node, scope.blockVersion(node));
+    return blockVersions.get(node);
+  }
+
   #readsBlocks(scope: BindingScope, node: RddNode): boolean {
-    const { readsBlocks } = this.#stateOf(scope);
-    const reads = readsBlocks.get(node) ?? scope.readsBlocks(node);
-    readsBlocks.set(node, reads);
-    return reads;
+    return this.#blockVersion(scope, node) !== undefined;
   }
 
   #walk({ node: last, partition: wanted, scope: outer, end }: PipelineRequest): Walk {
@@ -328,7 +331,8 @@ export class StagePlanner {
       case "partition":
         return add({ kind: "partition", partition });
       case "cached": {
-        const block: BlockId = { kind: "rdd", rddId: node.id, partition };
+        const version = this.#blockVersion(scope, node) ?? 0;
+        const block: BlockId = { kind: "rdd", rddId: node.id, partition, ...(version > 0 && { version }) };
         cached(block);
         return add({
           kind: "cached",

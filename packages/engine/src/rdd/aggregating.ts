@@ -40,7 +40,9 @@ export abstract class Aggregating<T> extends RddBase {
       throwInvalid("reduce does not take an initial value; use fold, or aggregate if the result has a different type");
     requireActionOptions(options, "reduce");
     const site = new CallSite("reduce");
-    const totals = concat<unknown>(await this.services.runJob({ node: this.node, sink: reduce(f), site, options }));
+    const totals = concat<unknown>(
+      await this.services.jobs.runJob({ node: this.node, sink: reduce(f), site, options }),
+    );
     if (totals.length === 0)
       throwInvalidAt(
         site,
@@ -102,7 +104,7 @@ export abstract class Aggregating<T> extends RddBase {
     requireActionOptions(options, "countByValue");
     const { services, node } = this;
     return addCounts(
-      await services.runJob({ node, sink: countByValue(), site: new CallSite("countByValue"), options }),
+      await services.jobs.runJob({ node, sink: countByValue(), site: new CallSite("countByValue"), options }),
     );
   }
 }
@@ -117,6 +119,6 @@ async function aggregateRows(
 ): Promise<unknown> {
   // Copy the zero value now, like any captured value, so that later mutations have no effect.
   const start = checkedAt(site, () => services.cloneValue(zero));
-  const totals = concat<unknown>(await services.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
+  const totals = concat<unknown>(await services.jobs.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
   return totals.reduce(onDriver(combOp, site), start);
 }

@@ -92,7 +92,7 @@ export abstract class Approximate<T> extends RddBase {
     requireActionOptions(options, "countApproxDistinct");
     const { services, node } = this;
     const registers = newRegisters(relativeSD);
-    const parts = await services.runJob({
+    const parts = await services.jobs.runJob({
       node,
       sink: countDistinct(relativeSD),
       site: new CallSite("countApproxDistinct"),

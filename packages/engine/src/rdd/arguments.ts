@@ -224,6 +224,7 @@ export function requirePartitioner(
     throwInvalid(
       `${method}: a RangePartitioner can only partition by key range; to override getPartition, extend Partitioner instead`,
     );
-  if (value.numPartitions !== 0 || rdds.every(({ services, node }) => services.knownPartitions(node) === 0)) return;
+  if (value.numPartitions !== 0 || rdds.every(({ services, node }) => services.lineage.knownPartitions(node) === 0))
+    return;
   throwInvalid(`${method}: a Partitioner with 0 partitions cannot hold any rows; use at least 1`);
 }

@@ -189,11 +189,11 @@ export function callNode(
     rateLimit: limits.length === 0 ? undefined : limits,
     onError: onError as CallSettings["onError"],
   };
-  const make = services.nodeFactoryAt(site);
+  const make = services.lineage.nodeFactoryAt(site);
   if (memoize === undefined) return mapAsync(make, node, { f: f as never, settings });
   return memoized(make, node, memoize.key, {
     f: f as never,
     settings,
-    open: services.openMemo.bind(services, memoize.path, f, site),
+    open: services.files.openMemo.bind(services.files, memoize.path, f, site),
   });
 }

@@ -94,7 +94,7 @@ export abstract class Async<T> extends RddBase {
   ): Promise<void> {
     const site = new CallSite("foreachAsync");
     const node = callNode(this, site, { kind: "foreach" }, f, options);
-    await this.services.runJob({ node, sink: count(), site, options: { signal: options.signal }, isFinal: true });
+    await this.services.jobs.runJob({ node, sink: count(), site, options: { signal: options.signal }, isFinal: true });
   }
 
   /**
@@ -149,7 +149,7 @@ export abstract class Async<T> extends RddBase {
       throwInvalid("foreachPartitionAsync takes an async function; use mapPartitionsAsync for a generator function");
     requireActionOptions(options, "foreachPartitionAsync");
     const site = new CallSite("foreachPartitionAsync");
-    const node = foreachPartitionAsync(this.services.nodeFactoryAt(site), this.node, f);
-    await this.services.runJob({ node, sink: count(), site, options, isFinal: true });
+    const node = foreachPartitionAsync(this.services.lineage.nodeFactoryAt(site), this.node, f);
+    await this.services.jobs.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 }

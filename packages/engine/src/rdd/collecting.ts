@@ -65,7 +65,7 @@ async function rowsInRounds<T>(
   while (rows.length < n && scanned < total) {
     const wanted = partitionsToTry(scanned, rows.length, n);
     const from = scanned;
-    const job = services.runJob({
+    const job = services.jobs.runJob({
       node,
       sink: take(n - rows.length),
       partitions: (numPartitions) => {
@@ -108,7 +108,7 @@ export abstract class Collecting<T> extends RddBase {
   async collect(options?: ActionOptions): Promise<T[]> {
     requireActionOptions(options, "collect");
     return concat(
-      await this.services.runJob({
+      await this.services.jobs.runJob({
         node: this.node,
         sink: collect(),
         site: new CallSite("collect"),
@@ -125,7 +125,7 @@ export abstract class Collecting<T> extends RddBase {
    */
   async count(options?: ActionOptions): Promise<number> {
     requireActionOptions(options, "count");
-    const counts = await this.services.runJob({
+    const counts = await this.services.jobs.runJob({
       node: this.node,
       sink: count(),
       site: new CallSite("count"),
@@ -202,7 +202,7 @@ export abstract class Collecting<T> extends RddBase {
   async foreach(f: (row: T) => unknown, options?: ActionOptions): Promise<void> {
     requireRowFunction(f, "foreach");
     requireActionOptions(options, "foreach");
-    await this.services.runJob({
+    await this.services.jobs.runJob({
       node: this.node,
       sink: foreach(f),
       site: new CallSite("foreach"),
@@ -221,8 +221,8 @@ export abstract class Collecting<T> extends RddBase {
     requireFunction(f, "foreachPartition");
     requireActionOptions(options, "foreachPartition");
     const site = new CallSite("foreachPartition");
-    const node = onePerPartition(this.services.nodeFactoryAt(site), this.node, f);
-    await this.services.runJob({ node, sink: count(), site, options, isFinal: true });
+    const node = onePerPartition(this.services.lineage.nodeFactoryAt(site), this.node, f);
+    await this.services.jobs.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 
   /**
@@ -236,7 +236,7 @@ export abstract class Collecting<T> extends RddBase {
     requireActionOptions(options, "collectPartitions");
     if (!Array.isArray(indices)) throwInvalid("collectPartitions takes a list of partition numbers");
     const wanted = [...indices] as number[];
-    const parts = await this.services.runJob({
+    const parts = await this.services.jobs.runJob({
       node: this.node,
       sink: collect(),
       site: new CallSite("collectPartitions"),
@@ -292,6 +292,6 @@ export abstract class Collecting<T> extends RddBase {
     const { schema, signal } = options;
     requireActionOptions({ signal }, "toArrow");
     const request = { node: this.node, sink: collect(), site: new CallSite("toArrow"), options: { signal } };
-    return this.services.runJobAsTable(request, schema, this);
+    return this.services.jobs.runJobAsTable(request, schema, this);
   }
 }

@@ -27,7 +27,7 @@ export function hasDefaultCount(partitioner: Partitioner | undefined): boolean {
 
 /** Returns a hash partitioner with as many partitions as the largest of the RDDs. */
 export function hashPartitionerFor(rdds: readonly RddBase[]): HashPartitioner {
-  const counts = rdds.map((rdd) => rdd.services.knownPartitions(rdd.node));
+  const counts = rdds.map((rdd) => rdd.services.lineage.knownPartitions(rdd.node));
   if (counts.every((count) => count !== undefined))
     return markDefaultCount(new HashPartitioner(counts.reduce((a, b) => Math.max(a, b), 0)));
   return markDefaultCount(
@@ -40,7 +40,7 @@ export function hashPartitionerFor(rdds: readonly RddBase[]): HashPartitioner {
 
 /** Returns the number of partitions, or an estimate if files have not been listed or ranges sampled yet. */
 export function estimatedPartitions({ services, node }: RddBase): number {
-  return services.knownPartitions(node) ?? node.partitioner?.numPartitions ?? services.defaultMinPartitions;
+  return services.lineage.knownPartitions(node) ?? node.partitioner?.numPartitions ?? services.defaultMinPartitions;
 }
 
 /**

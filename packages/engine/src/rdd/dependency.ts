@@ -20,7 +20,7 @@ export interface Dependency {
 
 export function dependenciesOf(rdd: RddBase): readonly Dependency[] {
   const { node } = rdd;
-  const isShuffle = operatorOf(node).shape === "exchange" && !rdd.services.settingsOf(node).isLineageTruncated;
+  const isShuffle = operatorOf(node).shape === "exchange" && !rdd.services.lineage.settingsOf(node).isLineageTruncated;
   return node.inputs.map((input) => {
     const parent = derive<unknown>(rdd, node.site, () => input);
     return isShuffle ? { kind: "shuffle", rdd: parent, shuffleId: node.id } : { kind: "narrow", rdd: parent };

@@ -34,7 +34,7 @@ export abstract class Introspection<T> extends RddBase {
    * @see Spark's RDD.name
    */
   get name(): string | undefined {
-    return this.services.settingsOf(this.node).name;
+    return this.services.lineage.settingsOf(this.node).name;
   }
 
   /**
@@ -45,9 +45,9 @@ export abstract class Introspection<T> extends RddBase {
    */
   setName(name: string): RDD<T> {
     if (typeof name !== "string") throwInvalid("setName takes a string");
-    const settings = this.services.settingsOf(this.node);
+    const settings = this.services.lineage.settingsOf(this.node);
     settings.name = name;
-    if (settings.storageLevel !== StorageLevel.NONE) this.services.onPersisted(this.node, this);
+    if (settings.storageLevel !== StorageLevel.NONE) this.services.persistence.onPersisted(this.node, this);
     return this as unknown as RDD<T>;
   }
 
@@ -77,7 +77,7 @@ export abstract class Introspection<T> extends RddBase {
    */
   async getNumPartitions(options?: ActionOptions): Promise<number> {
     requireActionOptions(options, "getNumPartitions");
-    return this.services.numPartitions(this.node, options);
+    return this.services.plans.numPartitions(this.node, options);
   }
 
   /**
@@ -88,7 +88,7 @@ export abstract class Introspection<T> extends RddBase {
    */
   async partitions(options?: ActionOptions): Promise<Partition[]> {
     requireActionOptions(options, "partitions");
-    const count = await this.services.numPartitions(this.node, options);
+    const count = await this.services.plans.numPartitions(this.node, options);
     return Array.from({ length: count }, (_, index) => Object.freeze({ index }));
   }
 
@@ -102,9 +102,9 @@ export abstract class Introspection<T> extends RddBase {
   async preferredLocations(partition: number | Partition): Promise<readonly string[]> {
     const index: unknown = typeof partition === "object" && partition !== null ? partition.index : partition;
     const site = new CallSite("preferredLocations");
-    const count = await this.services.numPartitions(this.node);
+    const count = await this.services.plans.numPartitions(this.node);
     checkedAt(site, () => requireInteger(index, "preferredLocations", "the partition", 0, count - 1));
-    return this.services.preferredLocations(this.node, index as number);
+    return this.services.plans.preferredLocations(this.node, index as number);
   }
 
   /**
@@ -114,7 +114,7 @@ export abstract class Introspection<T> extends RddBase {
    * @see Spark's RDD.toDebugString
    */
   async toDebugString(): Promise<string> {
-    return this.services.toDebugString(this.node);
+    return this.services.plans.toDebugString(this.node);
   }
 
   /**
@@ -123,7 +123,7 @@ export abstract class Introspection<T> extends RddBase {
    * @example console.log(await counts.explain())
    */
   async explain(): Promise<string> {
-    return this.services.explain(this.node);
+    return this.services.plans.explain(this.node);
   }
 
   /**

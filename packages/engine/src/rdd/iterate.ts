@@ -6,7 +6,7 @@ import type { RddNode } from "../lineage/node.js";
 import { collect } from "../operators/actions/collect.js";
 import type { CallParams } from "../operators/narrow/map-async.js";
 import type { RddBase } from "./rdd-base.js";
-import type { ActionOptions, RddServices } from "./rdd-context.js";
+import type { ActionOptions, LineageServices } from "./rdd-context.js";
 
 /** No further job starts while the results ahead of the reader have about this size. */
 const WAITING_BYTES_MAX = 64 << 20;
@@ -25,7 +25,7 @@ async function* blocksOf(
   abandoned: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const request = { node, sink: collect(), site, options, abandoned, action: {} };
-  const readsAhead = !hasPaidCalls(services, node);
+  const readsAhead = !hasPaidCalls(services.lineage, node);
   const jobs: PartitionJob[] = [];
   let started = 0;
   let total = Number.POSITIVE_INFINITY;
@@ -36,7 +36,7 @@ async function* blocksOf(
       return partition < numPartitions ? [partition] : [];
     };
     const job: PartitionJob = {
-      block: services.runJobBlocks({ ...request, partitions }).then(([block]) => block),
+      block: services.jobs.runJobBlocks({ ...request, partitions }).then(([block]) => block),
       bytes: undefined,
     };
     // The reader gets a failure when it reaches the partition. Until then, nothing more starts.
@@ -51,15 +51,15 @@ async function* blocksOf(
     const block = await jobs.shift()?.block;
     if (block === undefined || abandoned.aborted) return;
     const waitingBytes = () => jobs.reduce((sum, { bytes }) => sum + (bytes ?? block.byteLength), 0);
-    const slots = readsAhead ? services.slotCount() : 0;
+    const slots = readsAhead ? services.jobs.slotCount() : 0;
     while (started < total && jobs.length < slots && waitingBytes() < WAITING_BYTES_MAX) startNext();
     yield block;
   }
 }
 
 /** A limit on calls suggests that they cost money, so none may be made for rows that the reader does not want. */
-function hasPaidCalls(services: RddServices, root: RddNode): boolean {
-  return stageNodes(root, (node) => services.settingsOf(node).checkpointed?.node).some(({ params }) => {
+function hasPaidCalls(lineage: LineageServices, root: RddNode): boolean {
+  return stageNodes(root, (node) => lineage.settingsOf(node).checkpointed?.node).some(({ params }) => {
     const { settings } = params as Partial<CallParams>;
     return settings?.budget !== undefined || settings?.rateLimit !== undefined;
   });
@@ -79,7 +79,10 @@ export function iterate<T>(
   async function* rowByRow(): AsyncGenerator<T, void, undefined> {
     try {
       for await (const block of blocksOf(rdd, site, options, controller.signal)) {
-        rows = rdd.services.decodeResult(block, (options && optionsToCallSite.get(options)) ?? site) as readonly T[];
+        rows = rdd.services.jobs.decodeResult(
+          block,
+          (options && optionsToCallSite.get(options)) ?? site,
+        ) as readonly T[];
         for (at = 0; at < rows.length; ) yield rows[at++] as T;
         rows = [];
       }

@@ -88,7 +88,7 @@ export abstract class KeyValue<T> extends RddBase {
   async collectAsMap(this: PairsOnly<T>, options?: ActionOptions): Promise<Map<KeyOf<T>, ValueOf<T>>> {
     requireActionOptions(options, "collectAsMap");
     const { services, node } = baseOf(this);
-    const parts = await services.runJob({
+    const parts = await services.jobs.runJob({
       node,
       sink: collectPairs(),
       site: new CallSite("collectAsMap"),
@@ -106,7 +106,9 @@ export abstract class KeyValue<T> extends RddBase {
   async countByKey(this: PairsOnly<T>, options?: ActionOptions): Promise<Map<KeyOf<T>, number>> {
     requireActionOptions(options, "countByKey");
     const { services, node } = baseOf(this);
-    return addCounts(await services.runJob({ node, sink: countByKey(), site: new CallSite("countByKey"), options }));
+    return addCounts(
+      await services.jobs.runJob({ node, sink: countByKey(), site: new CallSite("countByKey"), options }),
+    );
   }
 
   /**
@@ -121,7 +123,7 @@ export abstract class KeyValue<T> extends RddBase {
     const { partitioner } = node;
     const site = new CallSite("lookup");
     const copy = copyOfArgument(services, key);
-    const isUsable = partitioner !== undefined && services.isUnchanged(partitioner, site);
+    const isUsable = partitioner !== undefined && services.plans.isUnchanged(partitioner, site);
     const partitions = (numPartitions: number) => {
       const known =
         numPartitions > 0 &&
@@ -131,7 +133,7 @@ export abstract class KeyValue<T> extends RddBase {
         ? [partitionOfKey(copy, partitioner, site)]
         : Array.from({ length: numPartitions }, (_, index) => index);
     };
-    return concat(await services.runJob({ node, sink: lookup(copy), partitions, site, options }));
+    return concat(await services.jobs.runJob({ node, sink: lookup(copy), partitions, site, options }));
   }
 
   /**
@@ -160,7 +162,7 @@ export abstract class KeyValue<T> extends RddBase {
     requireActionOptions(options, "reduceByKeyLocally");
     const { services, node } = baseOf(this);
     const site = new CallSite("reduceByKeyLocally");
-    const parts = await services.runJob({ node, sink: reduceByKeyLocally(f), site, options });
+    const parts = await services.jobs.runJob({ node, sink: reduceByKeyLocally(f), site, options });
     return mapOfPairs(parts, onDriver(f, site)) as Map<never, never>;
   }
 }

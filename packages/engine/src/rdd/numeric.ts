@@ -19,7 +19,7 @@ const BUCKETS_MAX = 10_000_000;
 async function statsOf(rdd: unknown, method: string, options: ActionOptions | undefined): Promise<StatCounter> {
   requireActionOptions(options, method);
   const { services, node } = baseOf(rdd);
-  const parts = await services.runJob({ node, sink: stats(), site: new CallSite(method), options });
+  const parts = await services.jobs.runJob({ node, sink: stats(), site: new CallSite(method), options });
   const all = new StatCounter();
   for (const [state] of parts) all.merge(StatCounter.ofState(state as StatState));
   return all;
@@ -36,7 +36,7 @@ export abstract class Numeric<T> extends RddBase {
   async sum(this: NumbersOnly<T>, options?: ActionOptions): Promise<number> {
     requireActionOptions(options, "sum");
     const { services, node } = baseOf(this);
-    const sums = await services.runJob({ node, sink: sum(), site: new CallSite("sum"), options });
+    const sums = await services.jobs.runJob({ node, sink: sum(), site: new CallSite("sum"), options });
     return sums.reduce((total, rows) => total + (rows[0] as number), 0);
   }
 
@@ -216,7 +216,7 @@ async function findExtremes(
   options: ActionOptions | undefined,
   action: object,
 ): Promise<readonly [number, number]> {
-  const parts = await services.runJob({ node, sink: extremes(), site, options, action });
+  const parts = await services.jobs.runJob({ node, sink: extremes(), site, options, action });
   let min = Number.POSITIVE_INFINITY;
   let max = Number.NEGATIVE_INFINITY;
   for (const [row] of parts as readonly (readonly (readonly [number, number])[])[]) {
@@ -246,7 +246,7 @@ async function countBuckets(
   action: object,
 ): Promise<number[]> {
   const counts = new Array<number>(boundaries.length - 1).fill(0);
-  for (const [part] of await services.runJob({ node, sink: histogram(boundaries, even), site, options, action })) {
+  for (const [part] of await services.jobs.runJob({ node, sink: histogram(boundaries, even), site, options, action })) {
     for (const [index, count] of (part as readonly number[]).entries()) counts[index] = counts[index]! + count;
   }
   return counts;

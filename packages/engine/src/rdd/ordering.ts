@@ -218,7 +218,7 @@ async function takeSmallest<T>(
   requireCompare(compare, site.operator);
   requireActionOptions(options, site.operator);
   if (n === 0) return [];
-  const rows = concat<T>(await services.runJob({ node, sink: smallest(n, compare, descending), site, options }));
+  const rows = concat<T>(await services.jobs.runJob({ node, sink: smallest(n, compare, descending), site, options }));
   const order = driverOrder(compare, site, rows);
   // Rows are boxed because Array.prototype.sort puts `undefined` last without calling the comparator.
   const boxes = rows.map((row) => ({ row }));
@@ -235,7 +235,7 @@ async function findExtreme<T>(
 ): Promise<T> {
   requireCompare(compare, site.operator);
   requireActionOptions(options, site.operator);
-  const rows = concat<T>(await services.runJob({ node, sink: extreme(compare, sign), site, options }));
+  const rows = concat<T>(await services.jobs.runJob({ node, sink: extreme(compare, sign), site, options }));
   if (rows.length === 0)
     throwInvalidAt(
       site,

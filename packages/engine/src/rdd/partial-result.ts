@@ -71,7 +71,7 @@ export function approximate<R>(
     total = numPartitions;
     return Array.from({ length: numPartitions }, (_, index) => index);
   };
-  const job = services.runJobEach({ node, sink, site, options, partitions }, (_, rows) => {
+  const job = services.jobs.runJobEach({ node, sink, site, options, partitions }, (_, rows) => {
     merged++;
     merge(rows);
   });

@@ -37,7 +37,7 @@ export abstract class Persistence<T> extends RddBase {
   persist(level: StorageLevel = StorageLevel.MEMORY_ONLY): RDD<T> {
     requireLevel(level);
     this.services.assertRunning();
-    const settings = this.services.settingsOf(this.node);
+    const settings = this.services.lineage.settingsOf(this.node);
     const self = this as unknown as RDD<T>;
     if (settings.storageLevel === level) return self;
     if (settings.storageLevel !== StorageLevel.NONE) {
@@ -47,26 +47,25 @@ export abstract class Persistence<T> extends RddBase {
       );
     }
     settings.storageLevel = level;
-    if (level !== StorageLevel.NONE) this.services.onPersisted(this.node, this);
+    if (level !== StorageLevel.NONE) this.services.persistence.onPersisted(this.node, this);
     return self;
   }
 
   /**
    * Clears the storage level and removes the cached partitions from all executors, then resolves with this RDD.
    *
-   * This also removes a local checkpoint, so the RDD is recomputed from its parents, unless a later local checkpoint
-   * was derived from it. In that case its parents have been released, and an action that needs its rows rejects with
-   * BLOCK_LOST.
+   * RDDs that were derived before the call keep their rows. An action on this RDD, or on one that is derived from it later,
+   * reads the variables again and draws new random numbers. A local checkpoint has no other copy of its rows, so its
+   * partitions stay until no RDD that needs them is reachable. See docs/guide/caching.md.
    *
    * @example await links.unpersist()
    * @see Spark's RDD.unpersist
    */
   async unpersist(): Promise<RDD<T>> {
-    const settings = this.services.settingsOf(this.node);
+    const settings = this.services.lineage.settingsOf(this.node);
     settings.storageLevel = StorageLevel.NONE;
     if (settings.requestedCheckpoint === "local") settings.requestedCheckpoint = "no";
-    if (settings.checkpointed?.path === undefined && !settings.isLineageTruncated) settings.checkpointed = undefined;
-    await this.services.unpersist(this.node);
+    await this.services.persistence.unpersist(this.node);
     return this as unknown as RDD<T>;
   }
 
@@ -77,7 +76,7 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.getStorageLevel
    */
   getStorageLevel(): StorageLevel {
-    return this.services.settingsOf(this.node).storageLevel;
+    return this.services.lineage.settingsOf(this.node).storageLevel;
   }
 
   /**
@@ -90,12 +89,12 @@ export abstract class Persistence<T> extends RddBase {
    */
   checkpoint(): void {
     this.services.assertRunning();
-    if (this.services.checkpointDir === undefined)
+    if (this.services.persistence.checkpointDir === undefined)
       throwInvalid("call setCheckpointDir before checkpoint()", "CHECKPOINT_DIR_UNSET");
-    const settings = this.services.settingsOf(this.node);
+    const settings = this.services.lineage.settingsOf(this.node);
     if (settings.checkpointed !== undefined) return;
     settings.requestedCheckpoint = "reliable";
-    this.services.onCheckpointRequested(this.node);
+    this.services.persistence.onCheckpointRequested(this.node);
   }
 
   /**
@@ -108,16 +107,16 @@ export abstract class Persistence<T> extends RddBase {
    */
   localCheckpoint(): RDD<T> {
     this.services.assertRunning();
-    const settings = this.services.settingsOf(this.node);
+    const settings = this.services.lineage.settingsOf(this.node);
     const level = withDisk(settings.storageLevel);
     const wasMemoryOnly = settings.storageLevel.useMemory && !settings.storageLevel.useDisk;
     if (settings.storageLevel !== level) {
       settings.storageLevel = level;
-      this.services.onPersisted(this.node, this);
+      this.services.persistence.onPersisted(this.node, this);
     }
     if (settings.checkpointed === undefined) {
       settings.requestedCheckpoint = "local";
-      this.services.onCheckpointRequested(this.node, wasMemoryOnly);
+      this.services.persistence.onCheckpointRequested(this.node, wasMemoryOnly);
     }
     return this as unknown as RDD<T>;
   }
@@ -139,7 +138,7 @@ export abstract class Persistence<T> extends RddBase {
     const directory = directoryPath(path, "durable");
     requireActionOptions(options, "durable");
     const site = new CallSite("durable");
-    const stored = await this.services.durable({ node: this.node, site, options }, directory);
+    const stored = await this.services.files.durable({ node: this.node, site, options }, directory);
     return derive(this, site, () => stored);
   }
 
@@ -149,7 +148,7 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.isCheckpointed
    */
   get isCheckpointed(): boolean {
-    return this.services.settingsOf(this.node).checkpointed !== undefined;
+    return this.services.lineage.settingsOf(this.node).checkpointed !== undefined;
   }
 
   /**
@@ -159,6 +158,6 @@ export abstract class Persistence<T> extends RddBase {
    * @see Spark's RDD.getCheckpointFile
    */
   getCheckpointFile(): string | undefined {
-    return this.services.settingsOf(this.node).checkpointed?.path;
+    return this.services.lineage.settingsOf(this.node).checkpointed?.path;
   }
 }

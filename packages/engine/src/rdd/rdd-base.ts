@@ -44,7 +44,7 @@ export function derive<U>(
   services.assertRunning();
   return new ((from as RddBase).constructor as RddConstructor)(
     services,
-    make(services.nodeFactoryAt(site), node),
+    make(services.lineage.nodeFactoryAt(site), node),
   ) as RDD<U>;
 }
 
@@ -71,7 +71,7 @@ export function mixIn(target: { readonly prototype: object }, groups: readonly {
  * Copies data that a method receives, so that the caller may change it afterwards. A value that cannot be a row is returned
  * as it is: the action either captures it like a variable, or reports it.
  */
-export function copyOfArgument<T>(services: RddServices, value: T): T {
+export function copyOfArgument<T>(services: Pick<RddServices, "cloneValue">, value: T): T {
   if (typeof value !== "object" || value === null) return value;
   try {
     return services.cloneValue(value);

@@ -189,61 +189,64 @@ export interface ComputationInfo {
   readonly text: string | undefined;
 }
 
-export interface RddServices {
-  /** The user's context, which `rdd.context` returns. */
-  readonly context: ContextOfRdds;
-  readonly defaultParallelism: number;
-  readonly optimizations: Optimizations;
-  /** Spark's min(defaultParallelism, 2). */
-  readonly defaultMinPartitions: number;
+/** Creates nodes, and holds their settings. */
+export interface LineageServices {
   /** Returns a factory whose nodes all carry this call site, so a public method captures the site only once. */
   nodeFactoryAt(site: CallSite): NodeFactory;
   settingsOf(node: RddNode): RddSettings;
   /** Returns the number of partitions if it is known without reading files or rows. */
   knownPartitions(node: RddNode): number | undefined;
-  /** Copies a value as if it were sent to an executor and back. Used to clone zero values. */
-  cloneValue<T>(value: T): T;
-  /** Whether the partitioner, as called on the driver now, has the variables with which it has placed rows. */
-  isUnchanged(partitioner: Partitioner, site: CallSite): boolean;
-  /** Schedules a callback after a delay and returns a function that cancels it. */
-  after(milliseconds: number, call: () => void): () => void;
-  /** Returns a seed for sampling when the caller does not provide one. */
-  nextSeed(): number;
+}
+
+/** Runs the jobs of actions. */
+export interface JobServices {
   /** Runs a job and resolves with the decoded result rows of each partition, in the requested partition order. */
   runJob(request: JobRequest): Promise<readonly (readonly unknown[])[]>;
   /** Like `runJob`, but resolves with blocks, which take less memory than their rows. */
   runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]>;
   decodeResult(block: Uint8Array, site: CallSite): readonly unknown[];
-  /** Returns the number of slots that the executors have now. */
-  slotCount(): number;
   /** Like `runJob`, but passes each partition's result to `onResult` as soon as it arrives. */
   runJobEach(request: JobRequest, onResult: (partition: number, rows: readonly unknown[]) => void): Promise<void>;
   /** Runs a job and converts the rows of its results to an Arrow Table. Without a schema, one is inferred. */
   runJobAsTable(request: JobRequest, schema: unknown, rdd: object): Promise<Table>;
+  /** Returns the number of slots that the executors have now. */
+  slotCount(): number;
+}
+
+/** Answers questions about partitions and plans. */
+export interface PlanServices {
   /** Prepares the node for planning (lists files, samples ranges) and returns its number of partitions. */
   numPartitions(node: RddNode, options?: ActionOptions): Promise<number>;
   /** Returns the preferred hosts or executors for a partition. */
   preferredLocations(node: RddNode, partition: number): Promise<readonly string[]>;
-  /** Removes cached blocks of an RDD everywhere; resolves when they are gone. */
-  unpersist(node: RddNode): Promise<void>;
-  /** Called when a storage level is set or a persisted RDD is renamed, so that getPersistentRDDs lists the RDD. */
-  onPersisted(node: RddNode, rdd: object): void;
+  /** Returns the bytes of each reduce partition of a shuffle, or undefined if a map output is missing. */
+  shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined;
+  /** Whether the partitioner, as called on the driver now, has the variables with which it has placed rows. */
+  isUnchanged(partitioner: Partitioner, site: CallSite): boolean;
   toDebugString(node: RddNode): Promise<string>;
   explain(node: RddNode): Promise<string>;
+}
+
+/** Learns of changes to storage levels and of requests for checkpoints. */
+export interface PersistenceServices {
+  /** Directory for reliable checkpoints; undefined when unset. */
+  readonly checkpointDir: string | undefined;
+  /** Called when a storage level is set or a persisted RDD is renamed, so that getPersistentRDDs lists the RDD. */
+  onPersisted(node: RddNode, rdd: object): void;
+  /** Removes cached blocks of an RDD everywhere; resolves when they are gone. */
+  unpersist(node: RddNode): Promise<void>;
   /**
    * Called when `requestedCheckpoint` is set, so that the next job over this node checks for it. If `wasMemoryOnly` is
    * true, partitions that are already cached must no longer be dropped.
    */
   onCheckpointRequested(node: RddNode, wasMemoryOnly?: boolean): void;
+}
+
+/** Reads and writes files. */
+export interface FileServices {
   readonly fileSystem: FileSystem;
   /** Returns `volley/formats`, which is loaded on first use. */
   formats(): Formats;
-  /** Takes over a directory of memoized results for the operator at `site`. `f` is its function. */
-  openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo>;
-  postEvent(event: LibraryEvent): void;
-  runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T>;
-  /** Directory for reliable checkpoints; undefined when unset. */
-  readonly checkpointDir: string | undefined;
   /**
    * Runs the output tasks for `sink` and commits their files to `path` with the two-phase commit protocol. Rejects with
    * OUTPUT_EXISTS before any task runs if `path` exists.
@@ -251,8 +254,36 @@ export interface RddServices {
   saveOutput(request: SaveRequest): Promise<void>;
   /** Implements `RDD.durable`, and resolves with the node that reads the directory. */
   durable(request: Pick<JobRequest, "node" | "site" | "options">, path: string): Promise<RddNode>;
-  /** Returns the bytes of each reduce partition of a shuffle, or undefined if a map output is missing. */
-  shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined;
+  /** Takes over a directory of memoized results for the operator at `site`. `f` is its function. */
+  openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo>;
+}
+
+/** Adds the events of libraries to the application's log. */
+export interface EventServices {
+  postEvent(event: LibraryEvent): void;
+  runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T>;
+}
+
+/** The services of a context, by subject. A function that needs one subject takes only that. */
+export interface RddServices {
+  readonly lineage: LineageServices;
+  readonly jobs: JobServices;
+  readonly plans: PlanServices;
+  readonly persistence: PersistenceServices;
+  readonly files: FileServices;
+  readonly events: EventServices;
+  /** The user's context, which `rdd.context` returns. */
+  readonly context: ContextOfRdds;
+  readonly defaultParallelism: number;
+  readonly optimizations: Optimizations;
+  /** Spark's min(defaultParallelism, 2). */
+  readonly defaultMinPartitions: number;
+  /** Copies a value as if it were sent to an executor and back. Used to clone zero values. */
+  cloneValue<T>(value: T): T;
+  /** Schedules a callback after a delay and returns a function that cancels it. */
+  after(milliseconds: number, call: () => void): () => void;
+  /** Returns a seed for sampling when the caller does not provide one. */
+  nextSeed(): number;
   /** Throws CONTEXT_STOPPED if the context has been stopped. */
   assertRunning(): void;
 }

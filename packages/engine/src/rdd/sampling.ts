@@ -86,15 +86,15 @@ export abstract class Sampling<T> extends RddBase {
     const { services, node } = this;
     const site = new CallSite("takeSample");
     const action = {};
-    const counts = await services.runJob({ node, sink: count(), site, options, action });
+    const counts = await services.jobs.runJob({ node, sink: count(), site, options, action });
     const total = counts.reduce((sum, rows) => sum + (rows[0] as number), 0);
     if (total === 0) return [];
     const random = new Prng(seed);
     const draw = async (from: RddBase["node"]) =>
-      concat<T>(await services.runJob({ node: from, sink: collect(), site, options, action }));
+      concat<T>(await services.jobs.runJob({ node: from, sink: collect(), site, options, action }));
     if (!withReplacement && n >= total) return shuffled(await draw(node), random);
     const fraction = fractionForSampleSize(n, total, withReplacement);
-    const make = services.nodeFactoryAt(site);
+    const make = services.lineage.nodeFactoryAt(site);
     for (let attempt = 0; attempt < DRAWS_MAX; attempt++) {
       const attemptSeed = mixSeed(seed, attempt);
       const sampled = withReplacement

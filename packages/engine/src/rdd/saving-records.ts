@@ -15,7 +15,7 @@ import type { SaveOptions } from "./rdd-context.js";
 function save(rdd: RddBase, method: string, format: FileFormat, path: string | URL, options: SaveOptions) {
   const target: unknown = path instanceof URL ? path.href : path;
   if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a directory`);
-  return rdd.services.formats().saveRecords(rdd, format, target, options);
+  return rdd.services.files.formats().saveRecords(rdd, format, target, options);
 }
 
 export abstract class SavingRecords extends RddBase {
@@ -87,6 +87,6 @@ export abstract class SavingRecords extends RddBase {
     const method = "saveAsDeltaTable";
     const target: unknown = path instanceof URL ? path.href : path;
     if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a table`);
-    return this.services.formats().saveAsDeltaTable(this, target, options);
+    return this.services.files.formats().saveAsDeltaTable(this, target, options);
   }
 }

@@ -41,7 +41,7 @@ export abstract class Saving extends RddBase {
     if (compression !== undefined && compression !== "gzip")
       throwInvalid(`saveAsTextFile: compression must be "gzip" or omitted, not ${String(compression)}`);
     const site = new CallSite("saveAsTextFile");
-    await this.services.saveOutput({
+    await this.services.files.saveOutput({
       node: this.node,
       path: directory,
       mode,
@@ -65,7 +65,7 @@ export abstract class Saving extends RddBase {
     const { mode, signal } = options;
     requireActionOptions({ signal }, "saveAsObjectFile");
     const site = new CallSite("saveAsObjectFile");
-    await this.services.saveOutput({
+    await this.services.files.saveOutput({
       node: this.node,
       path: directory,
       mode,

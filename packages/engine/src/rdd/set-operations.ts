@@ -46,7 +46,9 @@ export abstract class SetOperations<T> extends RddBase {
   union<U>(...others: readonly RDD<U>[]): RDD<T | U> {
     requireSameContext([this, ...others], "union");
     return derive(this, new CallSite("union"), (make, parent) =>
-      unionNode(make, [parent, ...others.map((other) => other.node)], (node) => this.services.knownPartitions(node)),
+      unionNode(make, [parent, ...others.map((other) => other.node)], (node) =>
+        this.services.lineage.knownPartitions(node),
+      ),
     );
   }
 

@@ -43,10 +43,10 @@ export abstract class Tree<T> extends RddBase {
     requireInteger(depth, "treeReduce", "depth", 1, DEPTH_MAX);
     requireActionOptions(options, "treeReduce");
     const site = new CallSite("treeReduce");
-    const make = this.services.nodeFactoryAt(site);
+    const make = this.services.lineage.nodeFactoryAt(site);
     const { node, isMerged } = buildMergeTree(make, this, depth, { f, zero: undefined }, { f, zero: undefined });
     const totals = concat<unknown>(
-      await this.services.runJob({ node, sink: isMerged ? collect() : reduce(f), site, options }),
+      await this.services.jobs.runJob({ node, sink: isMerged ? collect() : reduce(f), site, options }),
     );
     if (totals.length === 0)
       throwInvalidAt(
@@ -76,7 +76,7 @@ export abstract class Tree<T> extends RddBase {
     requireActionOptions(options, "treeAggregate");
     const site = new CallSite("treeAggregate");
     const { services } = this;
-    const make = services.nodeFactoryAt(site);
+    const make = services.lineage.nodeFactoryAt(site);
     const start = checkedAt(site, () => services.cloneValue<unknown>(zero));
     const folded = { value: zero };
     const unchanged = services.cloneValue(start);
@@ -88,7 +88,7 @@ export abstract class Tree<T> extends RddBase {
       { f: combOp, zero: folded },
     );
     const sink = isMerged ? collect() : aggregate(zero, seqOp);
-    const totals = concat<unknown>(await services.runJob({ node, sink, site, options }));
+    const totals = concat<unknown>(await services.jobs.runJob({ node, sink, site, options }));
     const merge = onDriver(combOp, site);
     return totals.reduce((all, total) => merge(all, merge(services.cloneValue(unchanged), total)), start) as LooseZero<
       U,

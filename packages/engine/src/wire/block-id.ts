@@ -4,8 +4,11 @@
  */
 
 export type BlockId =
-  /** A cached partition. */
-  | { readonly kind: "rdd"; readonly rddId: number; readonly partition: number }
+  /**
+   * A cached partition. An RDD that is computed from new values or random numbers, as after `unpersist`, gets the next
+   * version. The first version is 0, which may be left out.
+   */
+  | { readonly kind: "rdd"; readonly rddId: number; readonly partition: number; readonly version?: number | undefined }
   /** A slice of the data passed to parallelize. Stored on the driver. */
   | { readonly kind: "source"; readonly rddId: number; readonly partition: number }
   /** A broadcast value. Stored on the driver. */
@@ -28,9 +31,11 @@ const FIELDS = {
   result: ["taskId"],
 } as const;
 
+const VERSIONED_RDD_FIELDS = [...FIELDS.rdd, "version"] as const;
+
 /** `rdd_3_0`, `shuffle_1_2_0`, `broadcast_4`: Spark's names. */
 export function blockName(id: BlockId): string {
-  const fields: readonly string[] = FIELDS[id.kind];
+  const fields: readonly string[] = id.kind === "rdd" && id.version ? VERSIONED_RDD_FIELDS : FIELDS[id.kind];
   return [id.kind, ...fields.map((field) => (id as unknown as Record<string, number>)[field])].join("_");
 }
 
@@ -39,7 +44,8 @@ export function parseBlockName(text: string): BlockId | undefined {
   const parts = text.length > 64 ? null : NAME.exec(text);
   const kind = parts?.[1];
   if (parts === null || kind === undefined || !Object.hasOwn(FIELDS, kind)) return undefined;
-  const fields = FIELDS[kind as keyof typeof FIELDS];
+  const isVersioned = kind === "rdd" && parts[4] !== undefined && parts[4] !== "0";
+  const fields = isVersioned ? VERSIONED_RDD_FIELDS : FIELDS[kind as keyof typeof FIELDS];
   const count = parts[4] !== undefined ? 3 : parts[3] !== undefined ? 2 : 1;
   if (fields.length !== count) return undefined;
   const id: Record<string, string | number> = { kind };

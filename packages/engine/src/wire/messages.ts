@@ -47,7 +47,7 @@ const frameIndex = z
 const shortString = z.string().max(4096);
 
 export const BlockIdSchema = z.discriminatedUnion("kind", [
-  z.strictObject({ kind: z.literal("rdd"), rddId: count, partition: count }),
+  z.strictObject({ kind: z.literal("rdd"), rddId: count, partition: count, version: count.optional() }),
   z.strictObject({ kind: z.literal("source"), rddId: count, partition: count }),
   z.strictObject({ kind: z.literal("broadcast"), broadcastId: count }),
   z.strictObject({ kind: z.literal("class"), classId: count }),

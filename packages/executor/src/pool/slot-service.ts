@@ -165,7 +165,7 @@ export class SlotService {
     if (id.kind !== "source" && id.kind !== "broadcast" && id.kind !== "class") {
       const why =
         id.kind === "rdd"
-          ? "was unpersisted or was lost with its executor, and a local checkpoint has no lineage to recompute it from"
+          ? "was lost with its executor, and a local checkpoint has no lineage to recompute it from"
           : "is not on this executor";
       throw new VolleyError("BLOCK_LOST", `the block ${name} ${why}`);
     }

@@ -204,8 +204,6 @@ export class Supersteps {
       await this.summarize(this.#markCheckpoint(vertices), () => 0);
       await this.#replaceCheckpoint(vertices as RDD<unknown>);
     }
-    // The lineage behind a local checkpoint is dropped only when the next one exists.
-    if (vertices.isCheckpointed && vertices.getCheckpointFile() === undefined) this.#markCheckpoint(blocks);
     const result = shuffleBlocks(blocks, partitioner, { name: this.name });
     await result.runMapStage(this.#run.action);
     return result;

@@ -77,6 +77,12 @@ interface PreparedNode {
 
 export class LocalContext implements RddServices {
   readonly context = this as never;
+  readonly lineage = this;
+  readonly jobs = this;
+  readonly plans = this;
+  readonly persistence = this;
+  readonly files = this;
+  readonly events = this;
   readonly defaultParallelism: number;
   readonly optimizations: Optimizations;
   readonly store = new LocalStore();
@@ -391,7 +397,7 @@ export class LocalContext implements RddServices {
     // Unlike the driver, this reads the variables of stored results again.
     const scope: BindingScope = {
       enter: () => scope,
-      readsBlocks: (node) => this.settingsOf(node).storageLevel !== StorageLevel.NONE,
+      blockVersion: (node) => (this.settingsOf(node).storageLevel === StorageLevel.NONE ? undefined : 0),
       cacheLevel: (node) => this.settingsOf(node).storageLevel,
       find,
       classEnvelopeIds: [],

@@ -6,7 +6,7 @@ import { displayedOptions } from "@volley/driver/config/displayed-options.js";
 import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";
 import { type ResolvedOptions, resolveOptions } from "@volley/driver/config/options.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
-import type { LazyModules } from "@volley/driver/context/context-services.js";
+import type { ContextOptions } from "@volley/driver/context/context-services.js";
 import { DriverCore } from "@volley/driver/core/driver-core.js";
 import { coreLimits, DEBUGGING_LIMITS } from "@volley/driver/runtime/core-limits.js";
 import type { Driver } from "@volley/driver/runtime/driver.js";
@@ -19,7 +19,7 @@ import { startLocal } from "../local/start-local.js";
 import { formatsLoader, importArrow } from "./lazy-modules.js";
 import { repeatedContextWarning } from "./repeated-contexts.js";
 
-export interface ContextParts extends LazyModules {
+export interface ContextParts extends Pick<ContextOptions, "formats" | "importArrow"> {
   readonly driver: Driver;
   readonly appName: string;
   readonly master: string;

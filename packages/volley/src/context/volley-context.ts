@@ -344,7 +344,7 @@ export class VolleyContext {
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
-    return this.services.formats().readDelta(this, location, minPartitions, options) as RDD<T>;
+    return this.services.files.formats().readDelta(this, location, minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -365,7 +365,7 @@ export class VolleyContext {
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     const name: unknown = table instanceof URL ? table.href : table;
     if (typeof name !== "string" || name === "") throwInvalid(`${method} takes the name or the path of one table`);
-    return this.services.formats().readIceberg(this, name, minPartitions, options) as RDD<T>;
+    return this.services.files.formats().readIceberg(this, name, minPartitions, options) as RDD<T>;
   }
 
   #minPartitions(given: number | undefined, method: string): MinPartitions {
@@ -382,7 +382,9 @@ export class VolleyContext {
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {
     const method = `${format}File`;
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
-    return this.services.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
+    return this.services.files
+      .formats()
+      .readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -448,7 +450,9 @@ export class VolleyContext {
     if (rdds.length === 0) return this.emptyRDD();
     requireSameContext(rdds, "union");
     const nodes: RddNode[] = rdds.map((rdd) => rdd.node);
-    return this.#source("union", (make) => unionNode(make, nodes, (node) => this.services.knownPartitions(node)));
+    return this.#source("union", (make) =>
+      unionNode(make, nodes, (node) => this.services.lineage.knownPartitions(node)),
+    );
   }
 
   /**
@@ -495,7 +499,7 @@ export class VolleyContext {
     numSlices: number = this.defaultParallelism,
   ): RDD<T> {
     requirePartitions(numSlices, "fromArrow");
-    const rows = this.services.formats().tableRows(table);
+    const rows = this.services.files.formats().tableRows(table);
     const rdd = this.#source<T>("fromArrow", (make) => parallelize(make, numSlices));
     this.services.sources.serveLazily(rdd.node.id, numSlices, sliceOf.bind(undefined, rows, numSlices));
     return rdd;
@@ -503,7 +507,7 @@ export class VolleyContext {
 
   #source<T>(name: string, node: (make: NodeFactory) => RddNode): RDD<T> {
     this.services.assertRunning();
-    return new RDD<T>(this.services, node(this.services.nodeFactoryAt(new CallSite(name))));
+    return new RDD<T>(this.services, node(this.services.lineage.nodeFactoryAt(new CallSite(name))));
   }
 
   // --- Shared variables and added code -------------------------------------------------------------------------------
@@ -517,7 +521,7 @@ export class VolleyContext {
    */
   broadcast<T>(value: T): Broadcast<T> {
     this.services.assertRunning();
-    return this.services.shared.broadcast(value);
+    return this.services.closures.shared.broadcast(value);
   }
 
   /**
@@ -548,7 +552,7 @@ export class VolleyContext {
     this.services.assertRunning();
     requireAnyFunction(create, "resource");
     if (dispose !== undefined) requireAnyFunction(dispose, "resource");
-    return new Resource(`vc.resource ${this.services.shared.nextId()}`, create, dispose);
+    return new Resource(`vc.resource ${this.services.closures.shared.nextId()}`, create, dispose);
   }
 
   /**
@@ -590,7 +594,7 @@ export class VolleyContext {
    */
   register<A extends Accumulator<never, unknown>>(accumulator: A, name?: string): A {
     this.services.assertRunning();
-    return this.services.shared.register(accumulator, name);
+    return this.services.closures.shared.register(accumulator, name);
   }
 
   /**
@@ -640,8 +644,8 @@ export class VolleyContext {
     requireFunction(f, "runJob");
     requireActionOptions(options, "runJob");
     const site = new CallSite("runJob");
-    const node = onePerPartition(this.services.nodeFactoryAt(site), rdd.node, f as never);
-    const results = await this.services.runJob({
+    const node = onePerPartition(this.services.lineage.nodeFactoryAt(site), rdd.node, f as never);
+    const results = await this.services.jobs.runJob({
       node,
       sink: collect(),
       partitions: Array.isArray(partitions) ? [...partitions] : partitions,
@@ -682,7 +686,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.cancelJobGroup
    */
   cancelJobGroup(group: string, reason = `the job group ${JSON.stringify(group)} was cancelled`): void {
-    this.services.cancelJobs((job) => job.group === group, reason);
+    this.services.runner.cancel((job) => job.group === group, reason);
   }
 
   /**
@@ -732,7 +736,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.cancelJobsWithTag
    */
   cancelJobsWithTag(tag: string, reason = `the jobs with the tag ${JSON.stringify(tag)} were cancelled`): void {
-    this.services.cancelJobs((job) => job.tags.includes(tag), reason);
+    this.services.runner.cancel((job) => job.tags.includes(tag), reason);
   }
 
   /**
@@ -752,7 +756,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.cancelAllJobs
    */
   cancelAllJobs(reason = "all jobs were cancelled"): void {
-    this.services.cancelJobs(() => true, reason);
+    this.services.runner.cancel(() => true, reason);
   }
 
   /**
@@ -784,7 +788,7 @@ export class VolleyContext {
    */
   setCheckpointDir(path: string): void {
     if (typeof path !== "string" || path === "") throwInvalid("setCheckpointDir takes a directory's path");
-    this.services.checkpointDir = path;
+    this.services.persistence.checkpointDir = path;
   }
 
   /**
@@ -794,7 +798,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.getCheckpointDir
    */
   getCheckpointDir(): string | undefined {
-    return this.services.checkpointDir;
+    return this.services.persistence.checkpointDir;
   }
 
   /**
@@ -804,7 +808,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.getPersistentRDDs
    */
   getPersistentRDDs(): Map<number, RDD<unknown>> {
-    return this.services.getPersistentRDDs();
+    return this.services.persistence.getPersistentRDDs();
   }
 
   // --- Executors -----------------------------------------------------------------------------------------------------

@@ -16,5 +16,5 @@ export interface ServicesDependencies {
   readonly now: () => number;
   readonly post: (events: readonly QueuedEvent[]) => void;
   /** Whether an RDD is still persisted. */
-  readonly isPersisted: (rddId: number) => boolean;
+  readonly mayHaveBlocks: (rddId: number) => boolean;
 }

@@ -105,7 +105,7 @@ export class Reports {
   /** Removes blocks cached by tasks that started before their RDD was unpersisted, which would otherwise leak. */
   #removeUnpersisted(changes: ReportRequest["blocks"]): void {
     for (const { block, where } of changes) {
-      if (block.kind !== "rdd" || where === "gone" || this.#dependencies.isPersisted(block.rddId)) continue;
+      if (block.kind !== "rdd" || where === "gone" || this.#dependencies.mayHaveBlocks(block.rddId)) continue;
       this.logRelease(block.rddId);
       this.#dependencies.post([{ event: { type: "rddReleased", rddId: block.rddId } }]);
     }
@@ -125,8 +125,8 @@ export class Reports {
    */
   logRelease(rddId: number): void {
     const { core, events } = this.#dependencies;
-    for (const { partition, executorIds } of core.cachedBlocks(rddId)) {
-      const block = blockName({ kind: "rdd", rddId, partition });
+    for (const { partition, version, executorIds } of core.cachedBlocks(rddId)) {
+      const block = blockName({ kind: "rdd", rddId, partition, version });
       for (const executorId of executorIds)
         events.append({ kind: "blockUpdated", executorId, block, where: "gone", bytes: 0 });
     }

@@ -17,7 +17,7 @@ export class StorageView {
   }
 
   blockUpdated(event: EventOf<"blockUpdated">): void {
-    const [, rddId] = /^rdd_(\d+)_\d+$/.exec(event.block) ?? [];
+    const [, rddId] = /^rdd_(\d+)_/.exec(event.block) ?? [];
     if (rddId === undefined) return;
     const { rdd, blocks } = this.#entry(Number(rddId));
     const key = `${event.block} ${event.executorId}`;

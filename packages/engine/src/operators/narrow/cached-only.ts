@@ -3,6 +3,8 @@ import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
 interface CachedOnlyParams {
   readonly rddId: number;
+  /** See `BlockId`. */
+  readonly version: number;
   readonly numPartitions: number;
 }
 
@@ -12,7 +14,10 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   shape: "source",
   mayRunAhead: true,
   partitions: (node) => node.params.numPartitions,
-  input: (node, partition) => ({ kind: "block", block: { kind: "rdd", rddId: node.params.rddId, partition } }),
+  input: ({ params: { rddId, version } }, partition) => ({
+    kind: "block",
+    block: { kind: "rdd", rddId, partition, version },
+  }),
   emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),
   emitCount: (e) => `t.blocks.blockCount(${e.taskInput()})`,
   emitBlock: (e) => `t.blocks.wholeBlock(${e.taskInput()})`,
@@ -22,6 +27,6 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
  * Reads the cached partitions of an RDD whose lineage was truncated by localCheckpoint. They cannot be recomputed if
  * their executor is lost.
  */
-export function cachedOnly(make: NodeFactory, rddId: number, numPartitions: number): RddNode {
-  return make(cachedOnlyOperator.kind, [], { rddId, numPartitions });
+export function cachedOnly(make: NodeFactory, params: CachedOnlyParams): RddNode {
+  return make(cachedOnlyOperator.kind, [], params);
 }

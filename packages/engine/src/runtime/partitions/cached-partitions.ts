@@ -57,7 +57,8 @@ function countForRdd({ metrics }: TaskIo, block: CachedInput["block"], outcome: 
 function beginComputation(io: TaskIo, { block, level }: CachedInput): () => void {
   assert(block.kind === "rdd", "cached blocks are partitions of an RDD");
   // The task's own numbers then do not depend on whether it computed the partition or found it in the cache.
-  const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id: block.rddId, partition: block.partition }));
+  const { rddId: id, partition, version } = block;
+  const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id, partition, version }));
   return () => {
     useGenerator(ofTask);
     if (level !== StorageLevel.NONE.name) io.unlockCached?.(block);

@@ -12,6 +12,8 @@ interface RandomStream {
   readonly kind: keyof typeof STREAM_KINDS;
   readonly id: number;
   readonly partition: number;
+  /** The version of a cached RDD, so that it draws new numbers after `unpersist`. */
+  readonly version?: number | undefined;
 }
 
 const nativeRandom = Math.random;
@@ -44,6 +46,6 @@ export function useGenerator(next: Prng | undefined): Prng | undefined {
   return previous;
 }
 
-export function generatorOf({ kind, id, partition }: RandomStream): Prng {
-  return Prng.fromParts(applicationSeed, STREAM_KINDS[kind], id, partition);
+export function generatorOf({ kind, id, partition, version = 0 }: RandomStream): Prng {
+  return Prng.fromParts(applicationSeed, STREAM_KINDS[kind], id, partition, ...(version > 0 ? [version] : []));
 }

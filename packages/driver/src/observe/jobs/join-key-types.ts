@@ -6,6 +6,8 @@
 import { placesThatCheckKeyTypes, type SourceLocation } from "@volley/engine/lib/call-sites/call-site.js";
 import { type KeyType, MANY_TYPES } from "@volley/engine/lib/keys/key-types.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
+import type { Warnings } from "../warnings.js";
+import type { JobHooks, JobListener, ObservedJob } from "./job-listeners.js";
 
 interface Join {
   readonly operator: string;
@@ -13,12 +15,21 @@ interface Join {
   readonly inputToTypes: Map<number, Set<string>>;
 }
 
-export class JoinKeyTypes {
+export class JoinKeyTypes implements JobListener {
+  readonly #warnings: Warnings;
   /** The types outlive a job, because `take` runs one job for each group of partitions. */
   readonly #placeToJoins = new WeakMap<SourceLocation, Map<number, Join>>();
   readonly #jobToJoins = new WeakMap<PlannedJob, Set<Join>>();
 
-  add(job: PlannedJob, stageId: number, types: readonly KeyType[]): void {
+  constructor(warnings: Warnings) {
+    this.#warnings = warnings;
+  }
+
+  onJobStart({ plan }: ObservedJob): JobHooks {
+    return { onKeyTypes: (stageId, types) => this.#add(plan, stageId, types) };
+  }
+
+  #add(job: PlannedJob, stageId: number, types: readonly KeyType[]): void {
     const stage = job.stages.find((each) => each.stageId === stageId);
     if (stage === undefined) return;
     for (const { site, input, type } of types) {
@@ -32,9 +43,13 @@ export class JoinKeyTypes {
     }
   }
 
-  /** Returns a warning for each join of a finished job that has two inputs without a common key type. */
-  mismatches(job: PlannedJob): string[] {
-    return [...(this.#jobToJoins.get(job) ?? [])].flatMap((join) => warningOf(join) ?? []);
+  /** Warns of each join that has two inputs without a common key type. */
+  onJobEnd({ plan }: ObservedJob, hasSucceeded: boolean): void {
+    if (!hasSucceeded) return;
+    for (const join of this.#jobToJoins.get(plan) ?? []) {
+      const warning = warningOf(join);
+      if (warning !== undefined) this.#warnings.once(warning);
+    }
   }
 }
 

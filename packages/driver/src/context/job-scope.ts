@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
-import type { JobLabels } from "./job-runner.js";
+import type { JobLabels } from "../job/action-call.js";
 
 interface Scope {
   readonly group: string | undefined;
@@ -22,12 +22,14 @@ const DEFAULT_POOL = "default";
 
 export class JobScope {
   readonly #storage = new AsyncLocalStorage<Scope>();
+  readonly #library: Pick<JobLabels, "computationId">;
 
   /**
    * Enables the storage up front. Before version 24, Node isolates only async operations that start after a storage's
    * first use, so the first `setJobGroup` would otherwise leak its group into every context.
    */
-  constructor() {
+  constructor(library: Pick<JobLabels, "computationId"> = {}) {
+    this.#library = library;
     this.#storage.run(EMPTY, () => {});
   }
 
@@ -46,6 +48,7 @@ export class JobScope {
       tags,
       pool: properties[POOL_PROPERTY] ?? DEFAULT_POOL,
       description: properties[DESCRIPTION_PROPERTY],
+      computationId: this.#library.computationId,
     };
   }
 

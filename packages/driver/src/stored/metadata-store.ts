@@ -1,6 +1,6 @@
 /**
  * Caches the planning metadata of RDD nodes: splits, ranges and partition counts. Each value is computed once and lives
- * as long as its node.
+ * as long as its node, unless only failed actions have used it (see "dropCounts" in transitions.ts).
  */
 
 import { narrowParents, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
@@ -14,14 +14,16 @@ import { setListings } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { knownPartitions } from "@volley/engine/plan/known-partitions.js";
-import type { RddSettings } from "@volley/engine/rdd/rdd-context.js";
+import type { JobRequest, RddSettings } from "@volley/engine/rdd/rdd-context.js";
 import { untilAborted } from "../runtime/signal-fan-out.js";
+import type { RddSettingsTable } from "./rdd-settings.js";
 
 /** Returns the tools with which a node is prepared. */
 export type ToolsFor = (node: RddNode) => PrepareTools;
 
 interface NodeMetadata {
   readonly numPartitions: number;
+  readonly epoch: number;
 }
 
 export class MetadataStore implements PlanMetadata {
@@ -29,10 +31,12 @@ export class MetadataStore implements PlanMetadata {
   /** Stored separately from the counts, because `partitions` reads the prepared value to compute a count. */
   readonly #prepared = new WeakMap<RddNode, unknown>();
   readonly #inProgress = new WeakMap<RddNode, Promise<unknown>>();
-  readonly #settingsOf: (node: RddNode) => RddSettings;
+  readonly #settings: RddSettingsTable;
+  /** The number of times that counts were dropped, after which any RDD may have another number of partitions. */
+  #epoch = 0;
 
-  constructor(settingsOf: (node: RddNode) => RddSettings) {
-    this.#settingsOf = settingsOf;
+  constructor(settings: RddSettingsTable) {
+    this.#settings = settings;
   }
 
   numPartitions(node: RddNode): number {
@@ -47,22 +51,46 @@ export class MetadataStore implements PlanMetadata {
   }
 
   storageLevel(node: RddNode): StorageLevel {
-    return this.#settingsOf(node).storageLevel;
+    return this.#settings.of(node).storageLevel;
   }
 
   checkpoint(node: RddNode): RddNode | undefined {
-    return this.#settingsOf(node).checkpointed?.node;
+    return this.#settings.of(node).checkpointed?.node;
   }
 
   /** Returns the functions that recover the RDDs which `root` is computed from. */
   recoveries(root: RddNode): NonNullable<RddSettings["recover"]>[] {
-    const recoverOf = (node: RddNode) => this.#settingsOf(node).recover;
+    const recoverOf = (node: RddNode) => this.#settings.of(node).recover;
     const parentsOf = (node: RddNode) => (recoverOf(node) === undefined ? node.inputs : []);
     return parentsFirst([root], parentsOf).flatMap((node) => recoverOf(node) ?? []);
   }
 
   isPrepared(node: RddNode): boolean {
-    return this.#cached.has(node);
+    return this.#cached.get(node)?.epoch === this.#epoch;
+  }
+
+  hasPreparedValue(node: RddNode): boolean {
+    return this.#prepared.has(node);
+  }
+
+  /** Forgets what a node's extra job has found, so that the next action runs it again. */
+  forget(node: RddNode): void {
+    if (!this.#prepared.has(node)) return;
+    this.#prepared.delete(node);
+    this.#epoch++;
+  }
+
+  /** Returns the partitions that a job on a prepared node computes. */
+  requestedPartitions({ node, partitions, site }: JobRequest): readonly number[] {
+    const count = this.numPartitions(node);
+    if (partitions === undefined) return Array.from({ length: count }, (_, index) => index);
+    const wanted = typeof partitions === "function" ? partitions(count) : partitions;
+    for (const partition of wanted) {
+      const exists = Number.isInteger(partition) && partition >= 0 && partition < count;
+      if (!exists)
+        throw new VolleyError("INVALID_ARGUMENT", `${site}: there is no partition ${partition}; the RDD has ${count}`);
+    }
+    return wanted;
   }
 
   /** Returns the number of partitions if it can be determined without reading files, rows or samples. */
@@ -73,12 +101,12 @@ export class MetadataStore implements PlanMetadata {
   /** Computes the metadata needed to plan a job on `root`, parents first. Failed steps are retried on the next call. */
   async prepareAll(root: RddNode, toolsFor: ToolsFor): Promise<void> {
     const parentsOf = (node: RddNode) => {
-      if (this.#cached.has(node)) return [];
+      if (this.isPrepared(node)) return [];
       const replacement = this.checkpoint(node);
       return replacement === undefined ? node.inputs : narrowParents(node, () => replacement);
     };
     for (const node of parentsFirst([root], parentsOf)) {
-      if (this.#cached.has(node)) continue;
+      if (this.isPrepared(node)) continue;
       try {
         await this.#prepareNode(node, toolsFor);
       } catch (error) {
@@ -89,13 +117,14 @@ export class MetadataStore implements PlanMetadata {
 
   async #prepareNode(node: RddNode, toolsFor: ToolsFor): Promise<void> {
     const operator = operatorOf(node);
-    if (operator.prepare !== undefined) this.#prepared.set(node, await this.#prepareOnce(node, toolsFor(node)));
+    if (operator.prepare !== undefined && !this.#prepared.has(node))
+      this.#prepared.set(node, await this.#prepareOnce(node, toolsFor(node)));
     const replacement = this.checkpoint(node);
     const numPartitions =
       replacement !== undefined
         ? this.numPartitions(replacement)
         : (operator.partitions?.(node, this) ?? this.numPartitions(node.inputs[0]!));
-    this.#cached.set(node, { numPartitions });
+    this.#cached.set(node, { numPartitions, epoch: this.#epoch });
   }
 
   /** Concurrent jobs share one preparation. If the job running it is cancelled, another job runs it again. */

@@ -10,28 +10,50 @@ import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { ASYNC_KINDS } from "@volley/engine/operators/narrow/kept-calls.js";
+import type { Warnings } from "../warnings.js";
+import type { JobListener, ObservedJob } from "./job-listeners.js";
 
-export class RepeatedCalls {
+export interface Shuffles {
+  isShuffleComplete(shuffleId: number): boolean;
+}
+
+export class RepeatedCalls implements JobListener {
   readonly #metadata: PlanMetadata;
-  readonly #warn: (message: string) => void;
+  readonly #shuffles: Shuffles;
+  readonly #warnings: Warnings;
   /** The partitions that jobs have computed, of asynchronous operators, persisted RDDs and shuffles. */
   readonly #computed = new WeakMap<RddNode, Set<number>>();
-  readonly #warnedSites = new Set<string>();
+  /** What each running job has added to `#computed`. */
+  readonly #jobToAdded = new WeakMap<ObservedJob, readonly [Set<number>, number][]>();
   #hasAsyncNodes = false;
 
-  constructor(metadata: PlanMetadata, warn: (message: string) => void) {
+  constructor(metadata: PlanMetadata, shuffles: Shuffles, warnings: Warnings) {
     this.#metadata = metadata;
-    this.#warn = warn;
+    this.#shuffles = shuffles;
+    this.#warnings = warnings;
   }
 
   /** Applications without asynchronous operators skip the walk of the lineage. */
   onNodeCreated(node: RddNode): void {
     this.#hasAsyncNodes ||= ASYNC_KINDS.has(node.kind);
-    if (node.kind === "limit") this.onTake(node.inputs[0]!, node.site, () => false);
+    if (node.kind === "limit") this.#onTake(node.inputs[0]!, node.site, undefined);
   }
 
-  /** Records the partitions that a job computes. Returns a function that forgets them, for a job that fails. */
-  onJob(root: RddNode, partitions: readonly number[], action: CallSite): () => void {
+  onJobStart(job: ObservedJob): undefined {
+    const { node, sink, site } = job.request;
+    // Libraries call isEmpty before they read all rows.
+    if (sink.operator.kind === "take" && site.operator !== "isEmpty") this.#onTake(node, site, this.#shuffles);
+    this.#jobToAdded.set(job, this.#record(node, job.partitions, site));
+  }
+
+  /** The partitions of a failed job are expected to be computed again. */
+  onJobEnd(job: ObservedJob, hasSucceeded: boolean): void {
+    if (hasSucceeded) return;
+    for (const [computed, partition] of this.#jobToAdded.get(job) ?? []) computed.delete(partition);
+  }
+
+  /** Records the partitions that a job computes, and returns those that are new. */
+  #record(root: RddNode, partitions: readonly number[], action: CallSite): [Set<number>, number][] {
     const leadsToCalls = this.#nodesAfterCalls(root);
     const added: [Set<number>, number][] = [];
     const isFirstTime = (node: RddNode, partition: number): boolean => {
@@ -58,21 +80,20 @@ export class RepeatedCalls {
         const isPersisted = this.#metadata.storageLevel(node) !== StorageLevel.NONE;
         // A cached partition is recorded under a negative number, because it may have been computed before it was persisted.
         if (isPersisted && !isFirstTime(node, -1 - partition)) continue;
-        if (ASYNC_KINDS.has(node.kind) && !isFirstTime(node, partition)) this.#warnOnce(node, action);
+        if (ASYNC_KINDS.has(node.kind) && !isFirstTime(node, partition)) this.#warnOfRepetition(node, action);
         for (const parent of parentPartitionsOf(node, partition, this.#metadata)) stack.push(parent);
       }
     }
-    return () => {
-      for (const [computed, partition] of added) computed.delete(partition);
-    };
+    return added;
   }
 
   /** Called for a job that reads only the first rows of `root`. The shuffle of `memoize` computes all of them. */
-  onTake(root: RddNode, action: CallSite, isShuffleComplete: (shuffleId: number) => boolean): void {
+  #onTake(root: RddNode, action: CallSite, shuffles: Shuffles | undefined): void {
     const endsStage = (node: RddNode) => isExchange(node) || this.#metadata.checkpoint(node) !== undefined;
     for (const node of parentsFirst([root], (at) => (endsStage(at) ? [] : at.inputs))) {
-      if (!isExchange(node) || node.inputs[0]!.kind !== "memoize.call" || isShuffleComplete(node.id)) continue;
-      this.#warn(
+      const shufflesCalls = isExchange(node) && node.inputs[0]!.kind === "memoize.call";
+      if (!shufflesCalls || shuffles?.isShuffleComplete(node.id)) continue;
+      this.#warnings.once(
         `${action} calls the function passed to ${node.site} for all rows that have no stored result, not only for the rows that it returns, because memoize shuffles the rows. To try the function on a few rows, reduce its input first, for example with input.limit(5)`,
       );
     }
@@ -89,16 +110,15 @@ export class RepeatedCalls {
     return found;
   }
 
-  #warnOnce(node: RddNode, action: CallSite): void {
+  #warnOfRepetition(node: RddNode, action: CallSite): void {
     const site = String(node.site);
-    if (this.#warnedSites.has(site)) return;
-    this.#warnedSites.add(site);
     const remedy =
       node.kind === "mapAsync"
         ? "Call cache() on its result, or pass the option memoize"
         : "Call cache() on its result";
-    this.#warn(
+    this.#warnings.once(
       `the function passed to ${site} is called twice for the same rows, because ${action} evaluates them again. ${remedy}`,
+      `repeated calls of ${site}`,
     );
   }
 }

@@ -1,12 +1,13 @@
 /** Describes jobs and their stages for the event log. */
 
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
-import type { EventLog } from "../observe/event-log.js";
+import type { EventLog } from "../event-log.js";
+import type { JobHooks, JobListener, ObservedJob } from "./job-listeners.js";
 
 /** A longer stage is described by its first and last operators. */
 const OPERATORS_MAX = 40;
 
-export class JobDescriptions {
+export class JobDescriptions implements JobListener {
   readonly #events: EventLog;
   /** For each action, the number of jobs that it has run for each purpose. */
   readonly #rounds = new WeakMap<object, Map<string | undefined, number>>();
@@ -17,12 +18,17 @@ export class JobDescriptions {
     this.#events = events;
   }
 
+  onJobStart({ plan, action, request, description }: ObservedJob): JobHooks {
+    this.#postStages(plan);
+    return { name: this.#nameOf(plan, action, request.purpose, description) };
+  }
+
   /**
    * Returns a name that distinguishes the job from the other jobs of the same action, such as
    * `collect at a.ts:9 (preparing sortBy at a.ts:8)` or `take at a.ts:3 (round 2)`. A `prefix`, such as the
    * description of the job group, comes first.
    */
-  nameOf({ description }: PlannedJob, action: object, purpose: string | undefined, prefix?: string): string {
+  #nameOf({ description }: PlannedJob, action: object, purpose: string | undefined, prefix?: string): string {
     const rounds = this.#rounds.get(action) ?? new Map<string | undefined, number>();
     const round = (rounds.get(purpose) ?? 0) + 1;
     this.#rounds.set(action, rounds.set(purpose, round));
@@ -32,7 +38,7 @@ export class JobDescriptions {
   }
 
   /** Posts `stagePlanned` for each stage that lists its operators, unless an earlier job has posted it. */
-  postStages({ stages }: PlannedJob): void {
+  #postStages({ stages }: PlannedJob): void {
     const stageIdOfShuffle = new Map<number | undefined, number>();
     for (const { stageId, shuffleId, name, spec, partitions, parentShuffleIds, operators } of stages) {
       if (operators === undefined) continue;

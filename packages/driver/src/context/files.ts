@@ -1,0 +1,59 @@
+/** What RDDs and libraries do with files on the driver: reading formats, saving, `durable` and `memoize`. */
+
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import type { Formats } from "@volley/engine/rdd/file-formats.js";
+import type { FileServices, JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
+import { withStorageSignal } from "@volley/storage/cloud/outage.js";
+import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
+import { RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
+import { fingerprintOf } from "../capture/fingerprint.js";
+import { type DurableParts, makeDurable } from "../durable/durable.js";
+import { asCancellation } from "../errors/job-errors.js";
+import type { LazyModules } from "../job/actions.js";
+
+interface FileParts extends DurableParts {
+  readonly modules: LazyModules;
+}
+
+export class Files implements FileServices {
+  readonly fileSystem: DriverFileSystem;
+  readonly #parts: FileParts;
+
+  constructor(parts: FileParts) {
+    this.#parts = parts;
+    this.fileSystem = parts.fileSystem;
+  }
+
+  formats(): Formats {
+    return this.#parts.modules.formats();
+  }
+
+  saveOutput(request: SaveRequest): Promise<void> {
+    return this.#parts.actions.saveOutput(request);
+  }
+
+  async durable(request: Pick<JobRequest, "node" | "site" | "options">, path: string): Promise<RddNode> {
+    const { driver } = this.#parts;
+    driver.assertRunning();
+    const signal = request.options?.signal;
+    try {
+      return await withStorageSignal(signal, () => makeDurable(this.#parts, request, path));
+    } catch (error) {
+      const isCancelled = signal?.aborted === true || driver.isStopped;
+      throw withCallSite(isCancelled ? asCancellation(error, request.site) : error, request.site);
+    }
+  }
+
+  async openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo> {
+    const { driver } = this.#parts;
+    driver.assertRunning();
+    const source = fingerprintOf(f);
+    const directory = this.fileSystem.directory(path);
+    // Executors get no access to the lock, or to other files that the user keeps in the directory.
+    const { handle } = this.fileSystem.directory(`${directory.path}/${RESULTS_DIRECTORY}`);
+    return { memoId: await driver.memos.open(directory, source, site), directory: handle, source };
+  }
+}

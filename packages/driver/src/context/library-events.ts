@@ -1,0 +1,52 @@
+/** Logs the events of libraries, and groups the jobs of a query or an algorithm by the async context in which they start. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { ComputationInfo, EventServices, LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
+import { maskSecrets } from "../errors/code-frame.js";
+import type { Driver } from "../runtime/driver.js";
+
+/** A query's text can hold a large literal, and a line of the event log is limited. */
+const TEXT_LENGTH_MAX = 20_000;
+
+const forLog = (text: string) => maskSecrets(text.slice(0, TEXT_LENGTH_MAX));
+
+export class LibraryEvents implements EventServices {
+  readonly #current = new AsyncLocalStorage<number>();
+  readonly #driver: Pick<Driver, "post" | "observers">;
+  #count = 0;
+
+  constructor(driver: Pick<Driver, "post" | "observers">) {
+    this.#driver = driver;
+  }
+
+  /** The innermost computation of the async context. */
+  get computationId(): number | undefined {
+    return this.#current.getStore();
+  }
+
+  postEvent(event: LibraryEvent): void {
+    const { observers } = this.#driver;
+    if (event.kind === "secrets") return observers.log.redactor.hide(event.values);
+    if (event.kind === "advice") return observers.advise(event);
+    const computationId = event.kind === "log" ? undefined : this.computationId;
+    this.#driver.post({ ...event, ...(computationId !== undefined && { computationId }) });
+  }
+
+  async runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T> {
+    const { library, name, site, text } = info;
+    const computationId = this.#count++;
+    const described = { library, name, site: String(site), text: text && forLog(text) };
+    this.#driver.post({ kind: "computationStart", computationId, parentId: this.computationId, ...described });
+    try {
+      const result = await this.#current.run(computationId, body, this.#driver.observers.recordsDetails);
+      this.#driver.post({ kind: "computationEnd", computationId, outcome: "succeeded" });
+      return result;
+    } catch (error) {
+      const outcome = VolleyError.is(error, "CANCELLED") ? "cancelled" : "failed";
+      const message = forLog(error instanceof Error ? error.message : String(error));
+      this.#driver.post({ kind: "computationEnd", computationId, outcome, message });
+      throw error;
+    }
+  }
+}

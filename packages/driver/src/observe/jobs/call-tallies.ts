@@ -1,0 +1,48 @@
+/** Gives each action one tally of the calls that its asynchronous operators make. */
+
+import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import { KEPT_CALLS_KIND } from "@volley/engine/operators/narrow/kept-calls.js";
+import type { Warnings } from "../warnings.js";
+import { CallTally } from "./call-tally.js";
+import type { JobHooks, JobListener, ObservedJob } from "./job-listeners.js";
+
+export class CallTallies implements JobListener {
+  readonly #warnings: Warnings;
+  readonly #actionToTally = new WeakMap<object, CallTally>();
+  /** The tallies of actions that have inferred types from kept rows. The action that reads those rows continues them. */
+  readonly #keptToTally = new WeakMap<RddNode, CallTally>();
+  #hasKeptRows = false;
+
+  constructor(warnings: Warnings) {
+    this.#warnings = warnings;
+  }
+
+  onJobStart({ action, request: { node } }: ObservedJob): JobHooks {
+    const callTally = this.#actionToTally.get(action) ?? this.#takeInferenceTally(node) ?? this.#newTally();
+    this.#actionToTally.set(action, callTally);
+    if (node.kind === KEPT_CALLS_KIND) {
+      this.#keptToTally.set(node, callTally);
+      this.#hasKeptRows = true;
+    }
+    return { callTally };
+  }
+
+  onJobEnd({ action }: ObservedJob): void {
+    this.#actionToTally.get(action)?.logFailures();
+  }
+
+  #newTally(): CallTally {
+    return new CallTally((message) => this.#warnings.always(message));
+  }
+
+  #takeInferenceTally(root: RddNode): CallTally | undefined {
+    for (const node of this.#hasKeptRows ? parentsFirst([root], (at) => at.inputs) : []) {
+      const tally = this.#keptToTally.get(node);
+      if (tally === undefined) continue;
+      this.#keptToTally.delete(node);
+      return tally;
+    }
+    return undefined;
+  }
+}

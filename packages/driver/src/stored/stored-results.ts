@@ -1,0 +1,278 @@
+/**
+ * The one owner of stored results. It sends their events through the table in transitions.ts, and performs the instructions.
+ * Everything that frees a cached partition, a shuffle, a source or an envelope is in this file. Executors also evict cached
+ * partitions when their memory is short, which changes no record.
+ *
+ * Events come from three places: running actions (result-use.ts), `unpersist` and checkpoints (persistence.ts and
+ * checkpoints.ts), and the garbage collector, as in Spark's ContextCleaner.
+ */
+
+import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
+import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { assert, unreachable } from "@volley/engine/lib/assert.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import { RangePartitioner } from "@volley/engine/lineage/partitioner.js";
+import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
+import { KEPT_CALLS_KIND } from "@volley/engine/operators/narrow/kept-calls.js";
+import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
+import type { Driver } from "../runtime/driver.js";
+import type { SourceStore } from "../sources/source-store.js";
+import type { GcScheduler } from "./gc-scheduler.js";
+import { moveStagesOffLineage, replaceInputs } from "./lineage-cut.js";
+import type { MetadataStore } from "./metadata-store.js";
+import type { RddSettingsTable } from "./rdd-settings.js";
+import { ResultRecords } from "./result-records.js";
+import { type CapturedValues, type MapStage, nodeOf, type StoredResult } from "./stored-result.js";
+import { type Instruction, ON_COLLECTED, type ResultEvent, transition } from "./transitions.js";
+
+export interface StoredResultsParts {
+  readonly driver: Pick<
+    Driver,
+    | "isStopped"
+    | "cachedBlocks"
+    | "wasShuffleComplete"
+    | "releaseRdd"
+    | "releaseShuffle"
+    | "releaseEnvelope"
+    | "markLineageTruncated"
+  >;
+  readonly settings: RddSettingsTable;
+  readonly metadata: MetadataStore;
+  readonly sources: Pick<SourceStore, "remove">;
+  readonly gc: Pick<GcScheduler, "released">;
+}
+
+/** What is freed when the garbage collector has found a node or a capture. It must not refer to either. */
+type Collected = { readonly rddId: number } | { readonly envelopeIds: ReadonlySet<number> };
+
+export class StoredResults<Capture extends CapturedValues = CapturedValues> {
+  readonly records = new ResultRecords<Capture>();
+  /** The stages of each running job. A lineage that they walk cannot be cut yet. */
+  readonly runningStages = new Set<readonly PlannedStage[]>();
+  readonly #parts: StoredResultsParts;
+  readonly #collector = new FinalizationRegistry<Collected>((collected) => this.#onCollected(collected));
+  readonly #watched = new WeakSet<RddNode | Capture>();
+  readonly #captureToActionCount = new Map<Capture, number>();
+  /** The RDDs whose partitions executors may keep, with the handles of those that are persisted. */
+  readonly #cachingRddIdToHandle = new Map<number, WeakRef<object> | undefined>();
+  readonly #shuffleIdToResult = new Map<number, WeakRef<StoredResult<Capture>>>();
+  readonly #rddIdToPendingCut = new Map<number, WeakRef<RddNode>>();
+
+  constructor(parts: StoredResultsParts) {
+    this.#parts = parts;
+  }
+
+  /** Sends an event to a result. Resolves when the executors have removed what it frees. */
+  apply(result: StoredResult<Capture>, event: ResultEvent): Promise<unknown> {
+    const [next, ...instructions] = transition(result.state, event);
+    result.state = next;
+    const removals = instructions.map((instruction) => this.#perform(instruction, result));
+    validate(result);
+    return Promise.all(removals);
+  }
+
+  #perform(instruction: Instruction, result: StoredResult<Capture>): Promise<void> | undefined {
+    const node = nodeOf(result);
+    switch (instruction) {
+      case "keepCapture":
+        if (result.origin !== undefined) this.keep(result.origin.capture);
+        return undefined;
+      case "forgetOrigin":
+        result.origin = undefined;
+        result.users.clear();
+        return undefined;
+      case "replaceRecord":
+        this.records.replace(result.subject);
+        return undefined;
+      case "dropCounts":
+        if (node !== undefined && operatorOf(node).countsInput === true) this.#parts.metadata.forget(node);
+        return undefined;
+      case "cutLineage":
+        if (node !== undefined) this.#beginCut(node, result);
+        return undefined;
+      case "dropBlocks":
+      case "dropShuffle":
+      case "dropSource":
+        return node && this.#drop(instruction, node.id);
+      default:
+        return unreachable(instruction);
+    }
+  }
+
+  #drop(instruction: Instruction, rddId: number): Promise<void> | undefined {
+    const { driver, gc, sources } = this.#parts;
+    if (instruction === "dropBlocks") {
+      gc.released("rdd", rddId);
+      return driver.isStopped ? undefined : driver.releaseRdd(rddId);
+    }
+    if (instruction === "dropSource") sources.remove(rddId);
+    if (instruction !== "dropShuffle" || !this.#shuffleIdToResult.has(rddId)) return undefined;
+    const result = this.#shuffleIdToResult.get(rddId)?.deref();
+    if (result !== undefined) result.mapStage = undefined;
+    this.#shuffleIdToResult.delete(rddId);
+    gc.released("shuffle", rddId);
+    return driver.isStopped ? undefined : driver.releaseShuffle(rddId);
+  }
+
+  // --- Garbage collection ---------------------------------------------------------------------------------------------
+
+  onNodeCreated(node: RddNode): void {
+    this.records.bindInputs(node);
+    const { shape } = operatorOf(node);
+    if (shape === "exchange" || shape === "source") this.#watch(node, { rddId: node.id });
+  }
+
+  #watch(target: RddNode | Capture, collected: Collected): void {
+    if (!this.#watched.has(target)) this.#collector.register(target, collected);
+    this.#watched.add(target);
+  }
+
+  #onCollected(collected: Collected): void {
+    if ("envelopeIds" in collected) {
+      this.#releaseEnvelopes(collected.envelopeIds);
+      return;
+    }
+    this.#cachingRddIdToHandle.delete(collected.rddId);
+    for (const instruction of ON_COLLECTED) void this.#drop(instruction, collected.rddId);
+  }
+
+  // --- Envelopes ------------------------------------------------------------------------------------------------------
+
+  /** Each call must be matched by `releaseCapture`. */
+  holdCapture(capture: Capture): void {
+    this.#captureToActionCount.set(capture, (this.#captureToActionCount.get(capture) ?? 0) + 1);
+  }
+
+  /** The envelopes of a capture are released with its last running action, unless it is kept. */
+  releaseCapture(capture: Capture): void {
+    const count = this.#captureToActionCount.get(capture);
+    assert(count !== undefined, "a capture is released as often as it was held");
+    if (count > 1) {
+      this.#captureToActionCount.set(capture, count - 1);
+      return;
+    }
+    this.#captureToActionCount.delete(capture);
+    if (!this.#watched.has(capture)) this.#releaseEnvelopes(capture.envelopeIds);
+  }
+
+  /** Keeps the envelopes of a capture that later jobs may run with, until it is garbage-collected. */
+  keep(capture: Capture): void {
+    this.#watch(capture, { envelopeIds: capture.envelopeIds });
+  }
+
+  #releaseEnvelopes(envelopeIds: ReadonlySet<number>): void {
+    for (const id of envelopeIds) this.#parts.driver.releaseEnvelope(id);
+  }
+
+  // --- Caches ---------------------------------------------------------------------------------------------------------
+
+  onPersisted(node: RddNode, handle: object): void {
+    this.#cachingRddIdToHandle.set(node.id, new WeakRef(handle));
+    this.#watch(node, { rddId: node.id });
+  }
+
+  onUnpersisted(node: RddNode): Promise<unknown> {
+    const result = this.records.of(node);
+    if (result.state === "locallyCheckpointed") this.#cachingRddIdToHandle.set(node.id, undefined);
+    else this.#cachingRddIdToHandle.delete(node.id);
+    return this.apply(result, this.#storesMoreThanCache(node) ? "uncached" : "unpersisted");
+  }
+
+  /** A partition of any other RDD comes from a task that began before `unpersist`, and must be removed. */
+  mayHaveBlocks(rddId: number): boolean {
+    return this.#cachingRddIdToHandle.has(rddId);
+  }
+
+  *persistedHandles(): Iterable<readonly [rddId: number, handle: object]> {
+    for (const [rddId, reference] of this.#cachingRddIdToHandle) {
+      const handle = reference?.deref();
+      if (handle !== undefined) yield [rddId, handle];
+    }
+  }
+
+  /** Returns the level at which tasks cache the node's partitions now. */
+  cacheLevel(node: RddNode): StorageLevel {
+    return this.records.of(node).checkpointLevel ?? this.#parts.settings.of(node).storageLevel;
+  }
+
+  /** Whether an action that computes the node leaves something behind. */
+  storesResult(node: RddNode): boolean {
+    // Type inference persists kept calls after their save has been called.
+    const isCached = this.cacheLevel(node) !== StorageLevel.NONE || node.kind === KEPT_CALLS_KIND;
+    return isCached || this.#storesMoreThanCache(node);
+  }
+
+  #storesMoreThanCache(node: RddNode): boolean {
+    return isExchange(node) || this.isStoredByAnyJob(node);
+  }
+
+  /** Whether the node has counts or a requested checkpoint, which do not depend on the partitions that a job reads. */
+  isStoredByAnyJob(node: RddNode): boolean {
+    return operatorOf(node).countsInput === true || this.#parts.settings.of(node).requestedCheckpoint !== "no";
+  }
+
+  /** Whether the node has a cached partition, a shuffle that was complete at some point, counts, or range bounds. */
+  hasData(node: RddNode): boolean {
+    const { driver, metadata } = this.#parts;
+    const { partitioner } = Object(node.params);
+    const runsExtraJob = operatorOf(node).countsInput === true || partitioner instanceof RangePartitioner;
+    if (runsExtraJob && metadata.hasPreparedValue(node)) return true;
+    return driver.wasShuffleComplete(node.id) || driver.cachedBlocks(node.id).length > 0;
+  }
+
+  // --- Shuffles and checkpoints -----------------------------------------------------------------------------------------
+
+  setMapStage(exchange: RddNode, mapStage: MapStage): void {
+    const result = this.records.of(exchange);
+    result.mapStage = mapStage;
+    this.#shuffleIdToResult.set(exchange.id, new WeakRef(result));
+  }
+
+  #beginCut(node: RddNode, result: StoredResult<Capture>): void {
+    if (result.state === "locallyCheckpointed") {
+      result.checkpointLevel = this.#parts.settings.of(node).storageLevel;
+      this.#parts.driver.markLineageTruncated(node.id);
+    }
+    this.#rddIdToPendingCut.set(node.id, new WeakRef(node));
+    this.finishCuts();
+  }
+
+  /** Cuts the lineages of checkpoints that no stage needs any more. It is called again after each job. */
+  finishCuts(): void {
+    for (const [rddId, reference] of this.#rddIdToPendingCut) {
+      const node = reference.deref();
+      if (node === undefined || this.#cut(node)) this.#rddIdToPendingCut.delete(rddId);
+    }
+  }
+
+  #cut(node: RddNode): boolean {
+    const settings = this.#parts.settings.of(node);
+    const shuffles = [...this.#shuffleIdToResult.values()].flatMap((reference) => reference.deref() ?? []);
+    if (!moveStagesOffLineage(node, settings, [...this.runningStages].flat(), shuffles)) return false;
+    // The number of partitions is derived from the parents, and is remembered once it has been asked for.
+    this.#parts.metadata.knownPartitions(node);
+    void this.#drop("dropShuffle", node.id);
+    replaceInputs(node, settings);
+    this.records.bindInputs(node);
+    return true;
+  }
+
+  /** Throws if an action or a job has not released what it held. Tests call it when none is running. */
+  validateIdle(): void {
+    assert(this.#captureToActionCount.size === 0, "no capture is held");
+    assert(this.runningStages.size === 0, "no stage is running");
+    for (const reference of this.#shuffleIdToResult.values()) {
+      const result = reference.deref();
+      assert(result === undefined || result.users.size === 0, "no shuffle is in use");
+      assert(result?.state !== "empty", "a shuffle with a stage has an origin");
+    }
+  }
+}
+
+/** It is cheap, so it runs after every event. */
+function validate({ state, origin, users }: StoredResult<unknown>): void {
+  assert((state === "empty") === (origin === undefined), "exactly the results that are not empty have an origin");
+  assert(state !== "claimed" || users.size > 0, "a claimed result has a running action");
+  const isIdle = state === "empty" || state === "provisional";
+  assert(!isIdle || users.size === 0, "an empty or provisional result has no running action");
+}
