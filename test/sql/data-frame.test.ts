@@ -356,6 +356,21 @@ describe("actions", () => {
     await frame.count();
     expect(Number(evaluated.value)).toBe(6);
   });
+
+  it("keeps the variables of a udf for DataFrames that were derived before unpersist", async () => {
+    let step = 1;
+    const move = f.udf((id: number) => id + step, "integer");
+    let frame = orders.select((c) => ({ id: c.id })).where((c) => c.id.eq(1));
+    for (const _ of [1, 2, 3]) {
+      const next = frame.select((c) => ({ id: move(c.id) })).cache();
+      await frame.unpersist();
+      await next.count();
+      frame = next as typeof frame;
+      step *= 10;
+    }
+    expect(await ids(frame)).toEqual([112]);
+    expect(await ids(await frame.unpersist())).toEqual([1012]);
+  });
 });
 
 describe("errors", () => {

@@ -23,6 +23,7 @@ import type { Executor } from "./executors.js";
 import { readmit } from "./health.js";
 import { type CoreLimits, DEFAULT_LIMITS } from "./limits.js";
 import { Liveness } from "./liveness.js";
+import { discardShuffle } from "./map-output-loss.js";
 import { failUnrunnableStages } from "./other-platform.js";
 import { findSlowTasks, placeTasks } from "./placement.js";
 import { Replacements } from "./replacements.js";
@@ -256,6 +257,9 @@ export class DriverCore {
         break;
       case "shuffleReleased":
         this.#releaseShuffle(event.shuffleId);
+        break;
+      case "shuffleDiscarded":
+        discardShuffle(this.#state, event.shuffleId);
         break;
       case "rddReleased":
         this.#state.dropRdd(event.rddId);

@@ -160,6 +160,11 @@ export type CoreEvent =
    */
   | { readonly type: "shuffleReleased"; readonly shuffleId: number }
   | { readonly type: "rddReleased"; readonly rddId: number }
+  /**
+   * The shuffle's functions have changed, and no job uses it. Its outputs are removed, but its attempt numbers and versions
+   * go on, so that executors cannot mistake an old output for a new one.
+   */
+  | { readonly type: "shuffleDiscarded"; readonly shuffleId: number }
   /** The RDD's lineage was truncated by a local checkpoint, so its cached partitions are the only copy. */
   | { readonly type: "rddCut"; readonly rddId: number }
   /** The runtime could not deliver a launch request, so its tasks did not start. */

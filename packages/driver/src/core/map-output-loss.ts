@@ -35,6 +35,14 @@ export function dropUnfinished(state: CoreState, shuffle: Shuffle): void {
   shuffle.mayHaveUntrackedCopies = true;
 }
 
+/** Drops all outputs of a shuffle that no job uses, as if it had never been written. */
+export function discardShuffle(state: CoreState, shuffleId: number): void {
+  const shuffle = state.outputs.byId.get(shuffleId);
+  if (shuffle === undefined || shuffle.stage !== undefined) return;
+  shuffle.wasComplete = false;
+  dropUnfinished(state, shuffle);
+}
+
 function discardOutput(state: CoreState, shuffle: Shuffle, mapPartition: number): void {
   const holder = state.executors.at(shuffle.holderOf(mapPartition));
   if (holder === undefined) return;

@@ -31,8 +31,10 @@ export function givesSameRows(earlier: Compared, now: Compared, last: RddNode): 
     if (changedVariable(before.capture, now, node) !== undefined) return false;
     for (const input of node.inputs) {
       const origin = before.originOf(input);
-      if (origin === undefined || origin !== after.originOf(input))
-        steps.add([input, before.enter(input), after.enter(input)]);
+      if (origin !== undefined && origin === after.originOf(input)) continue;
+      // A shuffle that was written again may have its rows in another order.
+      if (isExchange(input)) return false;
+      steps.add([input, before.enter(input), after.enter(input)]);
     }
   }
   return true;

@@ -182,7 +182,7 @@ export class JobCapture implements CaptureScope<JobCapture> {
     const result = stored.records.of(subject);
     const known = this.#subjectToOrigin.get(subject);
     if (result.state === "provisional" && result.origin !== undefined && result.origin !== known) {
-      if (known !== undefined || !matches(result.origin)) void stored.apply(result, "changed");
+      if (known !== undefined || !matches(result.origin)) use.drop(subject);
     }
     // Between the jobs of one action, the result may have been unpersisted, or have got the origin of another action.
     const isFree = result.origin === undefined && known?.version === undefined;

@@ -116,6 +116,7 @@ export class JobRunner {
   ): Promise<readonly number[]> {
     const { metadata, planner } = this.#parts;
     await request.after;
+    if (call.use.removals.length > 0) await Promise.all(call.use.removals);
     await this.#prepare(request, call);
     const partitions = metadata.requestedPartitions(request);
     const delivered = new Set<number>();

@@ -373,6 +373,11 @@ export class Driver {
     return this.#keepAlive(this.#loop.postAndSend({ type: "shuffleReleased", shuffleId }));
   }
 
+  /** Removes the map outputs of a shuffle that a later job may write again. */
+  discardShuffle(shuffleId: number): void {
+    this.#loop.post({ type: "shuffleDiscarded", shuffleId });
+  }
+
   /** Removes an RDD's cached blocks everywhere. */
   releaseRdd(rddId: number): Promise<void> {
     this.#services.releasingRdd(rddId);

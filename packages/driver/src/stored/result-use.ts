@@ -18,6 +18,8 @@ export type Outcome =
   | "abandoned";
 
 export class ResultUse<Capture extends CapturedValues> {
+  /** Tasks must wait for these, because a removal that arrived late would also take the new partitions of its RDD. */
+  readonly removals: Promise<unknown>[] = [];
   readonly #stored: StoredResults<Capture>;
   readonly #capture: Capture;
   /** Set if the action has several jobs, each of which has a use of its own. */
@@ -44,6 +46,11 @@ export class ResultUse<Capture extends CapturedValues> {
     result.users.add(this);
     void this.#stored.apply(result, "used");
     return origin;
+  }
+
+  /** Drops a provisional result that other functions or values have made. */
+  drop(subject: RddNode | Partitioner): void {
+    this.removals.push(this.#stored.apply(this.#stored.records.of(subject), "changed"));
   }
 
   end(outcome: Outcome): void {

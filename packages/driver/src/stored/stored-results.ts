@@ -23,7 +23,7 @@ import type { MetadataStore } from "./metadata-store.js";
 import type { RddSettingsTable } from "./rdd-settings.js";
 import { ResultRecords } from "./result-records.js";
 import { type CapturedValues, type MapStage, nodeOf, type StoredResult } from "./stored-result.js";
-import { type Instruction, ON_COLLECTED, type ResultEvent, transition } from "./transitions.js";
+import { type Instruction, type ResultEvent, transition } from "./transitions.js";
 
 export interface StoredResultsParts {
   readonly driver: Pick<
@@ -33,6 +33,7 @@ export interface StoredResultsParts {
     | "wasShuffleComplete"
     | "releaseRdd"
     | "releaseShuffle"
+    | "discardShuffle"
     | "releaseEnvelope"
     | "markLineageTruncated"
   >;
@@ -91,27 +92,30 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
         if (node !== undefined) this.#beginCut(node, result);
         return undefined;
       case "dropBlocks":
+        return node && this.#dropBlocks(node.id);
       case "dropShuffle":
-      case "dropSource":
-        return node && this.#drop(instruction, node.id);
+        if (node !== undefined && result.mapStage !== undefined) this.#parts.driver.discardShuffle(node.id);
+        result.mapStage = undefined;
+        return undefined;
       default:
         return unreachable(instruction);
     }
   }
 
-  #drop(instruction: Instruction, rddId: number): Promise<void> | undefined {
-    const { driver, gc, sources } = this.#parts;
-    if (instruction === "dropBlocks") {
-      gc.released("rdd", rddId);
-      return driver.isStopped ? undefined : driver.releaseRdd(rddId);
-    }
-    if (instruction === "dropSource") sources.remove(rddId);
-    if (instruction !== "dropShuffle" || !this.#shuffleIdToResult.has(rddId)) return undefined;
-    const result = this.#shuffleIdToResult.get(rddId)?.deref();
-    if (result !== undefined) result.mapStage = undefined;
-    this.#shuffleIdToResult.delete(rddId);
-    gc.released("shuffle", rddId);
-    return driver.isStopped ? undefined : driver.releaseShuffle(rddId);
+  /** Frees the cached partitions of an RDD, in all versions. */
+  async #dropBlocks(rddId: number): Promise<void> {
+    const { driver, gc } = this.#parts;
+    gc.released("rdd", rddId);
+    if (!driver.isStopped) await driver.releaseRdd(rddId);
+  }
+
+  /** Frees a shuffle that no job will write or read again. */
+  #releaseShuffle(shuffleId: number): void {
+    const { driver, gc } = this.#parts;
+    if (!this.#shuffleIdToResult.has(shuffleId)) return;
+    this.#shuffleIdToResult.delete(shuffleId);
+    gc.released("shuffle", shuffleId);
+    void driver.releaseShuffle(shuffleId);
   }
 
   // --- Garbage collection ---------------------------------------------------------------------------------------------
@@ -132,8 +136,11 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
       this.#releaseEnvelopes(collected.envelopeIds);
       return;
     }
-    this.#cachingRddIdToHandle.delete(collected.rddId);
-    for (const instruction of ON_COLLECTED) void this.#drop(instruction, collected.rddId);
+    const { rddId } = collected;
+    this.#cachingRddIdToHandle.delete(rddId);
+    void this.#dropBlocks(rddId);
+    this.#releaseShuffle(rddId);
+    this.#parts.sources.remove(rddId);
   }
 
   // --- Envelopes ------------------------------------------------------------------------------------------------------
@@ -251,7 +258,8 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
     if (!moveStagesOffLineage(node, settings, [...this.runningStages].flat(), shuffles)) return false;
     // The number of partitions is derived from the parents, and is remembered once it has been asked for.
     this.#parts.metadata.knownPartitions(node);
-    void this.#drop("dropShuffle", node.id);
+    this.#releaseShuffle(node.id);
+    this.records.of(node).mapStage = undefined;
     replaceInputs(node, settings);
     this.records.bindInputs(node);
     return true;
@@ -264,7 +272,7 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
     for (const reference of this.#shuffleIdToResult.values()) {
       const result = reference.deref();
       assert(result === undefined || result.users.size === 0, "no shuffle is in use");
-      assert(result?.state !== "empty", "a shuffle with a stage has an origin");
+      assert(result?.mapStage === undefined || result.state !== "empty", "a shuffle with a stage has an origin");
     }
   }
 }

@@ -3,6 +3,8 @@
  * placement by a partitioner. This table is the only place that decides when one is kept or freed. stored-results.ts sends
  * the events and performs the instructions.
  *
+ * In every state, a record ends when the garbage collector finds its RDD unreachable. All of its data is then freed.
+ *
  * After a change, run the scripts of the program fuzzer, and update the table in docs/internals/ARCHITECTURE.md.
  */
 
@@ -51,11 +53,9 @@ export type Instruction =
   | "forgetOrigin"
   /** Removes the cached partitions from the executors. */
   | "dropBlocks"
-  /** Removes the map outputs, and forgets the stage that writes them. */
+  /** Removes the map outputs and forgets their stage, so that the next job writes the shuffle again. */
   | "dropShuffle"
   | "dropCounts"
-  /** Removes the rows of `parallelize` or of a cursor. */
-  | "dropSource"
   /** Gives the RDD a new, empty record. The RDDs that were derived from it keep the old one. */
   | "replaceRecord"
   | "cutLineage";
@@ -130,9 +130,6 @@ export const TRANSITIONS: Readonly<Record<ResultState, Partial<Record<ResultEven
     uncached: ["locallyCheckpointed"],
   },
 };
-
-/** What happens in every state when the garbage collector finds that no RDD can reach the result any more. */
-export const ON_COLLECTED: readonly Instruction[] = ["dropBlocks", "dropShuffle", "dropSource"];
 
 /** Throws for an event that cannot happen in the state. */
 export function transition(state: ResultState, event: ResultEvent): Transition {

@@ -64,7 +64,7 @@ export class DataFrame<T = Row> {
   /** @internal */
   readonly session: SessionState;
   /** @internal */
-  readonly node: QueryNode;
+  node: QueryNode;
   #cache: Cache | undefined;
 
   /** @internal */
@@ -492,13 +492,27 @@ export class DataFrame<T = Row> {
     return this;
   }
 
-  /** Removes the cached rows. Later actions compute them again. */
+  /**
+   * Removes the cached rows. Later actions compute them again. If the rows come from a `udf`, the DataFrames that were derived
+   * before the call compute them from the same variables and files as before.
+   */
   async unpersist(): Promise<this> {
     const cache = this.#cache;
     this.#cache = undefined;
+    if (cache?.keepsVariables) this.#replaceNode();
     this.node.cached = undefined;
     await cache?.release();
     return this;
+  }
+
+  /** Leaves the present node, with its cache, to the DataFrames that were derived from it. */
+  #replaceNode(): void {
+    const { views } = this.session;
+    const node = { ...this.node };
+    for (const [name, view] of views) {
+      if (view === this.node) views.set(name, node);
+    }
+    this.node = node;
   }
 
   /** Names this DataFrame for the SQL text of its session. Names are not case-sensitive. */

@@ -61,6 +61,11 @@ export class BoundQuery {
     return new BoundQuery(builder, query.sql, await builder.columnsOf(query));
   }
 
+  /** Whether it calls a function of the user. */
+  get callsFunctions(): boolean {
+    return this.#builder.callsFunctions;
+  }
+
   async schema(): Promise<{ name: string; type: string }[]> {
     const types = await this.#builder.typeNames(this.#sql);
     return this.columns.map(({ name }, index) => ({ name, type: types[index]! }));

@@ -11,7 +11,7 @@ export class Cache {
   readonly level: StorageLevel;
   readonly #node: QueryNode;
   #filling: Promise<Table> | undefined;
-  #filled: { table: Table; rdd: RDD<Piece> } | undefined;
+  #filled: { table: Table; rdd: RDD<Piece>; callsFunctions: boolean } | undefined;
 
   constructor(node: QueryNode, level: StorageLevel) {
     this.#node = node;
@@ -34,6 +34,14 @@ export class Cache {
     }
   }
 
+  /**
+   * Whether the rows come from the user's functions. The table then keeps their variables after `release`, which computing
+   * the query again would not.
+   */
+  get keepsVariables(): boolean {
+    return this.#filled?.callsFunctions === true;
+  }
+
   async release(): Promise<void> {
     await Promise.allSettled([this.#filling]);
     await this.#filled?.rdd.unpersist();
@@ -45,9 +53,12 @@ export class Cache {
     const { rdd, partitions } = await query.pieces();
     rdd.persist(this.level);
     try {
-      const options = { label: "cache", distributedFor: "it reads a cache", rdd, partitions, columns };
+      const { callsFunctions } = query;
+      // An RDD that was derived before `unpersist` keeps its rows.
+      const reader = callsFunctions ? action.context.union([rdd]) : rdd;
+      const options = { label: "cache", distributedFor: "it reads a cache", rdd: reader, partitions, columns };
       const table = await measuredTable(options, action);
-      this.#filled = { table, rdd };
+      this.#filled = { table, rdd, callsFunctions };
       return table;
     } catch (error) {
       await Promise.allSettled([rdd.unpersist()]);

@@ -299,9 +299,13 @@ export class QueryBuilder {
     return { plan, scans: this.#scans, functions: await this.#declareFunctions() };
   }
 
+  get callsFunctions(): boolean {
+    return this.#definitions.size > 0;
+  }
+
   /** Returns why a query cannot run as one DuckDB query, if it cannot. */
   reasonToDistribute(): string | undefined {
-    if (this.#definitions.size > 0) return "it calls a JavaScript function";
+    if (this.callsFunctions) return "it calls a JavaScript function";
     if (this.#readsCache) return "it reads a cache";
     return [...this.#tables.values()].map(({ whole }) => whole).find((whole) => typeof whole === "string");
   }
