@@ -359,7 +359,7 @@ describe("actions", () => {
 
   it("keeps the variables of a udf for DataFrames that were derived before unpersist", async () => {
     let step = 1;
-    const move = f.udf((id: number) => id + step, "integer");
+    const move = f.udf((id: number) => id + step, { args: ["integer"], returns: "integer" });
     let frame = orders.select((c) => ({ id: c.id })).where((c) => c.id.eq(1));
     for (const _ of [1, 2, 3]) {
       const next = frame.select((c) => ({ id: move(c.id) })).cache();
