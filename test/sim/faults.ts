@@ -27,6 +27,7 @@ export const FAULT_KINDS = [
   "decommission",
   "memory",
   "clockJump",
+  "brokenHost",
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -76,6 +77,12 @@ export function drawOptions(seed: number, size: SimSize, without: ReadonlySet<Fa
     const chosen = random.nextDouble() < 0.45;
     rates[kind] = random.nextDouble() ** 2;
     if (chosen && !without.has(kind)) faults.add(kind);
+  }
+  // A tenth of the seeds have only broken hosts, so that the oracle can require their jobs to finish.
+  if (seed % 10 === 9 && !without.has("brokenHost")) {
+    faults.clear();
+    faults.add("brokenHost");
+    rates.brokenHost = 1;
   }
   return {
     seed,

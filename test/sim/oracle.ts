@@ -103,8 +103,8 @@ export class Oracle {
     const stage = this.stage(order.stageId);
     const jobs = this.#jobsOf(stage);
     if (failure.fetch !== undefined) for (const jobId of jobs) count(this.#reasons.fetchFailures, jobId);
-    else if (failure.code === "USER_FUNCTION_FAILED" || failure.code === "OUT_OF_MEMORY") this.charge(order);
-    else for (const jobId of jobs) this.#reasons.misuses.add(jobId);
+    else if (failure.code === "NOT_A_PAIR") for (const jobId of jobs) this.#reasons.misuses.add(jobId);
+    else this.charge(order);
   }
 
   fetchFailed({ stageId }: TaskDescription): void {
@@ -143,6 +143,12 @@ export class Oracle {
     );
   }
 
+  /** While one healthy host remains, only a job whose tasks must all run at once may fail because of the broken ones. */
+  requireBarrier(jobId: number, { message }: Failure): void {
+    const hasBarrier = this.#jobs.get(jobId)?.shape.stages.some(({ barrier }) => barrier);
+    assert(hasBarrier, `job ${jobId} failed although a healthy host remains: ${message}`);
+  }
+
   #isReason(jobId: number, failure: Failure, executorCount: number): boolean {
     switch (failure.code) {
       case "CANCELLED":
@@ -163,6 +169,11 @@ export class Oracle {
       case "USER_FUNCTION_FAILED":
       case "EXECUTOR_LOST":
         return this.#failuresOf(failure) >= 4;
+      case "OUTPUT_FAILED":
+      case "FILE_UNREADABLE":
+      case "FILE_NOT_FOUND":
+        // Other faults may take the healthy hosts away, or use up the attempts. `requireBarrier` covers runs without them.
+        return this.#failuresOf(failure) >= (failure.code === "FILE_NOT_FOUND" ? 1 : 4);
       case "OUT_OF_MEMORY":
         // Once alongside other tasks, and once alone.
         return this.#failuresOf(failure) >= 2;

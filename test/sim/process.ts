@@ -64,6 +64,8 @@ export interface ProcessWorld {
   register(process: VirtualProcess): void;
   /** Whether the task fails on every attempt. */
   isPoisoned(order: TaskDescription): boolean;
+  /** Returns the failure of every task on a broken host. */
+  hostFailure(process: VirtualProcess): Failure | undefined;
   notifyFailure(process: VirtualProcess, order: TaskDescription, failure: Failure): void;
   peersOf(process: VirtualProcess): readonly VirtualProcess[];
   /** Called when the process exits after decommissioning. */
@@ -350,6 +352,8 @@ export class VirtualProcess {
 
   #ownFailure(order: TaskDescription): Failure | undefined {
     const { faults } = this.#world;
+    const ofHost = this.#world.hostFailure(this);
+    if (ofHost !== undefined) return ofHost;
     if (this.#world.isPoisoned(order)) return { code: "USER_FUNCTION_FAILED", message: "poison", details: {} };
     if (faults.occurs("misuse", 0.01)) return { code: "NOT_A_PAIR", message: "not a pair", details: {} };
     // Only the thread runs out of memory; the process survives.

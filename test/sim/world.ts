@@ -55,6 +55,8 @@ export class World implements ProcessWorld {
   readonly #lastSequence = new Map<string, number>();
   readonly #releasable = new Map<number, ShuffleWork>();
   readonly #poisoned: number;
+  /** Each executor is on a host of its own, which has its id as the name. */
+  readonly #hostToFailure = new Map<string, Failure>();
   #nextNode = 1;
   #nextIncarnation = 1;
   stepCount = 0;
@@ -70,6 +72,7 @@ export class World implements ProcessWorld {
     this.#jobs = createWorkload(options);
     this.oracle = new Oracle(this.#jobs);
     this.#poisoned = options.faults.has("poison") ? this.random.nextInt(this.#jobs.length * 2) : -1;
+    this.#breakHosts();
     const localExecutors = options.isLocal ? options.executors : 0;
     const pools = { other: { mode: "FAIR", weight: 2, minShare: 1 } } as const;
     this.core = new DriverCore(
@@ -143,6 +146,8 @@ export class World implements ProcessWorld {
       case "jobFinished":
         return this.oracle.finished(instruction.jobId);
       case "jobFailed":
+        if (this.options.faults.size === 1 && this.options.faults.has("brokenHost"))
+          this.oracle.requireBarrier(instruction.jobId, instruction.failure);
         return this.oracle.failed(instruction.jobId, instruction.failure, this.core.executors().length);
       case "fence":
         return this.#fence(instruction.incarnation);
@@ -312,6 +317,27 @@ export class World implements ProcessWorld {
 
   left(process: VirtualProcess): void {
     this.#crash(process, this.options.isLocal);
+  }
+
+  hostFailure({ executorId }: VirtualProcess): Failure | undefined {
+    return this.#hostToFailure.get(executorId);
+  }
+
+  /** Breaks some of the first hosts, but not all. They stay broken when the other faults have ended. */
+  #breakHosts(): void {
+    const { faults, options } = this;
+    if (!faults.occurs("brokenHost", 2)) return;
+    // Only one host fails without saying that it is at fault, because more could use up a task's attempts.
+    const isSilent = faults.draw("brokenHost", 0, 1) === 0;
+    const count = isSilent ? 1 : faults.draw("brokenHost", 1, options.executors - 1);
+    const failure: Failure = isSilent
+      ? {
+          code: faults.draw("brokenHost", 0, 1) === 0 ? "FILE_NOT_FOUND" : "FILE_UNREADABLE",
+          message: "no mount",
+          details: {},
+        }
+      : { code: "OUTPUT_FAILED", message: "no space", details: { isHostFault: true } };
+    for (let index = 0; index < count; index++) this.#hostToFailure.set(`e${index}`, failure);
   }
 
   isPoisoned(order: TaskDescription): boolean {

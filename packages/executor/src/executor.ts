@@ -408,7 +408,7 @@ export class Executor {
     this.#taskToLocations.delete(task.taskId);
     if (ending.outcome !== "succeeded") removeMapOutput(this.#config.localDir, task.taskId);
     this.#unreported++;
-    reportOf(task, this.#withDiskWarning(ending), this.#blocks, this.#config.executorId)
+    reportOf(task, this.#withDiskWarning(ending), this.#blocks, this.#config)
       .then(
         (report) => this.#reporter.task(report),
         (error: unknown) => logInternalError(error),

@@ -78,6 +78,8 @@ export { partitionValuesOf } from "@volley/storage/listing/partition-directories
 /** @internal */
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
 /** @internal */
+export { collectStep } from "./collect-step.js";
+/** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { keepableRows } from "./keepable-rows.js";
@@ -95,7 +97,6 @@ export { isOptimized } from "./optimizations.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
 export { releaseRdd, retainRdd } from "./retain.js";
-/** @internal */
 export { copyOfValue, nodeOf } from "./services-of.js";
 /** @internal */
 export type { ShuffleSlice } from "./shuffle-blocks.js";

@@ -301,11 +301,17 @@ export type CoreNotification =
       readonly kind: "executorAdded" | "executorExcluded" | "executorIncluded" | "executorDecommissioning";
       readonly executorId: string;
     }
-  | { readonly kind: "hostUnreachable" | "otherPlatform"; readonly message: string }
+  | { readonly kind: "hostUnreachable" | "hostFaulty" | "otherPlatform"; readonly message: string }
   | {
       readonly kind: "executorRemoved";
       readonly executorId: string;
       readonly reason: LossReason;
       readonly detail: string;
     }
-  | { readonly kind: "mapOutputLost"; readonly shuffleId: number; readonly mapPartitions: readonly number[] };
+  | {
+      readonly kind: "mapOutputLost";
+      readonly shuffleId: number;
+      readonly mapPartitions: readonly number[];
+      /** Whether a running job needs them, so that they are computed again now. */
+      readonly isNeeded: boolean;
+    };

@@ -7,6 +7,7 @@ import type { LossReason } from "./events.js";
 import type { Executor } from "./executors.js";
 import { forgetPreference } from "./health.js";
 import { outputsOn } from "./map-output-loss.js";
+import type { Shuffle } from "./map-outputs.js";
 import { outOfMemory, suspects } from "./out-of-memory.js";
 import { isCharged, lossFailure } from "./retry-policy.js";
 import type { StageGraph } from "./stages.js";
@@ -45,16 +46,27 @@ export function loseExecutor(
     const isSuspect = suspected.includes(attempt);
     const failure = isSuspect
       ? outOfMemory(attempt, detail, crashReport)
-      : lossFailure(attempt.order, executorId, reason, detail);
+      : lossFailure(attempt.order, executor, reason, detail);
     const isKnown = reason !== "outOfMemory" || (isSuspect && suspected.length === 1);
     const charged = isKnown && isCharged(reason, hadStarted);
     ends.lost(attempt, failure, { isCharged: charged, hadStarted, isSuspect, sharedExecutor: started.size > 1 });
   }
   loseHeld(state, graph, executor);
-  for (const shuffle of state.outputs.byId.values()) {
-    if (shuffle.isHeldBy(executor.index)) graph.loseOutputs(shuffle, outputsOn(shuffle, executor));
-  }
+  const damaged = [...state.outputs.byId.values()].filter((shuffle) => shuffle.isHeldBy(executor.index));
+  const needed = neededAmong(damaged);
+  for (const shuffle of damaged) graph.loseOutputs(shuffle, outputsOn(shuffle, executor), needed.has(shuffle));
   state.freed.delete(executor);
+}
+
+/** Returns the damaged shuffles that a running stage reads, directly or through other damaged ones. */
+function neededAmong(damaged: readonly Shuffle[]): Set<Shuffle> {
+  const needed = new Set(damaged.filter(({ stage }) => stage !== undefined && stage.demand > 0));
+  for (const { stage } of needed) {
+    for (const parent of stage?.parents ?? []) {
+      if (damaged.includes(parent)) needed.add(parent);
+    }
+  }
+  return needed;
 }
 
 /** Restarts barrier stages whose held results, still waiting for the other tasks, were on this executor. */

@@ -3,7 +3,7 @@
  *
  * Only evidence that singles out an executor counts: a partition that failed on it and then succeeded elsewhere, or
  * fetch failures in which it was the reader or the source. A bug in user code fails everywhere, so it excludes no
- * executor.
+ * executor. faulty-hosts.ts handles the failures that an executor attributes to its own host.
  */
 
 import type { CoreState } from "./core-state.js";
@@ -45,13 +45,23 @@ export function readmit(state: CoreState): void {
   const areNeeded = executors.excludedCount === executors.activeCount;
   for (const executor of executors.all) {
     if (executor.state !== "excluded" || (state.now < executor.excludedUntil && !areNeeded)) continue;
-    executor.state = state.transitions.move("executor", executor.index, executor.state, "alive", state.step);
-    executors.excludedCount--;
-    executor.blames = 0;
-    executor.strikes.length = 0;
-    state.needsFullScan = true;
-    state.notify({ kind: "executorIncluded", executorId: executor.executorId });
+    include(state, executor);
   }
+}
+
+/** Ends the exclusion of executors that a retry needs, unless one of them takes tasks already. */
+export function readmitForRetry(state: CoreState, candidates: readonly Executor[]): void {
+  if (candidates.some((executor) => executor.state === "alive")) return;
+  for (const executor of candidates) include(state, executor);
+}
+
+function include(state: CoreState, executor: Executor): void {
+  executor.state = state.transitions.move("executor", executor.index, executor.state, "alive", state.step);
+  state.executors.excludedCount--;
+  executor.blames = 0;
+  executor.strikes.length = 0;
+  state.needsFullScan = true;
+  state.notify({ kind: "executorIncluded", executorId: executor.executorId });
 }
 
 /** Only a fraction of the executors can be excluded. If more are failing, the cause is probably elsewhere. */

@@ -36,7 +36,9 @@ function nextStage(state: CoreState): Stage | undefined {
 }
 
 function canRun(state: CoreState, stage: Stage, executor: Executor): boolean {
-  return acceptsTasks(state, executor) && stage.tasks?.incompatible.has(executor) !== true;
+  const { tasks } = stage;
+  if (tasks?.nextIsolated === undefined || tasks.incompatible.has(executor)) return false;
+  return acceptsTasks(state, executor) && tasks.retryHosts.allows(state, tasks.nextIsolated, executor);
 }
 
 function leastLoaded(state: CoreState, stage: Stage): Executor | undefined {

@@ -54,7 +54,10 @@ export interface CoreLimits {
    * block of a few MiB.
    */
   readonly localityWaitMs: number;
-  /** A failed partition is retried on a different executor, unless none becomes free within this time. */
+  /**
+   * Among the executors of the hosts that retry-hosts.ts allows, a failed partition is retried on a different one, unless
+   * none becomes free within this time.
+   */
   readonly retryElsewhereMs: number;
   readonly speculation: SpeculationLimits;
   /** Undefined if the number of executors is fixed. */
@@ -82,7 +85,8 @@ export interface CoreLimits {
   /** Delay before the next request after a failed start, to avoid a fork loop on a broken machine. */
   readonly startBackoffMs: number;
   /**
-   * An executor is excluded after this many partitions fail on it and then succeed elsewhere. Fewer could be chance.
+   * An executor is excluded after this many partitions fail on it and then succeed elsewhere, and a host after this many
+   * have failed by its own disk or files. Fewer could be chance.
    */
   readonly blamesToExclude: number;
   /**

@@ -1,6 +1,6 @@
 /**
  * Chooses a pending partition for an executor with delay scheduling (Zaharia et al. 2010). The order of preference is:
- * a partition cached on the executor, a partition whose file is on its host, a partition with no preferred location,
+ * a retry, a partition cached on the executor, a partition whose file is on its host, a partition with no preferred location,
  * and, after a short wait, a partition that prefers another location.
  *
  * Lists are cleaned up lazily, as in Spark's TaskSetManager: a partition may be in several lists, so its state is
@@ -39,6 +39,8 @@ export interface LocalityLimits {
   readonly retryElsewhereMs: number;
 }
 
+const ALLOWS_ALL = (_index: number): boolean => true;
+
 export class PendingTasks {
   readonly #states: Uint8Array;
   readonly #limits: LocalityLimits;
@@ -47,6 +49,8 @@ export class PendingTasks {
   #cursor = 0;
   readonly #requeued = new Queue<number>();
   readonly #retries = new Queue<Retry>();
+  /** The partitions in `#retries`, which the other lists must skip. */
+  readonly #retrying = new Set<number>();
   readonly #byExecutor = new Map<number, Queue<number>>();
   readonly #byHost = new Map<string, Queue<number>>();
   /** Partitions with no preferred location. */
@@ -67,6 +71,7 @@ export class PendingTasks {
     this.#cursor = 0;
     this.#waitingSince = -1;
     for (const queue of [this.#requeued, this.#retries, this.#noPreference]) queue.clear();
+    this.#retrying.clear();
     this.#byExecutor.clear();
     this.#byHost.clear();
     if (preferenceOf === undefined) return;
@@ -88,6 +93,7 @@ export class PendingTasks {
   /** Queues a failed partition for a retry from the time `since`, preferably on another executor and not on `avoidedHosts`. */
   retry(index: number, failedOn: Executor, since: number, avoidedHosts: readonly string[] = []): void {
     this.#retries.push({ index, failedOn: failedOn.index, avoidedHosts, since });
+    this.#retrying.add(index);
   }
 
   /** Called when the executor gets no more tasks. Partitions that preferred it can then run anywhere. */
@@ -98,18 +104,16 @@ export class PendingTasks {
 
   /**
    * Returns a pending partition for the executor, or -1. `isOnly` means that there is no other executor for a retry to
-   * wait for.
+   * wait for. `allows` says whether a failed partition may be retried on the executor's host.
    */
-  take(executor: Executor, now: number, level: LocalityLevel, isOnly: boolean): number {
-    if (this.#preferenceOf !== undefined) {
-      const local = this.#takeLocal(executor);
-      if (local >= 0) return local;
-    }
+  take(executor: Executor, now: number, level: LocalityLevel, isOnly: boolean, allows = ALLOWS_ALL): number {
     if (this.#retries.size > 0) {
-      const retry = this.#takeRetry(executor, now, isOnly);
+      const retry = this.#takeRetry(executor, now, isOnly, allows);
       if (retry >= 0) return retry;
     }
     if (this.#preferenceOf === undefined) return this.#takeAny();
+    const local = this.#takeLocal(executor);
+    if (local >= 0) return local;
     const unpreferred = this.#pop(this.#noPreference);
     if (unpreferred >= 0 || level === "local") return unpreferred;
     if (level === "all") return this.#takeAny();
@@ -131,16 +135,19 @@ export class PendingTasks {
     return index;
   }
 
-  #takeRetry(executor: Executor, now: number, isOnly: boolean): number {
+  #takeRetry(executor: Executor, now: number, isOnly: boolean, allows: typeof ALLOWS_ALL): number {
     for (let offset = 0; offset < this.#retries.size && offset < RETRY_SCAN_MAX; ) {
       const retry = this.#retries.at(offset) as Retry;
       if (this.#states[retry.index] !== PENDING) {
         this.#retries.take(offset);
+        this.#retrying.delete(retry.index);
         continue;
       }
       const isElsewhere = retry.failedOn !== executor.index && !retry.avoidedHosts.includes(executor.host);
-      if (now - retry.since >= (isOnly || isElsewhere ? 0 : this.#limits.retryElsewhereMs)) {
+      const waitMs = isOnly || isElsewhere ? 0 : this.#limits.retryElsewhereMs;
+      if (now - retry.since >= waitMs && allows(retry.index)) {
         this.#retries.take(offset);
+        this.#retrying.delete(retry.index);
         return retry.index;
       }
       offset++;
@@ -151,22 +158,15 @@ export class PendingTasks {
   #takeAny(): number {
     const again = this.#pop(this.#requeued);
     if (again >= 0) return again;
-    const retrying = this.#preferenceOf !== undefined && this.#retries.size > 0 ? this.#retryingNow() : undefined;
     while (this.#cursor < this.#states.length) {
       const index = this.#cursor++;
-      if (this.#states[index] === PENDING && retrying?.has(index) !== true) return index;
+      if (this.#isAvailable(index)) return index;
     }
     return -1;
   }
 
-  /**
-   * Returns the partitions waiting to be retried on another executor. The cursor must skip them if it has not passed
-   * them yet.
-   */
-  #retryingNow(): Set<number> {
-    const all = new Set<number>();
-    for (let offset = 0; offset < this.#retries.size; offset++) all.add((this.#retries.at(offset) as Retry).index);
-    return all;
+  #isAvailable(index: number): boolean {
+    return this.#states[index] === PENDING && !this.#retrying.has(index);
   }
 
   #addToLists(index: number, preference: Preference): void {
@@ -184,7 +184,7 @@ export class PendingTasks {
 
   #pop(queue: Queue<number>): number {
     for (let index = queue.shift(); index !== undefined; index = queue.shift()) {
-      if (this.#states[index] === PENDING) return index;
+      if (this.#isAvailable(index)) return index;
     }
     return -1;
   }

@@ -39,12 +39,11 @@ export function suspects(started: readonly Attempt[], report: CrashReport | unde
 
 /** Builds the task's OUT_OF_MEMORY failure. */
 export function outOfMemory(attempt: Attempt, detail: string, report: CrashReport | undefined): Failure {
-  const { executorId } = attempt.executor;
   const slot = report?.slots.find(({ taskId }) => taskId === attempt.order.taskId);
   const where = attempt.isIsolated ? "alone in an executor" : "in an executor";
   const memoryDetails = report === undefined ? "" : `: ${describeMemoryUse(report, slot)}`;
   const message = `the task ran out of memory ${where}, whose process ended (${detail})${memoryDetails}`;
   const site = siteOfLargeTable(slot);
   const details = site === undefined ? {} : { site };
-  return withTaskDetails({ code: "OUT_OF_MEMORY", message, details }, attempt.order, executorId);
+  return withTaskDetails({ code: "OUT_OF_MEMORY", message, details }, attempt.order, attempt.executor);
 }

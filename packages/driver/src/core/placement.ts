@@ -120,14 +120,15 @@ function assignTaskOfStage(state: CoreState, stage: Stage, executor: Executor, r
   const tasks = tasksOf(stage);
   if (tasks.incompatible.has(executor)) return false;
   if (tasks.pendingCount > 0) {
-    const index = tasks.pending.take(executor, state.now, reach, state.executors.activeCount === 1);
+    const allows = (retried: number) => tasks.retryHosts.allows(state, retried, executor);
+    const index = tasks.pending.take(executor, state.now, reach, state.executors.activeCount === 1, allows);
     if (index >= 0) {
       launch(state, stage, index, executor);
       return true;
     }
   }
   if (tasks.slow.size === 0 || executor.attempts.size >= executor.slots) return false;
-  const original = takeSlow(tasks.slow, executor);
+  const original = takeSlow(tasks.slow, executor, (slow) => tasks.retryHosts.allows(state, slow.index, executor));
   if (original === undefined) return false;
   launch(state, stage, original.index, executor, original);
   return true;
@@ -137,11 +138,12 @@ function assignTaskOfStage(state: CoreState, stage: Stage, executor: Executor, r
 function takeSlow(
   slow: { readonly size: number; shift(): Attempt | undefined; push(attempt: Attempt): void },
   executor: Executor,
+  allows: (attempt: Attempt) => boolean,
 ): Attempt | undefined {
   for (let left = slow.size; left > 0; left--) {
     const attempt = slow.shift() as Attempt;
     if (attempt.state !== "launched" || attempt.otherAttempt !== undefined) continue;
-    if (attempt.executor !== executor) return attempt;
+    if (attempt.executor !== executor && allows(attempt)) return attempt;
     slow.push(attempt);
   }
   return undefined;

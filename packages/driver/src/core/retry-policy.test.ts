@@ -12,7 +12,10 @@ function failure(code: ErrorCode, more: Partial<Failure> = {}): Failure {
 describe("judge", () => {
   it.each(Object.keys(ERRORS) as (keyof typeof ERRORS)[])("follows the table for %s", (code) => {
     const expected = code === "CANCELLED" || ERRORS[code].retry ? "retry" : "failJob";
-    expect(classifyFailure(failure(code))).toBe(expected);
+    const dependsOnHost = /^(FILE_NOT_FOUND|PACKAGE_UNAVAILABLE|DRIVER_UNREACHABLE|TLS_REFUSED|UNAUTHORIZED)$/.test(
+      code,
+    );
+    expect(classifyFailure(failure(code))).toBe(dependsOnHost ? "retryElsewhere" : expected);
   });
 
   it("treats a failure that names a map output as a fetch failure, regardless of its code", () => {
@@ -35,13 +38,20 @@ it("adds task details to a failure and keeps those that the executor reported", 
   const annotated = withTaskDetails(
     failure("USER_FUNCTION_FAILED", { details: { operator: "map", partition: undefined, attempt: 7 } }),
     ORDER,
-    "a",
+    { executorId: "a", host: "one" },
   );
-  expect(annotated.details).toEqual({ stageId: 2, partition: 3, attempt: 7, executorId: "a", operator: "map" });
+  expect(annotated.details).toEqual({
+    stageId: 2,
+    partition: 3,
+    attempt: 7,
+    executorId: "a",
+    host: "one",
+    operator: "map",
+  });
 });
 
 it("reports how often a partition failed because its executor was lost", () => {
-  const lost = lossFailure(ORDER, "a", "exited", "signal 9");
+  const lost = lossFailure(ORDER, { executorId: "a", host: "one" }, "exited", "signal 9");
   expect(exhausted(lost, 4).message).toBe(
     "partition 3 of stage 2 failed 4 times; the last time executor a was lost (its process exited on its own (user code, out of memory, a signal)): signal 9",
   );

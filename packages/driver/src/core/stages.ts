@@ -77,7 +77,7 @@ export class StageGraph {
   }
 
   /** Marks map outputs as lost. Partitions that are still needed become pending again. */
-  loseOutputs(shuffle: Shuffle, mapPartitions: readonly number[]): void {
+  loseOutputs(shuffle: Shuffle, mapPartitions: readonly number[], isNeeded = true): void {
     if (mapPartitions.length === 0) return;
     const { stage } = shuffle;
     for (const mapPartition of mapPartitions) {
@@ -91,7 +91,7 @@ export class StageGraph {
       stage.run = shuffle.run;
       queueStage(this.#state, stage);
     }
-    this.#state.notify({ kind: "mapOutputLost", shuffleId: shuffle.shuffleId, mapPartitions });
+    this.#state.notify({ kind: "mapOutputLost", shuffleId: shuffle.shuffleId, mapPartitions, isNeeded });
     this.onShuffleChanged(shuffle);
   }
 

@@ -7,7 +7,8 @@ import { close, detach, discard, kill, queueStage, requeue, restart, tasksOf } f
 import type { CoreState } from "./core-state.js";
 import type { CoreEvent } from "./events.js";
 import type { Executor } from "./executors.js";
-import { blame, excludeUntil, recordFetchFailure, recordSuccess } from "./health.js";
+import { FaultyHosts } from "./faulty-hosts.js";
+import { blame, excludeUntil, readmitForRetry, recordFetchFailure, recordSuccess } from "./health.js";
 import { dropOutputs, outputsOn } from "./map-output-loss.js";
 import type { MapOutputData } from "./map-outputs.js";
 import { avoidExecutor } from "./other-platform.js";
@@ -37,11 +38,13 @@ export class TaskEnds {
   readonly #state: CoreState;
   readonly #graph: StageGraph;
   readonly #unreachable: UnreachableHosts;
+  readonly #faulty: FaultyHosts;
 
   constructor(state: CoreState, graph: StageGraph) {
     this.#state = state;
     this.#graph = graph;
     this.#unreachable = new UnreachableHosts(state);
+    this.#faulty = new FaultyHosts(state);
   }
 
   /** Handles a task success and returns whether it was counted. */
@@ -151,11 +154,28 @@ export class TaskEnds {
         queueStage(this.#state, stage);
       }
     }
-    if (charge !== undefined) {
-      const failures = tasks.countFailure(index, executor);
-      if (failures >= this.#state.limits.taskFailuresMax) this.#graph.failStage(stage, exhausted(charge, failures));
-    }
+    if (charge !== undefined) this.#charge(attempt, charge);
     if (stage.isBarrier) restart(this.#state, stage, "another task of its barrier stage ended without success");
+  }
+
+  /** Counts a failure against its partition, and fails the stage at the limit. One host alone does not reach the limit. */
+  #charge({ stage, index, executor }: Attempt, failure: Failure): void {
+    const state = this.#state;
+    const tasks = tasksOf(stage);
+    const { retryHosts } = tasks;
+    // The tasks of a barrier stage need whatever slots there are, so they cannot avoid a host.
+    const isHostFault = failure.details.isHostFault === true && !stage.isBarrier;
+    retryHosts.record(index, executor.host, isHostFault);
+    const healthy = isHostFault ? retryHosts.withoutHostFault(state, index) : [];
+    if (healthy.length > 0) {
+      readmitForRetry(state, healthy);
+      return;
+    }
+    const failures = tasks.countFailure(index, executor);
+    const { taskFailuresMax } = state.limits;
+    if (failures >= taskFailuresMax) this.#graph.failStage(stage, exhausted(failure, failures));
+    else if (failures === taskFailuresMax - 1 && retryHosts.isOneHost(index))
+      readmitForRetry(state, retryHosts.untried(state, index));
   }
 
   /** Cancels the attempts that have run for longer than `taskTimeoutMs`, and counts a failure for each. */
@@ -167,7 +187,7 @@ export class TaskEnds {
       if (now - attempt.startedAt < limits.taskTimeoutMs) continue;
       const { order, executor } = attempt;
       const message = `the task of partition ${order.partition} did not finish within ${limits.taskTimeoutMs} ms (taskTimeoutMs)`;
-      attempt.timeout = withTaskDetails({ code: "TASK_TIMEOUT", message, details: {} }, order, executor.executorId);
+      attempt.timeout = withTaskDetails({ code: "TASK_TIMEOUT", message, details: {} }, order, executor);
       this.rerun(attempt, kill(this.#state, attempt, message), attempt.timeout);
     }
   }
@@ -223,7 +243,7 @@ export class TaskEnds {
   }
 
   #fail(attempt: Attempt, failure: Failure): void {
-    const detailed = withTaskDetails(failure, attempt.order, attempt.executor.executorId);
+    const detailed = withTaskDetails(failure, attempt.order, attempt.executor);
     const otherAttempt = detach(this.#state, attempt);
     close(this.#state, attempt, "failed", "failed", detailed);
     if (failure.details.isOtherPlatform === true && !attempt.stage.isBarrier) {
@@ -236,9 +256,16 @@ export class TaskEnds {
         this.rerun(attempt, otherAttempt, undefined);
         this.#graph.failStage(attempt.stage, detailed);
         return;
+      case "retryElsewhere":
+        this.rerun(attempt, otherAttempt, detailed);
+        if (tasksOf(attempt.stage).retryHosts.untried(this.#state, attempt.index).length === 0)
+          this.#graph.failStage(attempt.stage, detailed);
+        return;
       case "retry":
         if (failure.code === "OUT_OF_MEMORY") tasksOf(attempt.stage).suspects.add(attempt.index);
         this.rerun(attempt, otherAttempt, detailed);
+        if (failure.details.isHostFault === true)
+          this.#exclude(this.#faulty.record(attempt, failure), this.#state.now + this.#state.limits.excludeMs);
         // The task had the whole executor, so a retry cannot get more memory.
         if (failure.code === "OUT_OF_MEMORY" && attempt.isIsolated) this.#graph.failStage(attempt.stage, detailed);
         return;
@@ -290,15 +317,22 @@ export class TaskEnds {
       const message = `${name} gets no tasks for ${seconds} s, because connections between it and other executors fail. Check its network and firewall. The last failure, on executor ${attempt.executor.executorId}: ${failure.message}`;
       state.notify({ kind: "hostUnreachable", message });
     }
+    this.#exclude(executors, excludedUntil);
     for (const executor of executors) {
-      excludeUntil(state, this.#graph, executor, excludedUntil);
-      for (const queued of [...executor.attempts.values()]) {
-        if (queued.startedAt < 0 && queued.state === "launched")
-          this.rerun(queued, kill(state, queued, "its executor cannot reach the others"), undefined);
-      }
       for (const parent of attempt.stage.parents) dropOutputs(state, this.#graph, parent, outputsOn(parent, executor));
     }
     return true;
+  }
+
+  /** Excludes executors, and moves the tasks that they have not started. */
+  #exclude(executors: readonly Executor[], until: number): void {
+    for (const executor of executors) {
+      excludeUntil(this.#state, this.#graph, executor, until);
+      for (const queued of [...executor.attempts.values()]) {
+        if (queued.startedAt < 0 && queued.state === "launched")
+          this.rerun(queued, kill(this.#state, queued, "its executor was excluded"), undefined);
+      }
+    }
   }
 
   /** Counts at most one fetch failure per stage run, and aborts the stage after too many without progress. */

@@ -10,6 +10,7 @@ import type { Executor } from "./executors.js";
 import { type LocalityLimits, PENDING, PendingTasks, type Preference } from "./locality.js";
 import type { MapOutputData } from "./map-outputs.js";
 import { Queue } from "./queue.js";
+import { RetryHosts } from "./retry-hosts.js";
 import { Runtimes } from "./speculation.js";
 
 const RUNNING = 1;
@@ -55,6 +56,7 @@ export class TaskSet {
   readonly failedOn = new Map<number, Executor[]>();
   /** The executors that cannot load the stage's native addons, with their errors. */
   readonly incompatible = new Map<Executor, Failure>();
+  readonly retryHosts = new RetryHosts(this.incompatible);
   /** Since when all executors have been incompatible. */
   unrunnableSince: number | undefined;
   /** The number of executor losses per partition that did not count as failures. */
@@ -151,6 +153,11 @@ export class TaskSet {
   isolate(index: number): void {
     this.#move(index, ISOLATED);
     this.#isolated.push(index);
+  }
+
+  /** The partition that `takeIsolated` returns next. */
+  get nextIsolated(): number | undefined {
+    return this.#isolated.at(0);
   }
 
   /** Dequeues a partition that is waiting to run in isolation. */

@@ -140,7 +140,8 @@ function where(details: ErrorDetails, context: ReportContext): readonly string[]
     parts.push(`stage ${details.stageId}${context.stage === undefined ? "" : ` (${context.stage.name})`}`);
   if (details.partition !== undefined) parts.push(`partition ${details.partition}`);
   if (details.attempt !== undefined) parts.push(`attempt ${details.attempt + 1}`);
-  if (details.executorId !== undefined) parts.push(`executor ${details.executorId}`);
+  const host = details.host === undefined ? "" : ` on ${details.host}`;
+  if (details.executorId !== undefined) parts.push(`executor ${details.executorId}${host}`);
   const lines = parts.length === 0 ? [] : [`  in ${parts.join(", ")}`];
   if (context.action !== "") lines.push(`  during ${context.action}`);
   return lines;

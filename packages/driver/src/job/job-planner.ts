@@ -38,6 +38,7 @@ export class JobPlanner {
     const job = planJob({
       ...this.#planRequest(request, capture, partitions),
       scope,
+      stageName: request.stageName,
       plannedStage(exchange) {
         shuffleIdToExchange.set(exchange.id, exchange);
         // A shuffle behind an earlier result has no origin if no job has needed it yet.

@@ -169,8 +169,11 @@ export class JobRunner {
         await metadata.prepareAll(node, toolsFor);
         return metadata.numPartitions(node);
       },
-      run: (node, sink, partitions, purpose) =>
-        this.#runExtraJob(prepared, { node, sink, partitions, purpose, site, options }, call),
+      run: (node, sink, partitions, purpose) => {
+        // A library names the RDDs that it creates for such a job by what they do.
+        const stageName = node.id > prepared.id ? `${node.site.operator} for ${prepared.site}` : purpose;
+        return this.#runExtraJob(prepared, { node, sink, partitions, purpose, stageName, site, options }, call);
+      },
     });
     return toolsFor;
   }

@@ -175,7 +175,14 @@ export const EventSchema = z.discriminatedUnion("kind", [
     name: text.optional(),
     level: text.optional(),
   }),
-  z.object({ ...base, kind: z.literal("mapOutputLost"), shuffleId: count, mapPartitions: z.array(count) }),
+  z.object({
+    ...base,
+    kind: z.literal("mapOutputLost"),
+    shuffleId: count,
+    mapPartitions: z.array(count),
+    /** Whether a running job needs them, so that they are computed again now. */
+    isNeeded: z.boolean().optional(),
+  }),
   /** A library has started a query or an algorithm. Its jobs, progress and plans have its `computationId`. */
   z.object({
     ...base,

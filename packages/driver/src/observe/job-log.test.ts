@@ -35,7 +35,7 @@ it("logs five failed attempts of a stage, and counts the others", () => {
     post("taskEnd", { partition, outcome: "failed", place: "main.ts:12", message: "too many connections\nand more" });
   post("stageCompleted", { outcome: "failed" });
   expect(lines.slice(4, 6)).toEqual([
-    "warn stage 3, partition 4, attempt 1 of 4 failed at main.ts:12: too many connections",
+    "warn stage 3, partition 4, executor 7 on node-4, attempt 1 of 4 failed at main.ts:12: too many connections",
     "warn stage 3: 3 more attempts failed",
   ]);
 });

@@ -18,7 +18,7 @@ const SHORT_STAGE_MS = 1_000;
 const LINES_PER_STAGE_MAX = 5;
 const SLOW_TASK_MS = 300_000;
 const SLOW_TASK_MEDIANS = 10;
-const MESSAGE_LENGTH_MAX = 300;
+const MESSAGE_LENGTH_MAX = 400;
 /** The reasons for which Volley or the cluster removes an executor on purpose. */
 const PLANNED_REMOVALS = ["stopped", "decommissioned"];
 
@@ -70,12 +70,11 @@ export class JobLog {
       case "applicationStart":
         return this.#onStart(event);
       case "executorAdded":
-        this.#executors.set(event.executorId, { host: event.host, slots: event.slots, tasks: new Map() });
-        return;
+        return this.#onExecutorAdded(event);
       case "executorRemoved":
         return this.#onExecutorRemoved(event);
       case "mapOutputLost":
-        if (this.#loss !== undefined) this.#loss.outputs += event.mapPartitions.length;
+        if (this.#loss !== undefined && event.isNeeded !== false) this.#loss.outputs += event.mapPartitions.length;
         return;
       case "stageSubmitted":
         return this.#onStageStart(event);
@@ -100,6 +99,11 @@ export class JobLog {
     const eventLog = eventLogDir === undefined ? "no event log" : `its event log in ${eventLogDir}`;
     this.#write("info", `application ${applicationId} (${appName}) started on ${master}, with ${eventLog}`);
     this.#timer = setInterval(() => this.#tick(Date.now()), TICK_MS).unref();
+  }
+
+  #onExecutorAdded({ executorId, host, slots }: EventOf<"executorAdded">): void {
+    this.#executors.set(executorId, { host, slots, tasks: new Map() });
+    this.#write("info", `executor ${executorId} on ${host} has joined, with ${counted(slots, "slot")}`);
   }
 
   #onExecutorRemoved({ executorId, reason, detail }: EventOf<"executorRemoved">): void {
@@ -165,7 +169,8 @@ export class JobLog {
     if (event.outcome === "failed" && stage !== undefined) this.#onFailure(stage, event);
   }
 
-  #onFailure(stage: LoggedStage, { stageId, partition, code, place, message = "" }: EventOf<"taskEnd">): void {
+  #onFailure(stage: LoggedStage, event: EventOf<"taskEnd">): void {
+    const { stageId, partition, executorId, code, place, message = "" } = event;
     stage.failures++;
     if (stage.failures > LINES_PER_STAGE_MAX) return;
     let what = "could not read its input";
@@ -173,9 +178,15 @@ export class JobLog {
     if (code !== "FETCH_FAILED") {
       const failures = (stage.partitionToFailures.get(partition) ?? 0) + 1;
       stage.partitionToFailures.set(partition, failures);
-      what = `attempt ${failures} of ${this.#options.maxTaskAttempts} failed${place === undefined ? "" : ` at ${place}`}`;
+      // The faults of a host's own disk do not use up attempts either, while another host remains.
+      const limit = failures > this.#options.maxTaskAttempts ? "" : ` of ${this.#options.maxTaskAttempts}`;
+      what = `attempt ${failures}${limit} failed${place === undefined ? "" : ` at ${place}`}`;
     }
-    this.#write(this.#failureLevel, `stage ${stageId}, partition ${partition}, ${what}: ${firstLine(message)}`);
+    const where = `executor ${executorId} on ${this.#executors.get(executorId)?.host}`;
+    this.#write(
+      this.#failureLevel,
+      `stage ${stageId}, partition ${partition}, ${where}, ${what}: ${firstLine(message)}`,
+    );
   }
 
   get #failureLevel(): "info" | "warn" {

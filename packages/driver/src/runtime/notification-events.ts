@@ -68,6 +68,7 @@ export function eventOfNotification(
     case "executorExcluded":
       return { kind: "executorExcluded", executorId: notification.executorId };
     case "hostUnreachable":
+    case "hostFaulty":
     case "otherPlatform":
       return { kind: "log", level: "warn", message: notification.message };
     case "executorDecommissioning":
@@ -84,6 +85,7 @@ export function eventOfNotification(
         kind: "mapOutputLost",
         shuffleId: notification.shuffleId,
         mapPartitions: [...notification.mapPartitions],
+        isNeeded: notification.isNeeded,
       };
   }
 }

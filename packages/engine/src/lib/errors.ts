@@ -304,6 +304,10 @@ export interface ErrorDetails {
   readonly path?: string | undefined;
   /** The executor that ran the failed task. */
   readonly executorId?: string | undefined;
+  /** The host of that executor. */
+  readonly host?: string | undefined;
+  /** @internal True if the disk or the files of that host are the cause, so that another host may succeed. */
+  readonly isHostFault?: boolean | undefined;
   /** For TABLE_CONFLICT in a Delta table, the version that the other writer committed. */
   readonly version?: number | undefined;
   /** For TABLE_CONFLICT in a Delta table, the other writer's operation, such as "WRITE" or "MERGE". */

@@ -21,6 +21,8 @@ export interface PlanRequest {
   /** Partitions of `node` to compute. */
   readonly partitions: readonly number[];
   readonly site: CallSite;
+  /** The name of the result stage. By default it is named after the action. */
+  readonly stageName?: string | undefined;
   readonly metadata: PlanMetadata;
   readonly compiler: StageCompiler;
   /** The values that `node` runs with. */
@@ -49,7 +51,8 @@ export function planJob(request: PlanRequest): PlannedJob {
   const exchanges = parentsFirst(parentExchanges(node, metadata), (exchange) => parentsOf(exchange, request));
   const mapStages = exchanges.map((exchange) => request.plannedStage(exchange) ?? planMapStage(request, exchange));
   const resultStage = planStage(request, node, { kind: "sink", sink }, partitions, site, {});
-  return { stages: [...mapStages, resultStage], description: site.toString() };
+  const { stageName: name = resultStage.name } = request;
+  return { stages: [...mapStages, { ...resultStage, name }], description: site.toString() };
 }
 
 /**

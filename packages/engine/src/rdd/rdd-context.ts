@@ -46,6 +46,8 @@ export interface JobRequest {
   readonly abandoned?: AbortSignal | undefined;
   /** Why the job runs, if it does not compute the action's result. It is appended to the job's name in events. */
   readonly purpose?: string | undefined;
+  /** The name of the last stage of such a job. */
+  readonly stageName?: string | undefined;
   /**
    * A token shared by the jobs of one action, such as the rounds of `take` or the partitions of an iterator. Captured
    * variables are read when the first job is submitted, and later jobs reuse those values.

@@ -67,6 +67,8 @@ const DetailsSchema = z.strictObject({
   inputFile: shortString.optional(),
   isPermanent: z.boolean().optional(),
   isOtherPlatform: z.boolean().optional(),
+  isHostFault: z.boolean().optional(),
+  host: shortString.optional(),
   variable: shortString.optional(),
   path: shortString.optional(),
   executorId: shortString.optional(),

@@ -98,6 +98,7 @@ export const StoreRequestSchema = z.strictObject({
   credentialsId: text.optional(),
   rejectedGeneration: z.number().optional(),
   outage: text.optional(),
+  isAvailableAgain: z.boolean().optional(),
 });
 export const StoreUnavailableSchema = z.strictObject({ unavailable: z.string() });
 
@@ -116,6 +117,8 @@ export interface StoreReport {
   readonly rejectedGeneration?: number | undefined;
   /** The last error of an outage that has lasted long enough for a warning. */
   readonly outage?: string | undefined;
+  /** The store has answered after such an outage. */
+  readonly isAvailableAgain?: boolean | undefined;
 }
 
 /** Is called when a store is first used, when its credentials are about to expire, and to report a problem. */

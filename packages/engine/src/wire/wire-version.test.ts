@@ -50,7 +50,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   37: "a4f12f3fa64e5e4a",
   38: "14b772f4f5798eb5",
   39: "ac19938074592c9b",
-  40: "66bf01d6f6d324e2",
+  40: "67d826eb55e5341f",
 };
 
 /**

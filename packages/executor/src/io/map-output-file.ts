@@ -5,7 +5,7 @@
 
 import { closeSync, rmSync, writeSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { MapOutputFile, MapOutputSink } from "@volley/engine/runtime/task/task-io.js";
@@ -82,7 +82,7 @@ export class TaskMapOutput implements MapOutputSink {
   }
 
   #step<T>(step: () => T): T {
-    return diskStep("write a map output to disk", this.#freeMemory, step);
+    return diskStep("write a map output to disk", dirname(this.#path), this.#freeMemory, step);
   }
 
   #flush(buffer: Uint8Array): void {

@@ -15,6 +15,7 @@ let spills = 0;
 
 /** The file is unlinked right after it is opened, so nothing is left behind even if the task or process dies. */
 export class TaskSpill implements SpillFile {
+  readonly #directory: string;
   readonly #metrics: TaskMetrics;
   readonly #freeMemory: () => boolean;
   readonly #positions: number[] = [];
@@ -25,6 +26,7 @@ export class TaskSpill implements SpillFile {
 
   /** `freeMemory` is called when the disk is full and returns true to retry. */
   constructor(directory: string, metrics: TaskMetrics, freeMemory: () => boolean = () => false) {
+    this.#directory = directory;
     this.#metrics = metrics;
     this.#freeMemory = freeMemory;
     const path = join(directory, `spill-${process.pid}-${process.hrtime.bigint()}-${++spills}`);
@@ -86,6 +88,6 @@ export class TaskSpill implements SpillFile {
   }
 
   #step<T>(step: () => T): T {
-    return diskStep("spill to disk", this.#freeMemory, step);
+    return diskStep("spill to disk", this.#directory, this.#freeMemory, step);
   }
 }

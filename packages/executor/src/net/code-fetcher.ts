@@ -16,6 +16,7 @@ import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
+import { localDiskError } from "../io/local-disk-error.js";
 import type { FetchedCode } from "../shared/slot-messages.js";
 import type { DriverClient } from "./driver-client.js";
 
@@ -40,6 +41,8 @@ export class CodeFetcher {
     // The caller handles a failure. It must not fail later requests.
     this.#previous = fetching.catch(() => undefined);
     return fetching.catch((cause: unknown) => {
+      const isOfFileSystem = typeof (cause as NodeJS.ErrnoException).syscall === "string";
+      if (isOfFileSystem) throw localDiskError("store the code that was copied from the driver", this.#root, cause);
       // The scheduler would interpret FETCH_FAILED as a lost map output.
       if (!VolleyError.is(cause, "FETCH_FAILED")) throw cause;
       throw new VolleyError("FILE_UNREADABLE", `cannot copy code from the driver: ${cause.message}`, { cause });

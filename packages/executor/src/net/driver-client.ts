@@ -165,11 +165,11 @@ export class DriverClient {
     return frames[0];
   }
 
-  /** Passes the body of a GET request to `consume`. */
+  /** Passes the body of a GET request to `consume`, whose own errors stay as they are. */
   async download(path: string, consume: (body: AsyncIterable<Uint8Array>) => Promise<void>): Promise<void> {
     const response = await this.#request({ method: "GET", path, headers: this.#headers });
     if (response.statusCode !== 200) throw await errorOfResponse(response, path);
-    await guard(() => consume(response.body));
+    await consume(guardedChunks(response.body));
   }
 
   /** Fills `target` with a range of a block. Throws if the range does not arrive intact. */
@@ -324,6 +324,19 @@ async function guard<T>(call: () => Promise<T>): Promise<T> {
     return await call();
   } catch (error) {
     throw VolleyError.is(error) ? error : unreachableDriver(error);
+  }
+}
+
+async function* guardedChunks(body: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  const chunks = body[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      const next = await guard(() => chunks.next());
+      if (next.done === true) return;
+      yield next.value;
+    }
+  } finally {
+    await chunks.return?.();
   }
 }
 

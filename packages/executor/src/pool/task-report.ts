@@ -4,9 +4,11 @@ import type { Failure } from "@volley/engine/lib/errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
+import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { INLINE_RESULT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import type { TaskEnd } from "@volley/engine/wire/messages.js";
 import type { BlockManager } from "../blocks/block-manager.js";
+import { localDiskError, withLocalDiskFault } from "../io/local-disk-error.js";
 import type { TaskReport } from "../net/reporter.js";
 import { failureOf } from "../shared/failure.js";
 import type { TaskSuccess } from "../shared/slot-messages.js";
@@ -16,7 +18,7 @@ export async function reportOf(
   task: TaskSpec,
   ending: TaskEnding,
   blocks: BlockManager,
-  executorId: string,
+  { executorId, localDir }: Pick<ExecutorConfig, "executorId" | "localDir">,
 ): Promise<TaskReport> {
   const { taskId } = task;
   if (ending.outcome === "killed") return { end: { outcome: "killed", taskId }, frames: [] };
@@ -24,15 +26,11 @@ export async function reportOf(
     try {
       return await successReport(task, ending, blocks);
     } catch (cause) {
-      const error = VolleyError.is(cause)
-        ? cause
-        : new VolleyError("OUTPUT_FAILED", `a task's output could not be stored: ${(cause as Error).message}`, {
-            cause,
-          });
+      const error = VolleyError.is(cause) ? cause : localDiskError("store a task's output", localDir, cause);
       return failureReport(task, failureOf(error), ending.metrics, ending.runMs, executorId);
     }
   }
-  return failureReport(task, ending.failure, ending.metrics, ending.runMs, executorId);
+  return failureReport(task, withLocalDiskFault(ending.failure, localDir), ending.metrics, ending.runMs, executorId);
 }
 
 async function successReport(

@@ -1,7 +1,16 @@
 /** Replays a table's log on the driver, from actions that tasks have read. See "Action Reconciliation" in PROTOCOL.md. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { createSource, fileSystem, type InputFile, isRemote, joinPath, packRanges, pathOfFileUrl } from "volley/extend";
+import {
+  collectStep,
+  createSource,
+  fileSystem,
+  type InputFile,
+  isRemote,
+  joinPath,
+  packRanges,
+  pathOfFileUrl,
+} from "volley/extend";
 import { parseJson } from "volley/schema";
 import { damagedFile, decoding, unsupportedFile } from "../read/random-access.js";
 import type { TableField } from "../table/table-snapshot.js";
@@ -62,7 +71,7 @@ export function accessOf(
   allowedRoots: readonly (string | URL)[] = [],
 ): TableAccess {
   const { path } = fileSystem(context).directory(location);
-  const collect = <T>(create: () => RDD<T>) => site.attribute(() => create().collect({ signal }));
+  const collect = <T>(create: () => RDD<T>) => site.attribute(() => collectStep(create(), signal));
   return { context: context as VolleyContext, path, roots: [path, ...allowedRoots.map(String)], collect };
 }
 

@@ -1,7 +1,7 @@
 /** Finds the rows of Parquet files that a zod schema rejects, so that DuckDB can read all the others. */
 
 import type { ReadCsvOptions } from "volley";
-import { createSourceAsync, type InputFile } from "volley/extend";
+import { collectStep, createSourceAsync, type InputFile } from "volley/extend";
 import { readRecordFiles } from "volley/formats";
 import { type CheckSpec, checkTypes, type Suspects } from "../task/check-types.js";
 import type { Split, SplitPart } from "../task/file-scan.js";
@@ -45,7 +45,7 @@ async function findSuspects(spec: Omit<CheckSpec, "suspectsMax">, splits: readon
   const check = checkTypes.bind(undefined, { ...spec, suspectsMax });
   const inputs = splits.map(({ parts }) => parts);
   const results: Suspects[] = await site.attribute(() =>
-    createSourceAsync(context, inputs, check, { name: "checkSchema" }).collect({ signal }),
+    collectStep(createSourceAsync(context, inputs, check, { name: "checkSchema" }), signal),
   );
   if (results.includes(null)) return undefined;
   return splits.map(({ parts }, index) => ({

@@ -2,6 +2,7 @@
 
 import type { DeltaLogOptions } from "volley";
 import type { DeltaRead } from "volley/extend";
+import { collectStep } from "volley/extend";
 import { type DataFile, type DeltaSnapshot, readDeltaSnapshot, type TableType, unpackFiles } from "volley/formats";
 import { Analyzer } from "../analysis/analyzer.js";
 import { filesFor, type Listing } from "./file-table.js";
@@ -15,7 +16,7 @@ export async function deltaTable(path: string, options: DeltaLogOptions, action:
   const key = ["delta", path, version, timestamp, allowedRoots?.map(String), partitions];
   const read = () =>
     readDeltaSnapshot(context, path, { ...options, withStatistics: true }, (rdd) =>
-      site.attribute(() => rdd.collect({ signal })),
+      site.attribute(() => collectStep(rdd, signal)),
     );
   const snapshot = await snapshotOfAction(action, key, read);
   return { ...(await snapshotTable(snapshot, action)), delta: { snapshot, options } };
@@ -28,7 +29,7 @@ export async function deltaTable(path: string, options: DeltaLogOptions, action:
 export async function countInLog(path: string, options: DeltaLogOptions, { context, site, signal }: Action) {
   if ((options.version ?? options.timestamp) !== undefined) return undefined;
   const { files } = await readDeltaSnapshot(context, path, options, (rdd) =>
-    site.attribute(() => rdd.collect({ signal })),
+    site.attribute(() => collectStep(rdd, signal)),
   );
   const count = unpackFiles(files).reduce((sum, { rowCount = Number.NaN }) => sum + rowCount, 0);
   return Number.isSafeInteger(count) ? count : undefined;

@@ -1,6 +1,7 @@
 /** The table of `session.read.iceberg`. */
 
 import { type IcebergOptions, VolleyError } from "volley";
+import { collectStep } from "volley/extend";
 import { readIcebergSnapshot, type TableType } from "volley/formats";
 import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
 import type { Action, Table } from "./table.js";
@@ -9,7 +10,7 @@ export async function icebergTable(name: string, options: IcebergOptions, action
   const { context, site, signal } = action;
   const read = () =>
     readIcebergSnapshot(context, name, { ...options, withStatistics: true, signal }, (rdd) =>
-      site.attribute(() => rdd.collect({ signal })),
+      site.attribute(() => collectStep(rdd, signal)),
     );
   const snapshot = await snapshotOfAction(action, ["iceberg", name, options], read);
   requireDistinctNames(name, { kind: "struct", fields: snapshot.columns });

@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, keepableRows, listingsOfRdd, mapBatchesAsync } from "volley/extend";
+import { type CallSite, collectStep, keepableRows, listingsOfRdd, mapBatchesAsync } from "volley/extend";
 import { withoutJsonValues } from "volley/formats";
 import {
   combineTypes,
@@ -73,7 +73,7 @@ export async function measuredTable(
   { site, signal }: Action,
 ): Promise<Table> {
   const sizes = await site.attribute(() =>
-    mapBatchesAsync(options.rdd, measurePieces, { name: options.label }).collect({ signal }),
+    collectStep(mapBatchesAsync(options.rdd, measurePieces, { name: options.label }), signal),
   );
   const total = (key: "rows" | "bytes") => sizes.reduce((sum, size) => sum + size[key], 0);
   return piecesTable({ ...options, rows: total("rows"), bytes: total("bytes") });

@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import {
   alignCsvRanges,
+  collectStep,
   createSource,
   fileSystem,
   type InputFile,
@@ -240,7 +241,7 @@ export function csvFormat(dialect: CsvDialect): FileFormat {
       // The scanner that finds the starts of records knows only doubled quotes and one-byte separators.
       const isScannable = dialect.escape === quote && [sep, quote].every((text) => Buffer.byteLength(text) === 1);
       const ranges = splitFiles(files, isScannable ? bytes : Number.POSITIVE_INFINITY);
-      const planner: Pick<Planner, "collect"> = { collect: (rdd) => rdd.collect({ signal }) };
+      const planner: Pick<Planner, "collect"> = { collect: (rdd) => collectStep(rdd, signal) };
       const quoting = { sep, quote, allowsSpaces: true };
       return isDryRun ? ranges : site.attribute(() => alignCsvRanges(context, ranges, quoting, planner));
     },

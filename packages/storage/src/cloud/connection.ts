@@ -89,7 +89,7 @@ export class Connection<Sdk, Settings extends SharedSettings> {
     this.#settings = settings;
     this.#hooks = hooks;
     // If the warning cannot be delivered, the request still reports its own error in the end.
-    this.#outage = new Outage(hooks.stopping, (outage) => void settings({ outage }).catch(() => {}));
+    this.#outage = new Outage(hooks.stopping, (change) => void settings(change).catch(() => {}));
   }
 
   request<T, F = never>(request: CloudRequest<Sdk, T, F>): Promise<T | F> {
@@ -142,7 +142,7 @@ export class Connection<Sdk, Settings extends SharedSettings> {
     if (this.#outage.isAbandoned) throw new Error("the store is unavailable, and the application is stopping");
     const controller = new AbortController();
     const abort = () => controller.abort();
-    const timers: NodeJS.Timeout[] = [];
+    const timers = [this.#outage.watchForSilence()];
     let onStopping = () => {};
     const stalled = new Promise<never>((_, reject) => {
       const limit = (timeoutMs: number) => {

@@ -36,6 +36,8 @@ interface StoreState {
   generation: number;
   hasAnswered: boolean;
   warnedAt: number;
+  /** Whether the last warning about the store said that it is unavailable. */
+  isDown: boolean;
 }
 
 /** Finds the settings and credentials of each store on this machine, in its vendor's usual way. */
@@ -55,6 +57,7 @@ export function driverSettings(
       generation: 0,
       hasAnswered: false,
       warnedAt: Number.NEGATIVE_INFINITY,
+      isDown: false,
     };
     keyToState.set(storeKey(store), state);
     return state;
@@ -63,9 +66,14 @@ export function driverSettings(
     const state = stateOf(store);
     if (store.outage !== undefined && performance.now() - state.warnedAt >= WARNING_INTERVAL_MS) {
       state.warnedAt = performance.now();
+      state.isDown = true;
       warn?.(
         `a cloud store is unavailable: ${store.outage}. Requests are repeated for up to ${retryTimeoutMs} ms (storageRetryTimeoutMs)`,
       );
+    }
+    if (store.isAvailableAgain === true && state.isDown) {
+      state.isDown = false;
+      warn?.("the cloud store that was unavailable answers again");
     }
     // Later reports about the same generation share this renewal.
     if (store.rejectedGeneration === state.generation) {

@@ -19,22 +19,47 @@ export function withStorageSignal<T>(signal: AbortSignal | undefined, body: () =
   return actionSignal.run(signal, body);
 }
 
+/** What a process tells the driver, which warns once for all processes. */
+type OutageChange = { readonly outage: string } | { readonly isAvailableAgain: true };
+
 export class Outage {
   /** How long an outage may last. It applies once the store has answered, because until then its address may be wrong. */
   timeoutMs: number | undefined;
   hasAnswered = false;
   readonly #stopping: AbortSignal | undefined;
-  readonly #warn: (reason: string) => void;
+  readonly #report: (change: OutageChange) => void;
+  #answeredAt = Number.NEGATIVE_INFINITY;
+  #isReported = false;
   #current: { readonly startedAt: number; failedAt: number; hasWarned: boolean } | undefined;
 
-  constructor(stopping: AbortSignal | undefined, warn: (reason: string) => void) {
+  constructor(stopping: AbortSignal | undefined, report: (change: OutageChange) => void) {
     this.#stopping = stopping;
-    this.#warn = warn;
+    this.#report = report;
   }
 
   onAnswer(): void {
     this.hasAnswered = true;
+    this.#answeredAt = performance.now();
     this.#current = undefined;
+    if (this.#isReported) this.#report({ isAvailableAgain: true });
+    this.#isReported = false;
+  }
+
+  /**
+   * Warns if the store answers nothing for a while after a request was sent. A frozen store fails no request until that
+   * times out, which can take minutes. Returns the timer, which the end of the request must clear.
+   */
+  watchForSilence(): NodeJS.Timeout {
+    const sentAt = performance.now();
+    const check = () => {
+      if (this.#answeredAt < sentAt) this.#warn(`it has answered no request for ${WARN_AFTER_MS / 1000} s`);
+    };
+    return setTimeout(check, WARN_AFTER_MS).unref();
+  }
+
+  #warn(outage: string): void {
+    this.#isReported = true;
+    this.#report({ outage });
   }
 
   /** Whether the application is stopping, and has already waited long enough for this store. */
