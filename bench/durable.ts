@@ -3,7 +3,7 @@
  * of the partitions of an expensive map next to the whole job. Options: `--rows 2000000 --runs 5`.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -53,9 +53,10 @@ try {
   const path = join(directory, "expensive");
   const whole = await expensiveJob(path, 2);
   // This is what a driver leaves that is killed after three quarters of its tasks.
-  rmSync(join(path, "_SUCCESS"));
+  const rows = join(path, String(readdirSync(path)[0]));
+  rmSync(join(rows, "_SUCCESS"));
   for (let partition = PARTITIONS * 0.75; partition < PARTITIONS; partition++)
-    rmSync(join(path, `part-000${partition}`));
+    rmSync(join(rows, `part-000${partition}`));
   console.log(`rerun / whole job: ${((await expensiveJob(path, 1)) / whole).toFixed(2)} (target: at most 0.4)`);
 } finally {
   rmSync(directory, { recursive: true });

@@ -66,7 +66,7 @@ export async function startRerunCheck(): Promise<{ check: Check; stop(): Promise
     const outcome = await build(before, input)
       .durable(path, { signal: killed.signal })
       .catch((error: unknown) => error);
-    const kept = readdirSync(directory).includes(`run-${runs - 1}`) ? readdirSync(path) : [];
+    const kept = readdirSync(directory).includes(`run-${runs - 1}`) ? readdirSync(path, { recursive: true }) : [];
     const actual = await build(after, input)
       .durable(path)
       .then(

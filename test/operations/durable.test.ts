@@ -1,16 +1,35 @@
 /** `durable`, `idempotencyKey` and `taskTimeoutMs`. The fuzzer's reruns cover the lineages, and the nightly test real kills. */
 
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
+import { tableFromArrays } from "apache-arrow";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type RDD, VolleyContext } from "volley";
+import { type BadRecord, type RDD, VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
+import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-durable-"));
 let paths = 0;
 const newPath = () => join(root, `path-${paths++}`);
+const rowsIn = (path: string) => join(path, String(readdirSync(path)[0]));
+/** Leaves what a driver leaves that is killed before its last partition. */
+function interrupt(path: string): void {
+  for (const name of ["part-00002", "_SUCCESS"]) rmSync(join(rowsIn(path), name));
+}
 let vc: VolleyContext;
 let other: VolleyContext;
 
@@ -36,8 +55,7 @@ describe("durable", () => {
       return { calls, stored: context.range(0, 8).map(shifted).durable(path) };
     };
     await run(vc).stored;
-    for (const name of ["part-00002", "_SUCCESS"]) rmSync(join(path, name));
-    await expect(vc.objectFile(path).count()).rejects.toMatchObject({ code: "INPUT_INCOMPLETE" });
+    interrupt(path);
     const warnings = warningsOf(other);
     const { calls, stored } = run(other);
     offset = 100;
@@ -56,43 +74,188 @@ describe("durable", () => {
     ["a date", new Date(1), new Date(2)],
     ["a set", new Set(["a"]), new Set(["b"])],
     ["a key", { a: 1 }, { b: 1 }],
-  ])("warns if %s that a function captures has changed", async (_, before, after) => {
+    ["a large array", new Float64Array(200_000).fill(1), new Float64Array(200_000).fill(2)],
+  ])("computes the rows again if %s that a function captures has changed", async (_, before, after) => {
     const path = newPath();
-    const run = (value: unknown) =>
-      vc
-        .range(0, 4)
-        .map(() => typeof value)
-        .durable(path);
+    const run = async (value: unknown) =>
+      (
+        await vc
+          .range(0, 1)
+          .map(() => ({ value }))
+          .durable(path)
+      ).collect();
     const warnings = warningsOf(vc);
     await run(before);
     await run(structuredClone(before));
-    expect(warnings).toEqual([]);
-    await run(after);
-    expect(warnings).toEqual([expect.stringContaining("has changed")]);
+    expect([warnings, readdirSync(path).length]).toEqual([[], 1]);
+    expect(await run(after)).toEqual([{ value: after }]);
+    expect(await run(after)).toEqual([{ value: after }]);
+    expect(warnings).toEqual([expect.stringMatching(/because map .*durable\.test\.ts.*has changed/)]);
   });
 
-  it.each([false, true])("rejects a changed input, with a shuffle: %s", async (isShuffled) => {
+  it("keeps the finished partitions for the revision that its warning gives", async () => {
+    const path = newPath();
+    const warnings = warningsOf(vc);
+    const calls = vc.longAccumulator();
+    const ids = vc.range(0, 4, 1, 4);
+    await ids.map((id) => id).durable(path);
+    interrupt(path);
+    const fixed = ids.map((id) => {
+      calls.add(1);
+      return id + 10;
+    });
+    expect(await (await fixed.durable(path)).collect()).toEqual([10, 11, 12, 13]);
+    const revision = /revision: "(\w+)"/.exec(String(warnings[0]))?.[1];
+    calls.reset();
+    expect(await (await fixed.durable(path, { revision })).collect()).toEqual([0, 1, 12, 3]);
+    expect([calls.value, warnings.length]).toEqual([1, 1]);
+  });
+
+  it("compares broadcasts, and the values with which a cache was filled", async () => {
+    const path = newPath();
+    const run = async (sent: number, cachedWith: number) => {
+      const broadcast = vc.broadcast({ sent });
+      let offset = cachedWith;
+      const rows = vc
+        .range(0, 1)
+        .map(() => broadcast.value.sent + offset)
+        .cache();
+      await rows.count();
+      offset = 0;
+      return (await rows.durable(path)).sum();
+    };
+    expect([await run(1, 10), await run(1, 10), await run(2, 10), await run(2, 20)]).toEqual([11, 11, 12, 22]);
+    expect(readdirSync(path)).toHaveLength(3);
+  });
+
+  it("reuses the rows of a cursor only with a revision", async () => {
+    const run = async (path: string, value: number, revision?: string) => {
+      const rows = vc.fromAsyncIterable(Readable.from([value]));
+      return (await rows.durable(path, { revision })).sum();
+    };
+    const [plain, promised] = [newPath(), newPath()];
+    const warnings = warningsOf(vc);
+    expect([await run(promised, 1, "v1"), await run(promised, 2, "v1"), warnings]).toEqual([1, 1, []]);
+    expect([await run(plain, 1), await run(plain, 2)]).toEqual([1, 2]);
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("cannot compare the rows of fromAsyncIterable")));
+  });
+
+  it.each([false, true])("computes the rows of a changed input again, with a shuffle: %s", async (isShuffled) => {
     const [input, path] = [newPath(), newPath()];
-    const run = () => (isShuffled ? vc.textFile(input).distinct() : vc.textFile(input)).durable(path);
+    const warnings = warningsOf(vc);
+    const run = async () =>
+      (
+        await (isShuffled ? vc.textFile(input).distinct() : vc.textFile(input)).durable(path, { revision: "v1" })
+      ).count();
     writeFileSync(input, "a\nb\n");
-    await run();
+    expect(await run()).toBe(2);
     appendFileSync(input, "c\n");
-    await expect(run()).rejects.toMatchObject({
-      code: "OUTPUT_EXISTS",
-      message: expect.stringContaining(`${input} has changed`),
+    expect([await run(), warnings]).toEqual([3, [expect.stringContaining(`${input} has changed`)]]);
+  });
+
+  it("tells apart other rows, other splits and swapped inputs, even with the same revision", async () => {
+    const [path, a, b] = [newPath(), newPath(), newPath()];
+    writeFileSync(a, "1\n2\n");
+    writeFileSync(b, "2\n3\n");
+    const rdds: RDD<unknown>[] = [
+      vc.parallelize([1, 2], 1),
+      vc.parallelize([1, 3], 1),
+      vc.fromArrow(tableFromArrays({ id: [1] }), 1),
+      vc.fromArrow(tableFromArrays({ id: [2] }), 1),
+      vc.range(0, 8, 1, 2),
+      vc.range(0, 8, 1, 3),
+      vc.textFile(a).subtract(vc.textFile(b)),
+      vc.textFile(b).subtract(vc.textFile(a)),
+    ];
+    for (const rdd of rdds)
+      expect(await (await rdd.durable(path, { revision: "v1" })).glom().collect()).toEqual(await rdd.glom().collect());
+  });
+
+  it("rejects foreign files, and an invalid revision", async () => {
+    const foreign = newPath();
+    mkdirSync(foreign);
+    writeFileSync(join(foreign, "part-00000"), "");
+    await expect(vc.range(0, 8).durable(foreign)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+    await expect(vc.range(0, 8).durable(newPath(), { revision: "" })).rejects.toMatchObject({
+      code: "INVALID_ARGUMENT",
     });
   });
 
-  it("rejects other rows, other splits and foreign files", async () => {
-    const [array, range, foreign] = [newPath(), newPath(), newPath()];
-    await vc.parallelize([1, 2]).durable(array);
-    await vc.range(0, 8, 1, 2).durable(range);
-    mkdirSync(foreign);
-    writeFileSync(join(foreign, "part-00000"), "");
-    const exists = { code: "OUTPUT_EXISTS" };
-    await expect(vc.parallelize([1, 3]).durable(array)).rejects.toMatchObject(exists);
-    await expect(vc.range(0, 8, 1, 3).durable(range)).rejects.toMatchObject(exists);
-    await expect(vc.range(0, 8).durable(foreign)).rejects.toMatchObject(exists);
+  it.each<[string, (part: string, sibling: string, ofOtherPlan: string) => void]>([
+    ["another partition", (part, sibling) => copyFileSync(sibling, part)],
+    ["another plan", (part, _, ofOtherPlan) => copyFileSync(ofOtherPlan, part)],
+    ["a truncated copy", (part) => truncateSync(part, statSync(part).size - 8)],
+  ])("does not read a part that is %s", async (_, damage) => {
+    const [path, otherPath] = [newPath(), newPath()];
+    await vc.range(0, 8).durable(path);
+    await vc.range(8, 16).durable(otherPath);
+    damage(join(rowsIn(path), "part-00001"), join(rowsIn(path), "part-00002"), join(rowsIn(otherPath), "part-00001"));
+    await expect((await vc.range(0, 8).durable(path)).collect()).rejects.toMatchObject({ code: "FILE_DAMAGED" });
+  });
+
+  it("keeps the partitions of paid calls on a list, with other slots and another concurrency", async () => {
+    const path = newPath();
+    const run = async (context: VolleyContext, concurrency: number) => {
+      const calls = context.longAccumulator();
+      const call = async (id: number) => {
+        calls.add(1);
+        return id;
+      };
+      const answers = context.parallelize([0, 1, 2, 3, 4, 5, 6, 7]).mapAsync(call, { concurrency, maxCalls: 100 });
+      return [await (await answers.durable(path)).sum(), calls.value];
+    };
+    expect(await run(vc, 8)).toEqual([28, 8]);
+    interrupt(path);
+    expect(await run(other, 2)).toEqual([28, 2]);
+  });
+
+  it.each([false, true])("reports the bad records of reused rows, with a shuffle: %s", async (isShuffled) => {
+    const [input, path] = [newPath(), newPath()];
+    mkdirSync(input);
+    for (const id of [0, 1, 2, 3]) writeFileSync(join(input, `${id}.json`), `{"id":${id}}\n{"id":"bad ${id}"}\n`);
+    const run = async (context: VolleyContext) => {
+      const badRecords = context.collectionAccumulator<BadRecord>();
+      const rows = context.jsonFile(input, { schema: z.object({ id: z.number() }), badRecords });
+      await (isShuffled ? rows.repartition(2) : rows).durable(path);
+      return badRecords.value.map(({ text }) => text).sort();
+    };
+    const first = await run(vc);
+    expect(first).toHaveLength(4);
+    if (!isShuffled) interrupt(path);
+    expect([await run(other), await run(vc), readdirSync(path).length]).toEqual([first, first, 1]);
+  });
+
+  it.each([false, true])("compares the options of a DataFrame's reader, behind a cache: %s", async (isCached) => {
+    const [input, path] = [`${newPath()}.csv`, newPath()];
+    writeFileSync(input, "name,city\nAda,NA\nBo,Oslo\n");
+    const run = async (context: VolleyContext, options: { nullValue?: string }) => {
+      const people = (await SqlSession.create(context)).read.csv(input, options).where((c) => c["city"]!.isNotNull());
+      return (await (await (isCached ? people.cache() : people).rdd()).durable(path)).count();
+    };
+    expect([await run(vc, {}), await run(other, {}), await run(vc, { nullValue: "NA" })]).toEqual([2, 2, 1]);
+    expect(readdirSync(path)).toHaveLength(2);
+  });
+
+  it("counts only the files of a table that a query reads", async () => {
+    const [table, path] = [newPath(), newPath()];
+    const session = await SqlSession.create(vc);
+    const ingest = (day: string) =>
+      vc
+        .parallelize(
+          [1, 2].map((id) => ({ day, id })),
+          1,
+        )
+        .saveAsDeltaTable(table, { mode: "append", partitionBy: ["day"] });
+    const run = async () => {
+      const monday = session.sql`select * from ${session.read.delta(table)} where day = 'monday'`;
+      return [await (await (await monday.rdd()).durable(path)).count(), readdirSync(path).length];
+    };
+    await ingest("monday");
+    expect(await run()).toEqual([2, 1]);
+    await ingest("tuesday");
+    expect(await run()).toEqual([2, 1]);
+    await ingest("monday");
+    expect(await run()).toEqual([4, 2]);
   });
 
   it.each([false, true])("lets two drivers overlap, with a shuffle: %s", async (isShuffled) => {
@@ -120,7 +283,7 @@ describe("durable", () => {
     expect(warnings).toEqual([]);
     appendFileSync(input, '{"id":2}\n');
     const changed = await (await SqlSession.create(vc)).read.json(input).rdd();
-    await expect(changed.durable(path)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+    expect(await (await changed.durable(path)).count()).toBe(2);
   });
 
   it.each(["csvFile", "jsonFile"] as const)("keeps single partitions of %s", async (method) => {
@@ -137,7 +300,7 @@ describe("durable", () => {
       return [await (await rows.durable(path)).sum(), calls.value];
     };
     expect(await run(vc)).toEqual([6, 4]);
-    for (const name of ["part-00002", "_SUCCESS"]) rmSync(join(path, name));
+    interrupt(path);
     expect(await run(other)).toEqual([6, 1]);
   });
 

@@ -15,8 +15,19 @@ import { baseOf } from "@volley/engine/rdd/rdd-base.js";
  *
  * @example declareListings(rows, [{ paths: ["sales"], subdirectories: "partitions", files }])
  */
-export function declareListings(rdd: RDD<unknown>, listings: readonly InputListing[], query?: unknown): void {
-  if (query !== undefined) setQuery(baseOf(rdd).node, query);
+export function declareListings(
+  rdd: RDD<unknown>,
+  listings: readonly InputListing[],
+  query?: {
+    /** Values that can be captured, such as the text, the parameters and the functions. */
+    readonly definition: readonly unknown[];
+    /** The files that the query scans, as `listFiles` returns them. */
+    readonly files: readonly object[];
+    readonly inputs: readonly RDD<unknown>[];
+  },
+): void {
+  if (query !== undefined)
+    setQuery(baseOf(rdd).node, { ...query, inputs: query.inputs.map((input) => baseOf(input).node) });
   setListings(baseOf(rdd).node, listings);
 }
 

@@ -42,6 +42,7 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
   },
   partitions: (node, metadata) => metadata.prepared<unknown[]>(node).length,
   withParallelism: (params, parallelism) => (params.isStable ? { ...params, parallelism } : undefined),
+  givenSplits: ({ splits }) => (typeof splits === "function" ? undefined : splits),
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
   emit: (e) => e.scanBatches(`t.blocks.splitBatches(${e.taskInput()})`),
 });

@@ -54,7 +54,7 @@ export { packVectors } from "@volley/engine/rdd/pack-vectors.js";
 export { PartialResult } from "@volley/engine/rdd/partial-result.js";
 export { RDD } from "@volley/engine/rdd/rdd.js";
 export type { RDDBarrier } from "@volley/engine/rdd/rdd-barrier.js";
-export type { ActionOptions, SaveMode, SaveOptions } from "@volley/engine/rdd/rdd-context.js";
+export type { ActionOptions, DurableOptions, SaveMode, SaveOptions } from "@volley/engine/rdd/rdd-context.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
 export type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 export type { VectorBlock } from "@volley/engine/runtime/rows/vector-packer.js";

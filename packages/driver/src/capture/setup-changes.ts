@@ -4,11 +4,19 @@
  */
 
 import { types } from "node:util";
-import { isOwn, variablesOf } from "./fingerprint.js";
-import { withInspector } from "./inspector/inspector.js";
+import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
+import { registeredName } from "@volley/engine/closure/known-values.js";
+import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
+import { readVariable } from "./functions/bindings.js";
+import { NAME_HELPER } from "./functions/function-syntax.js";
+import { urlOf } from "./inspector/function-urls.js";
+import { type Inspector, withInspector } from "./inspector/inspector.js";
 import { mapPosition } from "./inspector/source-position.js";
+import { isPackageFile } from "./modules/module-refs.js";
+import { readMember } from "./modules/module-values.js";
 import { programConfiguration } from "./packages/package-configuration.js";
 import type { CallSite, Site, WriteSite } from "./packages/source-facts.js";
+import { isNative } from "./values/unserializable.js";
 
 /** Settings are near the top of a client. What lies beyond these limits is data or internal state. */
 const VALUES_MAX = 2_000;
@@ -21,6 +29,9 @@ const SETTER = /^(?:set|use|switch|select|enable|disable|configure|update)(?:[A-
 const MUTATOR = /^(?:set|add|delete|clear|push|unshift|pop|shift|splice)$/;
 /** Stands for any object, whose members are compared instead. */
 const OBJECT = Symbol("object");
+
+/** A value, and the name of the variable or property that holds it. */
+type Named = readonly [name: string, value: unknown];
 
 export interface SetupState {
   /** The names in a path are separated by line breaks. */
@@ -54,8 +65,38 @@ export function setupStateOf(result: unknown): SetupState {
   return { pathToValue, methods };
 }
 
+function isOwn(fn: unknown, inspector: Inspector): boolean {
+  if (typeof fn !== "function" || registeredName(fn) !== undefined || isNative(fn)) return false;
+  const url = urlOf({ inspector }, fn);
+  return !url.startsWith("node:") && !isPackageFile(url);
+}
+
+/** Returns what a function captures. Of a plain object whose members it names, only those count. */
+function variablesOf(fn: Function, inspector: Inspector): Named[] {
+  const { free, info } = analyzeFunction(Function.prototype.toString.call(fn));
+  const snapshot = inspector.functionSnapshot(fn);
+  const scopes = snapshot.scopes.filter(({ description }) => description !== "Global");
+  const found: Named[] = [];
+  if (info.kind === "arrow" && (free?.thisUses.length ?? 0) > 0)
+    found.push(["", inspector.evaluateInFrame(fn, "this", snapshot.location)?.[0]]);
+  for (const [name, uses] of free?.names ?? []) {
+    if (name === NAME_HELPER) continue;
+    // Counters and caches change while the program runs.
+    if (info.assignedNames.includes(name) || info.mutatedNames.includes(name)) continue;
+    const value = readVariable(scopes.find(({ object }) => Object.hasOwn(object, name))?.object ?? {}, name);
+    if (value === process || value === process.env) continue;
+    const isRecord = typeof value === "object" && value !== null && !types.isProxy(value) && isPlainObject(value);
+    if (!isRecord || uses.some(({ member }) => member === undefined)) {
+      found.push([name, value]);
+    } else {
+      for (const { member } of uses) found.push([String(member), readMember(value, String(member)).value]);
+    }
+  }
+  return found;
+}
+
 /** Calls no getter, except at the top level, where those are the exports of a compiled module. */
-function membersOf(object: object, isTop: boolean): (readonly [string, unknown])[] {
+function membersOf(object: object, isTop: boolean): Named[] {
   if (ArrayBuffer.isView(object)) return [];
   if (types.isSet(object)) return [["size", object.size]];
   if (types.isMap(object) && object.size > MEMBERS_MAX) return [["size", object.size]];

@@ -2,11 +2,12 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { readManifest } from "../capture/references/package-contents.js";
 import { PROGRAM_FORMAT, type Program } from "./boot.js";
 import type { BootOptions } from "./boot-options.js";
 
@@ -20,6 +21,13 @@ export function distDirectory(): string {
   const found = directories.find((directory) => existsSync(join(directory, "entries/boot.cjs")));
   if (found !== undefined) return found;
   throw new VolleyError("NO_EXECUTORS", "the built file entries/boot.cjs is missing: run `npm run build`");
+}
+
+/** Returns the version of the installed package, or "" if it has been bundled into the program. */
+export function volleyVersion(): string {
+  const directories = DIST_CANDIDATES.map((candidate) => fileURLToPath(new URL(candidate, import.meta.url)));
+  const manifest = directories.map((dist) => readManifest(dirname(dist))).find((each) => each?.bin?.volley);
+  return String(manifest?.["version"] ?? "");
 }
 
 /**

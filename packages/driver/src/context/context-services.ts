@@ -14,6 +14,7 @@ import { cursor } from "@volley/engine/operators/sources/cursor.js";
 import { range } from "@volley/engine/operators/sources/range.js";
 import type { ContextOfRdds, RddServices } from "@volley/engine/rdd/rdd-context.js";
 import { DriverFileSystem } from "@volley/storage/driver-file-system.js";
+import { volleyVersion } from "../cluster/program.js";
 import { Actions, type LazyModules } from "../job/actions.js";
 import type { JobCapture } from "../job/job-capture.js";
 import { JobPlanner } from "../job/job-planner.js";
@@ -133,7 +134,7 @@ export class ContextServices implements RddServices, DriverOwner {
     this.jobs = actions;
     this.plans = new Plans({ driver, runner, closures, settings, metadata, stored });
     const forDurable = { driver, lineage, metadata, stored, sources, runner, actions, fileSystem, defaultParallelism };
-    this.files = new Files({ ...forDurable, modules });
+    this.files = new Files({ ...forDurable, closures, addedCode: this.addedCode, volleyVersion, modules });
     this.#driver = driver;
     this.#listeners = listeners;
     driver.owner = this;

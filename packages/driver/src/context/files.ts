@@ -4,15 +4,16 @@ import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
-import type { FileServices, JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { DurableRequest, FileServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
-import { fingerprintOf } from "../capture/fingerprint.js";
 import { type DurableParts, makeDurable } from "../durable/durable.js";
 import { asCancellation } from "../errors/job-errors.js";
+import { CodeFingerprint } from "../fingerprint/code-fingerprint.js";
 import type { LazyModules } from "../job/actions.js";
+import { currentEnvironment } from "../job/job-environment.js";
 
 interface FileParts extends DurableParts {
   readonly modules: LazyModules;
@@ -35,12 +36,12 @@ export class Files implements FileServices {
     return this.#parts.actions.saveOutput(request);
   }
 
-  async durable(request: Pick<JobRequest, "node" | "site" | "options">, path: string): Promise<RddNode> {
+  async durable(request: DurableRequest): Promise<RddNode> {
     const { driver } = this.#parts;
     driver.assertRunning();
     const signal = request.options?.signal;
     try {
-      return await withStorageSignal(signal, () => makeDurable(this.#parts, request, path));
+      return await withStorageSignal(signal, () => makeDurable(this.#parts, request));
     } catch (error) {
       const isCancelled = signal?.aborted === true || driver.isStopped;
       throw withCallSite(isCancelled ? asCancellation(error, request.site) : error, request.site);
@@ -50,7 +51,12 @@ export class Files implements FileServices {
   async openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo> {
     const { driver } = this.#parts;
     driver.assertRunning();
-    const source = fingerprintOf(f);
+    const fingerprint = new CodeFingerprint(
+      this.#parts,
+      currentEnvironment(driver.config, this.#parts.closures.setups.ids).variables,
+    );
+    fingerprint.add("function", String(site), fingerprint.hashOfValues([f], site));
+    const source = (await fingerprint.finish()).hash.slice(0, 8);
     const directory = this.fileSystem.directory(path);
     // Executors get no access to the lock, or to other files that the user keeps in the directory.
     const { handle } = this.fileSystem.directory(`${directory.path}/${RESULTS_DIRECTORY}`);

@@ -22,6 +22,8 @@ export interface JobLabels {
 export class ActionCall {
   readonly capture: JobCapture;
   readonly labels: JobLabels;
+  /** The token that the rounds of one action share. */
+  readonly action: object | undefined;
   /** The stored results that it reads or writes. */
   readonly use: ResultUse<JobCapture>;
   readonly #site: CallSite;
@@ -33,6 +35,7 @@ export class ActionCall {
   constructor(request: JobRequest, capture: JobCapture, labels: JobLabels, stored: StoredResults<JobCapture>) {
     this.capture = capture;
     this.labels = labels;
+    this.action = request.action;
     this.use = new ResultUse(stored, capture, request.action);
     this.#site = request.site;
     const signals = [request.options?.signal, request.abandoned].filter((signal) => signal !== undefined);

@@ -23,6 +23,7 @@ import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { asCancellation } from "../errors/job-errors.js";
 import type { Driver } from "../runtime/driver.js";
+import type { RunJobOptions } from "../runtime/running-job.js";
 import type { SourceStore } from "../sources/source-store.js";
 import type { ToolsFor } from "../stored/metadata-store.js";
 import type { Outcome } from "../stored/result-use.js";
@@ -50,6 +51,7 @@ export class JobRunner {
   readonly #parts: JobRunnerParts;
   readonly #rowsRead: RowsRead;
   /** The captures of actions that run more than one job. */
+  readonly #actionToWatcher = new WeakMap<object, RunJobOptions["onAccumulators"]>();
   readonly #actionToCapture = new WeakMap<object, JobCapture>();
   readonly #inProgress = new Set<ActionCall>();
 
@@ -216,7 +218,10 @@ export class JobRunner {
         signal: call.jobSignal,
         isFinal: request.isFinal,
         onResult,
-        onAccumulators: (bytes) => closures.shared.merge(bytes),
+        onAccumulators: (bytes, partition) => {
+          closures.shared.merge(bytes);
+          if (call.action !== undefined) this.#actionToWatcher.get(call.action)?.(bytes, partition);
+        },
       });
       if (request.action !== undefined) this.#rowsRead.check(request.action, plan);
       hasSucceeded = true;
@@ -228,9 +233,14 @@ export class JobRunner {
 
   // --- Calls that stop after an earlier step ----------------------------------------------------------------------------
 
-  /** Captures the closures of an action, for the jobs that it will run later with the same `action`. */
-  capture(request: JobRequest & { readonly action: object }): Promise<JobCapture> {
-    return this.#withCapture(request, "abandoned", async ({ capture }) => capture);
+  /** Captures the closures of an action, for the jobs that it will run later with the same `action`, and calls `use` at once. */
+  capture<T>(request: JobRequest & { readonly action: object }, use: (capture: JobCapture) => Promise<T>): Promise<T> {
+    return this.#withCapture(request, "abandoned", ({ capture }) => use(capture));
+  }
+
+  /** Shows `watcher` the accumulator updates of each task that the action's jobs run from now on. */
+  watchAccumulators(action: object, watcher: RunJobOptions["onAccumulators"]): void {
+    this.#actionToWatcher.set(action, watcher);
   }
 
   /** Prepares a node, and returns its number of partitions. */

@@ -350,6 +350,11 @@ export class Driver {
     this.#blocks.put(id, bytes);
   }
 
+  /** Returns a block that the driver serves. */
+  getBlock(id: BlockId): Uint8Array | undefined {
+    return this.#blocks.get(id);
+  }
+
   /** Removes blocks from the driver and the executors. Resolves when all of them are done. */
   async removeBlocks(ids: readonly BlockId[]): Promise<void> {
     for (const id of ids) this.#blocks.delete(id);

@@ -81,6 +81,11 @@ export class Closures {
     return this.#capture(roots, () => site, ofSetup === undefined ? {} : { ofSetup }).bytes;
   }
 
+  /** Serializes values only to compare them, so that the broadcasts which they use are not kept alive. */
+  serializeUnsent(roots: readonly unknown[], site: CallSite): Uint8Array {
+    return this.#capture(roots, () => site, { broadcasts: [] }).bytes;
+  }
+
   /**
    * Serializes a job's closures into an envelope, which lasts until the driver releases it. Large captured values become
    * separate blocks. These blocks, and the broadcasts that the closures use, live as long as the envelope.

@@ -52,7 +52,7 @@ export class SourceStore {
   readonly #encoder = new SliceEncoder();
   readonly #rddIdToSource = new Map<number, StoredSource>();
   readonly #rddIdToClasses = new Map<number, Set<Function>>();
-  readonly #rddIdToCopies = new Map<number, readonly StoredBlock[]>();
+  readonly #rddIdToBlocks = new Map<number, readonly StoredBlock[]>();
   readonly #rddIdToCursor = new Map<number, WeakRef<OpenCursor>>();
   #memoryBytes = 0;
 
@@ -71,7 +71,6 @@ export class SourceStore {
         return failing(error);
       }
     });
-    this.#rddIdToCopies.set(rddId, blocks);
     this.#parts.driver.observers.stageAdvisor.encodedSource(rddId, site, performance.now() - start);
     this.serve(rddId, blocks);
   }
@@ -91,13 +90,14 @@ export class SourceStore {
   }
 
   serve(rddId: number, blocks: readonly StoredBlock[]): void {
+    this.#rddIdToBlocks.set(rddId, blocks);
     for (const [partition, block] of blocks.entries())
       this.#parts.driver.putBlock({ kind: "source", rddId, partition }, block);
   }
 
-  /** Decodes the rows of a source that `copy` has stored, one slice at a time. */
+  /** Decodes the rows of a source that is served, one slice at a time. */
   *rowsOf(rddId: number): Iterable<unknown> {
-    for (const block of this.#rddIdToCopies.get(rddId) ?? []) yield* decodeRows(block(), this.#parts.classes);
+    for (const block of this.#rddIdToBlocks.get(rddId) ?? []) yield* decodeRows(block(), this.#parts.classes);
   }
 
   /** Returns the registry to encode a source's rows with. It notes their classes, which each action captures again. */
@@ -194,7 +194,7 @@ export class SourceStore {
   remove(rddId: number): void {
     this.discard(rddId);
     this.#rddIdToClasses.delete(rddId);
-    this.#rddIdToCopies.delete(rddId);
+    this.#rddIdToBlocks.delete(rddId);
     this.#rddIdToCursor.delete(rddId);
     void this.#parts.driver.removeSource(rddId);
   }

@@ -25,6 +25,8 @@ interface OperatorBase<P> {
   readonly label: string | ((node: RddNode<P>) => string);
   /** User functions and values that the emitted code binds, in the order of `e.binding(index)`. Captured when the action is called. */
   bindings?(params: P): readonly unknown[];
+  /** @internal The fields of bound objects that say how rows are computed, but not which. `durable` does not compare them. */
+  readonly tuningFields?: readonly string[];
   /** Returns the parameters that `emit` depends on (all by default). Generated code is reused when they are equal. */
   codeParams?(params: P): unknown;
   /** Values known only after `prepare`, in the order of `e.late(index)`. Plain data. */
@@ -61,6 +63,8 @@ export interface SourceOperator<P> extends OperatorBase<P> {
    * partitions are the same in every application has this, and its prepared value or its bindings must describe them.
    */
   withParallelism?(params: P, parallelism: number): P | undefined;
+  /** @internal Returns the splits if the program has listed them, so that `durable` can compare them. */
+  givenSplits?(params: P): readonly unknown[] | undefined;
   /** Returns the hosts that store this partition's data. */
   hosts?(node: RddNode<P>, partition: number, metadata: PlanMetadata): readonly string[];
   emit(e: OperatorEmitter<P>, next: EmitNext): void;

@@ -51,15 +51,25 @@ export function setListings(node: RddNode, listings: readonly InputListing[]): v
   }
 }
 
-const nodeToQuery = new WeakMap<RddNode, unknown>();
+/** What decides the rows of a query, however it is planned. */
+export interface QueryDefinition {
+  /** Its text, parameters, functions and settings, and the options of its readers. They are serialized like closures. */
+  readonly definition: readonly unknown[];
+  /** The files that it scans, as they were listed. */
+  readonly files: readonly object[];
+  /** The RDDs that it reads. */
+  readonly inputs: readonly RddNode[];
+}
+
+const nodeToQuery = new WeakMap<RddNode, QueryDefinition>();
 
 /** Records the query that a library has planned as this node. The plan's lineage depends on the slots, but the query does not. */
-export function setQuery(node: RddNode, query: unknown): void {
+export function setQuery(node: RddNode, query: QueryDefinition): void {
   nodeToQuery.set(node, query);
 }
 
 /** Returns what `setQuery` has recorded, or undefined for any other node. */
-export function queryOf(node: RddNode): unknown {
+export function queryOf(node: RddNode): QueryDefinition | undefined {
   return nodeToQuery.get(node);
 }
 

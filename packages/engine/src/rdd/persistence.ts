@@ -1,12 +1,15 @@
 /** Methods that store computed partitions: caching, persistence and checkpoints. */
 
+import { checkOptions, type OptionRule, SIGNAL_RULE } from "../lib/arguments/check-options.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { StorageLevel, withDisk } from "../lineage/storage-level.js";
-import { requireActionOptions, throwInvalid } from "./arguments.js";
+import { throwInvalid } from "./arguments.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
-import type { ActionOptions } from "./rdd-context.js";
+import type { DurableOptions } from "./rdd-context.js";
 import { directoryPath } from "./saving.js";
+
+const REVISION_RULE: OptionRule = [(value) => typeof value === "string" && value !== "", "a non-empty string"];
 
 function requireLevel(level: unknown): asserts level is StorageLevel {
   const known = Object.values(StorageLevel);
@@ -123,22 +126,26 @@ export abstract class Persistence<T> extends RddBase {
 
   /**
    * Stores the rows in the directory `path`, and resolves with an RDD that reads them, with the same partitions and column
-   * types. If an earlier run of the program has stored some or all of them there, only the rest is computed. Rows follow
-   * the rules of `saveAsObjectFile`, and Volley never removes the directory. Not in Spark.
+   * types. If an earlier run with the same code and the same inputs has stored some or all of them there, only the rest is
+   * computed. Otherwise all rows are computed again, after a warning that names the first difference and the earlier
+   * revision. Rows follow the rules of `saveAsObjectFile`, and Volley never removes any. Not in Spark.
    *
-   * Single partitions are kept if the RDD comes from files, tables, `range` or other durable RDDs without a shuffle. Any
-   * other RDD is stored whole or not at all. If a function or a value that it captures has changed, the stored rows are
-   * still used, after a warning. See docs/recipes/nightly-job.md.
+   * `revision` identifies the code, and defaults to a fingerprint of what executors receive. Single partitions are kept if
+   * the RDD comes from files, tables, `range`, `parallelize` or other durable RDDs without a shuffle. Any other RDD is
+   * stored whole or not at all. See docs/recipes/nightly-job.md.
    *
    * @example const squares = await vc.range(0, 100).map((x) => x * x).durable("out/squares")
-   * @throws OUTPUT_EXISTS if the directory has other files, or rows that come from other inputs or splits
+   * @throws OUTPUT_EXISTS if the directory has files that `durable` did not write
+   * @throws FILE_DAMAGED from an action of the result, if a stored file is incomplete or belongs elsewhere
    * @experimental
    */
-  async durable(path: string | URL, options: ActionOptions = {}): Promise<RDD<T>> {
+  async durable(path: string | URL, options: DurableOptions = {}): Promise<RDD<T>> {
     const directory = directoryPath(path, "durable");
-    requireActionOptions(options, "durable");
+    checkOptions(options, "durable", { signal: SIGNAL_RULE, revision: REVISION_RULE });
     const site = new CallSite("durable");
-    const stored = await this.services.files.durable({ node: this.node, site, options }, directory);
+    const { revision, signal } = options;
+    const request = { node: this.node, site, options: { signal }, path: directory, revision };
+    const stored = await this.services.files.durable(request);
     return derive(this, site, () => stored);
   }
 

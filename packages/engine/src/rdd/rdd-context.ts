@@ -255,7 +255,7 @@ export interface FileServices {
    */
   saveOutput(request: SaveRequest): Promise<void>;
   /** Implements `RDD.durable`, and resolves with the node that reads the directory. */
-  durable(request: Pick<JobRequest, "node" | "site" | "options">, path: string): Promise<RddNode>;
+  durable(request: DurableRequest): Promise<RddNode>;
   /** Takes over a directory of memoized results for the operator at `site`. `f` is its function. */
   openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo>;
 }
@@ -321,4 +321,15 @@ export interface SaveRequest {
   readonly options?: ActionOptions | undefined;
   /** See `JobRequest.action`. */
   readonly action?: object | undefined;
+}
+
+/** The options of `RDD.durable`. */
+export interface DurableOptions extends ActionOptions {
+  /** Identifies the code, in place of its fingerprint. Change it whenever the code would return other rows. */
+  readonly revision?: string | undefined;
+}
+
+export interface DurableRequest extends Pick<JobRequest, "node" | "site" | "options"> {
+  readonly path: string;
+  readonly revision: string | undefined;
 }

@@ -379,8 +379,10 @@ export class DataFrameReader {
       );
       table = (action) => source.table(action);
     }
+    const definition = [describeRead(method, list), { ...options }];
+    const described = async (action: Action) => ({ ...(await table(action)), definition });
     // The names are left to an action if the schema may lack one.
-    return this.#frame(method, list, pathColumn === undefined ? schema : undefined, table, { convert });
+    return this.#frame(method, list, pathColumn === undefined ? schema : undefined, described, { convert });
   }
 }
 

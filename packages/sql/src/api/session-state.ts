@@ -46,7 +46,9 @@ export class SessionState {
       requireActionOptions({ signal }, site.operator);
       throwIfCancelled(call);
       const body = () =>
-        Analyzer.using(settings.timeZone, (analyzer) => use({ context, settings, analyzer, site, signal, isDryRun }));
+        Analyzer.using(settings.timeZone, (analyzer) =>
+          use({ context, settings, analyzer, site, signal, isDryRun, scannedFiles: new Map() }),
+        );
       const computation = { library: "sql", name: site.operator, site, text };
       return await (isDryRun ? body() : runComputation(context, computation, body));
     } catch (error) {

@@ -339,16 +339,20 @@ export class QueryBuilder {
     return namesOf(this.#tables.get(table)!.columns);
   }
 
-  /** Returns the text, parameters, functions and JavaScript inputs of a query, without the ids that depend on earlier queries. */
-  definitionOf(sql: string): unknown[] {
+  /** Returns what decides the rows of a planned query, without the ids that depend on earlier queries. */
+  definitionOf(sql: string) {
     const ids = [...this.#tables.keys()];
+    const tables = [...this.#tables.values()];
     const text = this.withShared(sql).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
-    return [
+    const definition = [
       this.restoreNames(text),
-      ...Array.from(this.#parameters.values(), ({ value }) => value),
-      ...Array.from(this.#definitions, ({ f }) => f),
-      ...Array.from(this.#tables.values(), ({ origin }) => origin),
+      this.action.settings.timeZone,
+      Array.from(this.#parameters.values(), ({ value }) => value),
+      Array.from(this.#definitions, ({ f, typeNames, passNulls }) => [f, typeNames, passNulls]),
+      tables.map((table) => [table.columns.map(({ name, type }) => [name, type.sql]), table.definition]),
     ];
+    const inputs = tables.flatMap(({ origin }) => origin ?? []);
+    return { definition, files: [...this.action.scannedFiles.values()], inputs };
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */

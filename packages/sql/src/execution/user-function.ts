@@ -14,11 +14,11 @@ export class FunctionDefinition {
   readonly macro = `${GENERATED_PREFIX}udf_${++lastId}_`;
   readonly f: UserFunction["f"];
   readonly typeNames: readonly string[];
-  readonly #passNulls: boolean;
+  readonly passNulls: boolean;
   #declared: Promise<UserFunction> | undefined;
 
   constructor(f: UserFunction["f"], args: readonly string[], returns: string, passNulls: boolean) {
-    this.#passNulls = passNulls;
+    this.passNulls = passNulls;
     this.f = f;
     this.typeNames = [returns, ...args];
   }
@@ -47,6 +47,6 @@ export class FunctionDefinition {
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
     const definition = `CREATE MACRO IF NOT EXISTS ${this.macro}(${parameters.join(", ")}) AS ${body}`;
     await analyzer.query(definition);
-    return { ...signature, f: this.f, passNulls: this.#passNulls, macro: { name: this.macro, definition } };
+    return { ...signature, f: this.f, passNulls: this.passNulls, macro: { name: this.macro, definition } };
   }
 }

@@ -76,7 +76,10 @@ export class FileSource {
   tableOf(listing: Listing, action: Action, scanned = new Set<string>()): Table {
     const filesOf = async (request: ScanRequest) => {
       const files = await filesFor(listing, request, action);
-      for (const { path } of files) scanned.add(path);
+      for (const file of files) {
+        scanned.add(file.path);
+        action.scannedFiles.set(file.path, file);
+      }
       return files;
     };
     const { open = async (files) => files } = listing;

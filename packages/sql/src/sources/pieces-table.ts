@@ -60,6 +60,7 @@ export function piecesTable({
   return {
     columns,
     label: label === "rows" ? "an array or an RDD" : "a cached or stored DataFrame",
+    origin: rdd,
     listings: () => listingsOfRdd(rdd),
     estimatedRows: rows,
     scan: ({ bindings }) => scan(bindings),
@@ -158,5 +159,5 @@ export async function rowsTable(
     bytes,
     distributedFor,
   });
-  return { ...table, origin: given, mayVary: !isArray || schema?.kind === "zod" };
+  return { ...table, mayVary: !isArray || schema?.kind === "zod" };
 }

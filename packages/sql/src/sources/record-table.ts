@@ -61,7 +61,10 @@ async function scanRecords(
   const selected = bindings.map(({ name, index }) => ({ alias: name, column: source.columns[index]! }));
   const filtered = selected.filter(({ alias }) => conditions.some(({ columns }) => columns.includes(alias)));
   const files = await filesThatCanMatch(source, listed, filtered, conditions, action);
-  for (const { path } of files) scanned.add(path);
+  for (const file of files) {
+    scanned.add(file.path);
+    action.scannedFiles.set(file.path, file);
+  }
 
   const direct = await scanIfValid(source, listed, files, request, action);
   if (direct !== undefined) return direct;

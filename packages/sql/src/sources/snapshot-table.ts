@@ -91,7 +91,7 @@ export async function scanSnapshot(
     withDeletes.length > WHOLE_QUERY_VECTORS_MAX
       ? { ...plain, whole: "it reads many deletion vectors or delete files" }
       : plain;
-  return { table, listing, requests, scanned };
+  return { table: { ...table, definition: [snapshot.path, snapshot.columns] }, listing, requests, scanned };
 }
 
 /** Returns enough files to plan with: the first of each block, and those outside the blocks. */

@@ -29,6 +29,8 @@ export interface Action {
   readonly signal: AbortSignal | undefined;
   /** Whether the query is only planned, as for `explain()`. */
   readonly isDryRun: boolean;
+  /** The files of the scans that have been planned, by path. */
+  readonly scannedFiles: Map<string, object>;
 }
 
 /** The schema that the user has passed: a zod schema, or DuckDB's type names by column. */
@@ -45,8 +47,10 @@ export interface Table {
   readonly delta?: RefreshInput;
   /** Whether two scans may return different rows. */
   readonly mayVary?: boolean;
-  /** The array or the RDD that the rows come from, which `durable` compares between runs. */
-  readonly origin?: object;
+  /** The RDD that the rows come from, which `durable` compares between runs. */
+  readonly origin?: RDD<unknown>;
+  /** What else decides the rows of the table's files, such as the options of its reader. */
+  readonly definition?: unknown;
   scan(request: ScanRequest): Promise<TableScan>;
   /** How one task reads all of the table, or else the reason for which a query of it is distributed. */
   readonly whole: WholeTable | string;

@@ -1,11 +1,12 @@
 /**
- * The directory of `rdd.durable`. Every object in it is created on the condition that it does not exist, and none is
- * replaced, so drivers that overlap need no lease.
+ * The path of `rdd.durable` has one directory for each revision and set of inputs. Every object in such a directory is
+ * created on the condition that it does not exist, and none is replaced, so drivers that overlap need no lease.
  *
  * `_plan` comes first and `_SUCCESS` last. Between them, either each partition is published as soon as its task is
  * accepted, or an ordinary save writes all of them to a subdirectory of its own, which `_SUCCESS` then names.
  */
 
+import { createHash } from "node:crypto";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/files/locations.js";
 import { mapBounded } from "../bounded-concurrency.js";
@@ -25,23 +26,62 @@ import { partFile } from "./save-output.js";
 const PART = /^part-(\d{5,})$/;
 /** A subdirectory with all partitions. */
 const RUN = /^run-[a-z0-9]+$/;
-/** An empty object for each version of the functions that has computed rows. */
-const FUNCTIONS = /^_functions-([0-9a-f]+)$/;
+/** What the tasks of a partition, or of all, have reported of bad records. It is created before the rows appear. */
+const BAD_RECORDS = /^_bad-records-(\d+|all)$/;
+/** Captures the hashes of the revision and of the inputs. A number follows. */
+const DIRECTORY = /^rows-([0-9a-f]{12})-([0-9a-f]{12})-\d+$/;
 
 export interface DurableContents {
   /** The contents of `_plan`, or undefined if the directory is new. */
   readonly plan: string | undefined;
   /** The partitions that have been published singly. */
   readonly partitions: ReadonlySet<number>;
-  readonly fingerprints: readonly string[];
+  /** The partitions that had bad records. Undefined stands for an RDD that is stored whole. */
+  readonly withBadRecords: readonly (number | undefined)[];
   /** The directory that has the rows, if `_SUCCESS` exists. */
   readonly completed: string | undefined;
   /** Whether some run has left temporary files. */
   readonly hasLeftovers: boolean;
 }
 
+export class DurableStore {
+  readonly path: string;
+  readonly #stores: Stores;
+
+  /** `path` is an absolute path or a normalized URL. */
+  constructor(path: string, stores: Stores) {
+    rejectTargetInLog(path);
+    this.path = path;
+    this.#stores = stores;
+  }
+
+  /** Lists the directories. Rejects with OUTPUT_EXISTS if there is anything that `durable` did not write. */
+  async names(): Promise<string[]> {
+    const { path } = this;
+    const listing = isRemote(path) ? new CloudListing(this.#stores.cloud) : localFileStore;
+    const kind = (await listing.stat(path))?.kind;
+    if (kind !== undefined && kind !== "directory") throw conflict(path, "it is not a directory");
+    const names = await visibleNames(this.#stores.storeOf(path), path);
+    if (names.length === 0) await rejectLoggedTarget(path, listing);
+    const foreign = names.find((name) => !DIRECTORY.test(name));
+    if (foreign !== undefined) throw conflict(path, `it has ${foreign}, which durable did not write`);
+    return names;
+  }
+
+  directory(name: string): DurableDirectory {
+    return new DurableDirectory(this.path, name, this.#stores);
+  }
+
+  /** `index` tells apart the directories of the same revision and inputs. */
+  directoryFor(revision: string, inputs: string, index: number): DurableDirectory {
+    const hashOf = (text: string) => createHash("sha256").update(text).digest("hex").slice(0, 12);
+    return this.directory(`rows-${hashOf(revision)}-${hashOf(inputs)}-${index}`);
+  }
+}
+
 export class DurableDirectory {
   readonly path: string;
+  readonly #name: string;
   /** Where the tasks of this run write single partitions. */
   readonly jobDirectory: string;
   /** Where this run saves an RDD that is stored whole. */
@@ -49,11 +89,11 @@ export class DurableDirectory {
   readonly #stores: Stores;
   readonly #store: ObjectStore;
 
-  /** `path` is an absolute path or a normalized URL. */
-  constructor(path: string, stores: Stores) {
-    rejectTargetInLog(path);
+  constructor(parent: string, name: string, stores: Stores) {
+    const path = `${parent}/${name}`;
     const tag = newJobTag();
     this.path = path;
+    this.#name = name;
     this.jobDirectory = `${path}/${SAVE_STATE}/durable-${tag}`;
     this.runDirectory = `${path}/run-${tag}`;
     this.#stores = stores;
@@ -62,32 +102,41 @@ export class DurableDirectory {
 
   /** Rejects with OUTPUT_EXISTS if the directory has anything that `durable` did not write. */
   async read(): Promise<DurableContents> {
-    const listing = isRemote(this.path) ? new CloudListing(this.#stores.cloud) : localFileStore;
-    const kind = (await listing.stat(this.path))?.kind;
-    if (kind !== undefined && kind !== "directory") throw this.conflict("it is not a directory");
-    // Only Volley's drafts and the files of tools such as Finder have such names, and readers skip them.
-    const names = (await this.#store.list(this.path)).filter((name) => name !== "" && !name.startsWith("."));
-    if (names.length === 0) await rejectLoggedTarget(this.path, listing);
+    const names = await visibleNames(this.#store, this.path);
     const plan = names.length === 0 ? undefined : await this.#readText(PLAN_NAME);
     const isOwn = (name: string) =>
-      [PLAN_NAME, SUCCESS_NAME, TEMPORARY_NAME].includes(name) || [PART, RUN, FUNCTIONS].some((own) => own.test(name));
+      [PLAN_NAME, SUCCESS_NAME, TEMPORARY_NAME].includes(name) ||
+      [PART, RUN, BAD_RECORDS].some((own) => own.test(name));
     const foreign = names.find((name) => plan === undefined || !isOwn(name));
-    if (foreign !== undefined) throw this.conflict(`it has ${foreign}, which durable did not write`);
+    if (foreign !== undefined) throw conflict(this.path, `it has ${foreign}, which durable did not write`);
     const success = names.includes(SUCCESS_NAME) ? await this.#readText(SUCCESS_NAME) : undefined;
     const captured = (pattern: RegExp) => names.flatMap((name) => pattern.exec(name)?.[1] ?? []);
     const directoryOf = (name: string) => (RUN.test(name) ? `${this.path}/${name}` : this.path);
     return {
       plan,
       partitions: new Set(captured(PART).map(Number)),
-      fingerprints: captured(FUNCTIONS),
+      withBadRecords: captured(BAD_RECORDS).map((name) => (name === "all" ? undefined : Number(name))),
       completed: success === undefined ? undefined : directoryOf(success),
       hasLeftovers: names.some((name) => name === TEMPORARY_NAME || (RUN.test(name) && name !== success)),
     };
   }
 
-  conflict(problem: string): VolleyError {
-    const message = `durable cannot use ${this.path}: ${problem}. Choose a new path, or remove this one`;
-    return new VolleyError("OUTPUT_EXISTS", message, { details: { path: this.path } });
+  damaged(problem: string): VolleyError {
+    const message = `durable cannot use ${this.path}: ${problem}. Remove that directory, and its rows are computed again`;
+    return new VolleyError("FILE_DAMAGED", message, { details: { path: this.path } });
+  }
+
+  /** Returns the text that binds the files in `rows`, which is this directory or one of its runs, to their place. */
+  labelOf(rows: string): string {
+    return this.#name + rows.slice(this.path.length);
+  }
+
+  /** Returns the other directories among `names`: first those of the same inputs, and then those of the same revision. */
+  mostSimilarFirst(names: readonly string[]): string[] {
+    const [, revision, inputs] = DIRECTORY.exec(this.#name) ?? [];
+    const similarity = (name: string) =>
+      2 * Number(name.includes(`-${inputs}-`)) + Number(name.includes(`-${revision}-`));
+    return names.filter((name) => name !== this.#name).sort((a, b) => similarity(b) - similarity(a));
   }
 
   /** Returns false if another driver has been faster. */
@@ -95,9 +144,19 @@ export class DurableDirectory {
     return this.#store.create(`${this.path}/${PLAN_NAME}`, Buffer.from(plan));
   }
 
-  /** Must be called before functions with this fingerprint store any rows. */
-  recordFunctions(fingerprint: string): Promise<void> {
-    return this.#store.write(`${this.path}/_functions-${fingerprint}`, new Uint8Array(0));
+  /** Must be called before the partition is published. `partition` is undefined for an RDD that is stored whole. */
+  async storeBadRecords(partition: number | undefined, bytes: Uint8Array): Promise<void> {
+    await this.#store.create(this.#badRecordsPath(partition), bytes);
+  }
+
+  async readBadRecords(partition: number | undefined): Promise<Uint8Array> {
+    const bytes = await this.#store.read(this.#badRecordsPath(partition));
+    if (bytes === undefined) throw this.damaged("some of its files were removed while it was read");
+    return bytes;
+  }
+
+  #badRecordsPath(partition: number | undefined): string {
+    return `${this.path}/_bad-records-${partition ?? "all"}`;
   }
 
   openJob(): Promise<void> {
@@ -151,6 +210,16 @@ export class DurableDirectory {
     const bytes = await this.#store.read(`${this.path}/${name}`);
     return bytes && Buffer.from(bytes).toString();
   }
+}
+
+function conflict(path: string, problem: string): VolleyError {
+  const message = `durable cannot use ${path}: ${problem}. Choose a new path, or remove this one`;
+  return new VolleyError("OUTPUT_EXISTS", message, { details: { path } });
+}
+
+/** Only Volley's drafts and the files of tools such as Finder have names that begin with a dot, and readers skip them. */
+async function visibleNames(store: ObjectStore, path: string): Promise<string[]> {
+  return (await store.list(path)).filter((name) => name !== "" && !name.startsWith("."));
 }
 
 async function link(from: string, to: string, bytes: number): Promise<void> {

@@ -202,8 +202,10 @@ export class VolleyContext {
    * @example vc.parallelize([1, 2, 3], 2)
    * @see Spark's SparkContext.parallelize
    */
-  parallelize<T extends Row>(data: Iterable<T>, numSlices: number = this.defaultParallelism): RDD<T> {
-    requirePartitions(numSlices, "parallelize");
+  parallelize<T extends Row>(data: Iterable<T>, numSlices?: number): RDD<T> {
+    const hasDefaultSlices = numSlices === undefined;
+    const slices = hasDefaultSlices ? this.defaultParallelism : numSlices;
+    requirePartitions(slices, "parallelize");
     if (
       typeof data === "string" ||
       data === null ||
@@ -215,8 +217,8 @@ export class VolleyContext {
         `parallelize takes an array or another iterable of rows, not ${typeof data === "string" ? "a string; split it first" : String(data)}`,
       );
     }
-    const rdd = this.#source<T>("parallelize", (make) => parallelize(make, numSlices));
-    this.services.sources.copy(rdd.node.id, Array.isArray(data) ? data : Array.from(data), numSlices, rdd.node.site);
+    const rdd = this.#source<T>("parallelize", (make) => parallelize(make, slices, hasDefaultSlices));
+    this.services.sources.copy(rdd.node.id, Array.isArray(data) ? data : Array.from(data), slices, rdd.node.site);
     return rdd;
   }
 
@@ -494,14 +496,13 @@ export class VolleyContext {
    * @example vc.fromArrow<{ id: number }>(tableFromArrays({ id: Int32Array.of(1, 2, 3) }), 2).map((row) => row.id)
    * @throws INVALID_ARGUMENT if `table` is not a Table, or has a union or interval column or duplicate field names
    */
-  fromArrow<T extends object = Record<string, unknown>>(
-    table: Table,
-    numSlices: number = this.defaultParallelism,
-  ): RDD<T> {
-    requirePartitions(numSlices, "fromArrow");
+  fromArrow<T extends object = Record<string, unknown>>(table: Table, numSlices?: number): RDD<T> {
+    const hasDefaultSlices = numSlices === undefined;
+    const slices = hasDefaultSlices ? this.defaultParallelism : numSlices;
+    requirePartitions(slices, "fromArrow");
     const rows = this.services.files.formats().tableRows(table);
-    const rdd = this.#source<T>("fromArrow", (make) => parallelize(make, numSlices));
-    this.services.sources.serveLazily(rdd.node.id, numSlices, sliceOf.bind(undefined, rows, numSlices));
+    const rdd = this.#source<T>("fromArrow", (make) => parallelize(make, slices, hasDefaultSlices));
+    this.services.sources.serveLazily(rdd.node.id, slices, sliceOf.bind(undefined, rows, slices));
     return rdd;
   }
 

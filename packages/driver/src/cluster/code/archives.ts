@@ -1,7 +1,7 @@
 /** Packs files into tar archives in a temporary directory, and names each by its hash. */
 
 import { createHash } from "node:crypto";
-import { createReadStream, existsSync, readdirSync, statSync } from "node:fs";
+import { createReadStream, statSync } from "node:fs";
 import { join } from "node:path";
 import {
   applicationDirectoryName,
@@ -54,20 +54,4 @@ export class Archives {
   remove(): void {
     if (this.#exists) removeApplicationDirectory(this.#directory);
   }
-}
-
-/** Returns the files at or under `path`, without the entries that `skips` names. Links to directories are skipped. */
-export function listTree(path: string, skips: (name: string, parent: string) => boolean = () => false): string[] {
-  if (!statSync(path).isDirectory()) return [path];
-  const files: string[] = [];
-  for (const entry of readdirSync(path, { withFileTypes: true })) {
-    const child = join(path, entry.name);
-    if (skips(entry.name, path)) continue;
-    if (entry.isDirectory()) {
-      for (const file of listTree(child, skips)) files.push(file);
-    } else if (entry.isFile() || (existsSync(child) && statSync(child).isFile())) {
-      files.push(child);
-    }
-  }
-  return files.sort();
 }

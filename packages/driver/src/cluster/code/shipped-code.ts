@@ -8,11 +8,17 @@ import { tmpdir } from "node:os";
 import { dirname, join, sep } from "node:path";
 import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
 import { SOURCE_FILE } from "../../capture/modules/loaded-files.js";
+import { ModuleGraph } from "../../capture/references/module-graph.js";
+import {
+  listTree,
+  PACKAGE_NAME,
+  type PackageContents,
+  packageContents,
+  readManifest,
+} from "../../capture/references/package-contents.js";
+import type { ModuleReference } from "../../capture/references/references.js";
 import { distDirectory } from "../program.js";
-import { Archives, listTree } from "./archives.js";
-import { ModuleGraph } from "./module-graph.js";
-import { PACKAGE_NAME, type PackageContents, packageContents, readManifest } from "./package-contents.js";
-import type { ModuleReference } from "./references.js";
+import { Archives } from "./archives.js";
 
 /** Captures the directory that a save has written or is writing. */
 const OUTPUT_MARKER = /^(.*\/)(?:_SUCCESS$|_temporary\/)/;

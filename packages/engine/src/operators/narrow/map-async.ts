@@ -10,12 +10,24 @@ export interface CallParams {
   readonly settings: CallSettings;
 }
 
+/** A rerun may change these settings, for example after a service has refused requests, and keep its results. */
+export const CALL_TUNING_FIELDS: readonly (keyof CallSettings)[] = [
+  "site",
+  "concurrency",
+  "timeoutMs",
+  "retry",
+  "rateLimit",
+  "budget",
+  "maxConsecutiveFailures",
+];
+
 const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
   kind: "mapAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
   async: true,
   bindings: ({ f, settings }) => [f, settings],
+  tuningFields: CALL_TUNING_FIELDS,
   codeParams: ({ settings }) => settings.kind,
   emit: (e, next) =>
     emitEach(e, `t.rows.call(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)})`, (output) =>

@@ -11,7 +11,7 @@ import { RangePartitioner } from "../../lineage/partitioner.js";
 import type { Memo } from "../../runtime/calls/call-host.js";
 import { hashRangeOf } from "../../runtime/calls/call-memoized.js";
 import type { CallKind } from "../../runtime/calls/caller.js";
-import { type CallParams, emitEach, emitOutput } from "../narrow/map-async.js";
+import { CALL_TUNING_FIELDS, type CallParams, emitEach, emitOutput } from "../narrow/map-async.js";
 import { partitionBy } from "./partition-by.js";
 
 /** A row's position is its partition times this number, plus its index in the partition. */
@@ -72,6 +72,7 @@ const callOperator = defineOperator<MemoizedParams, PartitionOperator<MemoizedPa
   shape: "partition",
   async: true,
   bindings: ({ f, settings }) => [f, settings],
+  tuningFields: CALL_TUNING_FIELDS,
   codeParams: () => undefined,
   prepare: (node) => node.params.open(),
   lateBindings: (node, metadata) => [{ memo: metadata.prepared(node), numPartitions: metadata.numPartitions(node) }],

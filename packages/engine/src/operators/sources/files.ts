@@ -95,7 +95,18 @@ const savedObjects = objectFileOperator("objectFile", "MapPartitionsRDD", false)
 /** A checkpoint is read by the application that wrote it, so the classes of its rows are known. */
 const checkpointed = objectFileOperator("checkpointFile", "ReliableCheckpointRDD", true);
 
-const durable = objectFileOperator("durableFile", "DurableRDD", false);
+type DurableParams = FilesParams & { readonly label: string };
+
+const durable = defineOperator<DurableParams>({
+  ...filesSource<DurableParams>({ raw: true, minPartitions: 0 }),
+  kind: "durableFile",
+  label: "DurableRDD",
+  bindings: ({ label }) => [label],
+  codeParams: () => undefined,
+  withParallelism: (params) => params,
+  emit: (e: OperatorEmitter<DurableParams>) =>
+    e.scanBatches(`t.files.objectBatches(${e.taskInput()}, false, ${e.binding(0)})`),
+});
 
 /** The lines of text files with a custom encoding or line separator. */
 export function delimitedTextFile(make: NodeFactory, params: DelimitedTextParams): RddNode {
@@ -128,6 +139,6 @@ export function checkpointFile(make: NodeFactory, path: string): RddNode {
 }
 
 /** Reads the directory of `durable`, one partition per file. Writers take the column types from `origin`. */
-export function durableFile(make: NodeFactory, path: string, origin: RddNode): RddNode {
-  return make(durable.kind, [], { paths: [path], minPartitions: 0, origin });
+export function durableFile(make: NodeFactory, path: string, label: string, origin: RddNode): RddNode {
+  return make(durable.kind, [], { paths: [path], minPartitions: 0, label, origin });
 }

@@ -4,6 +4,8 @@ import type { NodeFactory, RddNode } from "../../lineage/node.js";
 /** Rows held by the driver and sliced into partitions. Each partition is sent as one source block. */
 export interface ParallelizeParams {
   readonly numSlices: number;
+  /** Whether `numSlices` is the default parallelism because none was given. */
+  readonly hasDefaultSlices: boolean;
 }
 
 const parallelizeOperator = defineOperator<ParallelizeParams>({
@@ -12,6 +14,7 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   shape: "source",
   mayRunAhead: true,
   codeParams: () => undefined,
+  withParallelism: (params, numSlices) => (params.hasDefaultSlices ? { ...params, numSlices } : params),
   partitions: (node) => node.params.numSlices,
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
   emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),
@@ -32,6 +35,6 @@ export function sliceOf(rows: SliceableRows, numSlices: number, index: number): 
 }
 
 /** The caller must register the node's source blocks. */
-export function parallelize(make: NodeFactory, numSlices: number): RddNode {
-  return make(parallelizeOperator.kind, [], { numSlices });
+export function parallelize(make: NodeFactory, numSlices: number, hasDefaultSlices = false): RddNode {
+  return make(parallelizeOperator.kind, [], { numSlices, hasDefaultSlices });
 }

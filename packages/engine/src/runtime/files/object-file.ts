@@ -2,6 +2,8 @@
  * The object file format: a magic number followed by frames. Each frame has a length and a checksum (both little-endian
  * uint32) and a block. Any valid row round-trips unchanged. Instances of user classes are supported only within one
  * application (checkpoints), and are not allowed in files that outlive it.
+ *
+ * A file of `durable` has a frame with its label and its name before the others, and an empty frame after them.
  */
 
 import { readBatches } from "../../columnar/block-reader.js";
@@ -41,17 +43,20 @@ export class ObjectOutput {
   readonly #classes: ClassRegistry;
   readonly #file: OutputFile;
   readonly #name: string;
+  readonly #isLabeled: boolean;
   #writer: BlockWriter;
   #framed = 0;
   #rows = 0;
 
-  constructor(io: TaskIo, directory: string, keepsClasses: boolean, classes: ClassRegistry) {
+  constructor(io: TaskIo, directory: string, keepsClasses: boolean, classes: ClassRegistry, label?: string) {
     this.#io = io;
     this.#classes = classesFor(keepsClasses, classes);
     this.#writer = new BlockWriter(this.#classes);
     this.#name = attemptOutputName(partName(io.partition), io.taskId);
     this.#file = io.createOutput(directory, partName(io.partition));
+    this.#isLabeled = label !== undefined;
     this.#file.write(MAGIC);
+    if (label !== undefined) this.#writeFrame(new TextEncoder().encode(`${label}/${partName(io.partition)}`));
   }
 
   push(row: unknown): void {
@@ -62,19 +67,23 @@ export class ObjectOutput {
 
   #flush(): void {
     if (this.#framed === 0) return;
-    const block = this.#writer.finish();
+    this.#writeFrame(this.#writer.finish());
+    this.#writer = new BlockWriter(this.#classes);
+    this.#framed = 0;
+  }
+
+  #writeFrame(block: Uint8Array): void {
     const head = new DataView(new ArrayBuffer(FRAME_HEAD_BYTES));
     head.setUint32(0, block.byteLength, true);
     head.setUint32(4, this.#io.crc32(block), true);
     this.#file.write(new Uint8Array(head.buffer));
     this.#file.write(block);
-    this.#writer = new BlockWriter(this.#classes);
-    this.#framed = 0;
   }
 
   /** `[file name, bytes, crc32, rows]`. */
   finish(): [string, number, number, number] {
     this.#flush();
+    if (this.#isLabeled) this.#writeFrame(new Uint8Array(0));
     const { bytes, crc32 } = this.#file.close();
     return [this.#name, bytes, crc32, this.#rows];
   }
@@ -86,9 +95,10 @@ export function* objectBatches(
   splits: readonly FileSplit[],
   keepsClasses: boolean,
   classes: ClassRegistry,
+  label?: string,
 ): Generator<BatchView> {
   for (const split of splits) {
-    for (const block of frames(io, split)) {
+    for (const block of label === undefined ? frames(io, split) : labeledFrames(io, split, label)) {
       for (const batch of readBatches(block, classesFor(keepsClasses, classes))) {
         io.checkCancelled();
         io.metrics.rowsRead += batch.rowCount;
@@ -96,6 +106,23 @@ export function* objectBatches(
       }
     }
   }
+}
+
+function* labeledFrames(io: TaskIo, split: FileSplit, label: string): Generator<Uint8Array> {
+  const expected = `${label}/${/[^/\\]*$/.exec(split.path)?.[0]}`;
+  const damaged = (problem: string) =>
+    new VolleyError(
+      "FILE_DAMAGED",
+      `${split.path} ${problem}. Remove its directory, and durable computes the rows again`,
+    );
+  let isFirst = true;
+  for (const block of frames(io, split)) {
+    if (isFirst && new TextDecoder().decode(block) !== expected) throw damaged("belongs to another partition or run");
+    if (block.length === 0) return;
+    if (!isFirst) yield block;
+    isFirst = false;
+  }
+  throw damaged("ends too early");
 }
 
 function* frames(io: TaskIo, split: FileSplit): Generator<Uint8Array> {

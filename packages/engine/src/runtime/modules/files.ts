@@ -62,12 +62,12 @@ export class TaskFiles {
     return fixedRecords(this.#io, splitsOf(input), length);
   }
 
-  objectBatches(input: TaskInput, keepsClasses: boolean): Iterable<BatchView> {
-    return objectBatches(this.#io, splitsOf(input), keepsClasses, this.#classes);
+  objectBatches(input: TaskInput, keepsClasses: boolean, label?: string): Iterable<BatchView> {
+    return objectBatches(this.#io, splitsOf(input), keepsClasses, this.#classes, label);
   }
 
-  objectOutput(directory: string, keepsClasses: boolean): ObjectOutput {
-    return new ObjectOutput(this.#io, directory, keepsClasses, this.#classes);
+  objectOutput(directory: string, keepsClasses: boolean, label?: string): ObjectOutput {
+    return new ObjectOutput(this.#io, directory, keepsClasses, this.#classes, label);
   }
 
   /** Pipes the rows through an external program and returns its output lines. */

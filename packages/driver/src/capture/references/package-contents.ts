@@ -1,8 +1,7 @@
 /** Lists the files of a package, and the other packages that it needs. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { listTree } from "./archives.js";
 import { importsIn } from "./references.js";
 
 export const PACKAGE_NAME = /^(?:@[^/]+\/)?[^/]+/;
@@ -64,4 +63,20 @@ export function packageContents(directory: string): PackageContents {
   const isOtherPackage = (path: string) =>
     !(path + sep).startsWith(directory + sep) || path.includes(join(directory, "node_modules"));
   return { files, dependencies: [...dependencies], outsidePaths: [...outsidePaths].filter(isOtherPackage) };
+}
+
+/** Returns the files at or under `path`, without the entries that `skips` names. Links to directories are skipped. */
+export function listTree(path: string, skips: (name: string, parent: string) => boolean = () => false): string[] {
+  if (!statSync(path).isDirectory()) return [path];
+  const files: string[] = [];
+  for (const entry of readdirSync(path, { withFileTypes: true })) {
+    const child = join(path, entry.name);
+    if (skips(entry.name, path)) continue;
+    if (entry.isDirectory()) {
+      for (const file of listTree(child, skips)) files.push(file);
+    } else if (entry.isFile() || (existsSync(child) && statSync(child).isFile())) {
+      files.push(child);
+    }
+  }
+  return files.sort();
 }

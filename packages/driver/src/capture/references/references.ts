@@ -2,7 +2,7 @@
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { EnvelopeReader, NodeRef, type Slot } from "@volley/engine/closure/envelope-reader.js";
-import { scriptPath } from "../../capture/inspector/scripts.js";
+import { scriptPath } from "../inspector/scripts.js";
 import { type CapturedSource, namedVariables } from "./named-variables.js";
 
 /** A module as a file names it. `from` is a path, or "" for code without a file. */

@@ -5,8 +5,8 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
-import { SOURCE_FILE } from "../../capture/modules/loaded-files.js";
-import { typeScriptLoader } from "../../capture/modules/typescript-loader.js";
+import { SOURCE_FILE } from "../modules/loaded-files.js";
+import { typeScriptLoader } from "../modules/typescript-loader.js";
 import { PACKAGE_NAME, type PackageContents, RELATIVE_SPECIFIER, readManifest } from "./package-contents.js";
 import { assetsIn, importsIn } from "./references.js";
 

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import nodeProcess, { env as importedEnv } from "node:process";
 import { captureOptions } from "@volley/testkit/driver/round-trip.js";
 import { expect, it } from "vitest";
-import { captureEnvelope } from "../../capture/capture.js";
+import { captureEnvelope } from "../capture.js";
 import { importsIn, referencesOf } from "./references.js";
 
 it.each([

@@ -1,0 +1,39 @@
+/** Describes a function's source without its layout. */
+
+import { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
+import { isNode } from "@volley/engine/analysis/syntax.js";
+
+/** The fields of a syntax tree that depend on the layout of the source. */
+const LAYOUT_FIELDS: ReadonlySet<string> = new Set(["start", "end", "loc", "range", "raw", "shorthand"]);
+/** The helper with which tsx keeps the names of functions. */
+export const NAME_HELPER = "__name";
+
+/** Returns a text that is the same for a function under every loader, although they change its layout and comments. */
+export function syntaxOf(source: string): string {
+  const tree = parseFunctionSource(source)?.node;
+  if (tree === undefined) return source;
+  return JSON.stringify(tree, (key, value: unknown) => {
+    if (LAYOUT_FIELDS.has(key)) return undefined;
+    if (Array.isArray(value)) return value.filter((item) => !isAddedByLoader(item));
+    if (typeof value === "bigint") return String(value);
+    if (!isNode(value)) return value;
+    if (value["operator"] === "void" && Object(value["argument"]).value === 0) return "undefined";
+    return value.type === "Identifier" ? value["name"] : (namedFunction(value) ?? value);
+  });
+}
+
+/** Returns `f` for the expression `__name(f, "f")`. */
+function namedFunction(node: unknown): unknown {
+  const isHelperCall = isNode(node) && Object(node["callee"]).name === NAME_HELPER;
+  return isHelperCall ? (node["arguments"] as unknown[])[0] : undefined;
+}
+
+/**
+ * Removing a type may leave an empty statement, and tsx adds one that names each declared function. The helper that it
+ * calls is also a parameter of the function's factory.
+ */
+function isAddedByLoader(node: unknown): boolean {
+  if (!isNode(node)) return false;
+  if (node.type === "Identifier") return node["name"] === NAME_HELPER;
+  return node.type === "EmptyStatement" || namedFunction(node["expression"]) !== undefined;
+}

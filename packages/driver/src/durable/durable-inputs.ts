@@ -1,0 +1,98 @@
+/** Describes the files and the rows that an RDD reads, and how they are split. */
+
+import { createHash } from "node:crypto";
+import type { ClassRegistry } from "@volley/engine/columnar/types.js";
+import { encodeValue } from "@volley/engine/columnar/values/value-codec.js";
+import { bindingsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
+import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
+import type { SourceStore } from "../sources/source-store.js";
+import { isSource, isStableSource, REGROUPING_KINDS } from "./durable-lineage.js";
+
+/** A presigned URL has another query in each run. */
+const IGNORED_FIELDS = [...VOLATILE_FIELDS, "url", "modifiedMs"];
+
+interface InputParts {
+  readonly metadata: PlanMetadata;
+  readonly sources: SourceStore;
+  readonly classes: ClassRegistry;
+  readonly applicationId: string;
+}
+
+/** Returns the name and the version of each input. They do not depend on the slots. Stable sources must be prepared. */
+export function describeInputs(nodes: readonly RddNode[], parts: InputParts): [name: string, version: string][] {
+  const nameToVersions = new Map<string, Set<string>>();
+  const add = (name: string, version: string) =>
+    nameToVersions.set(name, (nameToVersions.get(name) ?? new Set<string>()).add(version));
+  const readers = nodes.filter((node) => isSource(node) || queryOf(node) !== undefined);
+  for (const [index, node] of readers.entries()) {
+    const name = `${index + 1} (${node.site.operator})`;
+    const rows = describeRows(node, parts);
+    if (rows !== undefined) {
+      add(name, rows);
+      continue;
+    }
+    const splits = isStableSource(node) ? parts.metadata.prepared(node) : queryOf(node)?.files;
+    for (const object of objectsIn(splits)) {
+      const { path, version, size, fileLength = size, deletionVector, positionDeletes, equalityDeletes } = object;
+      // It matters which source reads a file, for example on which side of a join.
+      if (typeof path === "string" && typeof fileLength === "number")
+        add(path, hashOfData([index, version, fileLength, deletionVector, positionDeletes, equalityDeletes]));
+    }
+    // Each split of a table has the table's columns.
+    const columns: unknown = isStableSource(node) ? Object(splits)[0]?.columns : undefined;
+    if (columns !== undefined) add(name, hashOfData(columns));
+  }
+  for (const node of nodes.filter((each) => parts.metadata.checkpoint(each) !== undefined)) {
+    // Only the listings remain of the sources behind a checkpoint. Its own files are named after the application.
+    for (const { files, delta } of listingsOf(node)) {
+      if (delta !== undefined) add(delta.path, `${delta.tableId} ${delta.version}`);
+      for (const { path, version = "" } of files) {
+        if (!path.includes(parts.applicationId) && !nameToVersions.has(path)) add(path, version);
+      }
+    }
+  }
+  const inputs = Array.from(nameToVersions, ([name, versions]): [string, string] => [name, [...versions].join()]);
+  return inputs.sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** Describes the rows or the splits that the program has given to a source. Returns undefined for any other source. */
+function describeRows(node: RddNode, { sources, classes }: InputParts): string | undefined {
+  // The last binding is the number of slices.
+  if (node.kind === "range") return String(bindingsOf(node).slice(0, -1));
+  const operator = operatorOf(node);
+  const splits = operator.shape === "source" ? operator.givenSplits?.(node.params) : undefined;
+  const rows = node.kind === "parallelize" ? sources.rowsOf(node.id) : splits;
+  if (rows === undefined) return undefined;
+  const hash = createHash("sha256");
+  for (const row of rows) hash.update(encodeValue(row, classes));
+  return hash.digest("hex").slice(0, 16);
+}
+
+/** Returns a hash of the splits of a prepared RDD, and of how they form partitions. */
+export function describeSplits(nodes: readonly RddNode[], metadata: PlanMetadata): string {
+  const sources = nodes.filter(isSource).map((node) => {
+    return operatorOf(node).prepare === undefined ? metadata.numPartitions(node) : metadata.prepared(node);
+  });
+  const regrouping = nodes.filter(({ kind }) => REGROUPING_KINDS.includes(kind));
+  return hashOfData([sources, regrouping.map((node) => [node.kind, metadata.numPartitions(node)])]);
+}
+
+function hashOfData(data: unknown): string {
+  const text = JSON.stringify(data, (key, value: unknown) => {
+    if (IGNORED_FIELDS.includes(key)) return undefined;
+    return typeof value === "bigint" ? String(value) : value;
+  });
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+function* objectsIn(data: unknown): Iterable<Record<string, unknown>> {
+  const found = new Set([data]);
+  for (const value of found) {
+    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) continue;
+    yield value as Record<string, unknown>;
+    for (const member of Object.values(value)) found.add(member);
+  }
+}

@@ -1,0 +1,61 @@
+/** The lineage of an RDD as `durable` sees it, and whether partitions from two runs of it fit together. */
+
+import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
+import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { queryOf } from "@volley/engine/lineage/input-listings.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
+
+/** The operators that regroup partitions, and still pass each of them to exactly one of their own. */
+export const REGROUPING_KINDS = ["union", "coalesce", "zip", "zipPartitions"];
+
+/** The readers of records are built from these, which read the same partition of each parent. */
+const BATCH_KINDS = ["mapBatches", "mapBatchesAsync"];
+
+/** The parents of a query are the RDDs that it reads, because its own lineage is a plan that differs between runs. */
+export function parentsOf(node: RddNode): readonly RddNode[] {
+  return queryOf(node)?.inputs ?? node.inputs;
+}
+
+export function lineageOf(root: RddNode): RddNode[] {
+  return parentsFirst([root], parentsOf);
+}
+
+export function isSource(node: RddNode): boolean {
+  return node.inputs.length === 0 && queryOf(node) === undefined;
+}
+
+/** Returns the parameters of a source under this default parallelism, or undefined if its partitions cannot be repeated. */
+export function paramsFor(node: RddNode, parallelism: number): unknown {
+  const operator = operatorOf(node);
+  return operator.shape === "source" ? operator.withParallelism?.(node.params, parallelism) : undefined;
+}
+
+/** Whether Volley can tell that a source has the same rows in another application. */
+export function isStableSource(node: RddNode): boolean {
+  return isSource(node) && paramsFor(node, 1) !== undefined;
+}
+
+/**
+ * Returns a node because of which partitions from two runs may not fit together. They fit if each split feeds only one
+ * partition, because it then does not matter whether a function returns the same rows in both runs.
+ */
+export function findObstacle(nodes: readonly RddNode[]): RddNode | undefined {
+  const consumed = new Set<RddNode>();
+  for (const node of nodes) {
+    if (!keepsPartitionsApart(node)) return node;
+    for (const input of node.inputs) {
+      if (consumed.has(input)) return node;
+      consumed.add(input);
+    }
+  }
+  return undefined;
+}
+
+function keepsPartitionsApart(node: RddNode): boolean {
+  const operator = operatorOf(node);
+  if (queryOf(node) !== undefined) return false;
+  if (isSource(node)) return isStableSource(node);
+  if (operator.prepare !== undefined) return false;
+  if (operator.shape === "row" || [...REGROUPING_KINDS, ...BATCH_KINDS].includes(node.kind)) return true;
+  return operator.shape === "partition" && operator.inputs === undefined && operator.barrier !== true;
+}

@@ -1,0 +1,168 @@
+/**
+ * Tells whether two applications run the same code, for `durable` and `memoize`. It looks only at what executors get:
+ * envelopes, the broadcasts and modules that those name, set-ups, added files, and the environment variables that the
+ * functions read. The same code may be reported as changed, but changed code never as the same.
+ */
+
+import { createHash } from "node:crypto";
+import { basename, sep } from "node:path";
+import { EnvelopeReader } from "@volley/engine/closure/envelope-reader.js";
+import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { scriptPath } from "../capture/inspector/scripts.js";
+import { SOURCE_FILE } from "../capture/modules/loaded-files.js";
+import { type ModuleReference, referencesOf } from "../capture/references/references.js";
+import type { Driver } from "../runtime/driver.js";
+import type { AddedCode } from "../shared/added-code.js";
+import type { Closures } from "../shared/closures.js";
+import { type HashContext, hashOfRoot } from "./envelope-hash.js";
+import { describeLoadedCode } from "./loaded-code.js";
+
+export interface FingerprintParts {
+  readonly driver: Driver;
+  readonly closures: Closures;
+  readonly addedCode: AddedCode;
+  readonly volleyVersion: () => string;
+}
+
+/** One thing that can change, such as a function or a package. */
+export interface CodePart {
+  /** Finds the same part in another run. */
+  readonly key: string;
+  /** Names it in a message. */
+  readonly name: string;
+  /** Long enough to name a difference, and too short to confirm a guess at a secret. */
+  readonly hint: string;
+}
+
+export interface Fingerprint {
+  /** Sixteen hexadecimal digits. */
+  readonly hash: string;
+  readonly parts: readonly CodePart[];
+}
+
+/** Code such as `process.env[name]` may read any variable whose name is among the program's strings. */
+const COMPUTED_VARIABLE = /\benv\s*(\?\.)?\[/;
+const QUOTED_WORD = /["'`](\w+)["'`]/g;
+
+export class CodeFingerprint implements HashContext {
+  /** The accumulators that receive bad records, in an order that is the same in every run. */
+  readonly badRecordIds = new Set<number>();
+  /** Names some code or value that could not be read, and so cannot be compared. */
+  lostCode: string | undefined;
+  readonly #parts: FingerprintParts;
+  readonly #added: { key: string; name: string; value: string }[] = [];
+  readonly #bytesToReader = new Map<Uint8Array, EnvelopeReader>();
+  readonly #broadcastToHash = new Map<number, string>();
+  readonly #modules: ModuleReference[] = [];
+  readonly #namedVariables = new Set<string>();
+  readonly #environment: Readonly<Record<string, string | undefined>>;
+  /** The environment variables whose names are among the strings of the code. */
+  readonly #mentionedVariables = new Set<string>();
+  #computesVariables = false;
+  /** The start of `process.argv`, which only says where the program is. */
+  readonly #locations = process.argv.slice(0, SOURCE_FILE.test(process.argv[1] ?? "") ? 2 : 1);
+
+  /** `environment` has the variables that tasks see. */
+  constructor(parts: FingerprintParts, environment: Readonly<Record<string, string | undefined>>) {
+    this.#parts = parts;
+    this.#environment = environment;
+  }
+
+  add(key: string, name: string, value: string): void {
+    this.#added.push({ key, name, value });
+  }
+
+  /** Returns a hash of one root of an envelope, and notes what else the envelope needs. */
+  hashOf(envelope: Uint8Array, root: number, ignoredFields?: readonly string[]): string {
+    return hashOfRoot(this.#open(envelope), root, this, ignoredFields);
+  }
+
+  /** Captures values now, as an action would, and returns their hash. */
+  hashOfValues(values: readonly unknown[], site: CallSite): string {
+    try {
+      return this.hashOf(this.#parts.closures.serializeUnsent([values], site), 0);
+    } catch (error) {
+      // The job may not need these values, and reports the error if it does.
+      if (!VolleyError.is(error)) throw error;
+      this.lostCode = `the values of ${site}`;
+      return "";
+    }
+  }
+
+  /** Adds what all functions share, and resolves with the fingerprint. */
+  async finish(): Promise<Fingerprint> {
+    const { closures, addedCode, volleyVersion } = this.#parts;
+    for (const [index, id] of closures.setups.ids.entries())
+      this.add(`setup ${index}`, `a function of vc.setup, or a value that it captures,`, this.broadcast(id));
+    const variables = [...this.#namedVariables, ...(this.#computesVariables ? this.#mentionedVariables : [])];
+    const shared = [...new Set(variables)].map((name): [string, string] => [
+      `the environment variable ${name}`,
+      JSON.stringify([this.#environment[name]]),
+    ]);
+    shared.push(["the version of Volley", volleyVersion()], ...(await describeLoadedCode(this.#modules, addedCode)));
+    for (const [name, value] of shared.sort()) this.add(name, name, value);
+    return {
+      hash: sha256(JSON.stringify(this.#added.map(({ key, value }) => [key, value]))).slice(0, 16),
+      parts: this.#added.map(({ key, name, value }) => ({ key, name, hint: sha256(value).slice(0, 3) })),
+    };
+  }
+
+  #open(bytes: Uint8Array): EnvelopeReader {
+    const known = this.#bytesToReader.get(bytes);
+    if (known !== undefined) return known;
+    const reader = new EnvelopeReader(bytes);
+    this.#bytesToReader.set(bytes, reader);
+    const { modules, variables } = referencesOf(bytes);
+    // The file that imports a package is not itself loaded by executors.
+    this.#modules.push(...modules.filter(({ specifier, from }) => scriptPath(specifier) !== from));
+    for (const name of variables) this.#namedVariables.add(name);
+    for (const { text } of reader.templates) {
+      this.#computesVariables ||= COMPUTED_VARIABLE.test(text);
+      for (const [, word = ""] of text.matchAll(QUOTED_WORD)) this.#noteString(word);
+    }
+    return reader;
+  }
+
+  #noteString(text: string): void {
+    if (Object.hasOwn(this.#environment, text)) this.#mentionedVariables.add(text);
+  }
+
+  // --- HashContext ----------------------------------------------------------------------------------------------------
+
+  broadcast(id: number): string {
+    const hash = this.#broadcastToHash.get(id) ?? this.#hashOfBroadcast(id);
+    this.#broadcastToHash.set(id, hash);
+    return hash;
+  }
+
+  #hashOfBroadcast(id: number): string {
+    const bytes = this.block(id);
+    return bytes.length === 0 ? "" : this.hashOf(bytes, 0);
+  }
+
+  block(broadcastId: number): Uint8Array {
+    const bytes = this.#parts.driver.getBlock({ kind: "broadcast", broadcastId });
+    if (bytes === undefined) this.lostCode = "a broadcast that has been destroyed";
+    return bytes ?? new Uint8Array(0);
+  }
+
+  onBadRecords(accumulatorId: number): void {
+    this.badRecordIds.add(accumulatorId);
+  }
+
+  portable(text: string): string {
+    const { closures, addedCode } = this.#parts;
+    this.#noteString(text);
+    if (this.#locations.includes(text)) return "";
+    if (text.startsWith(SETUP_PREFIX))
+      return text.replace(/\d+/, (id) => String(closures.setups.ids.indexOf(Number(id))));
+    const added = addedCode.files.find((path) => text === path || text.startsWith(path + sep));
+    return added === undefined ? text : `added ${basename(added)}${text.slice(added.length)}`;
+  }
+}
+
+function sha256(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
