@@ -154,7 +154,7 @@ export const COMMANDS = {
       },
     ),
     nightly: command(
-      'Runs the job of the recipe "A nightly job" on MinIO through six killed executors, an outage of 20 s, rotated credentials and two killed drivers.',
+      'Runs the job of the recipe "A nightly job" on MinIO through six killed executors, an outage of 20 s, rotated credentials and two killed drivers. Then runs a job on two hosts through a full disk, a corrected schema and a late file.',
       "vitest run test/operations/nightly.long",
       {
         NIGHTLY_OUTAGE_MS: "20000",

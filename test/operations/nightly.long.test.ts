@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -18,7 +18,8 @@ import { startMinio } from "../kit/minio.ts";
 
 const OUTAGE_MS = Number(process.env["NIGHTLY_OUTAGE_MS"] ?? 13_000);
 const DRIVER = fileURLToPath(new URL("nightly-driver.ts", import.meta.url));
-const PUBLISHES_SCORES = /^POST .*\/scratch\/.*\/scores\/part-\d+\?uploadId/;
+const TWO_HOSTS_DRIVER = fileURLToPath(new URL("two-hosts-driver.ts", import.meta.url));
+const PUBLISHES_SCORES = /^POST .*\/scratch\/.*\/scores\/rows-[^/]+\/part-\d+\?uploadId/;
 const COMMITS = /^PUT .*\/_delta_log\/0+\.json/;
 
 it("ends with an exact table, repeats no stored partition, and explains itself", {
@@ -94,9 +95,9 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
   expect(first.log).toMatch(/Z warn a cloud store is unavailable/);
   const { Contents = [] } = await minio.client.listObjectsV2({
     Bucket: "test",
-    Prefix: "scratch/2001-03-31/scores/part-",
+    Prefix: "scratch/2001-03-31/scores/rows-",
   });
-  const stored = Contents.map(({ Key }) => Number(Key!.slice(-5)));
+  const stored = Contents.flatMap(({ Key = "" }) => /rows-[^/]+\/part-(\d+)$/.exec(Key)?.[1] ?? []).map(Number);
   expect(stored.length).toBeGreaterThanOrEqual(25);
   expect(stored.length).toBeLessThan(40);
 
@@ -125,4 +126,41 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
     .deltaTable<{ origin: string; flights: number; medianDelay: number }>("s3://test/scores")
     .collect();
   expect(rows.map((row) => `${row.origin} ${row.flights} ${row.medianDelay}`).sort()).toEqual(expected.sort());
+});
+
+it("finishes beside a full disk, keeps its partitions after a kill, and commits no row of the old code", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
+  const directory = mkdtempSync(join(tmpdir(), "volley-nightly-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const all: { delay: number }[] = JSON.parse(readFileSync(datasetFile("flights-20k.json"), "utf8"));
+  const flights = all.map(({ delay }, id) => ({ id, delay }));
+  const arrive = (name: string, rows: readonly object[]) =>
+    writeFileSync(join(directory, "flights", name), rows.map((row) => `${JSON.stringify(row)}\n`).join(""));
+  async function attempt(maxDelay: number, killAfter: number) {
+    const args = ["--import", "tsx", TWO_HOSTS_DRIVER, directory, String(maxDelay), String(killAfter)];
+    const driver = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
+    const [log, [status, signal]] = await Promise.all([text(driver.stderr), once(driver, "exit")]);
+    return { log, end: signal ?? status };
+  }
+  mkdirSync(join(directory, "flights"));
+  arrive("early.json", flights.slice(0, 15_000));
+
+  const first = await attempt(60, 9);
+  expect(first.end, first.log).toBe("SIGKILL");
+  expect(first.log).toMatch(/Z warn .*127\.0\.0\.3/);
+  const unchanged = await attempt(60, 6);
+  expect(unchanged.end, unchanged.log).toBe("SIGKILL");
+  expect(unchanged.log).toMatch(/reuses [1-9] of \d+ partitions/);
+  expect(unchanged.log).not.toContain("computes all rows again");
+
+  arrive("late.json", flights.slice(15_000));
+  const corrected = await attempt(600, -1);
+  expect(corrected.end, corrected.log).toBe(0);
+  expect(corrected.log).toMatch(
+    /computes all rows again .* because jsonFile .* has changed, and the input \S+late\.json is new/,
+  );
+  await using vc = await VolleyContext.create({ master: "local[1]" });
+  const rows = await vc.deltaTable<{ id: number; delay: number }>(join(directory, "table-600")).collect();
+  expect(rows.sort((a, b) => a.id - b.id)).toEqual(flights.filter(({ delay }) => delay <= 600));
 });

@@ -175,7 +175,7 @@ describe("the k8s master", () => {
       const vc = await VolleyContext.create();
       const isFirst = !existsSync("/data/started");
       writeFileSync("/data/started", "");
-      const dieHalfway = () => readdirSync("/data/scores").includes("part-00010") && process.kill(process.pid, "SIGKILL");
+      const dieHalfway = () => readdirSync("/data/scores", { recursive: true }).some((name) => name.endsWith("/part-00010")) && process.kill(process.pid, "SIGKILL");
       if (isFirst) vc.addListener({ onTaskEnd: dieHalfway });
       const scores = await vc.range(0, 1000, 1, 40).map((id) => ({ id })).durable("/data/scores");
       await scores.saveAsDeltaTable("/data/table", { mode: "append", idempotencyKey: "night" });

@@ -102,7 +102,8 @@ export class CodeFingerprint implements HashContext {
       JSON.stringify([this.#environment[name]]),
     ]);
     shared.push(["the version of Volley", volleyVersion()], ...(await describeLoadedCode(this.#modules, addedCode)));
-    for (const [name, value] of shared.sort()) this.add(name, name, value);
+    // They come first, because a function that has captured a changed variable or package has changed too.
+    this.#added.unshift(...shared.sort().map(([name, value]) => ({ key: name, name, value })));
     return {
       hash: sha256(JSON.stringify(this.#added.map(({ key, value }) => [key, value]))).slice(0, 16),
       parts: this.#added.map(({ key, name, value }) => ({ key, name, hint: sha256(value).slice(0, 3) })),

@@ -109,7 +109,8 @@ export function* objectBatches(
 }
 
 function* labeledFrames(io: TaskIo, split: FileSplit, label: string): Generator<Uint8Array> {
-  const expected = `${label}/${/[^/\\]*$/.exec(split.path)?.[0]}`;
+  // In a cloud store, the name of a saved file ends with a tag.
+  const expected = `${label}/${/(part-\d+)[^/]*$/.exec(split.path)?.[1]}`;
   const damaged = (problem: string) =>
     new VolleyError(
       "FILE_DAMAGED",
