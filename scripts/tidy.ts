@@ -15,7 +15,8 @@ import { LIBRARIES, ROOT } from "./workspace.mjs";
  */
 const LAYERS: Readonly<Record<string, string>> = {
   engine: "lib wire columnar kernels closure lineage runtime analysis compiler operators plan rdd",
-  driver: "config core observe capture errors net ui runtime shared sources stored job durable cluster context",
+  driver:
+    "config core observe capture errors net ui runtime shared sources stored job fingerprint durable cluster context",
   executor: "core shared io blocks net shuffle calls slot pool",
   formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",

@@ -216,7 +216,7 @@ describe("rows that are graphs", () => {
     const source = readFileSync("scripts/setup.mjs", "utf8");
     const treeOf = () => structuredClone(parseSync("setup.mjs", source).program) as unknown as Syntax;
     const customer = { orders: [] as object[] };
-    customer.orders = Array.from({ length: 5000 }, (_, amount) => ({ amount, customer }));
+    for (let amount = 0; amount < 5000; amount++) customer.orders.push({ amount, customer });
     let chain: object = { end: true };
     for (let level = 0; level < 6; level++) chain = { next: repeat(chain, 20) };
     const square = repeat(repeat(0, 6000), 6000);
