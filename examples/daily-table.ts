@@ -1,10 +1,11 @@
 /**
  * Keeps bronze, silver and gold tables of flights up to date while files of changes arrive.
  *
- * Bronze has every delivered row, silver the latest state of each flight, and gold the totals of each day. The job is the
- * same for a new day, a late file, a correction and a deletion. In Spark, silver and gold are materialized views.
+ * Bronze has every delivered row, silver the latest state of each flight with its airport, and gold the totals of each day.
+ * The job is the same for a new day, a late file, a correction, a deletion and a renamed airport.
+ * In Spark, silver and gold are materialized views.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -26,20 +27,24 @@ type Change = z.output<typeof Change>;
 
 /** One run of the job. A flight counts as late above `lateMinutes`. */
 export async function runPipeline(vc: VolleyContext, root: string, lateMinutes = 15) {
-  const source = fileSource(`${root}/landing`, { format: "json", schema: Change, pathColumn: "file" });
-  const load = await readStream(vc, source).writeStream({
+  const source = fileSource(`${root}/landing`, { format: "csv", schema: Change, pathColumn: "file" });
+  const changes = readStream(vc, source).dropDuplicates(({ id, seq }) => [id, seq]);
+  const load = await changes.writeStream({
     sink: deltaSink(`${root}/bronze`),
+    badRecordSink: deltaSink(`${root}/rejected`),
     checkpointLocation: `${root}/checkpoint`,
     trigger: { availableNow: true },
   });
   await load.awaitTermination();
 
   const session = await SqlSession.create(vc);
-  const latest = session.sql`select id, day::date as day, origin, delay from (from ${session.read.delta(`${root}/bronze`)}
-    qualify row_number() over (partition by id order by seq desc) = 1) where op <> 'D'`;
+  await vc.csvFile(`${root}/airports.csv`).saveAsDeltaTable(`${root}/airports`, { mode: "overwrite" });
+  const latest = session.sql`select id, day, origin, name as airport, delay
+    from (from ${session.read.delta(`${root}/bronze`)} qualify row_number() over (partition by id order by seq desc) = 1)
+    left join ${session.read.delta(`${root}/airports`)} on origin = iata where op <> 'D'`;
   const silver = await DeltaTable.forPath(session, `${root}/silver`).refresh(latest, { by: "id", partitionBy: "day" });
 
-  const totals = session.sql`select day, origin, median(delay) as delay, count_if(delay > ${lateMinutes})::int as late
+  const totals = session.sql`select day, airport, median(delay) as delay, count_if(delay > ${lateMinutes})::int as late
     from ${session.read.delta(`${root}/silver`)} group by all`;
   const gold = await DeltaTable.forPath(session, `${root}/gold`).refresh(totals, { by: "day" });
   return { silver, gold };
@@ -82,18 +87,30 @@ export function deliveries(): [name: string, changes: Change[]][] {
   ];
 }
 
-export function deliver(root: string, name: string, changes: readonly Change[]): void {
+/** A file gets its name only when it is complete. */
+export function deliver(root: string, name: string, rows: readonly object[]): void {
+  const lines = [Object.keys(rows[0] ?? {}), ...rows.map(Object.values)].map((fields) => fields.join(","));
   mkdirSync(`${root}/landing`, { recursive: true });
-  writeFileSync(`${root}/landing/${name}.json`, changes.map((change) => JSON.stringify(change)).join("\n"));
+  writeFileSync(`${root}/landing/.partial`, lines.join("\n"));
+  renameSync(`${root}/landing/.partial`, `${root}/landing/${name}.csv`);
+}
+
+export function deliverAirports(root: string, nameOfSfo = "San Francisco International"): void {
+  const text = readFileSync(datasetFile("airports.csv"), "utf8");
+  mkdirSync(root, { recursive: true });
+  writeFileSync(`${root}/airports.csv`, text.replace(/^SFO,[^,]*/m, `SFO,${nameOfSfo}`));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const vc = await VolleyContext.create({ appName: "Daily table" });
   const root = mkdtempSync(join(tmpdir(), "flights-"));
+  deliverAirports(root);
   for (const [name, changes] of deliveries()) {
     deliver(root, name, changes);
     console.log(name, await runPipeline(vc, root));
   }
+  deliverAirports(root, "Golden Gate");
+  console.log("renamed airport", await runPipeline(vc, root));
   console.log("changed query", await runPipeline(vc, root, 30));
   await vc.stop();
   rmSync(root, { recursive: true });

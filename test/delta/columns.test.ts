@@ -208,3 +208,14 @@ it("the key of a deletion passes through the schema, and a batch of a table runs
   expect(await read(path)).toEqual([{ id: 2, v: 3 }]);
   expect(badRecordSink.batches.flatMap(({ rows }) => rows)).toHaveLength(1);
 });
+
+it.each([true, false])(
+  "names the column from which a field differs only in case, with mergeSchema: %s",
+  async (mergeSchema) => {
+    const path = newPath();
+    const save = (row: object) => vc.parallelize([row], 1).saveAsDeltaTable(path, { mode: "append", mergeSchema });
+    await save({ City: "Oslo", shop: { Name: "a" } });
+    await expect(save({ city: "Lima" })).rejects.toThrow(/"city" differs from the table's column "City" only in case/);
+    await expect(save({ shop: { name: "b" } })).rejects.toThrow(/"shop.name" differs .* "shop.Name" only in case/);
+  },
+);

@@ -84,6 +84,9 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
       await duckdb.run(`delete from ${name} where seq in (select seq from (${rows})); insert into ${name} ${rows}`);
       return tableOf(name).upsert(session.sql(rows), { key: "seq" });
     },
+    async rewrite(name: Input) {
+      return session.read.delta(pathOf(name)).write.delta(pathOf(name), { mode: "overwrite" });
+    },
     optimize: (name: Input) => tableOf(name).optimize(),
     async restore(name: Input) {
       const version = random.nextInt(versions[name] + 1);
@@ -91,13 +94,10 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
       return tableOf(name).restore({ version });
     },
   };
-  /** Returns whether there is a new version. */
-  async function change(name: Input, kind: keyof typeof CHANGES): Promise<boolean> {
+  async function change(name: Input, kind: keyof typeof CHANGES): Promise<void> {
     steps.push(`${kind} ${name}`);
-    const before = versions[name];
     versions[name] = (await CHANGES[kind](name)).version;
     await duckdb.run(`create or replace table ${name}_${versions[name]} as from ${name}`);
-    return versions[name] > before;
   }
 
   const strings = (rows: readonly object[]) => rows.map((row) => JSON.stringify(Object.values(row))).sort();
@@ -138,12 +138,11 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     const kinds = Object.keys(CHANGES) as (keyof typeof CHANGES)[];
     const alone = read[round];
     const rowsBefore = await Promise.all(read.map((name) => rowsOf(`from ${name}`)));
-    const touched = new Set<Input>();
     for (let count = 1 + random.nextInt(2); count > 0; count--) {
       const [name, kind] = [alone ?? pick(read), pick(kinds)];
-      if ((await change(name, kind)) && kind !== "optimize") touched.add(name);
+      await change(name, kind);
     }
-    if (alone !== undefined && (await change(alone, "append"))) touched.add(alone);
+    if (alone !== undefined) await change(alone, "append");
     const rowsAfter = await Promise.all(read.map((name) => rowsOf(`from ${name}`)));
     const changed = read.filter((_, at) => String(rowsBefore[at]) !== String(rowsAfter[at]));
     const description = JSON.stringify({ sql, settings, partitionBy, layout, steps });
@@ -158,9 +157,11 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
 
     const isTraced = (name: Input) => traced.includes(name);
     const modes = [String(before) === String(expected) ? "unchanged" : [], "incremental"].flat();
-    // A restore can leave the same rows in other files.
-    if (![...touched].every(isTraced)) modes.push("untraced");
-    expect(changed.every(isTraced) ? modes : ["untraced"], description).toContain(result.reason ?? result.mode);
+    // Changes may also cancel in the columns that the query reads, but not the rows that are appended to one input alone.
+    const otherModes = alone === undefined ? modes : [];
+    expect(changed.every(isTraced) ? modes : ["untraced", ...otherModes], description).toContain(
+      result.reason ?? result.mode,
+    );
     steps.push("refresh");
   }
   if (obstacle !== undefined) expect(warnings.join("\n"), sql).toMatch(new RegExp(`through .*${obstacle}`));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { expect, it, onTestFinished } from "vitest";
 import { type DataFrame, DeltaTable, type RefreshOptions, SqlSession, udf } from "volley/sql";
-import { deliver, deliveries, runPipeline } from "../../examples/daily-table.ts";
+import { deliver, deliverAirports, deliveries, runPipeline } from "../../examples/daily-table.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { actionsOf, commitPath, plainRows, unpackSparkTables, writeCommit } from "./kit.ts";
@@ -44,24 +44,46 @@ it("runs the recipe", async () => {
   const duckdb = await instance.connect();
   onTestFinished(() => instance.closeSync());
   const reports: unknown[] = [];
-  async function run(lateMinutes: number) {
+  async function run(lateMinutes = 15) {
     const { silver, gold } = await runPipeline(vc, root, lateMinutes);
-    reports.push([silver.reason ?? silver.mode, gold.keys ?? gold.reason]);
-    const expected =
-      await duckdb.runAndReadAll(`select day, origin, median(delay) as delay, count_if(delay > ${lateMinutes})::int as late
-      from (select arg_max(columns(*), seq) from read_json('${root}/landing/*.json') group by id) t(id, seq, op, day, origin, delay)
-      where op <> 'D' group by all`);
-    expect(plainRows(await vc.deltaTable(`${root}/gold`).collect())).toEqual(plainRows(expected.getRowObjectsJS()));
+    reports.push([silver.reason ?? silver.mode, gold.keys ?? gold.reason ?? gold.mode]);
+    const files = readdirSync(`${root}/landing`).filter((name) => name !== "wrong-header.csv");
+    const bronze = `select id::int as id, seq::int as seq, op, day::date as day, origin, try_cast(delay as int) as delay
+      from read_csv([${files.map((name) => `'${root}/landing/${name}'`)}], all_varchar = true)
+      where try_cast(delay as int) is not null`;
+    const latest = `select id, day, origin, name as airport, delay
+      from (select arg_max(columns(*), seq) from (${bronze}) group by id) t(id, seq, op, day, origin, delay)
+      left join read_csv('${root}/airports.csv', all_varchar = true) on origin = iata where op <> 'D'`;
+    const totals = `select day, airport, median(delay) as delay, count_if(delay > ${lateMinutes})::int as late
+      from (${latest}) group by all`;
+    for (const [table, sql] of Object.entries({ bronze, silver: latest, gold: totals })) {
+      const expected = await duckdb.runAndReadAll(sql);
+      const stored = vc.deltaTable(`${root}/${table}`, { columns: expected.columnNames() });
+      expect(plainRows(await stored.collect()), table).toEqual(plainRows(expected.getRowObjectsJS()));
+    }
   }
+  deliverAirports(root);
   for (const [name, changes] of deliveries()) {
+    if (name === "new-day") {
+      deliver(root, name, [{ ...changes[0], delay: "n/a" }, ...changes.slice(1)]);
+      deliver(root, "wrong-header", [{ flight: 1, delay: 5 }]);
+      await run();
+    }
     deliver(root, name, changes);
-    await run(15);
+    await run();
   }
+  deliverAirports(root, "Golden Gate");
+  await run();
   await run(30);
-  const incremental = [1, 1, 2, 1, 2].map((days) => ["incremental", days]);
+  const incremental = [1, 1, 1, 2, 1, 2, 6].map((days) => ["incremental", days]);
   expect(reports).toEqual([["created", "created"], ...incremental, ["unchanged", "definition"]]);
-  expect(dataFiles(`${root}/silver/day=2001-01-06`)).toHaveLength(1);
-  expect(await session.read.delta(`${root}/bronze`).select("file").distinct().count()).toBe(6);
+  const bronze = session.read.delta(`${root}/bronze`);
+  expect((await bronze.schema()).map(({ type }) => type).join(" ")).toBe(
+    "INTEGER INTEGER VARCHAR DATE VARCHAR INTEGER VARCHAR",
+  );
+  expect(await bronze.select("file").distinct().count()).toBe(6);
+  expect(await vc.deltaTable(`${root}/rejected`).count()).toBe(3);
+  expect(dataFiles(`${root}/silver/day=2001-01-06`).length).toBeLessThanOrEqual(3);
 });
 
 it("commits only what has changed, and shows it in the history", async () => {
@@ -226,3 +248,53 @@ it.each(["auto", "always"] as const)(
     expect(dataFiles(output)).toHaveLength(5);
   },
 );
+
+it("computes only the keys that match the changed rows of a dimension", async () => {
+  const [facts, dimension, output] = [newPath(), newPath(), newPath()];
+  const overwrite = (name: string, note: string) =>
+    session
+      .sql(`select range::int as code, ${name} as name, '${note}' as note from range(10)`)
+      .write.delta(dimension, { mode: "overwrite" });
+  await append(facts, "select range as id, range % 10 as code from range(100)");
+  await overwrite("'old'", "a");
+  const [f, d] = [session.read.delta(facts), session.read.delta(dimension)];
+  const query = session.sql`select id, name from ${f} f left join ${d} d on f.code = d.code`;
+  const untraced = session.sql`select id, name from ${f} f join ${d} d on f.code < d.code`;
+  const [other, plain] = [newPath(), newPath()];
+  const refreshAll = async () => [
+    await refresh(output, query),
+    await refresh(other, untraced),
+    await refresh(plain, query, {}),
+  ];
+  await refreshAll();
+  await overwrite("'old'", "b");
+  expect(await refreshAll()).toEqual(["unchanged", "unchanged", "unchanged"]);
+  await overwrite("if(range = 3, 'new', 'old')", "b");
+  await append(facts, "select 100 as id, 4 as code");
+  expect(await refreshAll()).toEqual(["incremental", "untraced", "untraced"]);
+  expect((await tableOf(output).history())[0]?.operationParameters).toMatchObject({ keys: "11" });
+});
+
+it("rebuilds into files that are ordered by the key, so that a change rewrites few rows", async () => {
+  const [input, output] = [newPath(), newPath()];
+  await append(input, "select range * 7919 % 600000 as id from range(600000)");
+  const query = session.read.delta(input);
+  const addedRows = (version: number) =>
+    actionsOf(output, version).flatMap(({ add }) => (add ? JSON.parse(String(add["stats"])).numRecords : []));
+  await tableOf(output).refresh(query, { by: "id" });
+  expect(Math.max(...addedRows(0))).toBeLessThan(250_000);
+  await append(input, "select range as id from range(1000, 1100)");
+  expect(await tableOf(output).refresh(query, { by: "id" })).toMatchObject({ mode: "incremental", keys: 100 });
+  expect(addedRows(1).reduce((a, b) => a + b)).toBeLessThan(250_000);
+  expect(await session.read.delta(output).count()).toBe(600_100);
+});
+
+it("says what a refresh can do about a change data feed", async () => {
+  const { output, rows, add } = await newInput();
+  await refresh(output, rows);
+  const { metaData } = actionsOf(output, 0).find((action) => action["metaData"])!;
+  writeCommit(output, 1, [{ metaData: { ...metaData, configuration: { "delta.enableChangeDataFeed": "true" } } }]);
+  await add(7);
+  await expect(refresh(output, rows)).rejects.toThrow(/incremental refresh\. Pass full: true/);
+  expect(await refresh(output, rows, { full: true })).toBe("requested");
+});

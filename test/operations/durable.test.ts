@@ -354,6 +354,14 @@ describe("idempotencyKey", () => {
       expect(await vc.deltaTable(table).count()).toBe(20);
     },
   );
+
+  it("is not used up by an append without rows", async () => {
+    const [table, schema] = [newPath(), z.object({ id: z.number() })];
+    const options = { schema, mode: "append", idempotencyKey: "monday" } as const;
+    const none = rowsOf(vc).filter(() => false);
+    for (const rows of [none, none, rowsOf(vc), rowsOf(vc)]) await rows.saveAsDeltaTable(table, options);
+    expect(await vc.deltaTable(table).count()).toBe(10);
+  });
 });
 
 it("taskTimeoutMs repeats a task that hangs, and fails the job if it always does", async () => {

@@ -67,6 +67,9 @@ export interface Hop {
   /** The option of `df.rdd()`. */
   readonly bigints: boolean;
   readonly options: Readonly<Record<string, unknown>>;
+  /** For a stream, the names of its operators in `STREAM_STEPS`. */
+  readonly steps?: readonly string[];
+  readonly hasBadRecordSink?: boolean;
 }
 
 export const isText = (format: Format) => format === "csv" || format === "json";

@@ -23,7 +23,7 @@ import {
   type RouteColumn,
   SHAPE_CHANGES,
 } from "./route-columns.ts";
-import { startRoutes } from "./routes.ts";
+import { STREAM_STEPS, startRoutes } from "./routes.ts";
 
 const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-25").split("-").map(Number);
 const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
@@ -85,7 +85,13 @@ function drawProgram(seed: number) {
     if (routes.exists(hop) && !(to === "csv" && isNested)) hops.push(hop);
   }
   // The larger tables have several bytes of validity bits, and more rows than a sample.
-  return { columns, hops, rowCount: pick([DISTINCT_ROWS, 70, 3000]) };
+  const rowCount = pick([DISTINCT_ROWS, 70, 3000]);
+  const withSteps = (hop: Hop): Hop => {
+    if (hop.route !== "stream") return hop;
+    const steps = Array.from({ length: pick([0, 1, 2]) }, () => pick(Object.keys(STREAM_STEPS)));
+    return { ...hop, steps, hasBadRecordSink: pick([true, false]) };
+  };
+  return { columns, hops: hops.map(withSteps), rowCount };
 }
 
 async function query(sql: string): Promise<unknown[][]> {

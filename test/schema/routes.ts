@@ -1,8 +1,19 @@
 /** Reads and writes files by each route, under one signature. */
 
-import type { RDD, VolleyContext } from "volley";
+import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { type DataFrame, SqlSession } from "volley/sql";
-import { deltaSink, fileSink, fileSource, readStream, type Sink, type Source } from "volley/streaming";
+import {
+  type BadStreamRecord,
+  type DataStream,
+  deltaSink,
+  deltaSource,
+  fileSink,
+  fileSource,
+  memorySink,
+  readStream,
+  type Sink,
+  type Source,
+} from "volley/streaming";
 import { type Format, type Hop, readsWithSql, writesWithSql } from "./route-columns.ts";
 
 const SAVE_METHODS = {
@@ -12,6 +23,18 @@ const SAVE_METHODS = {
   arrow: "saveAsArrowFile",
   delta: "saveAsDeltaTable",
 } as const;
+
+const idOf = (row: unknown) => String((row as { id: unknown }).id);
+
+/** The operators that return the rows of their input. All ids differ, so none of them drops a row. */
+export const STREAM_STEPS: Readonly<Record<string, (rows: DataStream<unknown>) => DataStream<unknown>>> = {
+  filter: (rows) => rows.filter(() => true),
+  transform: (rows) => rows.transform((rdd) => rdd.filter(() => true)),
+  withWatermark: (rows) => rows.withWatermark(() => 1000, "1 second"),
+  dropDuplicates: (rows) => rows.dropDuplicates(idOf),
+  withinWatermark: (rows) => rows.withWatermark(() => 1000, "1 second").dropDuplicatesWithinWatermark(idOf),
+  union: (rows) => rows.union(rows.filter(() => false)),
+};
 
 /** Calls a method by its name, because the types of the options depend on the format. */
 function call<T>(target: object, method: string, ...args: unknown[]): T {
@@ -29,23 +52,26 @@ export async function startRoutes(vc: VolleyContext) {
   const saveFrame = (rows: DataFrame<object>, format: Format, path: string, options: object) =>
     call<Promise<unknown>>(rows.write, format, path, options);
   const sourceOf = (format: Format, path: string, options: object) =>
-    fileSource(path, { format, ...options } as { format: "csv" });
+    format === "delta" ? deltaSource(path, options) : fileSource(path, { format, ...options } as { format: "csv" });
   const sinkOf = (format: Format, path: string, options: object) =>
     format === "delta" ? deltaSink(path, options) : fileSink(path, { format, ...options } as { format: "csv" });
 
-  async function runStream(source: Source<unknown>, sink: Sink<unknown>): Promise<void> {
-    await (await readStream(vc, source).writeStream({ sink, trigger: { availableNow: true } })).awaitTermination();
+  async function runStream(source: Source<unknown>, sink: Sink<unknown>, hop?: Hop): Promise<void> {
+    const stream = (hop?.steps ?? []).reduce((rows, name) => STREAM_STEPS[name]!(rows), readStream(vc, source));
+    const badRecordSink = hop?.hasBadRecordSink ? memorySink<BadStreamRecord>() : undefined;
+    await (await stream.writeStream({ sink, badRecordSink, trigger: { availableNow: true } })).awaitTermination();
+    const bad = badRecordSink?.batches.flatMap(({ rows }) => rows)[0];
+    if (bad !== undefined) throw new VolleyError("INVALID_DATA", bad.error);
   }
 
-  /** SQL has no Arrow files, and streams do not read Delta tables. */
+  /** SQL has no Arrow files. */
   function exists(hop: Hop): boolean {
-    if (hop.route === "stream") return hop.from !== "delta";
     return !(readsWithSql(hop) && hop.from === "arrow") && !(writesWithSql(hop) && hop.to === "arrow");
   }
 
   async function copy(hop: Hop, path: string, readOptions: object, target: string): Promise<unknown> {
     const { route, from, to, options, isCached } = hop;
-    if (route === "stream") return runStream(sourceOf(from, path, readOptions), sinkOf(to, target, options));
+    if (route === "stream") return runStream(sourceOf(from, path, readOptions), sinkOf(to, target, options), hop);
     const read = readsWithSql(hop) ? readFrame(from, path, readOptions) : readRdd(from, path, readOptions);
     if (isCached) read.cache();
     try {

@@ -91,3 +91,27 @@ it("a value that is too long for the name of a directory is a bad record", async
   expect(await context().deltaTable(path).collect()).toEqual([good]);
   expect(allRows(badRecordSink).map(textOf)).toEqual([JSON.stringify(bad)]);
 });
+
+it.each([
+  ["id,txet", schema],
+  ['id,"text"x', schema],
+  ["id,txet", undefined],
+  ['id,"text"x', undefined],
+])("a CSV file with the header %s is set aside whole", async (header, given) => {
+  const [input, sink, badRecordSink] = [newDirectory(), memorySink<{ text: string }>(), memorySink<BadStreamRecord>()];
+  const bad = [header, ...Array.from({ length: 20 }, (_, id) => `${id},bad`)];
+  addFile(input, "a.csv", bad);
+  for (const name of ["b", "c"]) addFile(input, `${name}.csv`, ["id,text", `1,${name}`]);
+  const source = fileSource<{ text: string }>(input, { format: "csv", schema: given });
+  await run(readStream(context(), source), { sink, badRecordSink, numPartitions: 3 });
+  expect(allRows(sink).map(({ text }) => text)).toEqual(["b", "c"]);
+  expect(allRows(badRecordSink).map(textOf)).toEqual(bad);
+});
+
+it("a table with a key gets the source's column types from a batch with a bad row", async () => {
+  const [input, table] = [newDirectory(), newDirectory()];
+  addFile(input, "a.json", ['{"id":1,"text":"fine"}', '{"id":2,"text":"\\ud83d"}']);
+  const source = fileSource(input, { format: "json", schema: schema.extend({ id: z.int() }) });
+  await run(readStream(context(), source), { sink: deltaSink(table, { key: "id" }), badRecordSink: memorySink() });
+  expect(await context().deltaTable(table).collect()).toEqual([{ id: 1n, text: "fine" }]);
+});

@@ -1,9 +1,18 @@
 /** `deltaSource`, and what `deltaSink` and `fileSource` report instead of losing rows. model.test.ts has restarts. */
 
-import { mkdirSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
-import { deltaSink, deltaSource, fileSource, memorySink, readStream, type Sink, type Source } from "volley/streaming";
+import {
+  type BadStreamRecord,
+  deltaSink,
+  deltaSource,
+  fileSource,
+  memorySink,
+  readStream,
+  type Sink,
+  type Source,
+} from "volley/streaming";
 import { z } from "zod";
 import { commitPath } from "../delta/kit.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
@@ -118,4 +127,46 @@ it("names a subdirectory that it does not read, and a pattern that does", async 
     ]),
   );
   expect(warnings).toHaveLength(1);
+});
+
+it.each([1, 2])("fails for a table that was put back from a backup, and has had %i commits since", async (commits) => {
+  const [path, backup, checkpoint] = [newPath(), newPath(), newPath()];
+  await save(path, "select 1 as id");
+  cpSync(path, backup, { recursive: true });
+  await save(path, "select 2 as id");
+  await read(deltaSource(path), checkpoint);
+  rmSync(path, { recursive: true });
+  cpSync(backup, path, { recursive: true });
+  for (let count = 0; count < commits; count++) await save(path, "select 3 as id");
+  expect(await failureOf(read(deltaSource(path), checkpoint))).toMatchObject({
+    code: "CHECKPOINT_MISMATCH",
+    message: expect.stringContaining("restore from a backup"),
+  });
+});
+
+it("tells the copies in a large commit from rows that differ in one part of one value", async () => {
+  const path = newPath();
+  const rows = (changes: number) => {
+    const pick = (id: number, other: string, usual: string) =>
+      `if(${changes} = 1 and range = ${id}, ${other}, ${usual})`;
+    return `select range::int as id, ${pick(1, "'-0'::double", "0::double")} as zero, 'nan'::double as nan,
+      ${pick(2000, "9007199254740993", "9007199254740992")} as long, ${pick(3000, "null", "''")} as text,
+      ${pick(125_000, "['a', 'bc']", "['ab', 'c']")} as list, {'b': ${pick(129_999, "'x'::blob", "'y'::blob")}} as nested
+      from range(130000)`;
+  };
+  for (const changes of [0, 1]) await save(path, rows(changes), { mode: "overwrite" });
+  const changes = await read(deltaSource<{ id: number }>(path, { changes: true, startingVersion: 1, columns: ["id"] }));
+  const ids = [1, 2000, 3000, 125_000, 129_999];
+  expect(changes.map((row) => `${row._change_type} ${row.id}`).sort()).toEqual(
+    ["delete", "insert"].flatMap((type) => ids.map((id) => `${type} ${id}`)).sort(),
+  );
+});
+
+it.each([false, true])("sets a row aside that its schema rejects, with changes: %s", async (changes) => {
+  const [path, sink, badRecordSink] = [newPath(), memorySink<{ id: number }>(), memorySink<BadStreamRecord>()];
+  await save(path, "select unnest([1, -2, 3]) as id");
+  const source = deltaSource(path, { changes, schema: z.object({ id: z.int().positive() }) });
+  await (await readStream(vc, source).writeStream({ sink, badRecordSink, trigger: AVAILABLE_NOW })).awaitTermination();
+  expect(allRows(sink).map(({ id }) => id)).toEqual([1, 3]);
+  expect(allRows(badRecordSink)).toMatchObject([{ topic: expect.stringContaining(path), offset: 1 }]);
 });

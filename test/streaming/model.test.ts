@@ -86,7 +86,11 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
       const ends = input !== "changes" && round === rounds.length - 1;
       await logs[input].write([...data[input][round]!, ...(ends ? [END] : [])], context());
     }
-    for (const settings of runs) await run(settings);
+    for (const settings of runs) {
+      await run(settings);
+      if (!program.correctsFiles || settings !== rounds.at(-1)![0]) continue;
+      for (const input of INPUTS) logs[input].correct?.();
+    }
   }
 
   const others = { fixed, changes: data.changes.flat(), right: data.right.flat() };

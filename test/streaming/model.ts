@@ -331,6 +331,8 @@ function savedBatches(path: string): Output[][] {
 export interface Log {
   write(rows: readonly Row[], context: VolleyContext): unknown;
   read(context: VolleyContext, limit: number): DataStream<Row>;
+  /** Replaces the files of the last `write` by others with the same rows. */
+  correct?(): void;
 }
 
 export const LOGS: Record<string, (path: string, numPartitions: number) => Log> = {
@@ -352,14 +354,25 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
   files(path) {
     mkdirSync(path);
     let count = 0;
+    let latest: [time: number, lines: string[]][] = [];
+    const deliver = (time: number, lines: readonly string[]) => {
+      // The order of the names is the opposite of that of the times.
+      const name = `${999 - time}.json`;
+      addFile(path, name, lines);
+      utimesSync(join(path, name), time, time);
+    };
     return {
       write(rows) {
-        for (let at = 0; at < rows.length; at += 5) {
-          // The order of the names is the opposite of that of the times.
-          const name = `${999 - ++count}.json`;
-          addFile(path, name, rows.slice(at, at + 5).map(label));
-          utimesSync(join(path, name), count, count);
-        }
+        latest = [];
+        for (let at = 0; at < rows.length; at += 5) latest.push([++count, rows.slice(at, at + 5).map(label)]);
+        for (const [time, lines] of latest) deliver(time, lines);
+      },
+      correct() {
+        for (const [time, lines] of latest)
+          deliver(
+            time,
+            lines.map((line) => `${line} `),
+          );
       },
       read: (context, limit) =>
         readStream(context, fileSource<Row>(path, { format: "json", maxFilesPerTrigger: limit })),
@@ -436,5 +449,11 @@ export function drawProgram(seed: number) {
     const { numPartitions } = rounds[0]![0]!;
     rounds.unshift([{ ...run(), numPartitions, limits: { rows: 3, changes: 3, right: 3 } }]);
   }
-  return { seed, hasLargeState, steps, ending, outputMode, effect, sink, logs, rounds };
+  const correctsFiles = random.nextInt(2) === 0;
+  if (correctsFiles) {
+    // No sink gets a row of the last round before its files are corrected.
+    const refused = { ...run(pick(["computing", "beforeSink"] as const)), crashAfter: 0 };
+    rounds.at(-1)!.unshift(refused);
+  }
+  return { seed, hasLargeState, correctsFiles, steps, ending, outputMode, effect, sink, logs, rounds };
 }

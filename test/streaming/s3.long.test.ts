@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { VolleyContext } from "volley";
+import { fileSystem } from "volley/extend";
 import { fileSink, fileSource, foreachBatch, memorySink, memorySource, readStream } from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Minio, startMinio } from "../kit/minio.ts";
@@ -98,4 +99,26 @@ it(`the file sink has every row once after ${KILLS} kills`, { timeout: KILLS_TIM
     },
     readOutput: () => vc.textFile("s3://test/output/batch-*").collect(),
   });
+});
+
+it("reads an object once that was corrected before a retry of its sink", async () => {
+  const directory = fileSystem(vc).directory("s3://test/corrected");
+  const deliver = (text: string) => directory.write("rows", new TextEncoder().encode(text));
+  const stored: string[] = [];
+  const sink = foreachBatch<string>(async (rdd) => {
+    const lines = await rdd.collect();
+    if (!lines.includes("wrong")) return stored.push(...lines);
+    await deliver("first\nright");
+    throw new Error("refused");
+  });
+  await deliver("first\nwrong");
+  const options = {
+    sink,
+    retry: { minDelayMs: 1 },
+    checkpointLocation: "s3://test/of-corrected",
+    trigger: AVAILABLE_NOW,
+  };
+  for (const _ of [1, 2])
+    await (await readStream(vc, fileSource(directory.path)).writeStream(options)).awaitTermination();
+  expect(stored).toEqual(["first", "right"]);
 });

@@ -52,7 +52,7 @@ export { SmallFiles } from "./delta/small-files.js";
 /** @internal */
 export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
-export { type DeltaOffset, latestDeltaOffset } from "./delta/stream-batch.js";
+export { continuesOffset, type DeltaOffset, deltaOffsetAt, latestDeltaOffset } from "./delta/stream-batch.js";
 /** @internal */
 export type {
   DeltaBatch,
@@ -76,8 +76,10 @@ export { withExactNumbers } from "./json/exact-numbers.js";
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
 export {
+  type CheckedRecords,
   readDelta,
   readDeltaBatch,
+  readDeltaBatchOrBad,
   readIceberg,
   readRecordFiles,
   readRecords,

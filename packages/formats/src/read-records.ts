@@ -2,6 +2,7 @@
 
 import {
   type BadRecord,
+  type BadRecordsOption,
   type FileFormat,
   type RDD,
   type ReadColumnsOptions,
@@ -47,16 +48,19 @@ import { type DeltaBatchRange, filesOfBatch } from "./delta/stream-batch.js";
 import type { DeltaCall } from "./delta/transaction-types.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
+import { BadRecords } from "./read/bad-records.js";
 import {
   findReference,
+  findUsualHeader,
   type InputPartition,
   type ReadSettings,
   readPartition,
-  readPartitionWithBadRecords,
+  readRanges,
+  readRowsOrBad,
 } from "./scan/read-task.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
-import { changedRows } from "./table/changed-rows.js";
-import { readTablePartition, type TablePartition } from "./table/table-reader.js";
+import { type ChangedPartition, readChanges, withoutCopiedRows } from "./table/changed-rows.js";
+import { readTablePartition, readTableRanges, type TablePartition } from "./table/table-reader.js";
 import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
@@ -108,21 +112,50 @@ export function readRecordFiles<T>(
   }) as RDD<T>;
 }
 
-/** Like `readRecordFiles`, but returns `{ row }` for each good record, and every bad record among them. */
+/** The records of a source, for a stream that sets the bad ones aside. */
+export interface CheckedRecords<Bad = BadRecord> {
+  /** It has `{ row }` for each good record, and every bad record among them. */
+  readonly records: RDD<{ row: unknown } | Bad>;
+  /** Gives the good rows the column types of the source. */
+  withRowType(rows: RDD<unknown>): RDD<unknown>;
+}
+
+/** Like `readRecordFiles`, but also returns the bad records. */
 export function readRecordsOrBad(
   context: VolleyContext,
   format: FileFormat,
   files: readonly InputFile[],
   method: string,
   options: ReadCsvOptions<unknown>,
-): RDD<{ row: unknown } | BadRecord> {
+): CheckedRecords {
   const settings = readSettings(context, format, method, options);
   const { minPartitions = 1 } = options;
   const encoding = settings.transcodedFrom;
   const listed = encoding === undefined ? files : files.map((file) => ({ ...file, encoding }));
   const plan = (planner: Planner) =>
-    planPartitions(context, planner, listed, { minPartitions, packedMin: minPartitions }, settings);
-  return createSource(context, plan, readPartitionWithBadRecords.bind(undefined, settings), { name: method });
+    planPartitions(
+      context,
+      planner,
+      listed,
+      { minPartitions, packedMin: minPartitions, setsFilesAside: true },
+      settings,
+    );
+  const read = (readRowsOrBad<InputPartition>).bind(undefined, readRanges.bind(undefined, settings));
+  const findType = (planner: Planner) => storedRowType(context, planner, listed, settings);
+  return {
+    records: createSource(context, plan, read, { name: method }),
+    withRowType: (rows) => declareTypeOfFiles(rows, findType, options),
+  };
+}
+
+function declareTypeOfFiles(
+  rows: RDD<unknown>,
+  findType: (planner: Planner) => Promise<ValueType>,
+  options: ReadOptions,
+) {
+  const { pathColumn: name } = options;
+  const added: Field[] = name === undefined ? [] : [{ name, type: { kind: "string" } }];
+  return declareRowType(rows, findType, options.schema as ZodSchema | undefined, added);
 }
 
 function recordSource(
@@ -164,9 +197,7 @@ function recordSource(
     type ??= await storedRowType(context, planner, listed, settings);
     return type;
   };
-  const { pathColumn: name } = options;
-  const added: Field[] = name === undefined ? [] : [{ name, type: { kind: "string" } }];
-  return declareRowType(rows, findType, options.schema as ZodSchema | undefined, added);
+  return declareTypeOfFiles(rows, findType, options);
 }
 
 /** Implements `VolleyContext.deltaTable`. Call that instead. */
@@ -184,32 +215,60 @@ export function readDelta(
   );
 }
 
+type DeltaBatchOptions = ReadDeltaOptions<unknown> & { readonly minPartitions: number };
+
 /** Returns one batch of `deltaSource`. Its partitions depend only on the arguments, so that a restart repeats them. */
 export async function readDeltaBatch(
   call: DeltaCall,
   range: DeltaBatchRange,
-  options: ReadDeltaOptions<unknown> & { readonly minPartitions: number },
+  options: DeltaBatchOptions,
 ): Promise<RDD<unknown>> {
+  const { partitions, read, withRowType } = await planDeltaRead(call, range, options);
+  return withRowType(partitions.flatMap(readWithOption.bind(undefined, read, options.badRecords ?? "fail")));
+}
+
+/** Like `readDeltaBatch`, but also returns the rows that the schema rejects. */
+export async function readDeltaBatchOrBad(
+  call: DeltaCall,
+  range: DeltaBatchRange,
+  options: DeltaBatchOptions,
+): Promise<CheckedRecords> {
+  const { partitions, read, withRowType } = await planDeltaRead(call, range, options);
+  return { records: partitions.flatMap((readRowsOrBad<ChangedPartition>).bind(undefined, read)), withRowType };
+}
+
+async function planDeltaRead(call: DeltaCall, range: DeltaBatchRange, options: DeltaBatchOptions) {
   const { context, site } = call;
   const { minPartitions } = options;
-  const settings = readSettings(context, "parquet", site.operator, options);
-  const { files, columns } = await filesOfBatch(call, range, options);
-  if (files.length === 0) return context.emptyRDD();
-  const partitions = pack(split(files, minPartitions), files, minPartitions).map((ranges) => ({ ranges, columns }));
-  const stored = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
-  const schema = options.schema as ZodSchema | undefined;
   const name = site.operator;
-  if (!range.changes) {
-    const rows = createSource(context, partitions, readTablePartition.bind(undefined, settings), { name });
-    return declareRowType(rows, () => stored, schema);
-  }
-  const taken = columns.find((column) => CHANGE_FIELDS.some((field) => field.name === column.name));
+  const settings = readSettings(context, "parquet", name, options);
+  const { files, columns } = await filesOfBatch(call, range, options);
+  const added = range.changes ? CHANGE_FIELDS : [];
+  const taken = columns.find((column) => added.some((field) => field.name === column.name));
   if (taken !== undefined)
     throw invalidOptions(name, `changes cannot be read from a table with a column ${taken.name}`);
-  const planned = createSource(context, partitions, (partition: TablePartition) => [partition], { name });
-  const isCompared = files.some(({ change }) => change.isCompared);
-  const rows = changedRows(planned, partitions.length, settings, isCompared);
-  return declareRowType(rows, () => stored, schema, CHANGE_FIELDS);
+  const packed = files.length === 0 ? [] : pack(split(files, minPartitions), files, minPartitions);
+  const plan = packed.map((ranges) => ({ ranges, columns }));
+  const planned: RDD<TablePartition> =
+    plan.length === 0
+      ? context.emptyRDD()
+      : createSource(context, plan, (partition: TablePartition) => [partition], { name });
+  const stored = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
+  const read: ReadDeltaPartition = range.changes
+    ? readChanges.bind(undefined, settings)
+    : readTableRanges.bind(undefined, settings);
+  return {
+    partitions: withoutCopiedRows(planned, plan.length, files, settings),
+    read,
+    withRowType: (rows: RDD<unknown>) =>
+      declareRowType(rows, () => stored, options.schema as ZodSchema | undefined, added),
+  };
+}
+
+type ReadDeltaPartition = (partition: ChangedPartition, badRecords: BadRecords) => Iterable<unknown>;
+
+function readWithOption(read: ReadDeltaPartition, option: BadRecordsOption, partition: ChangedPartition) {
+  return read(partition, new BadRecords(option));
 }
 
 /** Implements `VolleyContext.icebergTable`. Call that instead. */
@@ -306,7 +365,7 @@ async function planPartitions(
   context: VolleyContext,
   planner: Planner,
   listed: readonly InputFile[],
-  { minPartitions, packedMin }: { readonly minPartitions: number; readonly packedMin: number },
+  { minPartitions, packedMin, setsFilesAside }: { minPartitions: number; packedMin: number; setsFilesAside?: boolean },
   { format, csv, type, isMultiLineJson, pathColumn }: ReadSettings,
 ): Promise<InputPartition[]> {
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
@@ -322,9 +381,10 @@ async function planPartitions(
 
   // CSV files have no types, so a schema alone decides whether they fit.
   const comparesFiles = files.length > 1 && format !== "json" && (format !== "csv" || type === undefined);
+  const find = setsFilesAside && format === "csv" ? findUsualHeader : findReference;
   const [reference] = comparesFiles
     ? await planner.collect(
-        createSource(context, [files], findReference.bind(undefined, { format, csv }), { name: "readColumns" }),
+        createSource(context, [files], find.bind(undefined, { format, csv }), { name: "readColumns" }),
       )
     : [];
   const shownPathsOf = (packed: FileRange[]) =>

@@ -22,6 +22,8 @@ interface CallingQuery {
   readonly batchTimeMs?: number;
   readonly signal: AbortSignal;
   readonly isTable?: boolean | undefined;
+  /** @internal Tells the query whether the table already has the batch. */
+  readonly reportBatch?: ((hasBatch: boolean) => void) | undefined;
   /** @internal It is defined if the query has a `badRecordSink`. */
   readonly rejectRows?: ((destination: string, rows: RDD<BadRow>) => void) | undefined;
 }
@@ -79,6 +81,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
       let badRows: BadRow[] = [];
       const beforeInsert: BeforeInsert = async (connection, table) => {
         const isNew = await recordBatch(connection, table, query, batchId);
+        query.reportBatch?.(!isNew);
         checkedRuns.add(query.signal);
         if (hasNothingToWrite) return false;
         // Several URLs and names can mean the same table.

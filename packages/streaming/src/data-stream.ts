@@ -134,6 +134,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.map(f as never),
       (pairs) => pairs.mapValues(f as never),
+      { returnsInputRows: false },
     );
   }
 
@@ -145,6 +146,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.filter(f),
       (pairs) => pairs.filter((pair) => f(pair[1])),
+      { returnsInputRows: true },
     );
   }
 
@@ -154,6 +156,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.flatMap(f as never),
       (pairs) => pairs.flatMapValues(f as never),
+      { returnsInputRows: false },
     );
   }
 
@@ -167,6 +170,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.mapAsync(f as never, options as AsyncOptions),
       (pairs) => mapValuesAsync(pairs as never, f, options) as never,
+      { returnsInputRows: false },
     );
   }
 
@@ -178,6 +182,7 @@ export class DataStream<T> {
     return this.#derive({
       kind: "stateless",
       keepsPartitions: true,
+      returnsInputRows: true,
       parents: hasEventTime ? nodes : nodes.map(withoutEventTime),
       delayMs: hasEventTime ? Math.max(...delays) : undefined,
       apply: (...rdds) => this.#context.union(rdds),
@@ -205,6 +210,8 @@ export class DataStream<T> {
     return this.#derive({
       kind: "stateless",
       keepsPartitions: false,
+      // The RDD that `f` returns tells its own types.
+      returnsInputRows: false,
       parents: [withoutEventTime(this.#node)],
       delayMs: undefined,
       transformSite: new CallSite("transform"),
@@ -303,6 +310,7 @@ export class DataStream<T> {
     return new StreamTable(this.#context, {
       kind: "stateless",
       keepsPartitions: true,
+      returnsInputRows: false,
       parents: [tableInput],
       delayMs: undefined,
       tableInput,
@@ -418,13 +426,24 @@ export class DataStream<T> {
   }
 
   /** Adds a row operator, which has one form for plain rows and one for rows with event time. */
-  #mapRows<U>(plain: (rows: RDD<T>) => unknown, timed: (pairs: RDD<Timed<T>>) => unknown): DataStream<U> {
+  #mapRows<U>(
+    plain: (rows: RDD<T>) => unknown,
+    timed: (pairs: RDD<Timed<T>>) => unknown,
+    { returnsInputRows }: { returnsInputRows: boolean },
+  ): DataStream<U> {
     const { delayMs } = this.#node;
     const create = (delayMs === undefined ? plain : timed) as (rdd: RDD<unknown>) => RDD<unknown>;
     // The RDDs are created for each batch, when the user's call is no longer on the stack.
     const site = new CallSite("stream");
     const apply = (rdd: RDD<unknown>) => site.attribute(() => create(rdd));
-    return this.#derive({ kind: "stateless", keepsPartitions: true, parents: [this.#node], delayMs, apply });
+    return this.#derive({
+      kind: "stateless",
+      keepsPartitions: true,
+      returnsInputRows,
+      parents: [this.#node],
+      delayMs,
+      apply,
+    });
   }
 
   #nodeOf<U>(other: DataStream<U>, method: string): StreamNode {

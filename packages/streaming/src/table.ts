@@ -75,6 +75,7 @@ export class StreamTable<K, V> {
     const output = {
       kind: "stateless",
       keepsPartitions: false,
+      returnsInputRows: false,
       parents: [this.node],
       delayMs: undefined,
       apply,

@@ -37,10 +37,10 @@ export const csvReader: FormatReader<CsvReadSettings> = {
     const window = new TextWindow(range, { encoding: settings.encoding });
     try {
       const scanner = new CsvScanner(window, settings, context.badRecords.isComplete);
-      const header = headerOf(range, scanner, context, settings);
-      if (header === undefined) return;
-      const { names, dataOffset } = header;
-      const build = csvRowBuilder(range.file, names, context, settings.sep);
+      const start = startReading(range, scanner, context, settings);
+      if (start === undefined) return;
+      if (start instanceof Rejection) return rejectRange(range, start, context, settings);
+      const { names, dataOffset, build } = start;
       const otherSep = names.length === 1 && settings.hasDefaultSep ? separatorHint(names[0]!, settings.sep) : "";
       if (otherSep !== "") warnOnce(`A CSV file has only the column ${showValue(names[0])}.${otherSep}`);
       const hint = (reason: string) =>
@@ -66,6 +66,35 @@ export const csvReader: FormatReader<CsvReadSettings> = {
 
 export function settingsFor(file: InputFile, settings: CsvReadSettings): CsvReadSettings {
   return settings.hasDefaultSep && isTabSeparated(file) ? { ...settings, sep: "\t" } : settings;
+}
+
+/** Returns undefined for an empty file. A stream must get past a wrong header, so it gets a `Rejection` and not an error. */
+function startReading(range: FileRange, scanner: CsvScanner, context: ReadContext, settings: CsvReadSettings) {
+  try {
+    const header = headerOf(range, scanner, context, settings);
+    return header && { ...header, build: csvRowBuilder(range.file, header.names, context, settings.sep) };
+  } catch (error) {
+    if (!context.badRecords.isComplete || !VolleyError.is(error, "INVALID_DATA")) throw error;
+    return new Rejection(error.message);
+  }
+}
+
+/** Reports every record, including the header, so that the file can be put together again. */
+function rejectRange(
+  range: FileRange,
+  rejection: Rejection,
+  { badRecords }: ReadContext,
+  settings: CsvReadSettings,
+): void {
+  const window = new TextWindow(range, { encoding: settings.encoding });
+  try {
+    const scanner = new CsvScanner(window, settings, true);
+    while (scanner.next()) {
+      if (!scanner.isBlankLine) badRecords.report(scanner.position, rejection, () => scanner.recordText());
+    }
+  } finally {
+    window.close();
+  }
 }
 
 function csvRowBuilder(

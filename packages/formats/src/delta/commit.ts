@@ -142,7 +142,9 @@ async function finish({ target, definition }: DeltaPlan, version: number | undef
 }
 
 /** Returns the version of the commit, or undefined if it would change nothing. */
-async function commitFiles(plan: DeltaPlan, files: readonly NewFile[], replaced: ReplacedFiles) {
+async function commitFiles(planned: DeltaPlan, files: readonly NewFile[], replaced: ReplacedFiles) {
+  const rowCount = files.reduce((sum, file) => sum + file.rowCount, 0);
+  const plan = rowCount === 0 ? withoutKeyOfAppend(planned) : planned;
   const { target, definition } = plan;
   const { path } = target.table;
   const replaces = replacedPartitions(plan, files);
@@ -167,11 +169,18 @@ async function commitFiles(plan: DeltaPlan, files: readonly NewFile[], replaced:
 
   const removed = [...pathToRemoved.values()];
   const adds = addActions(plan, files, removed, Date.now());
-  const rowCount = files.reduce((sum, file) => sum + file.rowCount, 0);
   const version = await createCommit(plan, footprint, { adds, removed, rowCount, hasReadTable: reads.length > 0 });
   recordOwnCommit(reads, version, adds);
   target.call.onCommit?.(adds);
   return version;
+}
+
+/** An append may have run before its input has arrived, so without rows it leaves its key to a later one. */
+function withoutKeyOfAppend(plan: DeltaPlan): DeltaPlan {
+  const { operation, options } = plan.target;
+  if (operation.name !== "WRITE" || options.mode !== "append") return plan;
+  const keyless = { ...options, idempotencyKey: undefined };
+  return { ...plan, target: { ...plan.target, options: keyless, operation: { ...operation, options: keyless } } };
 }
 
 /** A partition whose rows a filter has all removed keeps them, which its user may not expect. */

@@ -23,6 +23,7 @@ import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { statisticsOfFooter } from "./file-statistics.js";
 import { lacksColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
+import { isSameName } from "./table-schema.js";
 import type { DeltaFileLayout, DeltaPartitionOfFile, WrittenDeltaFile } from "./transaction-types.js";
 
 /** What tasks must know to write rows to a table. It is plain data. */
@@ -135,15 +136,27 @@ export function explainingUnknownFields(method: string, add: (row: unknown) => v
     try {
       add(row);
     } catch (error) {
-      const name = VolleyError.is(error, "INVALID_DATA")
+      const unknown = VolleyError.is(error, "INVALID_DATA")
         ? unknownField(row, { kind: "struct", fields }, "")
         : undefined;
-      throw name === undefined ? error : unsavableRow(lacksColumn(method, name, fields));
+      if (unknown === undefined) throw error;
+      const { name, similar } = unknown;
+      if (similar === undefined) throw unsavableRow(lacksColumn(method, name, fields));
+      throw unsavableRow(
+        `the field "${name}" differs from the table's column "${similar}" only in case, and a Delta table cannot have ` +
+          `both. Rename the field to "${similar}"`,
+      );
     }
   };
 }
 
-function unknownField(value: unknown, type: TableType, path: string): string | undefined {
+interface UnknownField {
+  readonly name: string;
+  /** The column whose name differs only in case. */
+  readonly similar: string | undefined;
+}
+
+function unknownField(value: unknown, type: TableType, path: string): UnknownField | undefined {
   const firstIn = (values: unknown[], of: TableType, at: string) =>
     values.map((item) => unknownField(item, of, at)).find((name) => name !== undefined);
   if (type.kind === "array" && Array.isArray(value)) return firstIn(value, type.element, `${path}[]`);
@@ -154,7 +167,9 @@ function unknownField(value: unknown, type: TableType, path: string): string | u
     .filter((name) => value[name] !== undefined)
     .map((name) => {
       const field = type.fields.find((each) => each.name === name);
-      return field === undefined ? childPath(path, name) : unknownField(value[name], field.type, childPath(path, name));
+      if (field !== undefined) return unknownField(value[name], field.type, childPath(path, name));
+      const similar = type.fields.find((each) => isSameName(each.name, name));
+      return { name: childPath(path, name), similar: similar && childPath(path, similar.name) };
     })
     .find((name) => name !== undefined);
 }

@@ -3,20 +3,19 @@
  * the record outlives the commit. See "Transaction Identifiers" in Delta's PROTOCOL.md.
  */
 
-import { createHash } from "node:crypto";
 import type { DeltaLogOptions } from "volley";
 import type { TableField } from "../table/table-snapshot.js";
 import { type ChangedFiles, changesRows, FileCounts, readCommits } from "./changed-files.js";
 import type { DeltaTarget } from "./open-delta.js";
 import { type DeltaPlan, planTable } from "./plan-table.js";
 import type { LoggedSnapshot } from "./snapshot.js";
-import { readCommit, type TableDefinition } from "./table-log.js";
+import type { TableDefinition } from "./table-log.js";
+import { continuesFrom, hashOf, positionAt } from "./table-position.js";
 import type { TableState } from "./table-state.js";
 import { requireWritable } from "./writer-features.js";
 
 const PREFIX = "volley.refresh.";
-/** A hash of this size is an exact number. */
-const HASH_BYTES = 6;
+const REWRITER = "an incremental refresh. Pass full: true, or set that property to false";
 
 /** A Delta table that a query reads, with the options of its reader. */
 export interface RefreshInput {
@@ -69,9 +68,9 @@ export async function changeOfInput(
   const { version } = snapshot;
   const { table, definition } = snapshot.log;
   const last = recorded(state, `input.${index}.version`);
-  if (last === undefined || last > version) return undefined;
-  const hashes = [recorded(state, `input.${index}.commit`), await commitHash(snapshot, last)];
-  if (!hashes.includes(0) && hashes[0] !== hashes[1]) return undefined;
+  if (last === undefined) return undefined;
+  const position = { version: last, commit: recorded(state, `input.${index}.commit`) };
+  if (!(await continuesFrom(table, position, version))) return undefined;
   const counts = new FileCounts(table);
   let hadOtherSchema = false;
   for await (const commit of readCommits(table, last, version)) {
@@ -99,7 +98,7 @@ export async function planRefresh(
     typeof change === "object"
       ? planTable(opened, change.fields)
       : planTable({ ...opened, change, setsMetadata: false, options: { partitionBy: [] } }, []);
-  if (state !== undefined) requireWritable(table.path, state, plan.target.change);
+  if (state !== undefined) requireWritable(table.path, state, plan.target.change, REWRITER);
   const record: Record<string, number> = {
     // A refresh conflicts with every other commit, so this is the version that it gets.
     version: (state?.version ?? -1) + 1,
@@ -108,7 +107,7 @@ export async function planRefresh(
   };
   for (const [index, { snapshot }] of inputs.entries()) {
     record[`input.${index}.version`] = snapshot.version;
-    record[`input.${index}.commit`] = await commitHash(snapshot, snapshot.version);
+    record[`input.${index}.commit`] = (await positionAt(snapshot.log.table, snapshot.version)).commit;
   }
   const txns = Object.entries(record).map(([name, version]) => ({ appId: PREFIX + name, version }));
   return { ...plan, target: { ...plan.target, operation: { name: "REFRESH", parameters, txns } } };
@@ -119,17 +118,6 @@ function recorded({ txns }: TableState, name: string): number | undefined {
   return txn && Number(txn.version);
 }
 
-/** Tells a commit from another one with the same version. Returns 0 if it has expired. */
-async function commitHash({ log }: LoggedSnapshot, version: number): Promise<number> {
-  const actions = await readCommit(log.table, version);
-  if (actions === undefined) return 0;
-  return hashOf(JSON.stringify(actions.flatMap(({ add, remove }) => (add ?? remove)?.path ?? [])));
-}
-
 function schemaHash({ metadata }: Pick<TableDefinition, "metadata">): number {
   return hashOf(JSON.stringify([JSON.parse(metadata.schemaString), metadata.partitionColumns]));
-}
-
-function hashOf(text: string): number {
-  return createHash("sha256").update(text).digest().readUIntBE(0, HASH_BYTES);
 }

@@ -8,13 +8,13 @@ import { type Commit, changesRows, FileCounts, readCommits } from "./changed-fil
 import { listOfAdds } from "./file-list.js";
 import { readStateAsOf, snapshotOf } from "./snapshot.js";
 import { accessOf, defineTable, type TableAccess, type TableDefinition } from "./table-log.js";
+import { continuesFrom, positionAt, type TablePosition } from "./table-position.js";
 import { readLatestState } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 
 /** A stream has read the table with this id up to this version. */
-export interface DeltaOffset {
+export interface DeltaOffset extends TablePosition {
   readonly tableId: string | null;
-  readonly version: number;
 }
 
 export interface DeltaBatchRange {
@@ -24,12 +24,33 @@ export interface DeltaBatchRange {
   /** Whether commits may remove rows. */
   readonly changes: boolean;
   /** Throws if the table, as it is now, does not have the batch. */
-  checkLatest(latest: DeltaOffset): void;
+  checkLatest(latest: DeltaOffset): Promise<void>;
 }
 
+/** The result has no `commit`. See `deltaOffsetAt`. */
 export async function latestDeltaOffset(call: DeltaCall, { allowedRoots }: DeltaLogOptions): Promise<DeltaOffset> {
   const { metadata, version } = await readLatestState(accessOf(call, allowedRoots), "metadata");
   return { tableId: metadata.id ?? null, version };
+}
+
+/** Returns the offset to record for a version of the table that `latest` describes. */
+export async function deltaOffsetAt(
+  call: DeltaCall,
+  { allowedRoots }: DeltaLogOptions,
+  { tableId }: DeltaOffset,
+  version: number,
+): Promise<DeltaOffset> {
+  return { tableId, ...(await positionAt(accessOf(call, allowedRoots), version)) };
+}
+
+/** Whether the table, which has the id of `read`, still has the commits that a stream has read. */
+export function continuesOffset(
+  call: DeltaCall,
+  { allowedRoots }: DeltaLogOptions,
+  read: DeltaOffset,
+  latest: DeltaOffset,
+): Promise<boolean> {
+  return continuesFrom(accessOf(call, allowedRoots), read, latest.version);
 }
 
 /** Returns the files in the order of their commits, the removed files of a commit first. */
@@ -40,7 +61,7 @@ export async function filesOfBatch(
 ): Promise<Pick<TableSnapshot, "columns"> & { readonly files: readonly ChangedFile[] }> {
   const table = accessOf(call, options.allowedRoots);
   const latest = await readLatestState(table, "metadata");
-  checkLatest({ tableId: latest.metadata.id ?? null, version: latest.version });
+  await checkLatest({ tableId: latest.metadata.id ?? null, version: latest.version });
   const { version } = end;
   if (start === undefined) {
     const snapshot = snapshotOf(table, await readStateAsOf(table, { version }, "files"), options);

@@ -52,6 +52,8 @@ export interface DeltaFileLayout {
   readonly indexed: readonly (readonly TableField[])[];
   /** For each partition column, the only values that rows may have. Undefined allows any. */
   readonly allowed: readonly (readonly (string | null)[] | undefined)[];
+  /** Whether a query starts another file after each row group, which has about 120,000 rows. */
+  readonly hasOneRowGroupPerFile?: boolean;
 }
 
 /** The statistics of one field in one file. Bounds are text, with times in ISO 8601. */

@@ -33,9 +33,14 @@ const FIELD_FEATURES = Object.entries({
 /** What a commit does to the rows that the table has. "overwrite" removes whole files, and "rewrite" parts of them. */
 export type Change = "keep" | "overwrite" | "rewrite";
 
-/** Throws FILE_UNSUPPORTED, naming the feature, unless Volley can make this change to the table. */
-export function requireWritable(path: string, table: TableDefinition, change: Change): void {
-  const problem = featureProblem(table) ?? changeProblem(table, change);
+/** Throws FILE_UNSUPPORTED, naming the feature, unless Volley can make this change. `rewriter` ends the error of a rewrite. */
+export function requireWritable(
+  path: string,
+  table: TableDefinition,
+  change: Change,
+  rewriter = "an upsert or a delete",
+): void {
+  const problem = featureProblem(table) ?? changeProblem(table, change, rewriter);
   if (problem === undefined) return;
   throw new VolleyError("FILE_UNSUPPORTED", `cannot change the Delta table ${path}: ${problem}`, { details: { path } });
 }
@@ -82,11 +87,11 @@ function unsupportedIn(type: TypeJson, path: string): string | undefined {
   return undefined;
 }
 
-function changeProblem(table: TableDefinition, change: Change): string | undefined {
+function changeProblem(table: TableDefinition, change: Change, rewriter: string): string | undefined {
   if (change !== "keep" && isEnabled(table, "delta.appendOnly"))
     return "it has the feature appendOnly (delta.appendOnly), so rows can be added, but not changed or removed";
   // Readers of the feed take a file that is added or removed for inserted or deleted rows, which is right for an overwrite.
   if (change === "rewrite" && isEnabled(table, "delta.enableChangeDataFeed"))
-    return "it has the feature changeDataFeed (delta.enableChangeDataFeed), and Volley does not write the change data of an upsert or a delete";
+    return `it has the feature changeDataFeed (delta.enableChangeDataFeed), and Volley does not write the change data of ${rewriter}`;
   return undefined;
 }

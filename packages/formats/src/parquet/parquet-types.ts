@@ -187,6 +187,9 @@ function structDecoder({ children, element }: SchemaTree, file: DecodedFile, req
   };
 }
 
+/** Requests a time as its exact nanoseconds since 1970, which are cheaper to compare than text. No schema has this type. */
+export const EXACT_TIME: ValueType = { kind: "bigint", isNullable: true };
+
 function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType): ValueDecoder {
   const { element } = node;
   const annotation = annotationOf(element);
@@ -209,7 +212,8 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   const type = TYPE_NAMES[stored.kind] ?? stored.kind;
   if (stored.kind === "date" && isTemporal(stored.stored)) {
     const tick = element.type === "INT96" ? 1n : tickOf(stored.stored);
-    const read = file.checkCalendar(node, tick, timeReader(tick, requested));
+    const exact = (ticks: number | bigint) => BigInt(ticks) * tick;
+    const read = file.checkCalendar(node, tick, requested === EXACT_TIME ? exact : timeReader(tick, requested));
     return { type, stored, convert: element.type === "INT96" ? (bits: bigint) => read(nanosecondsOf(bits)) : read };
   }
   // The copy does not retain the page.

@@ -58,17 +58,17 @@ export function readPartition(
   return readRanges(settings, input, new BadRecords(settings.badRecords), settings.usedFields ?? usedFields, usedParts);
 }
 
-/** Yields `{ row }` for each good record, and each bad record itself. */
-export function* readPartitionWithBadRecords(settings: ReadSettings, input: InputPartition) {
+/** Yields `{ row }` for each good record that `read` finds, and each bad record itself. */
+export function* readRowsOrBad<Input>(read: (input: Input, badRecords: BadRecords) => Iterable<unknown>, input: Input) {
   const bad: BadRecord[] = [];
-  for (const row of readRanges(settings, input, new BadRecords({ add: (record) => bad.push(record) }, true))) {
+  for (const row of read(input, new BadRecords({ add: (record) => bad.push(record) }, true))) {
     if (bad.length > 0) yield* bad.splice(0);
     yield { row };
   }
   yield* bad;
 }
 
-function readRanges(
+export function readRanges(
   settings: ReadSettings,
   { ranges, reference, shownPaths }: InputPartition,
   badRecords: BadRecords,
@@ -119,4 +119,27 @@ export function findReference(settings: FormatSettings, files: readonly InputFil
     if (columns !== undefined && columns.length > 0) return [{ path: file.path, columns }];
   }
   return [];
+}
+
+/**
+ * Like `findReference`, for CSV files of which those with another header are set aside. The first file may be the wrong one,
+ * so it returns the header that most files have.
+ */
+export function findUsualHeader({ csv }: FormatSettings, files: readonly InputFile[]): ReferenceColumns[] {
+  const namesToFiles = new Map<string, ReferenceColumns[]>();
+  for (const file of files) {
+    try {
+      for (const found of findReference({ format: "csv", csv }, [file])) {
+        const names = JSON.stringify(found.columns.map(({ name }) => name).sort());
+        const same = namesToFiles.get(names) ?? [];
+        namesToFiles.set(names, same);
+        same.push(found);
+      }
+    } catch (error) {
+      // The task that reads the file reports its damaged header.
+      if (!VolleyError.is(error, "INVALID_DATA")) throw error;
+    }
+  }
+  const [usual = []] = [...namesToFiles.values()].sort((a, b) => b.length - a.length);
+  return usual.slice(0, 1);
 }

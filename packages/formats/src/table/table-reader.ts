@@ -2,6 +2,7 @@
 
 import type { FileRange, UsedParts } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
+import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";
 import { type ReadSettings, readContext } from "../scan/read-task.js";
 import { deletedRows } from "./deleted-rows.js";
@@ -14,14 +15,24 @@ export interface TablePartition {
   readonly columns: readonly TableField[];
 }
 
-export function* readTablePartition(
+export function readTablePartition(
   settings: ReadSettings,
-  { ranges, columns }: TablePartition,
+  input: TablePartition,
   _partition: number,
   usedFields?: readonly string[],
   usedParts?: UsedParts,
+): Iterable<unknown> {
+  return readTableRanges(settings, input, new BadRecords(settings.badRecords), usedFields, usedParts);
+}
+
+export function* readTableRanges(
+  settings: ReadSettings,
+  { ranges, columns }: TablePartition,
+  badRecords: BadRecords,
+  usedFields?: readonly string[],
+  usedParts?: UsedParts,
 ): Generator<unknown> {
-  const context = { ...readContext(settings, usedFields, usedParts), reference: undefined };
+  const context = { ...readContext(settings, usedFields, usedParts), reference: undefined, badRecords };
   const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
   for (const range of ranges) {
     const file: DataFile = range.file;

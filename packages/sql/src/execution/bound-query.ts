@@ -110,6 +110,11 @@ export class BoundQuery {
     );
   }
 
+  /** Returns the same rows, sorted by the column at `index`. */
+  orderedBy(index: number): BoundQuery {
+    return new BoundQuery(this.#builder, `SELECT * FROM (${this.#sql}) ORDER BY ${index + 1}`, this.columns);
+  }
+
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */
   rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>, { keepsRdd = false } = {}): Promise<R> {
     const output = { kind: "rows", columns: this.columns, bigints } as const;

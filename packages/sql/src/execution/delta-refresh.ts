@@ -6,6 +6,7 @@ import {
   changeOfInput,
   commitDelta,
   type DataFile,
+  type DeltaPlan,
   type DeltaSnapshot,
   type DeltaTarget,
   hasDefinition,
@@ -26,7 +27,14 @@ import { writeQuery } from "./delta-save.js";
 import { rowColumn } from "./files-with-keys.js";
 import type { QueryNode } from "./query-builder.js";
 import { describeQuery, type InputTrace, type QueryFacts, traceInputs } from "./refresh-analysis.js";
-import { type ChangedInput, filesToRead, replaceKeys, rowsWithKeys, storeChangedKeys } from "./refresh-keys.js";
+import {
+  type ChangedInput,
+  filesToRead,
+  hasChangedRows,
+  replaceKeys,
+  rowsWithKeys,
+  storeChangedKeys,
+} from "./refresh-keys.js";
 import { isSameName } from "./saved-columns.js";
 
 /**
@@ -112,7 +120,14 @@ export async function refreshTable(
   const saved = query.withBigintSums();
   const summary = { mode: "full", ...(outcome.reason && { reason: outcome.reason }) } as const;
   const plan = await planRefresh(target, { fields: deltaFieldsOf(saved.columns) }, refresh.facts, summary);
-  return { ...(await writeQuery(saved, plan)), ...summary };
+  if (by === undefined || index === undefined) return { ...(await writeQuery(saved, plan)), ...summary };
+  const isPartitioned = settings.partitionBy.some((name) => isSameName(name, by));
+  return { ...(await writeQuery(isPartitioned ? saved : saved.orderedBy(index), withSmallFiles(plan))), ...summary };
+}
+
+/** A later refresh rewrites every file that has a changed key. */
+function withSmallFiles(plan: DeltaPlan): DeltaPlan {
+  return { ...plan, layout: { ...plan.layout, hasOneRowGroupPerFile: true } };
 }
 
 async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild> {
@@ -148,20 +163,24 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
     if (snapshotToChange.size === 0) return { version: state.version, mode: "unchanged" };
     const withFiles = [...snapshotToChange].filter(([, change]) => change.hasChangedFiles);
     if (withFiles.length > 0) {
-      if (index === undefined || by === undefined) return { reason: "untraced" };
-      traces = await traceInputs(action, query, index, tableSqlType(by.type).sql);
+      const traced = index === undefined || by === undefined ? undefined : { index, type: tableSqlType(by.type).sql };
+      traces = await traceInputs(action, query, traced);
     }
     for (const [snapshot, change] of withFiles) {
       const trace = traces.get(snapshot);
       if (trace === undefined) continue;
-      if (trace.obstacle !== undefined) {
+      const changes = await change.open();
+      if (changes.length === 0) continue;
+      const removed = changes.flatMap((each) => (each.sign < 0 ? unpackFiles(each.snapshot.files) : []));
+      // A dimension is often overwritten as a whole, and is still cheap to compare beside its facts.
+      const isCostly = !facts.callsFunction && isMostOf([...traces.keys()], removed);
+      if (trace.obstacle === undefined) {
+        if (isCostly) return { reason: undefined };
+        changed.push({ trace, changes });
+      } else if (isCostly || (await hasChangedRows(action, { trace, changes }))) {
         const problem = `${snapshot.path} has changed, and "${by?.name}" cannot be traced to it through ${trace.obstacle}`;
         return { reason: "untraced", problem };
       }
-      const changes = await change.open();
-      const removed = changes.flatMap((each) => (each.sign < 0 ? unpackFiles(each.snapshot.files) : []));
-      if (!facts.callsFunction && isMostOf(snapshot, removed)) return { reason: undefined };
-      if (changes.length > 0) changed.push({ trace, changes });
     }
   } catch (error) {
     if (!VolleyError.is(error, "FILE_NOT_FOUND")) throw error;
@@ -177,31 +196,31 @@ async function refreshKeys(
 ): Promise<RefreshResult | Rebuild> {
   const by = target.state?.columns[index ?? -1];
   const stored = by && changed.length > 0 ? await storeChangedKeys(action, changed, tableSqlType(by.type)) : undefined;
-  if (by === undefined || stored === undefined || stored.estimatedRows === 0) {
+  if (by === undefined || stored === undefined) {
     const summary = { mode: "unchanged" } as const;
     return { ...(await commitDelta(await planRefresh(target, "keep", facts, summary))), ...summary };
   }
   const summary = { mode: "incremental", keys: stored.estimatedRows } as const;
-  const plan = await planRefresh(target, "rewrite", facts, { ...summary, keys: String(summary.keys) });
+  const plan = withSmallFiles(await planRefresh(target, "rewrite", facts, { ...summary, keys: String(summary.keys) }));
   const snapshot = plannedSnapshot(plan);
   const keys = tableNode(action, async () => stored);
   const candidates = await filesToRead(action, snapshot, keys, [rowColumn(by.name)]);
   const restricted = new Map<DeltaSnapshot, QueryNode>();
   let readsMost = true;
   for (const [input, trace] of traces) {
-    if (trace.obstacle !== undefined) continue;
+    if (trace.obstacle !== undefined || trace.joins.length > 0) continue;
     const files = await filesToRead(action, input, keys, trace.keys);
     readsMost &&= 2 * files.length >= input.files.length;
     restricted.set(input, rowsWithKeys(action, { ...input, files }, keys, [...trace.keys]));
   }
   // JavaScript functions may cost much more than reading and writing.
-  if (!facts.callsFunction && readsMost && isMostOf(snapshot, candidates)) return { reason: undefined };
+  if (!facts.callsFunction && readsMost && isMostOf([snapshot], candidates)) return { reason: undefined };
   const commit = await replaceKeys({ action, plan, snapshot }, { by, keys, candidates }, node, restricted);
   return { ...commit, ...summary };
 }
 
 /** Whether comparing or rewriting these files would cost more than a rebuild. */
-function isMostOf({ files }: DeltaSnapshot, some: readonly DataFile[]): boolean {
-  const bytes = "blocks" in files ? files.bytes : totalBytes(files);
+function isMostOf(tables: readonly DeltaSnapshot[], some: readonly DataFile[]): boolean {
+  const bytes = tables.reduce((sum, { files }) => sum + ("blocks" in files ? files.bytes : totalBytes(files)), 0);
   return totalBytes(some) > Math.max(REBUILT_BYTES_MIN, bytes / 2);
 }

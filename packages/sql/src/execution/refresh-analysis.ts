@@ -5,8 +5,9 @@ import type { DeltaSnapshot, RefreshRecord } from "volley/formats";
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
+import type { ScanNode } from "../logical/nodes.js";
 import { type ExpressionTree, findAll, isExpression } from "../logical/syntax-tree.js";
-import { type Key, substitute, traceKey } from "../logical/trace-key.js";
+import { type Key, type Origin, substitute, traceKey } from "../logical/trace-key.js";
 import { unabridged } from "../sources/snapshot-table.js";
 import type { Action } from "../sources/table.js";
 import { tableSqlType } from "../types/delta-types.js";
@@ -28,10 +29,18 @@ export interface QueryFacts extends RefreshRecord {
   readonly callsFunction: boolean;
 }
 
+/** A changed row of a dimension changes the keys of those rows of `facts` that have its value. See `rowColumn`. */
+export interface DimensionJoin {
+  readonly value: string;
+  readonly facts: readonly { readonly snapshot: DeltaSnapshot; readonly value: string; readonly key: string }[];
+}
+
 /** How the key reaches one input. */
 export interface InputTrace {
   /** The keys of a row, one for each way in which the query reads it, in the stored type. See `rowColumn`. */
   readonly keys: Set<string>;
+  /** The ways in which the query reads it as a dimension. */
+  readonly joins: DimensionJoin[];
   /** The names of the columns that the query reads. */
   readonly columns: Set<string>;
   /** The operator that keeps the key from one of the scans. */
@@ -88,30 +97,75 @@ function varies(
   return CLOCK_FUNCTIONS.test(name) || (volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX));
 }
 
-/** Traces the column at `index`, which the table stores as `type`. An input that the plan does not scan has no entry. */
-export async function traceInputs(action: Action, query: BoundQuery, index: number, type: string) {
+/** An expression over the rows of an input. */
+interface RowExpression {
+  readonly sql: string;
+  readonly type: string;
+}
+
+/**
+ * Traces the column at `index`, which the table stores as `type`. Without `by`, it finds only the columns that are read. An
+ * input that the plan does not scan has no entry.
+ */
+export async function traceInputs(action: Action, query: BoundQuery, by: { index: number; type: string } | undefined) {
   const { sql, tables } = query.parts();
   // Plans do not show the collation of a column, under which different strings are equal.
   const hasCollation = /\bcollate\b/i.test(withoutQuotedParts(sql));
-  const snapshotToTrace = new Map<DeltaSnapshot, InputTrace>();
-  for (const [scan, found] of traceKey(await query.optimizedPlan(), index)) {
-    const snapshot = tables.get(scan.table)?.delta?.snapshot as DeltaSnapshot;
-    const trace = snapshotToTrace.get(snapshot) ?? { keys: new Set(), columns: new Set(), obstacle: undefined };
-    snapshotToTrace.set(snapshot, trace);
-    const aliasToName = new Map(scan.bindings.map(({ name, index }) => [name, snapshot.columns[index]!.name]));
-    for (const name of aliasToName.values()) trace.columns.add(name);
-    if (hasCollation || typeof found === "string") {
-      trace.obstacle ??= typeof found === "string" ? found : "a collation";
-      continue;
+  const snapshotOf = (scan: ScanNode) => tables.get(scan.table)?.delta?.snapshot as DeltaSnapshot;
+  const bind = (scan: ScanNode, key: Key) => bindToRows(action, snapshotOf(scan), scan, key);
+  const stored = (key: RowExpression) => (key.type === by?.type ? key.sql : `CAST(${key.sql} AS ${by?.type})`);
+  /** Returns the obstacle, if there is one. */
+  const addPath = async (trace: InputTrace, scan: ScanNode, found: Key, origins: readonly Origin[] | undefined) => {
+    const own = await bind(scan, found);
+    if (typeof own === "string") return own;
+    if (origins === undefined) {
+      trace.keys.add(stored(own));
+      return undefined;
     }
-    const key = substitute(found, (alias) => rowColumn(aliasToName.get(alias) ?? alias));
-    const [own, ...compared] = (await typesOf(action, snapshot, key)) ?? [];
-    if (own === undefined) trace.obstacle ??= "an expression that cannot be evaluated on its own";
-    else if (compared.some((each) => INEXACT_TYPES.test(withoutQuotedParts(each))))
-      trace.obstacle ??= "a comparison of floating-point numbers, intervals or variants";
-    else trace.keys.add(own === type ? key.sql : `CAST(${key.sql} AS ${type})`);
+    const facts = [];
+    for (const origin of origins) {
+      const key = await bind(origin.scan, origin.key);
+      const value = await bind(origin.scan, origin.value);
+      if (typeof key === "string") return key;
+      if (typeof value === "string") return value;
+      if (value.type !== own.type) return "a join of values of different types";
+      facts.push({ snapshot: snapshotOf(origin.scan), key: stored(key), value: value.sql });
+    }
+    trace.joins.push({ value: own.sql, facts });
+    return undefined;
+  };
+  const snapshotToTrace = new Map<DeltaSnapshot, InputTrace>();
+  for (const [scan, found, origins] of traceKey(await query.optimizedPlan(), by?.index ?? 0)) {
+    const snapshot = snapshotOf(scan);
+    const trace = snapshotToTrace.get(snapshot) ?? {
+      keys: new Set(),
+      joins: [],
+      columns: new Set(),
+      obstacle: undefined,
+    };
+    snapshotToTrace.set(snapshot, trace);
+    for (const { index } of scan.bindings) trace.columns.add(snapshot.columns[index]!.name);
+    if (by === undefined) trace.obstacle = "a refresh without by";
+    else if (typeof found === "string") trace.obstacle ??= found;
+    else trace.obstacle ??= hasCollation ? "a collation" : await addPath(trace, scan, found, origins);
   }
   return snapshotToTrace;
+}
+
+/** Returns the key in terms of the table's columns, or why it cannot be used. */
+async function bindToRows(
+  action: Action,
+  snapshot: DeltaSnapshot,
+  scan: ScanNode,
+  found: Key,
+): Promise<RowExpression | string> {
+  const aliasToName = new Map(scan.bindings.map(({ name, index }) => [name, snapshot.columns[index]!.name]));
+  const key = substitute(found, (alias) => rowColumn(aliasToName.get(alias) ?? alias));
+  const [type, ...compared] = (await typesOf(action, snapshot, key)) ?? [];
+  if (type === undefined) return "an expression that cannot be evaluated on its own";
+  if (compared.some((each) => INEXACT_TYPES.test(withoutQuotedParts(each))))
+    return "a comparison of floating-point numbers, intervals or variants";
+  return { sql: key.sql, type };
 }
 
 /** Returns the type of the key and of each compared value, or undefined if they do not bind. */

@@ -8,7 +8,17 @@ import type { Action, Table } from "../sources/table.js";
 import { tableSqlType } from "../types/delta-types.js";
 import type { SqlType } from "../types/sql-type.js";
 import { BoundQuery } from "./bound-query.js";
-import { type Change, FILE, findFiles, numberedFiles, queryNode, ROWS, rewrite, tableNode } from "./delta-changes.js";
+import {
+  type Change,
+  collect,
+  FILE,
+  findFiles,
+  numberedFiles,
+  queryNode,
+  ROWS,
+  rewrite,
+  tableNode,
+} from "./delta-changes.js";
 import { tableValue } from "./delta-values.js";
 import { filesWithKeys, KEY, rowColumn } from "./files-with-keys.js";
 import type { QueryNode } from "./query-builder.js";
@@ -21,30 +31,69 @@ export interface ChangedInput {
   readonly changes: readonly ChangedFiles[];
 }
 
-/** Returns a stored table with each changed key once. */
-export async function storeChangedKeys(action: Action, inputs: readonly ChangedInput[], type: SqlType): Promise<Table> {
+/** Returns the rows that were inserted or deleted, in the columns that the query reads. Rows that cancel are left out. */
+function changedRows(action: Action, { trace, changes }: ChangedInput): QueryNode {
   const tables: Record<string, QueryNode> = {};
-  const selects = inputs.map(({ trace, changes }, input) => {
-    const read = changes[0]!.snapshot.columns.filter(({ name }) => trace.columns.has(name));
-    const names = read.map(({ name }) => quoteName(name));
-    const signed = changes.map(({ sign, snapshot }, index) => {
-      const name = `changes_${input}_${index}`;
-      tables[name] = tableNode(action, () => snapshotTable(snapshot, action));
-      return `SELECT ${[...names, `${sign} AS ${SIGN}`].join(", ")} FROM ${name}`;
-    });
-    let rows = signed.join(" UNION ALL ");
-    if (read.length > 0 && new Set(changes.map(({ sign }) => sign)).size > 1) {
-      // Only their text tells -0 from 0.
-      const inexact = read.filter((column) => /\b(FLOAT|DOUBLE|VARIANT)\b/.test(tableSqlType(column.type).sql));
-      const groups = [...names, ...inexact.map(({ name }) => `CAST(${quoteName(name)} AS VARCHAR)`)];
-      rows = `SELECT ${names.join(", ")} FROM (${rows}) GROUP BY ${groups.join(", ")} HAVING sum(${SIGN}) <> 0`;
+  const read = changes[0]!.snapshot.columns.filter(({ name }) => trace.columns.has(name));
+  const names = read.map(({ name }) => quoteName(name));
+  const signed = changes.map(({ sign, snapshot }, index) => {
+    tables[`changes_${index}`] = tableNode(action, () => snapshotTable(snapshot, action));
+    return `SELECT ${[...names, `${sign} AS ${SIGN}`].join(", ")} FROM changes_${index}`;
+  });
+  const rows = signed.join(" UNION ALL ");
+  if (new Set(changes.map(({ sign }) => sign)).size === 1) return queryNode(action, tables, () => rows);
+  // Only their text tells -0 from 0.
+  const inexact = read.filter((column) => /\b(FLOAT|DOUBLE|VARIANT)\b/.test(tableSqlType(column.type).sql));
+  const groups = [...names, ...inexact.map(({ name }) => `CAST(${quoteName(name)} AS VARCHAR)`)];
+  const grouping = groups.length === 0 ? "" : `GROUP BY ${groups.join(", ")}`;
+  const items = [...names, "count(*) AS _volley_count"].join(", ");
+  return queryNode(action, tables, () => `SELECT ${items} FROM (${rows}) ${grouping} HAVING sum(${SIGN}) <> 0`);
+}
+
+/** Whether any change of the input remains in the columns that the query reads. */
+export async function hasChangedRows(action: Action, input: ChangedInput): Promise<boolean> {
+  const first = queryNode(action, { changed: changedRows(action, input) }, () => "SELECT 1 FROM changed LIMIT 1");
+  return (await collect(action, first)).rows.length > 0;
+}
+
+/** Returns a stored table with each changed key once, or undefined if no key has changed. */
+export async function storeChangedKeys(action: Action, inputs: readonly ChangedInput[], type: SqlType) {
+  const parts: KeysOfRows[] = [];
+  for (const input of inputs) {
+    const rows = changedRows(action, input);
+    if (input.trace.keys.size > 0) parts.push({ rows, keys: [...input.trace.keys] });
+    for (const join of input.trace.joins) {
+      const stored = await storeKeys(action, [{ rows, keys: [join.value] }]);
+      if (stored.estimatedRows === 0) continue;
+      const values = tableNode(action, async () => stored);
+      for (const { snapshot, value, key } of join.facts) {
+        const files = await filesToRead(action, snapshot, values, [value]);
+        parts.push({ rows: rowsWithKeys(action, { ...snapshot, files }, values, [value]), keys: [key] });
+      }
     }
+  }
+  if (parts.length === 0) return undefined;
+  const keys = await storeKeys(action, parts, type);
+  return keys.estimatedRows === 0 ? undefined : keys;
+}
+
+interface KeysOfRows {
+  readonly rows: QueryNode;
+  readonly keys: readonly string[];
+}
+
+/** Without a `type`, the keys keep that of their expression. */
+async function storeKeys(action: Action, parts: readonly KeysOfRows[], type?: SqlType): Promise<Table> {
+  const tables = Object.fromEntries(parts.map(({ rows }, index) => [`part_${index}`, rows]));
+  const selects = parts.map((part, index) => {
     // A filter of the query may keep a key from being evaluated for a row.
-    const keys = Array.from(trace.keys, (key) => `TRY(${key})`);
-    return `SELECT ${keys.length === 1 ? keys[0] : `unnest([${keys.join(", ")}])`} AS ${KEY} FROM (${rows}) AS ${ROWS}`;
+    const keys = part.keys.map((key) => `TRY(${key})`);
+    const key = keys.length === 1 ? keys[0] : `unnest([${keys.join(", ")}])`;
+    return `SELECT ${key} AS ${KEY} FROM part_${index} AS ${ROWS}`;
   });
   const node = queryNode(action, tables, () => `SELECT DISTINCT ${KEY} FROM (${selects.join(" UNION ALL ")})`);
-  return (await BoundQuery.of(node, action)).store([{ name: KEY, type, sql: "fragment.c0" }]);
+  const query = await BoundQuery.of(node, action);
+  return query.store([{ name: KEY, type: type ?? query.columns[0]!.type, sql: "fragment.c0" }]);
 }
 
 /** Returns the files that may have a row for which one of the expressions is among the keys. */
@@ -114,6 +163,8 @@ export async function replaceKeys(
     inputs["kept"] = tableNode(action, () => snapshotTable({ ...snapshot, files: partlyKept }, action));
     text += ` UNION ALL SELECT ${ROWS}.* FROM kept AS ${ROWS} ${joinKeys("ANTI", key)}`;
   }
+  // Rewritten files stay as easy to skip as those of a rebuild. Rows are grouped for their partitions after any sort.
+  if (snapshot.partitionColumns.length === 0) text = `FROM (${text}) ORDER BY ${quoteName(by.name)}`;
   const combined = queryNode(action, inputs, () => text);
   const node: QueryNode = {
     site: action.site,

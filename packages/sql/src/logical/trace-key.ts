@@ -2,6 +2,9 @@
  * Follows a column of a query's result down to its scans. If a scan has a key, then the result's rows with some values in that
  * column depend only on those rows of the scan whose key has one of the same values.
  *
+ * A dimension has no such key, but it is joined on equal values with rows that have one. The value by which it is joined then
+ * takes the place of the key, and `Origin` tells how to find the keys that belong to a value.
+ *
  * A wrong rule here gives a refreshed table wrong rows. Add a query to test/delta/refresh-queries.ts for each condition.
  */
 
@@ -20,6 +23,9 @@ import {
 const COLUMN = /^"(_\d+)"$/;
 /** Each projection can multiply the length of a key's text. */
 const KEY_LENGTH_MAX = 20_000;
+/** Common tables can multiply the paths to a scan. */
+const ORIGIN_STEPS_MAX = 1000;
+const OTHER_COLUMNS = "a join on other columns";
 
 /** SQL expressions over the generated columns of one operator. */
 export interface Key {
@@ -31,23 +37,94 @@ export interface Key {
 /** A key, or a description of the operator that has stopped it. */
 type Trace = Key | string;
 
+/** A scan whose rows have both a key and the value by which they are joined with a dimension. */
+export interface Origin {
+  readonly scan: ScanNode;
+  readonly key: Key;
+  readonly value: Key;
+}
+
+/** With `origins`, the trace is that of the joined value, and not that of the key. */
+type Path<Node> = [node: Node, trace: Trace, origins?: readonly Origin[] | undefined];
+
 /** Returns one entry for each path from the result to a scan. `index` is the position of the column. */
-export function traceKey(plan: LogicalPlan, index: number): [ScanNode, Trace][] {
-  const found: [ScanNode, Trace][] = [];
+export function traceKey(plan: LogicalPlan, index: number): Path<ScanNode>[] {
+  const found: Path<ScanNode>[] = [];
   const visited = new Map<LogicalNode, Set<string>>();
-  const stack: [LogicalNode, Trace][] = [[plan.node, { sql: quoteName(plan.outputs[index] as string), compared: [] }]];
+  const stack: Path<LogicalNode>[] = [[plan.node, { sql: quoteName(plan.outputs[index] as string), compared: [] }]];
   for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
-    const [node, trace] = entry;
+    const [node, trace, origins] = entry;
     // The references to a common table share its operators.
     const seen = visited.get(node) ?? new Set<string>();
-    if (seen.has(JSON.stringify(trace))) continue;
-    visited.set(node, seen.add(JSON.stringify(trace)));
-    if (node.kind === "scan") found.push([node, trace]);
+    const id = JSON.stringify([trace, origins]);
+    if (seen.has(id)) continue;
+    visited.set(node, seen.add(id));
+    if (node.kind === "scan") found.push([node, trace, origins]);
     const below = typeof trace === "string" ? trace : passKey(node, trace);
-    for (const [at, input] of inputsOf(node).entries())
-      stack.push([input, Array.isArray(below) ? (below[at] as Trace) : below]);
+    for (const [at, input] of inputsOf(node).entries()) {
+      const passed = Array.isArray(below) ? (below[at] as Trace) : below;
+      const mayBeDimension = passed === OTHER_COLUMNS && origins === undefined;
+      const dimension = mayBeDimension ? traceDimension(node, trace, at === 0 ? "left" : "right") : undefined;
+      stack.push(dimension ?? [input, passed, origins]);
+    }
   }
   return found;
+}
+
+/**
+ * Starts the trace of the side of a join that the key does not reach. Only the current rows of the other side need to be
+ * matched with its changes, because the key of a row that has left that side is a changed key anyway.
+ */
+function traceDimension(node: LogicalNode, key: Trace, side: "left" | "right"): Path<LogicalNode> | undefined {
+  if (node.kind !== "join" || typeof key === "string") return undefined;
+  if (node.asOf || node.keys.length === 0) return undefined;
+  if (node.type === "mark" || node.type === "single") return undefined;
+  const valueOf = (of: "left" | "right"): Key => {
+    const columns = node.keys.map((pair) => quoteName(pair[of]));
+    const fields = columns.map((column, at) => `value_${at} := ${column}`);
+    return { sql: columns.length === 1 ? columns.join() : `struct_pack(${fields.join(", ")})`, compared: [] };
+  };
+  const other = side === "left" ? "right" : "left";
+  const origins = findOrigins(node[other], key, valueOf(other));
+  return origins && [node[side], valueOf(side), origins];
+}
+
+type OriginStep = [node: LogicalNode, key: Trace, value: Trace];
+
+/** Returns scans such that each row of `root` has the key and the value of one of their rows, if there are such scans. */
+function findOrigins(root: LogicalNode, rootKey: Key, rootValue: Key): Origin[] | undefined {
+  const origins: Origin[] = [];
+  const steps: OriginStep[] = [[root, rootKey, rootValue]];
+  for (const [node, key, value] of steps) {
+    if (typeof key === "string" || typeof value === "string") return undefined;
+    if (node.kind === "scan") {
+      origins.push({ scan: node, key, value });
+      continue;
+    }
+    const below = originsBelow(node, key, value);
+    if (below.length === 0 || steps.length > ORIGIN_STEPS_MAX) return undefined;
+    steps.push(...below);
+  }
+  return origins;
+}
+
+/** Returns nothing if the operator can make up a key or a value, as an outer join does with its nulls. */
+function originsBelow(node: LogicalNode, key: Key, value: Key): OriginStep[] {
+  const read = [...columnsIn(key), ...columnsIn(value)];
+  const from = (input: LogicalNode): OriginStep[] =>
+    read.every((column) => columnsOf(input).includes(column)) ? [[input, key, value]] : [];
+  if (node.kind === "window" || node.kind === "distinct") return from(node.input);
+  if (node.kind === "join") {
+    const left = node.type === "right" || node.type === "full" ? [] : from(node.left);
+    const keepsRight = node.type === "inner" || node.type === "right";
+    return left.length === 0 && keepsRight ? from(node.right) : left;
+  }
+  if (node.kind === "aggregate" && node.keys.length === 0) return [];
+  const passed = (own: Key, at: number) => {
+    const below = passKey(node, own);
+    return Array.isArray(below) ? (below[at] as Trace) : below;
+  };
+  return inputsOf(node).map((input, at) => [input, passed(key, at), passed(value, at)]);
 }
 
 /** Replaces the columns of a key for which `sqlOf` returns an expression. */
@@ -117,7 +194,7 @@ function passJoin(node: JoinNode, key: Key): Trace | Trace[] {
   const across = (from: "left" | "right", to: "left" | "right"): Trace => {
     const equalOf = (column: string) => keys.find((pair) => pair[from] === column)?.[to];
     // One null on the right side of a mark join changes the result for all rows.
-    if (type === "mark" || !read.every(equalOf)) return "a join on other columns";
+    if (type === "mark" || !read.every(equalOf)) return OTHER_COLUMNS;
     return substitute(comparing(key), (column) => reference(equalOf(column)));
   };
   if (isFrom(node.left) && type !== "right" && type !== "full") return [key, across("left", "right")];

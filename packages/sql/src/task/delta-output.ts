@@ -25,9 +25,10 @@ export interface DeltaPiece extends Piece {
 }
 
 /** Returns the further options of COPY, each after a comma. */
-export function deltaCopyOptions({ stored }: DeltaFileLayout): string {
+export function deltaCopyOptions({ stored, hasOneRowGroupPerFile }: DeltaFileLayout): string {
   const hasIds = stored.some(({ fieldId }) => fieldId !== undefined);
-  return `, FILE_SIZE_BYTES ${FILE_BYTES}${hasIds ? `, FIELD_IDS {${stored.map(fieldIds).join(", ")}}` : ""}`;
+  const rowGroups = hasOneRowGroupPerFile ? ", ROW_GROUPS_PER_FILE 1" : "";
+  return `, FILE_SIZE_BYTES ${FILE_BYTES}${rowGroups}${hasIds ? `, FIELD_IDS {${stored.map(fieldIds).join(", ")}}` : ""}`;
 }
 
 function fieldIds({ physicalName, fieldId, type }: TableField): string {

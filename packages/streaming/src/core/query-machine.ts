@@ -73,6 +73,8 @@ export type QueryEvent =
   | { readonly kind: "ran"; readonly outcome: BatchOutcome }
   | { readonly kind: "writeLogged" }
   | { readonly kind: "written" }
+  /** The sink has failed, and a file of the batch has been changed before the next attempt. */
+  | { readonly kind: "inputChanged" }
   | { readonly kind: "commitLogged" }
   /** A fenced query wrote the record first. Its record is as valid as ours would have been. */
   | { readonly kind: "conflict" };
@@ -123,6 +125,7 @@ export class QueryMachine {
       case "polled":
         return this.#decide(event);
       case "offsetsLogged":
+      case "inputChanged":
         return this.#run();
       case "ran":
         this.#pendingCommit = commitOf(this.#plan as BatchPlan, event.outcome, this.#committed);

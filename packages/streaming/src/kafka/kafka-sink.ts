@@ -5,6 +5,7 @@ import { type Encodable, type KafkaSinkFormat, parseFormat, resolveOutputFormat 
 import { currentQuery } from "../sinks/current-query.js";
 import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
 import { writeGoodRows } from "../sinks/write-good-rows.js";
+import { reportBatch } from "../sinks/written-batches.js";
 import type { BadStreamRecord } from "../sources/bad-records.js";
 import { closeClient, createClient, KafkaClient, loadKafka } from "./client.js";
 import { CONNECTION_OPTIONS, type KafkaConnectionOptions, parseCluster } from "./connection-options.js";
@@ -128,8 +129,13 @@ export function kafkaSink<
         const results = await retrying(cluster, describeWrite(target), retry, async () => {
           const task = writePartition.bind(undefined, { ...target, hints: { ...hints, failures } });
           const results = await rows.mapPartitionsAsync(task).collect();
+          if (results.some(({ isSkipped }) => isSkipped)) reportBatch(true);
           const failure = results.find((result) => result.failure !== undefined)?.failure;
-          if (failure === undefined) return results;
+          // A partition that has failed may not have looked for its marker.
+          if (failure === undefined) {
+            reportBatch(false);
+            return results;
+          }
           failures++;
           throw new Error(failure);
         });

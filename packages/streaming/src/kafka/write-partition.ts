@@ -30,6 +30,8 @@ export interface BatchTarget extends MessageSettings {
 export interface PartitionResult {
   /** The cause of a failure that can be retried. */
   readonly failure?: string;
+  /** Whether an earlier attempt has committed the partition. */
+  readonly isSkipped?: boolean;
   /**
    * The encoded size of the smallest record that was too large, if there was one. The transaction stores it, so that a
    * repeated batch, which skips the partition, still finds those records.
@@ -155,7 +157,7 @@ class PartitionWriter {
       topic,
       0,
     );
-    if (offset === markerOffset(this.#target)) return this.#resultOf(metadata);
+    if (offset === markerOffset(this.#target)) return { ...(await this.#resultOf(metadata)), isSkipped: true };
     const lastBatchId = offset <= 0n ? -1 : Number(BigInt.asUintN(BATCH_ID_BITS, offset - 1n));
     if (lastBatchId < batchId) return undefined;
     // A restored checkpoint divides the input into other batches, so skipping them would lose or repeat rows.

@@ -7,7 +7,12 @@ import { dropLateRows, type RowFunction, type Timed } from "./event-time.js";
 import { keyPositionedRows, type Positioned } from "./positions.js";
 import type { StatefulOperator } from "./stateful-operator.js";
 
-const COMMON = { isAggregation: false, passesRowsOn: true, outputModes: ["append", "update", "complete"] } as const;
+const COMMON = {
+  isAggregation: false,
+  returnsInputRows: true,
+  passesRowsOn: true,
+  outputModes: ["append", "update", "complete"],
+} as const;
 
 function firstRows(pairs: RDD<[unknown, Positioned]>, partitioner: Partitioner): RDD<[unknown, unknown]> {
   return pairs.reduceByKey((a, b) => (a[0] < b[0] ? a : b), partitioner) as RDD<[unknown, unknown]>;

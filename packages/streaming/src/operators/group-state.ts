@@ -46,6 +46,7 @@ export function groupsWithState(
     name: "flatMapGroupsWithState",
     signature: "flatMapGroupsWithState",
     isAggregation: false,
+    returnsInputRows: false,
     needsEventTime: false,
     timeToLiveMs,
     outputModes: ["append", "update", "complete"],

@@ -31,6 +31,7 @@ export function intervalJoin(leftKey: RowFunction, rightKey: RowFunction, settin
     // Checkpoints store the signature, so it keeps the word that the first ones have.
     signature: `join(${settings.joinType === "left" ? "leftOuter" : "inner"}, ${settings.beforeMs}, ${settings.afterMs})`,
     isAggregation: false,
+    returnsInputRows: false,
     ignoresOrder: true,
     sharesValues: true,
     needsEventTime: true,

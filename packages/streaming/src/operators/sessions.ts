@@ -19,6 +19,7 @@ export function sessionTotals(key: RowFunction, gapMs: number, aggregator: Aggre
     name: "sessionWindow",
     signature: `sessionWindow(${gapMs}).${aggregator.signature}`,
     isAggregation: true,
+    returnsInputRows: false,
     ignoresOrder: true,
     needsEventTime: true,
     outputModes: ["append"],

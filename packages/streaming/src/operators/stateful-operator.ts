@@ -44,6 +44,8 @@ export interface StatefulOperator {
   readonly signature: string;
   /** Whether its output depends on the output mode. */
   readonly isAggregation: boolean;
+  /** Whether each of its rows is an unchanged row of its input, which then keeps its column types. */
+  readonly returnsInputRows: boolean;
   /** Whether its input must have event time. */
   readonly needsEventTime: boolean;
   /** How much older than its watermark the rows that it emits later can be. The default is 0. */

@@ -32,6 +32,7 @@ export function tableJoin(join: TableJoin): StatefulOperator {
     name: "join",
     signature: "tableJoin",
     isAggregation: false,
+    returnsInputRows: false,
     needsEventTime: false,
     joinsTable: true,
     passesRowsOn: true,

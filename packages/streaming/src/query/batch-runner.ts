@@ -1,6 +1,7 @@
 /** Turns the plan of a batch into RDDs, and computes them. */
 
 import {
+  type BadRecord,
   type CollectionAccumulator,
   HashPartitioner,
   type RDD,
@@ -9,7 +10,6 @@ import {
   VolleyError,
 } from "volley";
 import { type CallSite, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
-import { declareRowType, rowTypeOf } from "volley/schema";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
@@ -19,7 +19,14 @@ import { copyOf } from "../operators/copy-of.js";
 import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
 import { KeySample } from "../operators/key-sample.js";
 import { type Positioned, restoreOrder } from "../operators/positions.js";
-import { type BadStreamRecord, dropBadRecords, isBadRecord, ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
+import { withLateRowType, withTypesOf } from "../operators/row-types.js";
+import {
+  type BadStreamRecord,
+  badText,
+  dropBadRecords,
+  isBadRecord,
+  ONLY_BAD_RECORDS_MIN,
+} from "../sources/bad-records.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
 import { StateStore } from "../state/state-store.js";
@@ -30,6 +37,7 @@ import { hasRowOrder, nodesWhoseOrderMatters, requireOrder } from "./row-order.j
 import {
   hasWindowTime,
   parentsFirst,
+  returnsInputRows,
   type SourceNode,
   type StatefulNode,
   type StreamNode,
@@ -73,6 +81,8 @@ interface RunningBatch {
   readonly newStates: OperatorState[];
   readonly meters: Meters;
   readonly windowed: Set<RDD<unknown>>;
+  /** For each node, the RDDs whose rows it has unchanged, and whose column types it therefore has. */
+  readonly origins: Map<StreamNode, readonly RDD<unknown>[]>;
   readonly lateRows: RDD<LateRow>[];
   /** For each source that can have bad records, its rows with those records, and descriptions of a few. */
   readonly checkedSources: Map<number, { rows: RDD<unknown>; examples?: CollectionAccumulator<string> }>;
@@ -141,6 +151,7 @@ export class BatchRunner {
       newStates: [],
       meters,
       windowed: new Set(),
+      origins: new Map(),
       lateRows: [],
       checkedSources: new Map(),
     };
@@ -150,6 +161,7 @@ export class BatchRunner {
       const parents = node.parents.map((parent) => rdds.get(parent) as RDD<unknown>);
       const rdd = await this.#evaluate(node, parents, running);
       rdds.set(node, rdd);
+      this.#followTypes(node, rdd, running);
       if (hasWindowTime(node)) running.windowed.add(rdd);
     }
     const last = stream.nodes.at(-1) as StreamNode;
@@ -165,7 +177,7 @@ export class BatchRunner {
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
-      output: withTypesOf(rows, output.map(identity)),
+      output: withTypesOf([rows], output.map(identity)),
       isOrdered: !this.#parts.settings.isTable && hasRowOrder(last, rdds),
       lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
       badRecords: badRecords.map(({ records }) => records),
@@ -193,6 +205,19 @@ export class BatchRunner {
 
   async releaseTables(): Promise<void> {
     await Promise.all([...this.#tables.values()].map((table) => table.release()));
+  }
+
+  #followTypes(node: StreamNode, rdd: RDD<unknown>, { plan, origins }: RunningBatch): void {
+    if (!returnsInputRows(node)) {
+      // A source without input must not hide the types of another one in a union.
+      const isIdle = node.kind === "source" && !this.#hasInput(plan, this.#parts.stream.sources.indexOf(node));
+      origins.set(node, isIdle ? [] : [node.delayMs === undefined ? rdd : (rdd as RDD<Timed>).values()]);
+      return;
+    }
+    const inherited = [...new Set(node.parents.flatMap((parent) => origins.get(parent) ?? []))];
+    origins.set(node, inherited);
+    // With event time, the RDD has pairs.
+    if (node.delayMs === undefined) withTypesOf(inherited, rdd);
   }
 
   async #evaluate(node: StreamNode, parents: RDD<unknown>[], running: RunningBatch): Promise<RDD<unknown>> {
@@ -312,15 +337,16 @@ export class BatchRunner {
     const good = meters.create(`inputRows ${index}`);
     const hasSink = settings.badRecordSink !== undefined;
     if (hasSink && reader.readWithBadRecords !== undefined) {
-      const records = await reader.readWithBadRecords(plan.end[index], plan.clockMs);
+      const checked = await reader.readWithBadRecords(plan.start[index], plan.end[index]);
+      const records = checked.records.map(toBadStreamRecord.bind(undefined, plan.clockMs));
       checkedSources.set(index, { rows: records });
       const drop = dropBadRecords.bind(undefined, "skip", { good, bad: meters.create(`badRecords ${index}`) });
-      return records.mapPartitionsWithIndex(drop).map((record) => (record as { row: unknown }).row);
+      return checked.withRowType(records.mapPartitionsWithIndex(drop).map(rowOf));
     }
     const rows = await reader.read(plan.start[index], plan.end[index]);
     const { badRecords } = node.source;
     if (badRecords === undefined)
-      return withTypesOf(rows, rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never));
+      return withTypesOf([rows], rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never));
     const reports = {
       good,
       bad: meters.create(`badRecords ${index}`),
@@ -328,7 +354,8 @@ export class BatchRunner {
     };
     // Without the cache, the bad records would be read again, and could have been compacted away by then.
     checkedSources.set(index, { rows: hasSink ? this.#cache(rows) : rows, examples: reports.examples });
-    return rows.mapPartitionsWithIndex(dropBadRecords.bind(undefined, hasSink ? "skip" : badRecords, reports) as never);
+    const drop = dropBadRecords.bind(undefined, hasSink ? "skip" : badRecords, reports);
+    return withTypesOf([rows], rows.mapPartitionsWithIndex(drop as never));
   }
 
   #readingOf(node: WatermarkNode, { plan, meters }: RunningBatch): InputReading {
@@ -372,7 +399,9 @@ export class BatchRunner {
       if (settings.lateRowSink === undefined) return rows;
       // Without the cache, the late rows would call the user's functions and read the source again.
       const cached = this.#cache(rows.map(identity)) as RDD<Timed>;
-      running.lateRows.push(cached.mapPartitions(selectLateRows.bind(undefined, node.name ?? operator.name, isLate)));
+      const late = cached.mapPartitions(selectLateRows.bind(undefined, node.name ?? operator.name, isLate));
+      const origins = node.parents.flatMap((parent) => running.origins.get(parent) ?? []);
+      running.lateRows.push(withLateRowType(origins, late));
       return cached;
     };
     const partitioner = new HashPartitioner(numPartitions);
@@ -440,7 +469,11 @@ function identity(row: unknown): never {
   return row as never;
 }
 
-/** Lets a sink keep the column types of a source, through a step that passes on the rows of `source` unchanged. */
-function withTypesOf(source: RDD<unknown>, rows: RDD<unknown>): RDD<unknown> {
-  return declareRowType(rows, (planner) => rowTypeOf(source, planner));
+function rowOf(record: unknown): unknown {
+  return (record as { row: unknown }).row;
+}
+
+function toBadStreamRecord(timestamp: number, record: { row: unknown } | BadRecord) {
+  if ("row" in record) return record;
+  return badText({ topic: record.path, offset: record.offset, timestamp }, record.text, record.reason);
 }

@@ -15,6 +15,7 @@ import { type BadStreamRecord, badText, storable } from "../sources/bad-records.
 import type { SourceReader } from "../sources/source.js";
 import { Alarm } from "./alarm.js";
 import { type BatchResult, BatchRunner } from "./batch-runner.js";
+import { InputChanges } from "./input-changes.js";
 import { progressOf, type StreamingQueryProgress } from "./progress.js";
 import { retryStep } from "./retry-step.js";
 import { SourcePoller } from "./source-poller.js";
@@ -40,6 +41,7 @@ const POLL_MAX_MS = 200;
 const STOP_GRACE_MS = 2000;
 /** A source that takes longer to answer a poll counts as unavailable. */
 const SLOW_POLL_MS = 5000;
+const MAIN_SINK = "the sink";
 
 /** Reads where a query continues. `isSeen` tells whether a sink may have the open batch. */
 export async function recover({ checkpoint, layout }: Pick<ExecutionParts, "checkpoint" | "layout">) {
@@ -67,6 +69,9 @@ export class QueryExecution {
   /** The batch whose offsets are logged, but which is not committed. */
   #openPlan: BatchPlan | undefined;
   #batch: (BatchResult & { readonly startedAt: number }) | undefined;
+  /** Whether a sink may have been called with the open batch. */
+  #isSeen = false;
+  readonly #inputChanges: InputChanges;
   #previousClockMs: number | undefined;
   /** The failures that `retry` has handled, and the sum of those and of the readers' own at the last poll. */
   #retries = 0;
@@ -84,6 +89,7 @@ export class QueryExecution {
     const { initialOffsets } = parts.layout;
     this.#sinkSignal = signal;
     this.#parts = parts;
+    this.#inputChanges = new InputChanges(parts.warn);
     this.#machine = new QueryMachine({ flow: watermarkFlow(stream), initialOffsets, numPartitions, intervalMs });
     this.#runner = new BatchRunner({ ...parts, readers: this.#readers });
     this.#poller = new SourcePoller({ ...parts, readers: this.#readers, isAvailableNow: settings.isAvailableNow });
@@ -111,6 +117,7 @@ export class QueryExecution {
     this.#openReaders();
     this.#warnOfMixedPartitions();
     if (recovered.kind === "recovered") this.#warnOfPartialTables(recovered.commit);
+    this.#isSeen = recovered.kind === "recovered" && recovered.open !== undefined && !recovered.replans;
     if (this.#isDraining) this.drain();
     for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
@@ -202,11 +209,14 @@ export class QueryExecution {
     const { checkpoint, layout } = this.#parts;
     const usingCheckpoint = <T>(step: () => Promise<T>) => watchStep(this.#parts, "waiting for its checkpoint", step);
     switch (command.kind) {
-      case "recover":
+      case "recover": {
         await usingCheckpoint(() => checkpoint.requireOwnership());
         await this.#runner.releaseBatch();
         this.#poller.reset();
-        return usingCheckpoint(() => recover(this.#parts));
+        const recovered = await usingCheckpoint(() => recover(this.#parts));
+        this.#isSeen = recovered.isSeen;
+        return recovered;
+      }
       case "replan": {
         const { start, end: planned } = command.plan;
         const end = await this.#attempt("polling its sources", () => this.#poller.replan(start, planned));
@@ -229,18 +239,20 @@ export class QueryExecution {
       }
       case "logWrite": {
         const isLogged = await usingCheckpoint(() => checkpoint.logWrite(layout.storePlan(command.plan)));
-        return { kind: isLogged ? "writeLogged" : "conflict" };
+        if (!isLogged) return { kind: "conflict" };
+        await usingCheckpoint(() => this.#inputChanges.log(this.#readsOf(command.plan), this.#isSeen));
+        this.#isSeen = true;
+        return { kind: "writeLogged" };
       }
       case "write":
-        await this.#write(command.batchId);
-        return { kind: "written" };
+        return this.#write(command.batchId);
       case "logCommit":
         return usingCheckpoint(() => this.#logCommit(command.commit));
     }
   }
 
   /** Runs a step that calls a source, a sink or the executors, and repeats it as the option `retry` allows. */
-  #attempt<T>(name: string, step: () => Promise<T>): Promise<T> {
+  #attempt<T>(name: string, step: (isRepeated: boolean) => Promise<T>): Promise<T> {
     const { settings, checkpoint, signal, warn } = this.#parts;
     let isRepeated = false;
     const onRetry = (error: unknown) => {
@@ -251,7 +263,7 @@ export class QueryExecution {
     };
     const attempt = async () => {
       if (isRepeated) await checkpoint.requireOwnership();
-      return this.#unlessStopped(step());
+      return this.#unlessStopped(step(isRepeated));
     };
     return watchStep(this.#parts, name, () => retryStep({ retry: settings.retry, signal, onRetry }, attempt));
   }
@@ -312,22 +324,35 @@ export class QueryExecution {
 
   async #logOffsets(plan: BatchPlan, replaces: boolean): Promise<QueryEvent> {
     const { checkpoint, layout } = this.#parts;
-    const read = this.#readers.filter((_, index) => !sameOffset(plan.start[index], plan.end[index]));
-    await Promise.all(read.map((reader) => reader.logBatch?.()));
+    await Promise.all(this.#readsOf(plan).map(([reader]) => reader.logBatch?.()));
     if (replaces) await checkpoint.replacePlan(layout.storePlan(plan));
     else if (!(await checkpoint.append("offsets", layout.storePlan(plan)))) return { kind: "conflict" };
     return { kind: "offsetsLogged" };
   }
 
-  async #write(batchId: number): Promise<void> {
+  /** Returns the readers that have input for the batch, each with its end. */
+  #readsOf({ start, end }: BatchPlan): [SourceReader<unknown>, Offset][] {
+    const reads = this.#readers.map((reader, index): [SourceReader<unknown>, Offset] => [reader, end[index]]);
+    return reads.filter((_, index) => !sameOffset(start[index], end[index]));
+  }
+
+  async #hasChangedInput(): Promise<boolean> {
+    const reads = this.#readsOf(this.#openPlan as BatchPlan);
+    return (await Promise.all(reads.map(([reader]) => reader.hasChanged?.()))).includes(true);
+  }
+
+  async #write(batchId: number): Promise<QueryEvent> {
     const { context, settings, checkpoint, signal } = this.#parts;
     const batch = this.#batch!;
     const query = { queryId: checkpoint.metadata.queryId, batchTimeMs: (this.#openPlan as BatchPlan).clockMs };
     const rejected: RDD<BadStreamRecord>[] = [];
+    /** Returns false if the batch must be computed again. */
     const write = async <T>(name: string, sink: Sink<T> | undefined, rows: RDD<T>, role: Partial<SinkContext> = {}) => {
-      if (sink === undefined) return;
+      if (sink === undefined) return true;
       // Each sink is retried by itself, so that one that has the batch does not get it again.
-      const rejectedBySink = await this.#attempt(`writing batch ${batchId} to ${name}`, async () => {
+      const rejectedBySink = await this.#attempt(`writing batch ${batchId} to ${name}`, async (isRepeated) => {
+        // The cached rows would be refused again, although their file has been corrected.
+        if (isRepeated && name === MAIN_SINK && (await this.#hasChangedInput())) return undefined;
         const records: RDD<BadStreamRecord>[] = [];
         const mayReject = settings.badRecordSink !== undefined && !role.isForBadRecords;
         const reject = mayReject && {
@@ -338,7 +363,7 @@ export class QueryExecution {
           },
         };
         try {
-          await duringWrite(checkpoint.directory, () =>
+          await duringWrite(checkpoint.directory, role.reportBatch, () =>
             sink.addBatch(rows, batchId, { ...query, signal: this.#sinkSignal, ...role, ...reject }),
           );
         } catch (error) {
@@ -348,14 +373,17 @@ export class QueryExecution {
         }
         return records;
       });
-      rejected.push(...rejectedBySink);
+      rejected.push(...(rejectedBySink ?? []));
+      return rejectedBySink !== undefined;
     };
     await write("lateRowSink", settings.lateRowSink, batch.lateRows);
-    await write("the sink", settings.sink, batch.output, {
+    const isWritten = await write(MAIN_SINK, settings.sink, batch.output, {
       ...roleOfSink(this.#parts.stream, settings),
       isOrdered: batch.isOrdered,
-    });
-    if (settings.badRecordSink === undefined) return;
+      reportBatch: this.#inputChanges.reportBatch,
+    }).finally(() => this.#inputChanges.settle());
+    if (!isWritten) return { kind: "inputChanged" };
+    if (settings.badRecordSink === undefined) return { kind: "written" };
     // It comes last, because the other sinks may add to its records.
     const all = [...batch.badRecords, ...rejected];
     let { numBadRecords } = batch.counts;
@@ -366,6 +394,7 @@ export class QueryExecution {
     this.#batch = { ...batch, counts: { ...batch.counts, numBadRecords } };
     const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadStreamRecord>();
     await write("badRecordSink", settings.badRecordSink, storable(records), { isForBadRecords: true });
+    return { kind: "written" };
   }
 
   async #logCommit(commit: BatchCommit): Promise<QueryEvent> {
@@ -376,6 +405,7 @@ export class QueryExecution {
       return { kind: "conflict" };
     const plan = this.#openPlan as BatchPlan;
     this.#openPlan = undefined;
+    this.#isSeen = false;
     this.#lastCommit = commit;
     const durationMs = performance.now() - batch.startedAt;
     const measure = async (reader: SourceReader<unknown>, end: Offset) =>

@@ -25,6 +25,8 @@ export interface StatelessNode extends NodeBase {
   readonly kind: "stateless";
   /** Whether the result has the partitions of its parents, in their order. */
   readonly keepsPartitions: boolean;
+  /** Whether each of its rows is an unchanged row of a parent, which then keeps its column types. */
+  readonly returnsInputRows: boolean;
   /** The user's call, if the node is a `transform`. */
   readonly transformSite?: CallSite;
   /** The stream that `toTable` was called on, if the node has the rows of that table. */
@@ -82,7 +84,29 @@ export interface StreamPlan {
 export function withoutEventTime(node: StreamNode): StreamNode {
   if (node.delayMs === undefined) return node;
   const apply = (rdd: RDD<unknown>) => (rdd as RDD<[number, unknown]>).values();
-  return { kind: "stateless", keepsPartitions: true, parents: [node], delayMs: undefined, apply };
+  return {
+    kind: "stateless",
+    keepsPartitions: true,
+    returnsInputRows: true,
+    parents: [node],
+    delayMs: undefined,
+    apply,
+  };
+}
+
+/** Whether each of the node's rows, apart from its event time, is an unchanged row of a parent. */
+export function returnsInputRows(node: StreamNode): boolean {
+  switch (node.kind) {
+    case "source":
+    case "lookup":
+      return false;
+    case "watermark":
+      return true;
+    case "stateless":
+      return node.returnsInputRows;
+    case "stateful":
+      return node.operator.returnsInputRows;
+  }
 }
 
 /** Whether some of the node's rows have their event time from a window or a session. */

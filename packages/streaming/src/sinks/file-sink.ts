@@ -13,6 +13,7 @@ import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
 import { writeGoodRows } from "./write-good-rows.js";
+import { reportBatch } from "./written-batches.js";
 
 type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal" | "singleFile">;
 
@@ -81,6 +82,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
       const isSaved = await isComplete(directory, name);
       const isOtherBatch = isSaved && Number(lastId) >= batchId && Number(lastTimeMs) !== batchTimeMs;
       if (isOtherBatch || (await directory.list(batchName(batchId + 1))).length > 0) throw restored(directory, batchId);
+      reportBatch(isSaved);
       if (isSaved) return directory.remove(stagingName(name));
 
       await directory.write(OWNER_FILE, new TextEncoder().encode(`${queryId} ${batchId} ${batchTimeMs}`));

@@ -22,6 +22,8 @@ export interface SinkContext {
   readonly isOrdered?: boolean | undefined;
   /** @internal Whether the sink is the query's `badRecordSink`. */
   readonly isForBadRecords?: boolean | undefined;
+  /** @internal A sink that skips repeated batches tells whether it already has this one, or a part of it. */
+  readonly reportBatch?: ((hasBatch: boolean) => void) | undefined;
   /** @internal Passes records that the sink cannot write to `badRecordSink`. It is undefined without such a sink. */
   readonly reject?: ((records: RDD<BadStreamRecord>) => void) | undefined;
   /** @internal Like `reject`, for rows that have no bytes in Kafka. `volley/postgres` uses it too. */

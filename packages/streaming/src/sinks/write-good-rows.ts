@@ -8,6 +8,7 @@ import { type RDD, VolleyError } from "volley";
 import { type Batch, formatRow, mapBatchesAsync, withoutSecrets } from "volley/extend";
 import type { TrialWrite } from "volley/formats";
 import { declareRowType } from "volley/schema";
+import { withTypesOf } from "../operators/row-types.js";
 import type { SinkContext } from "./sink.js";
 
 interface Writer<Trial extends TrialWrite> {
@@ -46,7 +47,9 @@ export async function writeGoodRows<Trial extends TrialWrite>(
   const trial = await writer.prepareTrial();
   const bad = badRowsOf(trial);
   const hasBadRows = (await bad.count()) > 0;
-  const good = hasBadRows ? mapBatchesAsync(rdd, goodRows.bind(undefined, trial.attempt), { name: "badRecords" }) : rdd;
+  const good = hasBadRows
+    ? withTypesOf([rdd], mapBatchesAsync(rdd, goodRows.bind(undefined, trial.attempt), { name: "badRecords" }))
+    : rdd;
   const { rowType } = trial;
   await writer.write(
     rowType === undefined

@@ -9,12 +9,22 @@ import { VolleyError } from "volley";
 import { type StorageDirectory, withoutSecrets } from "volley/extend";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { invalidArgument } from "../core/arguments.js";
+import type { SinkContext } from "./sink.js";
 
 /** One attempt of a query to pass a batch to one of its sinks, which may call several others. */
-const currentWrite = new AsyncLocalStorage<{ checkpoint: StorageDirectory; destinations: Set<string> }>();
+const currentWrite = new AsyncLocalStorage<{
+  checkpoint: StorageDirectory;
+  destinations: Set<string>;
+  report: SinkContext["reportBatch"];
+}>();
 
-export function duringWrite<R>(checkpoint: StorageDirectory, write: () => R): R {
-  return currentWrite.run({ checkpoint, destinations: new Set() }, write);
+export function duringWrite<R>(checkpoint: StorageDirectory, report: SinkContext["reportBatch"], write: () => R): R {
+  return currentWrite.run({ checkpoint, destinations: new Set(), report }, write);
+}
+
+/** Calls `SinkContext.reportBatch`, also for a sink that `foreachBatch` has called without its context. */
+export function reportBatch(hasBatch: boolean): void {
+  currentWrite.getStore()?.report?.(hasBatch);
 }
 
 /**
@@ -41,6 +51,7 @@ export async function writeOnce(
     const exists = (await checkpoint.read(name)) !== undefined;
     const last = exists ? await readRecord<{ batchId: number }>(checkpoint, name) : undefined;
     const checkLastBatch = (found: number) => {
+      reportBatch(found >= batchId);
       if (last === undefined || found >= last.batchId) return;
       throw new VolleyError(
         "CHECKPOINT_MISMATCH",

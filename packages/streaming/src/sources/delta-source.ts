@@ -1,6 +1,15 @@
-import { type ReadDeltaOptions, type VolleyContext, VolleyError } from "volley";
+import { type DeltaLogOptions, type ReadDeltaOptions, type VolleyContext, VolleyError } from "volley";
 import { CallSite } from "volley/extend";
-import { checkFormatOptions, type DeltaOffset, latestDeltaOffset, readDeltaBatch } from "volley/formats";
+import {
+  checkFormatOptions,
+  continuesOffset,
+  type DeltaCall,
+  type DeltaOffset,
+  deltaOffsetAt,
+  latestDeltaOffset,
+  readDeltaBatch,
+  readDeltaBatchOrBad,
+} from "volley/formats";
 import { requireCount, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
@@ -51,7 +60,7 @@ export function deltaSource<T = Record<string, unknown>>(
  *
  * @throws FILE_UNSUPPORTED from the query, for a commit that removes rows, or changes the schema except by adding columns
  * @throws FILE_NOT_FOUND from the query, if there is no table, or an unread commit or file has been removed
- * @throws CHECKPOINT_MISMATCH from the query, if the table has been replaced
+ * @throws CHECKPOINT_MISMATCH from the query, if the table has been replaced, or put back from a backup
  * @example readStream(vc, deltaSource("bronze", { schema: Order }))
  * @see Delta Lake's `readStream.format("delta")`
  * @experimental
@@ -94,7 +103,7 @@ class DeltaSource extends BuiltInSource<unknown> {
     const call = { context, path: this.#path, site: this.#site, signal: undefined };
     const latest = await latestDeltaOffset(call, this.#options);
     if (startingVersion === undefined) return null;
-    if (startingVersion <= latest.version + 1) return { ...latest, version: startingVersion - 1 };
+    if (startingVersion <= latest.version + 1) return deltaOffsetAt(call, this.#options, latest, startingVersion - 1);
     const problem = `startingVersion is ${startingVersion}, but the latest version of ${this.#path} is ${latest.version}`;
     throw new VolleyError("FILE_NOT_FOUND", `${METHOD}: ${problem}`);
   }
@@ -105,8 +114,19 @@ class DeltaSource extends BuiltInSource<unknown> {
     /** The end that `limitToAvailable` has fixed. */
     let limit: DeltaOffset | undefined;
     let lastPolled = -1;
+    /** The start that the last poll has found in the table. An idle query does not read that commit again. */
+    let checked: DeltaOffset | undefined;
     const limited = (start: DeltaOffset | null, end: DeltaOffset) =>
-      start === null ? end : { ...end, version: Math.min(end.version, start.version + maxCommitsPerTrigger) };
+      start === null ? end.version : Math.min(end.version, start.version + maxCommitsPerTrigger);
+    const rangeOf = (start: DeltaOffset | null, end: DeltaOffset) => ({
+      start: start ?? undefined,
+      end,
+      changes,
+      async checkLatest(latest: DeltaOffset) {
+        for (const read of start === null ? [end] : [start, end]) await requireSameTable(call, options, read, latest);
+      },
+    });
+    const batchOptions = { ...options, minPartitions: numPartitions };
     return {
       async limitToAvailable() {
         limit = await latestDeltaOffset(call, options);
@@ -116,28 +136,39 @@ class DeltaSource extends BuiltInSource<unknown> {
       },
       async poll(start: DeltaOffset | null) {
         const latest = limit ?? (await latestDeltaOffset(call, options));
-        if (start !== null) requireSameTable(call.path, start, latest);
+        const isIdle = start?.version === latest.version && start.tableId === latest.tableId;
+        if (start !== null && !(isIdle && start === checked)) await requireSameTable(call, options, start, latest);
+        checked = start ?? undefined;
         lastPolled = latest.version;
-        return limited(start, latest);
+        return isIdle ? start : deltaOffsetAt(call, options, latest, limited(start, latest));
       },
-      replan: async (start: DeltaOffset | null, end: DeltaOffset) => limited(start, end),
+      async replan(start: DeltaOffset | null, end: DeltaOffset) {
+        const version = limited(start, end);
+        return version === end.version ? end : deltaOffsetAt(call, options, end, version);
+      },
       hasMore: async (end: DeltaOffset) => end.version < lastPolled,
-      read(start: DeltaOffset | null, end: DeltaOffset) {
-        const checkLatest = (latest: DeltaOffset) => requireSameTable(call.path, end, latest);
-        const range = { start: start ?? undefined, end, changes, checkLatest };
-        return readDeltaBatch(call, range, { ...options, minPartitions: numPartitions });
-      },
+      read: (start: DeltaOffset | null, end: DeltaOffset) => readDeltaBatch(call, rangeOf(start, end), batchOptions),
+      readWithBadRecords: (start: DeltaOffset | null, end: DeltaOffset) =>
+        readDeltaBatchOrBad(call, rangeOf(start, end), batchOptions),
     };
   }
 }
 
 /** Throws CHECKPOINT_MISMATCH unless the table continues the one that a stream has read. */
-function requireSameTable(path: string, read: DeltaOffset, latest: DeltaOffset): void {
-  if (read.tableId === latest.tableId && read.version <= latest.version) return;
-  const problem =
-    read.tableId === latest.tableId
-      ? `ends at version ${latest.version}, as after a restore from a backup`
-      : "has been replaced by a table with another id";
+async function requireSameTable(
+  call: DeltaCall,
+  options: DeltaLogOptions,
+  read: DeltaOffset,
+  latest: DeltaOffset,
+): Promise<void> {
+  const { path } = call;
+  const hasSameId = read.tableId === latest.tableId;
+  if (hasSameId && (await continuesOffset(call, options, read, latest))) return;
+  const history =
+    read.version > latest.version ? `ends at version ${latest.version}` : "has another commit with that version";
+  const problem = hasSameId
+    ? `${history}, as after a restore from a backup`
+    : "has been replaced by a table with another id";
   throw new VolleyError(
     "CHECKPOINT_MISMATCH",
     `the query has read ${path} up to version ${read.version}, but that table ${problem}. Use a new checkpointLocation`,

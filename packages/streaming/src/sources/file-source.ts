@@ -1,6 +1,6 @@
 import {
-  type BadRecord,
   type FileFormat,
+  type RDD,
   type ReadColumnsOptions,
   type ReadCsvOptions,
   type ReadRecordsOptions,
@@ -9,14 +9,13 @@ import {
   VolleyError,
 } from "volley";
 import { fileSystem, type InputFile, isCloudUrl } from "volley/extend";
-import { readRecordFiles, readRecordsOrBad } from "volley/formats";
+import { type CheckedRecords, readRecordFiles, readRecordsOrBad } from "volley/formats";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
-import { badText } from "./bad-records.js";
 import { identify, identifyAll, mayExtend, type ReadFile, versionOf } from "./file-identity.js";
-import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
+import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
 export interface FileSourceOptions {
@@ -53,6 +52,8 @@ interface FileEntry {
   /** The files of earlier batches: the name of the previous entry, or those files if this entry compacts the log. */
   readonly earlier: string | readonly ReadFile[];
 }
+
+type OnMissing = (file: ReadFile, cause?: unknown) => undefined;
 
 const COMPACTION_INTERVAL = 20;
 
@@ -142,6 +143,8 @@ class FileReader implements SourceReader<unknown> {
   #frozenListing: readonly InputFile[] | undefined;
   #hasMore = false;
   #pending: { readonly name: string; readonly entry: FileEntry } | undefined;
+  /** The files of the entry `name`, as the tasks of the last batch read them. A task fails for any other version. */
+  #lastRead: { readonly name: string; readonly files: readonly ReadFile[] } | undefined;
 
   constructor(query: ReaderContext, settings: Settings) {
     this.#query = query;
@@ -194,16 +197,8 @@ class FileReader implements SourceReader<unknown> {
     const { maxFiles } = this.#settings;
     const { directory, prefix, epoch } = this.#query.log;
     const old = await this.#entry(end as string);
-    const kept = old.files.slice(0, maxFiles);
-    // The batch reads a corrected file as it is now. With its old identity in the log, it would seem new afterwards.
-    const pathToVersion = new Map(kept.map(({ path, version }) => [path, version]));
-    const listing = await listDirectory(this.#query.context, this.#settings, true);
-    const changed = listing.filter(
-      (file) => pathToVersion.has(file.path) && pathToVersion.get(file.path) !== versionOf(file),
-    );
-    if (kept.length === old.files.length && changed.length === 0) return end;
-    const pathToChanged = new Map((await identifyAll(changed)).map((file) => [file.path, file]));
-    const files = kept.map((file) => pathToChanged.get(file.path) ?? file);
+    const files = old.files.slice(0, maxFiles);
+    if (files.length === old.files.length) return end;
     // It does not become the pending entry, because its paths come from the log. See `#select`.
     const name = `${sequenceOf(end as string)}-${epoch}`;
     await directory.write(`${prefix}/${name}`, encodeRecord({ ...old, files }));
@@ -217,25 +212,49 @@ class FileReader implements SourceReader<unknown> {
     await removeOldEntries(directory, prefix, sequenceOf(this.#pending.name));
   }
 
-  async read(_start: Offset, end: Offset) {
+  async read(start: Offset, end: Offset): Promise<RDD<unknown>> {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
     const inputs = await this.#inputsOf(end);
     if (inputs.length === 0) return context.emptyRDD();
+    if (format !== undefined)
+      return readRecordFiles(context, format, inputs, "fileSource", { ...readerOptions, minPartitions: numPartitions });
     const paths = inputs.map(({ path }) => escapeWildcards(path));
-    if (format === undefined) return context.textFile(paths, numPartitions);
-    return readRecordFiles(context, format, inputs, "fileSource", { ...readerOptions, minPartitions: numPartitions });
+    const lines = context.textFile(paths, numPartitions);
+    // `textFile` lists the files itself, and must find the versions that will be logged.
+    await lines.getNumPartitions({ signal: this.#query.signal });
+    return (await this.hasChanged()) ? this.read(start, end) : lines;
   }
 
-  async readWithBadRecords(end: Offset, timestamp: number) {
+  async readWithBadRecords(start: Offset, end: Offset): Promise<CheckedRecords> {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
-    if (format === undefined) return (await this.read(null, end)).map((row) => ({ row }));
+    if (format === undefined)
+      return { records: (await this.read(start, end)).map((row) => ({ row })), withRowType: (rows) => rows };
     const options = { ...readerOptions, minPartitions: numPartitions };
-    const records = readRecordsOrBad(context, format, await this.#inputsOf(end), "fileSource", options);
-    const convert = ({ path, offset, text, reason }: BadRecord) =>
-      badText({ topic: path, offset, timestamp }, text, reason);
-    return records.map((record) => ("row" in record ? record : convert(record)));
+    return readRecordsOrBad(context, format, await this.#inputsOf(end), "fileSource", options);
+  }
+
+  async hasChanged(): Promise<boolean> {
+    if (this.#lastRead === undefined) return false;
+    const { name, files } = this.#lastRead;
+    return changedFiles(await this.#listBatch(name, files, () => undefined), files).length > 0;
+  }
+
+  async logRead(end: Offset): Promise<ChangedInput | undefined> {
+    if (this.#lastRead === undefined || this.#lastRead.name !== end) return undefined;
+    const { name, files } = this.#lastRead;
+    const planned = await this.#entry(name);
+    const paths = files.filter((file, at) => file.version !== planned.files[at]?.version).map(({ path }) => path);
+    if (paths.length === 0) return undefined;
+    await this.#replaceEntry(name, { ...planned, files });
+    return { paths, undo: () => this.#replaceEntry(name, planned) };
+  }
+
+  async #replaceEntry(name: string, entry: FileEntry): Promise<void> {
+    const { directory, prefix } = this.#query.log;
+    await directory.write(`${prefix}/${name}`, encodeRecord(entry));
+    if (this.#pending?.name === name) this.#pending = { name, entry };
   }
 
   /** A subdirectory may be an archive of files that were read, so entering it could repeat their rows. */
@@ -253,7 +272,11 @@ class FileReader implements SourceReader<unknown> {
 
   async #inputsOf(end: Offset): Promise<InputFile[]> {
     const { files, partitionValues } = await this.#entry(end as string);
-    const listed = await (end === this.#pending?.name ? this.#list(files) : this.#select(files));
+    const listed = await this.#listBatch(end, files, (file, cause) => this.#skipMissing(file, cause));
+    // The batch reads a corrected file as it is now. With its old identity in the log, it would seem new afterwards.
+    const changed = changedFiles(listed, files);
+    this.#lastRead = { name: end as string, files: withReplacements(files, await identifyAll(changed)) };
+    this.#frozenListing &&= withReplacements(this.#frozenListing, changed);
     return listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
   }
 
@@ -292,17 +315,27 @@ class FileReader implements SourceReader<unknown> {
     this.#modified.add(path);
   }
 
-  /** Lists the files of a batch. Those that are missing, and may be ignored, are undefined. */
-  async #list(files: readonly ReadFile[]): Promise<(InputFile | undefined)[]> {
+  /** Lists the files of a batch. Those that are missing are undefined, unless `onMissing` throws. */
+  async #listBatch(end: Offset, files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
+    if (end !== this.#pending?.name) return this.#select(files, onMissing);
+    const listed = await this.#list(files, onMissing);
+    // Polls compare with the directory's listing, in which a cloud store may give a time more digits.
+    return changedFiles(listed, files).length === 0 ? listed : this.#select(files, onMissing);
+  }
+
+  async #list(files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
     try {
       return await fileSystem(this.#query.context).listFiles(files.map(({ path }) => escapeWildcards(path)));
     } catch (cause) {
       if (!VolleyError.is(cause, "FILE_NOT_FOUND")) throw cause;
       if (files.length > 1) {
         const half = files.length >> 1;
-        return [...(await this.#list(files.slice(0, half))), ...(await this.#list(files.slice(half)))];
+        return [
+          ...(await this.#list(files.slice(0, half), onMissing)),
+          ...(await this.#list(files.slice(half), onMissing)),
+        ];
       }
-      return [this.#skipMissing(files[0]!, cause)];
+      return [onMissing(files[0]!, cause)];
     }
   }
 
@@ -310,20 +343,10 @@ class FileReader implements SourceReader<unknown> {
    * Like `#list`, for a batch from the log. Executors can write to a checkpoint in an object store, so its paths only
    * select from the source's own files.
    */
-  async #select(files: readonly ReadFile[]): Promise<(InputFile | undefined)[]> {
+  async #select(files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
     const listing = await listDirectory(this.#query.context, this.#settings, true);
     const pathToFile = new Map(listing.map((file) => [file.path, file]));
-    for (const { path, version } of files) {
-      const file = pathToFile.get(path);
-      // `replan` has recorded the changes to a batch that no sink has seen.
-      if (file === undefined || versionOf(file) === version) continue;
-      this.#warnOfChange(
-        path,
-        `repeats an unfinished batch, whose file ${path} has changed since the sink may have received it. ` +
-          "Check the output for missing or repeated rows of that file",
-      );
-    }
-    return files.map((file) => pathToFile.get(file.path) ?? this.#skipMissing(file));
+    return files.map((file) => pathToFile.get(file.path) ?? onMissing(file));
   }
 
   #skipMissing({ path }: ReadFile, cause?: unknown): undefined {
@@ -349,6 +372,7 @@ class FileReader implements SourceReader<unknown> {
     }
     for (const file of added.reverse().flat()) this.#seen.set(file.path, file);
     this.#position = offset;
+    this.#lastRead = undefined;
     this.#pending = undefined;
   }
 
@@ -356,6 +380,20 @@ class FileReader implements SourceReader<unknown> {
     const { directory, prefix } = this.#query.log;
     return name === this.#pending?.name ? this.#pending.entry : readRecord(directory, `${prefix}/${name}`);
   }
+}
+
+/** Returns the listed files that have another version than the logged ones with their paths. */
+function changedFiles(listed: readonly (InputFile | undefined)[], logged: readonly ReadFile[]): InputFile[] {
+  const pathToVersion = new Map(logged.map(({ path, version }) => [path, version]));
+  return listed.flatMap((file) => {
+    const version = file && pathToVersion.get(file.path);
+    return file === undefined || version === undefined || version === versionOf(file) ? [] : file;
+  });
+}
+
+function withReplacements<F extends { readonly path: string }>(files: readonly F[], replacements: readonly F[]): F[] {
+  const pathToReplacement = new Map(replacements.map((file) => [file.path, file]));
+  return files.map((file) => pathToReplacement.get(file.path) ?? file);
 }
 
 /** Returns the files sorted by path. */

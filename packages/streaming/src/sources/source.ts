@@ -2,8 +2,8 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
 import type { RddLike, StorageDirectory } from "volley/extend";
+import type { CheckedRecords } from "volley/formats";
 import type { Offset } from "../core/log-records.js";
-import type { BadStreamRecord } from "./bad-records.js";
 
 /**
  * A source of your own. Offsets are JSON values that only the source interprets. Both methods run on the driver.
@@ -46,7 +46,14 @@ export interface SourceLog {
   readonly epoch: number;
 }
 
-/** One query's view of a source. The same offsets must always result in the same rows in the same partitions. */
+/** The files of a batch that were changed after it had been planned. */
+export interface ChangedInput {
+  readonly paths: readonly string[];
+  /** Logs the earlier files again, because the sink has their rows, and not those of the changed ones. */
+  undo(): Promise<void>;
+}
+
+/** One query's view of a source. Unless its files change, the same offsets result in the same rows in the same partitions. */
 export interface SourceReader<T> {
   /** Makes later polls ignore rows that arrive after this call. */
   limitToAvailable(start: Offset): Promise<void>;
@@ -68,7 +75,11 @@ export interface SourceReader<T> {
   logBatch?(): Promise<void>;
   read(start: Offset, end: Offset): Promise<RDD<T>>;
   /** Like `read`, for a query with a `badRecordSink`, if `read` does not return the bad records itself. */
-  readWithBadRecords?(end: Offset, batchTimeMs: number): Promise<RDD<{ row: T } | BadStreamRecord>>;
+  readWithBadRecords?(start: Offset, end: Offset): Promise<CheckedRecords>;
+  /** Whether the input of the last read has been changed since, so that another read would return other rows. */
+  hasChanged?(): Promise<boolean>;
+  /** Called before the sinks get the last read. It logs the input that was read, if that differs from the planned one. */
+  logRead?(end: Offset): Promise<ChangedInput | undefined>;
   /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */
   partitionsOf?(start: Offset, end: Offset): string[];
   /** With `hasOrderedPartitions`, how many offsets after `offset` the last poll found, for the partitions with any. */
