@@ -103,10 +103,14 @@ describe("shuffleBlocks", () => {
     expect(sizes.map((size) => Math.round(size / 100_000))).toEqual([0, 0, 0, 0, 0, 0, 0, 4]);
     expect(sizes.map((size) => size > 0)).toEqual([true, false, false, false, false, false, false, true]);
 
-    const read = rdd.map((bytes) => [bytes.length, bytes[99], isView(bytes)]).glom();
+    const read = () =>
+      rdd
+        .map((bytes) => [bytes.length, bytes[99], isView(bytes)])
+        .glom()
+        .collect();
     const of = (length: number) => [0, 1, 2, 3].map((id) => [length, id, true]);
     const expected = [of(100), [], [], [], [], [], [], of(100_000)];
-    expect(await read.collect()).toEqual(expected);
+    expect(await read()).toEqual(expected);
     expect(written.value).toBe(4);
 
     await rdd.cache().count();
@@ -115,7 +119,7 @@ describe("shuffleBlocks", () => {
     await lost;
     expect(await runMapStage()).toEqual(sizes);
     await rdd.unpersist();
-    expect(await read.collect()).toEqual(expected);
+    expect(await read()).toEqual(expected);
   });
 
   it("handles a parent without partitions, and rejects a partition that is out of range", async () => {

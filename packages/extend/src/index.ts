@@ -97,6 +97,7 @@ export { isOptimized } from "./optimizations.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
 export { releaseRdd, retainRdd } from "./retain.js";
+/** @internal */
 export { copyOfValue, nodeOf } from "./services-of.js";
 /** @internal */
 export type { ShuffleSlice } from "./shuffle-blocks.js";
