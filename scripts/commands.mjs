@@ -32,6 +32,7 @@ export const COMMANDS = {
     scaling: command("the RDD workloads with one and two slots, and at ten times the size", "run bench/scaling.ts"),
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/calls.ts"),
+    trees: command("cached syntax trees next to their JSON and to structured clones", "run bench/trees.ts"),
     durable: command("durable next to saveAsObjectFile, and a rerun", "run bench/durable.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/formats.ts"),

@@ -216,7 +216,7 @@ onEveryMaster("closures", (context) => {
         .map(() => shared.value.n)
         .collect(),
     ).toEqual([1, 1]);
-    expect(shared.value).toBe(table);
+    expect(shared.value).toEqual({ n: 1 });
   });
 });
 

@@ -233,7 +233,7 @@ errorSuite(
       (vc) => vc.range(0, 9).reduce((a, b) => a + b, {}),
     );
     rejects("top by a key", { code: "INVALID_ARGUMENT", says: /\(a, b\) => key\(a\) - key\(b\)/ }, (vc) =>
-      vc.range(0, 9).top(2, (a: number) => -a),
+      vc.range(0, 9).top(2, ((a: number) => -a) as never),
     );
     rejects("sortBy with a comparator for a key", { code: "INVALID_ARGUMENT", says: /as an option: sortBy\(/ }, (vc) =>
       vc.range(0, 9).sortBy(wrong((a: number, b: number) => b - a)),

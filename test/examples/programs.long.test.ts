@@ -32,6 +32,11 @@ it("word count prints ten words, and the same ones on a cluster", { timeout: 120
   expect(await run("external-cluster")).toBe(local);
 });
 
+it("the queue simulation and the survey of syntax trees print their answers", { timeout: 60_000 }, async () => {
+  expect(await run("monte-carlo-queue")).toMatch(/^a caller waits (0\.9|1\.0)\d minutes on average\n$/);
+  expect(await run("syntax-trees")).toMatch(/^\d+ files have \d+ calls, and the largest is .*\.js\n$/);
+});
+
 it("Monte Carlo pi prints a number near pi", { timeout: 60_000 }, async () => {
   const [, number] = /^pi is about ([\d.]+)\n$/.exec(await run("monte-carlo-pi")) ?? [];
   expect(Math.abs(Number(number) - Math.PI)).toBeLessThan(0.01);

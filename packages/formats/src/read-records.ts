@@ -134,10 +134,12 @@ function recordSource(
 ): RDD<unknown> {
   const method = "files" in input ? input.method : `${format}File`;
   const settings = readSettings(context, format, method, options);
+  const { includeHidden } = options;
   let listed: readonly InputFile[] = [];
   const plan = async (planner: Planner, slots = context.defaultParallelism) => {
-    listed = "files" in input ? input.files : await fileSystem(context).listFiles(input);
-    if (!("files" in input)) declareListings(rows, [{ paths: input, subdirectories: "partitions", files: listed }]);
+    listed = "files" in input ? input.files : await fileSystem(context).listFiles(input, { includeHidden });
+    if (!("files" in input))
+      declareListings(rows, [{ paths: input, subdirectories: "partitions", includeHidden, files: listed }]);
     if (settings.transcodedFrom !== undefined)
       listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
     const minPartitions = minPartitionsFor(

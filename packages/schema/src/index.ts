@@ -23,6 +23,7 @@ export { storedRow, withJsonResults } from "./stored-row.js";
 export { tickOf, ticksOfTime, timeReader } from "./stored-times.js";
 export type { StoredType } from "./stored-type.js";
 export { isTemporal } from "./stored-type.js";
+export { asStoredDate } from "./temporal-columns.js";
 export { formatScalar, textParser } from "./text-values.js";
 export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "./type.js";
 export {

@@ -7,6 +7,7 @@
 
 import { VolleyError } from "volley";
 import { describeRecord, describeValueAt } from "volley/extend";
+import { temporalAdvice, temporalTypeOfValue } from "./temporal-columns.js";
 import { tupleType, UNKNOWN_TYPE, type ValueType } from "./type.js";
 import { childPath, kindOf } from "./values.js";
 
@@ -21,7 +22,9 @@ const WIDEST = 2;
 
 /** What is known about the values at one path. `example` is one of them, for error messages. */
 type Summary = { readonly example: unknown } & (
-  | { readonly kind: "null" | "unsupported" | "string" | "boolean" | "date" | "bytes" }
+  | { readonly kind: "null" | "unsupported" | "string" | "boolean" | "bytes" }
+  /** `areDays` means that all values are PlainDates. */
+  | { readonly kind: "date"; areDays: boolean }
   | { readonly kind: "number" | "bigint"; width: number }
   | { readonly kind: "struct"; readonly fields: Map<string, Summary> }
   /** Arrays that have all had the same length so far. */
@@ -94,6 +97,8 @@ export class TypeInference {
     if (summary.kind !== kind) return merge(summary, emptySummary(value), true);
     if (summary.kind === "number" || summary.kind === "bigint") {
       if (summary.width < WIDEST) summary.width = Math.max(summary.width, widthOf(value as number | bigint));
+    } else if (summary.kind === "date") {
+      summary.areDays &&= isDay(value);
     } else if (summary.kind === "struct") {
       const { fields } = summary;
       for (const [name, field] of Object.entries(value))
@@ -116,6 +121,8 @@ export class TypeInference {
         return UNKNOWN_TYPE;
       case "number":
         return { kind: integers ? NUMBER_KINDS[summary.width]! : "number" };
+      case "date":
+        return summary.areDays ? { kind: "date", stored: "date" } : { kind: "date" };
       case "bigint":
         return { kind: "bigint", isWide: summary.width === WIDEST };
       case "struct": {
@@ -143,7 +150,9 @@ export class TypeInference {
       }
       case "unsupported": {
         const name = (summary.example as object).constructor?.name;
-        throw this.#invalid(path, summary.example, `, but columns have no type for ${name} values; convert them first`);
+        const problem =
+          temporalAdvice(summary.example) ?? `columns have no type for ${name} values; convert them first`;
+        throw this.#invalid(path, summary.example, `, but ${problem}`);
       }
       default:
         return { kind: summary.kind };
@@ -162,9 +171,14 @@ function emptySummary(example: unknown): Summary {
   if (Array.isArray(example) && example.length > 0 && example.length <= TUPLE_LENGTH_MAX)
     return { kind: "tuple", elements: Array.from(example, () => NULL), example };
   if (kind === "number" || kind === "bigint") return { kind, width: widthOf(example as number | bigint), example };
+  if (kind === "date") return { kind, areDays: isDay(example), example };
   if (kind === "list") return { kind, item: NULL, example };
   if (kind === "map") return { kind, key: NULL, value: NULL, example };
   return kind === "struct" ? { kind, fields: new Map(), example } : { kind, example };
+}
+
+function isDay(value: unknown): boolean {
+  return temporalTypeOfValue(value) === "PlainDate";
 }
 
 function widthOf(value: number | bigint): number {
@@ -193,6 +207,7 @@ function merge(a: Summary, b: Summary, widens: boolean): Summary {
     for (const [name, field] of b.fields) fields.set(name, merge(fields.get(name) ?? NULL, field, widens));
     return { kind: "struct", fields, example };
   }
+  if (a.kind === "date" && b.kind === "date") return a.areDays ? b : a;
   if ("width" in a && "width" in b) {
     if (a.kind === b.kind) return a.width < b.width ? b : a;
     const [number, bigint] = a.kind === "number" ? [a, b] : [b, a];

@@ -2,6 +2,7 @@
 
 import { parseIsoDate, warnOnce } from "volley/extend";
 import type { StoredType } from "./stored-type.js";
+import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ScalarType, ValueType } from "./type.js";
 import { isValidDate } from "./values.js";
 
@@ -62,8 +63,9 @@ function textReader(tick: bigint, { stored, fractionDigits }: ScalarType) {
   };
 }
 
-/** Returns a Date or ISO 8601 text as a count of `tick` nanoseconds since 1970, or undefined if that is not exact. */
-export function ticksOfTime(value: unknown, tick: bigint): bigint | undefined {
+/** Returns a Date, an Instant, a PlainDate or ISO 8601 text as a count of `tick` nanoseconds since 1970, or undefined if that is not exact. */
+export function ticksOfTime(time: unknown, tick: bigint): bigint | undefined {
+  const value = !(time instanceof Date) && isTemporalTime(time) ? temporalIsoText(time) : time;
   const date = typeof value === "string" ? parseIsoDate(value) : value;
   const extraDigits = typeof value === "string" ? (/\.\d{3}(\d*[1-9])/.exec(value)?.[1] ?? "") : "";
   if (!isValidDate(date) || extraDigits.length > 6) return undefined;

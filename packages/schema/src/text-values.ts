@@ -3,6 +3,7 @@
 import { parseIsoDate } from "volley/extend";
 import { normalizeDecimal } from "./decimal.js";
 import { warnOfDroppedDigits } from "./stored-times.js";
+import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
 
@@ -63,7 +64,8 @@ export function formatScalar(value: unknown): string | undefined {
     case "boolean":
       return String(value);
     case "date":
-      return isValidDate(value) ? value.toISOString() : undefined;
+      if (isValidDate(value)) return value.toISOString();
+      return isTemporalTime(value) ? temporalIsoText(value) : undefined;
     case "bytes":
       return Buffer.from(bytesOf(value)!).toString("base64");
     default:

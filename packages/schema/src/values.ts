@@ -1,6 +1,7 @@
 /** Classifies the values in rows. Every writer uses these rules, so that all of them accept the same values. */
 
 import { isDate, isPlainObject } from "volley/extend";
+import { isTemporalTime } from "./temporal-columns.js";
 
 export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "bytes" | "list" | "struct" | "map";
 
@@ -20,7 +21,7 @@ export function kindOf(value: unknown): ValueKind | undefined {
   if (Array.isArray(value)) return "list";
   const tag = tagOf(value);
   if (tag === "[object Object]") return "struct";
-  if (isDate(value as object)) return "date";
+  if (isDate(value as object) || isTemporalTime(value)) return "date";
   if (tag === "[object ArrayBuffer]" || (tag === "[object Uint8Array]" && ArrayBuffer.isView(value))) return "bytes";
   if (tag === "[object Set]" || (ArrayBuffer.isView(value) && "length" in value)) return "list";
   return tag === "[object Map]" ? "map" : undefined;
@@ -80,7 +81,7 @@ export function reorderedKeys(keys: readonly string[]): string[] {
  */
 export function copyOfData<T>(value: T, copies = new Map<unknown, unknown>()): T {
   const kind = kindOf(value);
-  if (typeof value !== "object" || kind === undefined) return value;
+  if (typeof value !== "object" || kind === undefined || isTemporalTime(value)) return value;
   // A cycle is kept for the code that reports it.
   if (copies.has(value)) return copies.get(value) as T;
   copies.set(value, value);

@@ -68,11 +68,11 @@ export class DriverFileSystem implements FileSystem {
   }
 
   async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
-    const { subdirectories = "partitions", raw, isUnchecked, onSkipped } = options;
+    const { subdirectories = "partitions", raw, includeHidden, isUnchecked, onSkipped } = options;
     const files = await this.#list((cloud) =>
       findFiles(
         [paths].flat().map(pathText),
-        { subdirectories, raw, isUnchecked, onSkipped, warn: this.#warnOnce },
+        { subdirectories, raw, includeHidden, isUnchecked, onSkipped, warn: this.#warnOnce },
         localFileStore,
         cloud,
       ),
@@ -122,8 +122,8 @@ export class DriverFileSystem implements FileSystem {
   }
 
   /** Lists one of the paths of a listing again, as it is now. */
-  listAgain(path: string, { subdirectories }: InputListing): Promise<InputFile[]> {
-    const options = { subdirectories, raw: true, isUnchecked: true };
+  listAgain(path: string, { subdirectories, includeHidden }: InputListing): Promise<InputFile[]> {
+    const options = { subdirectories, includeHidden, raw: true, isUnchecked: true };
     return findFiles([path], options, localFileStore, new CloudListing(this.#stores.cloud));
   }
 

@@ -69,6 +69,9 @@ export function rowShape(choices: Choices, available: readonly Term[], depth = 0
     if (isReusable && choices.oneIn(3)) return known;
     if (choices.favors("vectors") && !choices.oneIn(4)) return vectorShape(choices);
     if (choices.favors("strings")) return choices.pick(STRING, STRING, NUMBER, DOUBLE);
+    // Nulls at two levels make a column sparse, so that it is stored in another way than its neighbors.
+    if (depth < 2 && choices.oneIn(12))
+      return { kind: "nullable", of: composite(choices, () => ({ kind: "nullable", of: inner() })) };
     if (depth < 3 && choices.oneIn(8)) return { kind: choices.pick("list", "nullable"), of: inner() };
     if (choices.oneIn(8)) return { kind: choices.pick("boolean", "date", "numberOrString") };
     return choices.pick(NUMBER, STRING, vectorShape(choices));

@@ -25,6 +25,11 @@ export function refusals(
   pairs.join(vc.range(3).map((x) => [x, x]));
   // @ts-expect-error the merged value is of another type
   pairs.reduceByKey((a, b) => `${a}${b}`);
+  // @ts-expect-error a comparator takes two rows
+  words.max((word) => word.length);
+  // @ts-expect-error a comparator takes two rows
+  words.top(3, (word) => word.length);
+  words.min((a, b) => a.length - b.length);
   // @ts-expect-error no such option
   words.sortBy((word) => word, { descending: true });
   // @ts-expect-error flatMap's function gives something to iterate over

@@ -28,6 +28,7 @@ await vc.stop();
 const TSCONFIG = {
   compilerOptions: {
     target: "es2023",
+    lib: builtinLibraries(),
     module: "preserve",
     types: ["node"],
     strict: true,
@@ -37,6 +38,12 @@ const TSCONFIG = {
     skipLibCheck: true,
   },
 };
+
+/** The declarations of the built-ins that the running Node has. */
+function builtinLibraries(): string[] {
+  if ("Temporal" in globalThis) return ["esnext"];
+  return "Iterator" in globalThis ? ["es2023", "esnext.iterator"] : ["es2023"];
+}
 
 interface Manifest {
   packageManager?: string;

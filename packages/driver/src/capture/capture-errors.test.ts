@@ -272,41 +272,6 @@ describe("unserializable values", () => {
     expect(captureEnvelope([() => emitter], captureOptions()).rootCount).toBe(1);
   });
 
-  it("warns about updates to a captured counter that the driver will not see", () => {
-    let counter = 0;
-    const seen: number[] = [];
-    const { warnings } = captureEnvelope(
-      [
-        (x: number) => {
-          counter += x;
-          seen.push(x);
-        },
-      ],
-      captureOptions(),
-    );
-    expect(warnings.map(({ variable }) => variable)).toEqual(["counter", "seen"]);
-    expect(warnings[0]?.message).toContain("longAccumulator");
-    expect(counter + seen.length).toBe(0);
-  });
-
-  it("does not warn about temporaries and lazy caches, which compilers emit for older targets", () => {
-    let template: string[] | undefined;
-    let cache: Map<number, number> | undefined;
-    let _Math: Math | undefined;
-    let last: number | undefined;
-    const { warnings } = captureEnvelope(
-      [
-        () => template || (template = ["a"]),
-        (x: number) => (cache ??= new Map()).get(x),
-        (list: number[]) => (_Math = Math).max.apply(_Math, list),
-        (x: number) => (last = x),
-      ],
-      captureOptions(),
-    );
-    expect(warnings.map(({ variable }) => variable)).toEqual(["last"]);
-    expect([template, cache, _Math, last]).toEqual([undefined, undefined, undefined, undefined]);
-  });
-
   it("names the variable that makes a capture take seconds", () => {
     const schema = Array.from({ length: 120 }, (_, n) => () => n);
     let time = 0;
@@ -316,27 +281,5 @@ describe("unserializable values", () => {
     expect(warnings.map(({ message }) => message)).toEqual([
       expect.stringMatching(/^The function passed to map captures `schema`, which contains 120 functions: .* took 4 s/),
     ]);
-  });
-
-  it("does not warn about a method with a mutating name that returns a new value", () => {
-    class Price {
-      readonly cents: number;
-      constructor(cents: number) {
-        this.cents = cents;
-      }
-      add(more: number) {
-        return this.cents === more ? this : new Price(this.cents + more);
-      }
-    }
-    class Tally {
-      sum = 0;
-      add(more: number) {
-        this.sum += more;
-      }
-    }
-    const price = new Price(1);
-    const tally = new Tally();
-    const { warnings } = captureEnvelope([() => price.add(1), () => tally.add(1)], captureOptions());
-    expect(warnings.map(({ variable }) => variable)).toEqual(["tally"]);
   });
 });

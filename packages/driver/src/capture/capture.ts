@@ -22,6 +22,7 @@ import { type CaptureWarning, captureWarnings } from "./capture-warnings.js";
 import { type ClosureContents, closureContents } from "./closure-contents.js";
 import { deferCaptureError } from "./deferred-errors.js";
 import { describeValues } from "./describe-values.js";
+import { driverCopier } from "./driver-copy.js";
 import { shareWritableGlobals } from "./functions/bindings.js";
 import { isOwnClass } from "./functions/function-descriptions.js";
 import { FunctionCapturer } from "./functions/function-nodes.js";
@@ -44,6 +45,7 @@ import { randomPools, refillOnDeserialization } from "./values/random-pools.js";
 import { expandSymbol } from "./values/symbols.js";
 import { isNative, singletonPath, unserializableReason } from "./values/unserializable.js";
 import { captureZodSchema } from "./values/zod-schemas.js";
+import { watchedVariables } from "./watched-variables.js";
 
 export interface CapturedEnvelope {
   readonly bytes: Uint8Array;
@@ -54,7 +56,9 @@ export interface CapturedEnvelope {
   readonly describeRoots: () => readonly ValueInfo[];
   /** Lists the roots that are functions, with the variables that they capture. */
   readonly describeClosures: () => readonly ClosureContents[];
-  /** Warnings about code that runs but may surprise its author, such as a counter that changes only on executors. */
+  /** Returns a function that restores the first root on the driver, as it is now. */
+  readonly driverCopier: () => () => unknown;
+  /** Warnings about code that runs but may surprise its author, such as shared memory that is copied. */
   readonly warnings: readonly CaptureWarning[];
 }
 
@@ -124,9 +128,12 @@ class Capture {
     this.#functions.finish();
     const order = graph.topologicalOrder();
     const writer = new EnvelopeWriter((value) => graph.numberOf(value), this.#run.options.storeAsBlock);
+    const descriptions: NodeDescription[] = [];
     const nodeBytes = order.map((node) => {
       const before = writer.byteLength;
-      writer.node(this.#describe(node, writer));
+      const description = this.#describe(node, writer);
+      descriptions.push(description);
+      writer.node(description);
       return writer.byteLength - before;
     });
     checkNamedPackages(
@@ -136,8 +143,10 @@ class Capture {
     );
     warnOfLostState(order, this.#run.namedPackages.size > 0);
     const classes = order.flatMap(({ fn }) => (fn !== undefined && isOwnClass(this.#run, fn) ? fn.fn : []));
+    const bytes = writer.finish([...roots, ...classes], watchedVariables(graph, pools));
     return {
-      bytes: writer.finish([...roots, ...classes]),
+      bytes,
+      driverCopier: () => driverCopier(bytes, order, descriptions),
       classes,
       rootCount: roots.length,
       describeRoots: () => describeValues(roots, graph),

@@ -43,6 +43,13 @@ export function isReferent(value: unknown): value is Referent {
   return typeof value === "symbol" || typeof value === "function" || (typeof value === "object" && value !== null);
 }
 
+const placeholders = new WeakSet<object>();
+
+/** Whether a node's value is a result of `addSynthetic`. */
+export function isSynthetic(value: Referent): boolean {
+  return typeof value === "object" && placeholders.has(value);
+}
+
 export class CaptureGraph {
   readonly #nodes = new Map<Referent, GraphNode>();
   readonly #pending: GraphNode[] = [];
@@ -84,6 +91,7 @@ export class CaptureGraph {
    */
   addSynthetic(description: NodeDescription, from: GraphNode | undefined, step: Step): object {
     const placeholder = Object.freeze({ madeBy: "capture" });
+    placeholders.add(placeholder);
     this.add(placeholder, from, step).description = description;
     return placeholder;
   }

@@ -156,7 +156,7 @@ export class ContextServices implements RddServices {
     };
     this.shared = new SharedVariables(broadcastStore, this.#classes, (value) => {
       const site = new CallSite("broadcast");
-      return this.#capture([value], () => site).bytes;
+      return this.#capture([value], () => site);
     });
     this.#largeValues = new LargeValues(driver, () => this.shared.nextId());
     this.sources = new SourceStore({

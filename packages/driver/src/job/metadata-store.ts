@@ -113,7 +113,8 @@ export class MetadataStore implements PlanMetadata {
       tools.run(parent, sink, partitions, purpose);
     const listFiles: PrepareTools["listFiles"] = async (paths, options) => {
       const splits = await tools.listFiles(paths, options);
-      setListings(node, [{ paths, subdirectories: options.combineSmall ? "skip" : "reject", files: splits.flat() }]);
+      const subdirectories = options.combineSmall ? "skip" : "reject";
+      setListings(node, [{ paths, subdirectories, includeHidden: options.includeHidden, files: splits.flat() }]);
       return splits;
     };
     const own = prepare(node, { ...tools, run, listFiles }).finally(() => this.#inProgress.delete(node));

@@ -5,6 +5,7 @@
 import { unreachable } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
+import { withOriginalPlace } from "../capture/watched-variables.js";
 import type { Instruction } from "../core/events.js";
 import { callbackFailed } from "../errors/job-errors.js";
 import type { EventLog } from "../observe/event-log.js";
@@ -118,7 +119,7 @@ export class InstructionExecutor {
     if (end === undefined) throw new VolleyError("INTERNAL", `task ${taskId} was accepted without having ended`);
     this.#dependencies.loop.forgetEnd(taskId);
     const jobs = jobIds.map((jobId) => this.#dependencies.jobs.get(jobId)).filter((job) => job !== undefined);
-    for (const message of end.warnings ?? []) jobs[0]?.options.onWarning?.(message);
+    for (const message of end.warnings ?? []) jobs[0]?.options.onWarning?.(withOriginalPlace(message));
     if (end.keyTypes !== undefined) jobs[0]?.options.onKeyTypes?.(stageId, end.keyTypes);
     for (const [index, job] of jobs.entries()) {
       try {

@@ -15,7 +15,7 @@ const classes: ClassRegistry = {
 
 function sharedVariables(): SharedVariables {
   const driver = { putBlock: () => {} } as Partial<Driver> as Driver;
-  return new SharedVariables(driver, classes, () => new Uint8Array());
+  return new SharedVariables(driver, classes, () => ({ bytes: new Uint8Array(), driverCopier: () => () => undefined }));
 }
 
 it("rejects a broadcast from another context, where its id means a different value", () => {

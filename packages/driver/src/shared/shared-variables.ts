@@ -6,8 +6,11 @@ import { privateMemberOf, privateStateOf } from "@volley/engine/columnar/values/
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { Accumulator } from "@volley/engine/lineage/accumulator.js";
 import { Broadcast } from "@volley/engine/lineage/broadcast.js";
+import type { CapturedEnvelope } from "../capture/capture.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
+
+type Encode = (value: unknown) => Pick<CapturedEnvelope, "bytes" | "driverCopier">;
 
 /** The methods that an accumulator must implement. They are checked at run time for the sake of plain JavaScript. */
 const ACCUMULATOR_METHODS = ["add", "merge", "reset", "copy"] as const;
@@ -21,9 +24,10 @@ export interface BroadcastStore {
 
 export class SharedVariables {
   readonly #store: BroadcastStore;
-  readonly #encode: (value: unknown) => Uint8Array;
+  readonly #encode: Encode;
   readonly #classes: ClassRegistry;
-  readonly #broadcasts = new WeakSet<object>();
+  /** Each function throws if its broadcast was destroyed. */
+  readonly #broadcastToCheck = new WeakMap<object, () => void>();
   /**
    * Removes broadcasts that are no longer referenced, not even by the envelope of a closure that may still run (like
    * Spark's ContextCleaner).
@@ -37,7 +41,7 @@ export class SharedVariables {
   #ids = 0;
 
   /** `encode` serializes a value and everything that it references. */
-  constructor(store: BroadcastStore, classes: ClassRegistry, encode: (value: unknown) => Uint8Array) {
+  constructor(store: BroadcastStore, classes: ClassRegistry, encode: Encode) {
     this.#store = store;
     this.#classes = classes;
     this.#encode = encode;
@@ -48,21 +52,28 @@ export class SharedVariables {
     return this.#ids++;
   }
 
-  /** Serializes the value immediately, so executors do not see later changes to it. */
+  /** Serializes the value immediately, so neither tasks nor `value` on the driver see later changes to it. */
   broadcast<T>(value: T): Broadcast<T> {
     const id = this.nextId();
-    const bytes = this.#encode(value);
+    const { bytes, driverCopier } = this.#encode(value);
+    const copyValue = driverCopier();
+    // Most broadcasts are never read on the driver, so the copy is made on demand.
+    let copy: { readonly value: T } | undefined;
     let destroyed = false;
-    const alive = (): T => {
+    const alive = (): void => {
       if (destroyed)
         throw new VolleyError(
           "BROADCAST_DESTROYED",
           `broadcast ${id} was destroyed and cannot be used any more; create a new one with broadcast()`,
         );
-      return value;
+    };
+    const read = (): T => {
+      alive();
+      copy ??= { value: copyValue() as T };
+      return copy.value;
     };
     this.#store.putBlock({ kind: "broadcast", broadcastId: id }, bytes);
-    const broadcast = new Broadcast(id, alive, {
+    const broadcast = new Broadcast(id, read, {
       unpersist: async () => {
         alive();
         await this.#store.removeBroadcast(id, false);
@@ -74,7 +85,7 @@ export class SharedVariables {
         await this.#store.removeBroadcast(id, true);
       },
     });
-    this.#broadcasts.add(broadcast);
+    this.#broadcastToCheck.set(broadcast, alive);
     this.#unreachable.register(broadcast, id, broadcast);
     return broadcast;
   }
@@ -117,13 +128,14 @@ export class SharedVariables {
     if (Object.hasOwn(value, "constructor")) return undefined;
     if (value instanceof Broadcast) {
       // Ids start at 0 in every context, so another context's broadcast would be mistaken for one of ours.
-      if (!this.#broadcasts.has(value)) {
+      const requireAlive = this.#broadcastToCheck.get(value);
+      if (requireAlive === undefined) {
         throw new VolleyError(
           "INVALID_ARGUMENT",
           "a function uses a broadcast that was created by another context; create one with this context's broadcast()",
         );
       }
-      void value.value;
+      requireAlive();
       broadcasts.push(value);
       return { type: "broadcast", data: { id: value.id } };
     }

@@ -85,6 +85,22 @@ export function deserializedPrivateFields(constructor: Function): PrivateFields 
   };
 }
 
+/** The private fields that deserialized classes declare for an object. Runs none of the user's code. */
+export function privateValuesOf(object: object): unknown[] {
+  const values: unknown[] = [];
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  let type: unknown = prototype && Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
+  for (; typeof type === "function"; type = Object.getPrototypeOf(type)) {
+    try {
+      values.push(...(deserializedClasses.get(type)?.getPrivate?.(object) ?? []));
+    } catch (error) {
+      // An object that the constructor has not created, such as the prototype of a subclass, has no such fields.
+      if (!(error instanceof TypeError)) throw error;
+    }
+  }
+  return values;
+}
+
 function valuesOf({ made, getPrivate }: DeserializedClass, instance: object): unknown[] {
   try {
     return getPrivate?.(instance) ?? [];

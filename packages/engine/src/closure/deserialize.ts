@@ -13,7 +13,7 @@ import { createBuiltin } from "./deserialize-builtins.js";
 import { createInstance, registerDeserializedClass, resolveClassMember } from "./deserialize-classes.js";
 import { addElement, applyIntegrityLevel, define, importMeta, setEntry } from "./deserialize-members.js";
 import { memberFrom, moduleMember } from "./deserialize-modules.js";
-import type { DeserializedClass } from "./envelope-format.js";
+import type { DeserializedClass, WatchedVariable } from "./envelope-format.js";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, BLOCK_HANDLE, NODE } from "./envelope-format.js";
 import type { NodeRecord, Slot, SpecialProperty } from "./envelope-reader.js";
 import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";
@@ -21,13 +21,17 @@ import { compiledFactory, type Factory, recordRecipe } from "./factories.js";
 import { resolveGlobalPath } from "./global-paths.js";
 import { ReusedCode } from "./reused-code.js";
 import type { DeserializeHost } from "./types.js";
+import { recordOrigin } from "./value-origins.js";
 import type { UnfinishedSchemas } from "./zod-schemas.js";
 import { finishSchema } from "./zod-schemas.js";
 
 type SetLate = (values: readonly unknown[]) => void;
 
+/** Receives each watched variable when a copy first has it, and a function that returns the value of a node. */
+export type OnVariable = (variable: WatchedVariable, valueOf: (node: number) => unknown) => void;
+
 /** Holds a captured variable that some function assigns to. All functions that capture the variable share one cell. */
-class Cell {
+export class Cell {
   v: unknown = undefined;
 }
 
@@ -61,15 +65,29 @@ export class Envelope {
   }
 
   /** Like `deserialize`, but objects stay shared across the calls of the returned function. */
-  newCopy(host: DeserializeHost): (rootIndexes: readonly number[]) => unknown[] {
+  newCopy(host: DeserializeHost, onVariable?: OnVariable): (rootIndexes: readonly number[]) => unknown[] {
     const run = new Deserializer(this.#reader, host, (index) => this.#factory(index, host));
+    const unseen = new Set(onVariable === undefined ? [] : this.#reader.watched);
     return (rootIndexes) => {
       run.deserialize(this.#order(rootIndexes));
+      for (const variable of unseen) {
+        if (run.valueOf(variable.node ?? variable.packageNodes[0]!) === undefined) continue;
+        unseen.delete(variable);
+        onVariable?.(variable, (node) => run.valueOf(node));
+      }
       return rootIndexes.map((index) => {
         assert(index < this.rootCount, `root ${index} is in the envelope`);
         return run.resolve(this.#reader.roots[index]);
       });
     };
+  }
+
+  /** Returns a copy of the first root, in which the given nodes, and what only they refer to, are not copied. */
+  copyExcept(nodeToOriginal: ReadonlyMap<number, unknown>, host: DeserializeHost): unknown {
+    const run = new Deserializer(this.#reader, host, (index) => this.#factory(index, host));
+    for (const [id, original] of nodeToOriginal) run.provide(id, original);
+    run.deserialize(this.#reach([0], nodeToOriginal));
+    return run.resolve(this.#reader.roots[0]);
   }
 
   /** Returns the index of the root that is a copy of this class, or -1. */
@@ -94,11 +112,20 @@ export class Envelope {
     const key = rootIndexes.length <= ORDERS_MAX ? rootIndexes.join() : undefined;
     const cached = key === undefined ? undefined : this.#orders.get(key);
     if (cached !== undefined) return cached;
+    const order = this.#reach(rootIndexes);
+    if (key !== undefined) {
+      if (this.#orders.size >= ORDERS_MAX) this.#orders.clear();
+      this.#orders.set(key, order);
+    }
+    return order;
+  }
+
+  #reach(rootIndexes: readonly number[], excluded?: ReadonlyMap<number, unknown>): Uint32Array {
     const reached = new Uint8Array(this.#reader.nodeCount);
     const pending: number[] = [];
     let count = 0;
     const reach = (id: number): void => {
-      if (reached[id] === 1) return;
+      if (reached[id] === 1 || excluded?.has(id) === true) return;
       reached[id] = 1;
       count++;
       pending.push(id);
@@ -114,10 +141,6 @@ export class Envelope {
     let at = 0;
     for (let id = 0; id < reached.length; id++) {
       if (reached[id] === 1) order[at++] = id;
-    }
-    if (key !== undefined) {
-      if (this.#orders.size >= ORDERS_MAX) this.#orders.clear();
-      this.#orders.set(key, order);
     }
     return order;
   }
@@ -142,12 +165,30 @@ class Deserializer {
 
   deserialize(reached: Uint32Array): void {
     const order = this.#values.length === 0 ? reached : reached.filter((id) => !(id in this.#values));
-    for (const id of order) this.#values[id] = this.#create(id, this.#reader.record(id));
+    for (const id of order) {
+      const record = this.#reader.record(id);
+      this.#values[id] = this.#create(id, record);
+      const hasTemplate = record.kind === NODE.function || record.kind === NODE.class;
+      recordOrigin(
+        this.#values[id],
+        record.kind,
+        hasTemplate ? this.#reader.templates[record.numbers[0]!]!.file : undefined,
+      );
+    }
     for (const id of order) this.#fill(id, this.#reader.record(id));
     for (const made of this.#schemas.keys()) finishSchema(made, this.#schemas);
     // Done last, because a non-extensible object accepts no more properties.
     for (const id of order) applyIntegrityLevel(this.#values[id], this.#reader.record(id).closed);
     this.#reusedCode.takeSnapshots();
+  }
+
+  /** Undefined if the node has not been deserialized. */
+  valueOf(id: number): unknown {
+    return this.#values[id];
+  }
+
+  provide(id: number, value: unknown): void {
+    this.#values[id] = value;
   }
 
   resolve(slot: Slot): unknown {

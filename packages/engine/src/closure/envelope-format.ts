@@ -6,11 +6,11 @@
  * constants) has a smaller number. If that is impossible, as for mutually recursive functions, the function receives
  * the value later through a setter.
  *
- * Layout: magic, strings, templates, node records, record offsets, root slots. Bump MAGIC when changing the format.
+ * Layout: magic, strings, templates, node records, record offsets, root slots, watched variables. Bump MAGIC when changing the format.
  * Envelopes are never persisted.
  */
 
-export const MAGIC = 0x34_45_4c_56;
+export const MAGIC = 0x35_45_4c_56;
 
 export const SLOT = {
   undefined: 0,
@@ -125,6 +125,22 @@ export interface Template {
   readonly kind: "function" | "class";
   /** Whether the function never assigns to a captured variable. */
   readonly assignsNothing: boolean;
+}
+
+/** A variable of the program that tasks might change. The driver lists them, and executors look (`state-watch.ts`). */
+export interface WatchedVariable {
+  /** How a warning names it, such as "`state` in `random`". */
+  readonly label: string;
+  /** Where it is used, as `file:line:column` of the running script. */
+  readonly place: string;
+  /** What it is probably for, which chooses the advice. */
+  readonly purpose: "total" | "generator" | "table";
+  /** The node of its value or cell. Undefined for a function of a package, whose state is all in `packageNodes`. */
+  readonly node: number | undefined;
+  /** The nodes of the variables of the package functions that it holds. */
+  readonly packageNodes: readonly number[];
+  /** The program calls a method such as `add` on it, so any change in a package's object is meant to last. */
+  readonly isWritten: boolean;
 }
 
 /** The result of a class's factory. */

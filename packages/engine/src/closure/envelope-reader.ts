@@ -2,7 +2,7 @@
 
 import { ByteSource } from "../columnar/values/byte-source.js";
 import { assert } from "../lib/assert.js";
-import type { NodeKind, Template } from "./envelope-format.js";
+import type { NodeKind, Template, WatchedVariable } from "./envelope-format.js";
 import { ATTRIBUTE, BYTES, hasBytes, MAGIC, NODE, SECTION, SLOT } from "./envelope-format.js";
 
 /** A slot that holds a node. */
@@ -66,6 +66,7 @@ export class EnvelopeReader {
   readonly templates: Template[] = [];
   readonly nodeCount: number;
   readonly roots: readonly Slot[];
+  readonly watched: readonly WatchedVariable[];
   readonly #offsetsAt: number;
   readonly #records: (NodeRecord | undefined)[];
   readonly #view: DataView;
@@ -88,6 +89,7 @@ export class EnvelopeReader {
     const rootCount = reader.varint();
     for (let index = 0; index < rootCount; index++) roots.push(this.#slot(reader));
     this.roots = roots;
+    this.watched = JSON.parse(reader.string()) as WatchedVariable[];
   }
 
   record(id: number): NodeRecord {

@@ -2,7 +2,7 @@
 
 import { ByteSink } from "../columnar/values/byte-sink.js";
 import { assert } from "../lib/assert.js";
-import type { NodeKind, Template } from "./envelope-format.js";
+import type { NodeKind, Template, WatchedVariable } from "./envelope-format.js";
 import { ATTRIBUTE, BYTES, hasBytes, MAGIC, SECTION, SLOT } from "./envelope-format.js";
 
 /** Returns the node number of an object, function or symbol. */
@@ -229,7 +229,7 @@ export class EnvelopeWriter {
     }
   }
 
-  finish(roots: readonly unknown[]): Uint8Array {
+  finish(roots: readonly unknown[], watched: readonly WatchedVariable[] = []): Uint8Array {
     const body = this.#body;
     // Root slots and templates may add strings, so they are encoded first and appended after the string table.
     const rootBytes = new ByteSink();
@@ -244,6 +244,7 @@ export class EnvelopeWriter {
     body.raw(templates.take());
     body.varint(roots.length);
     body.raw(rootBytes.take());
+    body.string(JSON.stringify(watched));
     assert(body.length < 2 ** 32, "an envelope is smaller than 4 GiB");
     body.patchUint32(4, this.#offsets.length);
     body.patchUint32(8, headAt);

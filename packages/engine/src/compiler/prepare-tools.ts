@@ -27,6 +27,8 @@ export interface ListOptions {
   readonly openCostBytes?: number | undefined;
   /** Read raw bytes: an extension such as .gz does not select a codec (binaryFiles, binaryRecords). */
   readonly raw?: boolean | undefined;
+  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
+  readonly includeHidden?: boolean | undefined;
   /** Reject compressed files with FILE_UNSUPPORTED (binaryRecords, as in Spark). */
   readonly rejectCompressed?: boolean | undefined;
 }

@@ -55,7 +55,7 @@ export const ERRORS = {
   UNSUPPORTED_KEY: {
     blame: "user",
     retry: false,
-    doc: "A key is not a primitive, Date, bigint, Uint8Array or Buffer, or an array or plain object of these.",
+    doc: "A key is not a primitive, Date, Temporal value, bigint, Uint8Array or Buffer, or an array or plain object of these.",
   },
   CLOSURE_CAPTURE: {
     blame: "user",

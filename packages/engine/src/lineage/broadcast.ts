@@ -30,7 +30,7 @@ export class Broadcast<T> {
     this.#control = control;
   }
 
-  /** The broadcast value. On an executor, this is a local copy that is fetched on first access. Do not modify it. */
+  /** A copy of the value as it was when it was broadcast, on the driver as in tasks. Do not modify it. */
   get value(): T {
     return this.#read();
   }

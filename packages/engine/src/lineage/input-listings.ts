@@ -31,6 +31,8 @@ export interface InputListing {
   readonly paths: readonly string[];
   /** How the subdirectories were treated, as in `ListFilesOptions`. "reject" is the rule of `textFile`. */
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
+  /** The reader's option of this name. */
+  readonly includeHidden?: boolean | undefined;
   /** A file may occur more than once. */
   readonly files: readonly { readonly path: string; readonly version?: string | undefined }[];
   /** The paths of the files that are read, if the source may skip some. */
@@ -78,7 +80,8 @@ export function listingsOf(root: RddNode): InputListing[] {
   for (const node of nodes) {
     for (const input of node.inputs) nodes.add(input);
     for (const listing of nodeToListings.get(node) ?? []) {
-      const key = listing.delta ?? JSON.stringify([listing.paths, listing.subdirectories]);
+      const key =
+        listing.delta ?? JSON.stringify([listing.paths, listing.subdirectories, listing.includeHidden === true]);
       const known = keyToListings.get(key);
       const age = known === undefined ? -1 : listingToNodeId.get(known[0]!)! - listingToNodeId.get(listing)!;
       if (age < 0) keyToListings.set(key, [listing]);

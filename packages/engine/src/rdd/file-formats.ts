@@ -44,6 +44,8 @@ export interface ReadRecordsOptions<T> {
   readonly minPartitions?: number | undefined;
   /** Adds a field of this name with the absolute path or the URL of each row's file. Name it in `schema` to give it a type. */
   readonly pathColumn?: string | undefined;
+  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
+  readonly includeHidden?: boolean | undefined;
 }
 
 /** The options of `jsonFile`, which `csvFile` also has. */
@@ -101,10 +103,14 @@ export interface DeltaLogOptions {
 }
 
 /** The options of `deltaTable`. */
-export interface ReadDeltaOptions<T> extends Omit<ReadColumnsOptions<T>, "pathColumn">, DeltaLogOptions {}
+export interface ReadDeltaOptions<T>
+  extends Omit<ReadColumnsOptions<T>, "pathColumn" | "includeHidden">,
+    DeltaLogOptions {}
 
 /** The options of `icebergTable`. */
-export interface ReadIcebergOptions<T> extends Omit<ReadColumnsOptions<T>, "pathColumn">, IcebergOptions {}
+export interface ReadIcebergOptions<T>
+  extends Omit<ReadColumnsOptions<T>, "pathColumn" | "includeHidden">,
+    IcebergOptions {}
 
 /** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
 export interface SaveRecordsOptions<Compression = "gzip"> extends SaveOptions {

@@ -10,6 +10,8 @@ export interface ListFilesOptions {
    * committed batches of a streaming file sink are entered too. Names that start with `_` or `.` are skipped.
    */
   readonly subdirectories?: "partitions" | "onlyPartitions" | "all" | "skip" | undefined;
+  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
+  readonly includeHidden?: boolean | undefined;
   /** @internal Receives the path of each subdirectory that is ignored. */
   readonly onSkipped?: ((path: string) => void) | undefined;
   /** Ignores extensions such as `.gz`, so that no file has a `codec`. */

@@ -30,7 +30,7 @@ import {
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
-import type { KeyOf, PairsOnly, Row } from "./row-types.js";
+import type { Comparator, KeyOf, PairsOnly, Row } from "./row-types.js";
 
 /** Options for sorting by keys of type K. */
 export interface SortOptions<K> {
@@ -101,7 +101,11 @@ export abstract class Ordering<T> extends RddBase {
    * @throws INVALID_ARGUMENT if `n` is negative or not an integer
    * @see Spark's RDD.takeOrdered
    */
-  async takeOrdered(n: number, compare?: (a: T, b: T) => number, options?: ActionOptions): Promise<T[]> {
+  async takeOrdered<C extends (a: T, b: T) => number>(
+    n: number,
+    compare?: Comparator<C>,
+    options?: ActionOptions,
+  ): Promise<T[]> {
     return takeSmallest<T>(this, n, compare, false, new CallSite("takeOrdered"), options);
   }
 
@@ -112,7 +116,11 @@ export abstract class Ordering<T> extends RddBase {
    * @throws INVALID_ARGUMENT
    * @see Spark's RDD.top
    */
-  async top(n: number, compare?: (a: T, b: T) => number, options?: ActionOptions): Promise<T[]> {
+  async top<C extends (a: T, b: T) => number>(
+    n: number,
+    compare?: Comparator<C>,
+    options?: ActionOptions,
+  ): Promise<T[]> {
     return takeSmallest<T>(this, n, compare, true, new CallSite("top"), options);
   }
 
@@ -123,7 +131,7 @@ export abstract class Ordering<T> extends RddBase {
    * @throws EMPTY_COLLECTION
    * @see Spark's RDD.max
    */
-  async max(compare?: (a: T, b: T) => number, options?: ActionOptions): Promise<T> {
+  async max<C extends (a: T, b: T) => number>(compare?: Comparator<C>, options?: ActionOptions): Promise<T> {
     return findExtreme<T>(this, compare, 1, new CallSite("max"), options);
   }
 
@@ -134,7 +142,7 @@ export abstract class Ordering<T> extends RddBase {
    * @throws EMPTY_COLLECTION
    * @see Spark's RDD.min
    */
-  async min(compare?: (a: T, b: T) => number, options?: ActionOptions): Promise<T> {
+  async min<C extends (a: T, b: T) => number>(compare?: Comparator<C>, options?: ActionOptions): Promise<T> {
     return findExtreme<T>(this, compare, -1, new CallSite("min"), options);
   }
 

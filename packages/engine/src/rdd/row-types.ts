@@ -64,3 +64,7 @@ type NotLoose = Mismatch<"the row type of this RDD does not need widening">;
 /** The `this` type of the overloads for row types that need widening. Other RDDs fall through to the next overload. */
 export type LooseRows<T> = [Loose<T>] extends [T] ? NotLoose : RddBase;
 export type LooseValues<T> = [T] extends [readonly [unknown, unknown]] ? LooseRows<ValueOf<T>> : NotLoose;
+
+/** A function `(a, b) => number`. TypeScript would also accept a function of one row, such as `(row) => row.price`. */
+export type Comparator<C extends (a: never, b: never) => number> = C &
+  (Parameters<C>["length"] extends 1 ? "a comparator takes two rows: (a, b) => key(a) - key(b)" : unknown);

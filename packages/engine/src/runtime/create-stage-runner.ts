@@ -9,6 +9,7 @@ import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
+import { StateWatch, WatchBudget } from "./task/state-watch.js";
 import { TaskBindings } from "./task/task-bindings.js";
 import { TaskClasses } from "./task/task-classes.js";
 import { TaskHandles } from "./task/task-handles.js";
@@ -75,10 +76,21 @@ export function createStageRunner(
     return opened;
   };
   const numberGathers = programs.numberGathers(spec.sources);
+  const watchBudget = new WatchBudget();
   return {
     run: (task, io) =>
       runAttempt(io, (setPartitionId) =>
-        prepareTask(spec, task, io, host, compiledOf, envelopeOf, numberGathers, setPartitionId),
+        prepareTask(
+          spec,
+          task,
+          io,
+          host,
+          compiledOf,
+          envelopeOf,
+          numberGathers,
+          new StateWatch(watchBudget),
+          setPartitionId,
+        ),
       ),
   };
 }
@@ -91,18 +103,19 @@ function prepareTask(
   compiledOf: (pipeline: PipelineSpec) => Compiled,
   envelopeOf: (id: number) => Envelope,
   numberGathers: NumberGathers,
+  watch: StateWatch,
   setPartitionId: (partition: number) => void,
 ): PreparedTask {
-  const handles = new TaskHandles(io);
+  const handles = new TaskHandles(io, watch.onBroadcast);
   const deserializeHost: DeserializeHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
   }, numberGathers);
   // A pipeline that fills a cache deserializes its functions only if it runs.
-  let bindings = new TaskBindings(spec, envelopeOf, deserializeHost);
+  let bindings = new TaskBindings(spec, envelopeOf, deserializeHost, watch.onVariable);
   const enterPartition = (partition: number) => {
     setPartitionId(partition);
-    bindings = new TaskBindings(spec, envelopeOf, deserializeHost);
+    bindings = new TaskBindings(spec, envelopeOf, deserializeHost, watch.onVariable);
   };
   const pipelineAt = (index: number): PipelineSpec => {
     const pipeline = spec.pipelines[index];
@@ -141,6 +154,7 @@ function prepareTask(
     closeInputs: () => {
       for (const runtime of runtimes.values()) runtime.rows.borrowed.closeAll();
     },
+    warnOfChanges: () => watch.warnOfChanges(),
     outcome: (result) => ({
       ...outcomeOf(result),
       accumulators: io.discardsAccumulators === true ? undefined : handles.updates(classes),

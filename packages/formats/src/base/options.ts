@@ -79,12 +79,15 @@ const READ = {
 
 const PATH_COLUMN: OptionRule = [(value) => typeof value === "string" && value !== "", "the name of a new column"];
 
+/** The options of the readers that list files, which those of tables do not. */
+const FILES = { pathColumn: PATH_COLUMN, includeHidden: FLAG };
+
 const READ_COLUMNS = {
   ...READ,
   columns: [areNames, "an array of distinct names"],
 } satisfies Record<string, OptionRule>;
 
-const READ_COLUMN_FILES = { ...READ_COLUMNS, pathColumn: PATH_COLUMN } satisfies Rules<ReadColumnsOptions<unknown>>;
+const READ_COLUMN_FILES = { ...READ_COLUMNS, ...FILES } satisfies Rules<ReadColumnsOptions<unknown>>;
 
 const SAVE = {
   schema: SCHEMA,
@@ -103,15 +106,13 @@ const RULES = {
     csv: {
       ...READ,
       ...CSV,
-      pathColumn: PATH_COLUMN,
+      ...FILES,
       encoding: ENCODING,
       quote: textOf(1, 'one ASCII character, or "" for no quoting'),
       escape: textOf(1, "one ASCII character other than the separator"),
       multiLine: FLAG,
     } satisfies Rules<ReadCsvOptions<unknown>>,
-    json: { ...READ, pathColumn: PATH_COLUMN, encoding: ENCODING, multiLine: FLAG } satisfies Rules<
-      ReadTextRecordsOptions<unknown>
-    >,
+    json: { ...READ, ...FILES, encoding: ENCODING, multiLine: FLAG } satisfies Rules<ReadTextRecordsOptions<unknown>>,
     parquet: READ_COLUMN_FILES,
     arrow: READ_COLUMN_FILES,
     delta: {

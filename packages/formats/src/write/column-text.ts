@@ -1,7 +1,7 @@
 /** The text of values in CSV files and in the names of partition directories. */
 
 import type { InputFile } from "volley/extend";
-import { formatScalar, kindOf, type ValueType } from "volley/schema";
+import { asStoredDate, formatScalar, kindOf, type ValueType } from "volley/schema";
 import { isJsonColumn, jsonTextOf } from "../base/json-columns.js";
 
 /** Like `formatScalar`, but a Date in a DATE column has no time, and a JSON column has its text. */
@@ -32,7 +32,8 @@ function dateSeparator({ partitionValues = [] }: InputFile, key: string): string
   return /^\d{4}-\d\d-\d\d($|[ T])/.exec(partitionValues.find(([name]) => name === key)?.[1] ?? "")?.[1];
 }
 
-export function formatPartitionValue(value: unknown, style: DateStyle): string | undefined {
+export function formatPartitionValue(given: unknown, style: DateStyle): string | undefined {
+  const value = asStoredDate(given);
   const text = formatScalar(value);
   if (style === "iso" || kindOf(value) !== "date") return text;
   return style === "day" ? text?.replace("T00:00:00.000Z", "") : text?.replace("T", " ").replace(/\.?0*Z$/, "");

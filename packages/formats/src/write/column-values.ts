@@ -1,6 +1,7 @@
 /** Checks scalars against the column types of a Parquet or Arrow file, and converts them to the form that is stored. */
 
 import {
+  asStoredDate,
   bytesOf,
   describeKind,
   isRecord,
@@ -34,7 +35,10 @@ const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
     return Number.isSafeInteger(value) ? BigInt(value as number) : undefined;
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
-  date: (value) => (isValidDate(value) ? BigInt(value.getTime()) : undefined),
+  date: (value) => {
+    const date = asStoredDate(value);
+    return isValidDate(date) ? BigInt(date.getTime()) : undefined;
+  },
   bytes: (value) => bytesOf(value),
 };
 

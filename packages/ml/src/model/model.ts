@@ -18,7 +18,8 @@ class FittedModel {
 
   constructor(data: ModelData) {
     Object.defineProperty(this, "modelData", { value: data });
-    Object.assign(this, data, kindOf(data).fields?.(data));
+    const fields = Object.entries({ ...data, ...kindOf(data).fields?.(data) });
+    Object.assign(this, Object.fromEntries(fields.map(([name, value]) => [name, copyOfArrays(value)])));
   }
 
   fit(rows: RddLike<unknown>, options: FitOptions = {}): Promise<this> {
@@ -33,6 +34,12 @@ class FittedModel {
   save(path: string | URL, options: SaveOptions = {}): Promise<void> {
     return writeModel(this.modelData, path, options, contexts.get(this));
   }
+}
+
+/** Sorting `model.labels` to print them must not change what the model predicts. */
+function copyOfArrays(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(copyOfArrays);
+  return ArrayBuffer.isView(value) ? (value as Float64Array).slice() : value;
 }
 
 class LocalModel extends FittedModel {

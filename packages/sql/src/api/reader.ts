@@ -7,7 +7,7 @@ import {
   type RowSchema,
   VolleyError,
 } from "volley";
-import { CallSite, canonicalEncoding, type OptionRule, withoutSecrets } from "volley/extend";
+import { CallSite, canonicalEncoding, checkOptions, type OptionRule, withoutSecrets } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { copyOfData, isZodSchema } from "volley/schema";
 import { jsonValue } from "../execution/delta-values.js";
@@ -50,10 +50,12 @@ const DUCKDB_SEP: OptionRule = [
 /** A file, a directory or a glob pattern, or several of them. Each may be local, in a cloud store, or one `http(s)://` file. */
 export type Paths = string | URL | readonly (string | URL)[];
 
-/** The option that all readers of files with columns have. */
+/** The options that all readers of files with columns have. */
 export interface PathOptions {
   /** Adds a text column of this name with the absolute path or the URL of each row's file. */
   readonly pathColumn?: string | undefined;
+  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
+  readonly includeHidden?: boolean | undefined;
 }
 
 /** The options of CSV and JSON files. */
@@ -246,11 +248,15 @@ export class DataFrameReader {
    *
    * @example session.read.text("logs/").where((c) => c.value.contains("ERROR"))
    */
-  text(paths: Paths): DataFrame<{ value: string }> {
+  text(paths: Paths, options: Pick<PathOptions, "includeHidden"> = {}): DataFrame<{ value: string }> {
     const method = "read.text";
+    checkOptions(options, method, { includeHidden: BOOLEAN });
+    const { includeHidden } = options;
     const list = pathList(paths, method);
     const schema = givenSchema({ value: "varchar not null" }, method);
-    return this.#fromRdd(method, list, schema, () => this.#session.context.textFile(list).map(lineToRow));
+    return this.#fromRdd(method, list, schema, () =>
+      this.#session.context.textFile(list, { includeHidden }).map(lineToRow),
+    );
   }
 
   /** Reads the columns of a Delta Lake table that a zod schema names. Only the option `partitions` skips files. */
@@ -376,6 +382,7 @@ export class DataFrameReader {
         list,
         schema?.types,
         pathColumn,
+        options.includeHidden,
       );
       table = (action) => source.table(action);
     }

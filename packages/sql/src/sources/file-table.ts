@@ -45,6 +45,7 @@ export class FileSource {
   readonly #paths: readonly (string | URL)[];
   readonly #schema: Readonly<Record<string, string>> | undefined;
   readonly #pathColumn: string | undefined;
+  readonly #includeHidden: boolean | undefined;
   #listing: Listing | undefined;
 
   constructor(
@@ -52,7 +53,9 @@ export class FileSource {
     paths: readonly (string | URL)[],
     schema?: Readonly<Record<string, string>>,
     pathColumn?: string,
+    includeHidden?: boolean,
   ) {
+    this.#includeHidden = includeHidden;
     this.#format = format;
     this.#paths = paths;
     this.#schema = schema;
@@ -61,7 +64,7 @@ export class FileSource {
 
   /** Every action lists the files again, so it sees the files that exist when it starts. */
   async table(action: Action): Promise<Table> {
-    const { files: listed, input } = await listFiles(this.#format, this.#paths, action);
+    const { files: listed, input } = await listFiles(this.#format, this.#paths, action, this.#includeHidden);
     const files = listed.map((file) => withPathColumn(file, this.#pathColumn));
     const fingerprint = JSON.stringify(files);
     const isCurrent = this.#listing?.fingerprint === fingerprint && files.every(({ version }) => version !== undefined);
@@ -255,15 +258,21 @@ function plainBytes({ name, type }: TableColumn, { bytesPerValue }: FileDescript
 }
 
 /** An empty text file has no rows, but an empty Parquet file is damaged. */
-export async function listFiles(format: FileFormat, paths: readonly (string | URL)[], { context }: Action) {
+export async function listFiles(
+  format: FileFormat,
+  paths: readonly (string | URL)[],
+  { context }: Action,
+  includeHidden?: boolean,
+) {
   const isParquet = format.name === "parquet";
-  const listed = await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet });
+  const listed = await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet, includeHidden });
   const files = isParquet
     ? listed
     : listed.flatMap((file) => (file.size > 0 ? [{ ...file, encoding: format.encoding }] : []));
   const input = {
     paths: paths.map(String),
     subdirectories: "all",
+    includeHidden,
     files,
     scanned: new Set<string>(),
   } satisfies InputListing;

@@ -35,7 +35,7 @@ const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
 
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
-  const { files, input } = await listFiles(format, paths, action);
+  const { files, input } = await listFiles(format, paths, action, source.options.includeHidden);
   if (files[0] !== undefined && !action.isDryRun) await format.warnOfSample?.(files[0], columns, action);
   return {
     columns,

@@ -5,6 +5,7 @@ import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
 import { jsonTextOf } from "volley/formats";
 import {
+  asStoredDate,
   bytesOf,
   decimalText,
   entriesOf,
@@ -37,7 +38,7 @@ export function fromJs(type: SqlType, label: string, declared?: ValueType): From
   const convert = tryFromJs(type, label, declared);
   return (value) => {
     if (value === null || value === undefined) return null;
-    const converted = convert(value);
+    const converted = convert(asStoredDate(value));
     if (converted !== undefined) return converted;
     const hint = typeof value === "string" && !isUnicode(value) ? ", which has a lone surrogate" : "";
     throw new VolleyError("INVALID_DATA", `${label} must be of type ${type.sql}, but it is ${showValue(value)}${hint}`);

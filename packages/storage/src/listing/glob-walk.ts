@@ -5,29 +5,29 @@ import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { errorCode, type FoundPath, type ListingStore } from "../local/file-store.js";
 import { splitAtRoot } from "../paths.js";
 import { expandBraces, type NamePattern, namePattern } from "./glob.js";
+import { isHidden, isSurprisingToSkip } from "./hidden-names.js";
 import { joinPath } from "./input-paths.js";
 import { isDirectoryMarker } from "./partition-directories.js";
 
 const ANY_DEPTH = "**";
 const HAS_EXTENSION = /\.\w+$/;
 
-/** Receives each file that a pattern with an extension matches, and that is skipped for its leading `_`. */
-export type OnSkipped = (path: string) => void;
-
-/** Hadoop's readers skip these names, which belong to metadata and unfinished output. */
-export function isHidden(name: string): boolean {
-  return name.startsWith("_") || name.startsWith(".") || isDirectoryMarker(name);
+export interface WalkOptions {
+  /** Wildcards also match the names that begin with `_` or `.`, except those of metadata. */
+  readonly includeHidden?: boolean | undefined;
+  /** Receives each path that is skipped for its leading `_`, if the pattern has an extension or `**`. */
+  readonly onSkipped?: ((path: string) => void) | undefined;
 }
 
 /**
- * Returns the absolute paths that match, sorted by code units and without duplicates. Hidden files are skipped, and a
- * wildcard enters a hidden directory only when its own pattern begins with `_` or `.`.
+ * Returns the absolute paths that match, sorted by code units and without duplicates. A segment matches a hidden name only
+ * if it begins with that `_` or `.` itself.
  */
 export async function walkGlob(
   pattern: string,
   cwd: string,
   store: ListingStore,
-  onSkipped?: OnSkipped,
+  options: WalkOptions = {},
 ): Promise<FoundPath[]> {
   const found = new Map<string, FoundPath>();
   for (const alternative of expandBraces(pattern)) {
@@ -37,7 +37,10 @@ export async function walkGlob(
     if (names.at(-1) === ANY_DEPTH) names.push("*");
     // Such a pattern matches the files in each directory directly, so the directories add nothing.
     const skipsDirectories = names.at(-2) === ANY_DEPTH && names.at(-1) === "*";
-    for (const each of await matches(root, names, store, HAS_EXTENSION.test(alternative) ? onSkipped : undefined)) {
+    // `directory/*` stands for the directory, which may have metadata of any tool.
+    const reportsSkipped = HAS_EXTENSION.test(alternative) || names.includes(ANY_DEPTH);
+    const own = reportsSkipped ? options : { includeHidden: options.includeHidden };
+    for (const each of await matches(root, names, store, own)) {
       if (!skipsDirectories || each.stat?.kind !== "directory") found.set(each.path, each);
     }
   }
@@ -58,21 +61,19 @@ async function matches(
   root: string,
   names: readonly string[],
   store: ListingStore,
-  onSkipped: OnSkipped | undefined,
+  options: WalkOptions,
 ): Promise<FoundPath[]> {
   const patterns = names.map(namePattern);
   let candidates = [root];
   for (const [index, pattern] of patterns.entries()) {
     const next: string[][] = [];
     for (const directory of candidates) {
-      if (names[index] === ANY_DEPTH) next.push(await directoryTree(directory, store));
+      if (names[index] === ANY_DEPTH) next.push(await directoryTree(directory, patterns[index + 1], store, options));
       else if (pattern.text !== undefined) next.push([joinPath(directory, pattern.text)]);
-      else next.push(await namesLike(directory, pattern, index === patterns.length - 1, store, onSkipped));
+      else next.push(await namesLike(directory, pattern, index === patterns.length - 1, store, options));
     }
     candidates = [...new Set(next.flat())];
   }
-  const lastName = patterns.at(-1)?.text ?? "";
-  if (isHidden(lastName) && lastName !== "..") return [];
   const found = await mapBounded(candidates, LOOKUPS_MAX, async (path) => {
     const stat = await store.stat(path);
     // A broken link is a match, so that the caller reports it.
@@ -86,22 +87,38 @@ async function namesLike(
   pattern: NamePattern,
   isLast: boolean,
   store: ListingStore,
-  onSkipped: OnSkipped | undefined,
+  options: WalkOptions,
 ): Promise<string[]> {
-  const names = (await namesIn(directory, store)).filter((name) => pattern.matches(name));
-  for (const name of isLast ? names : []) {
-    if (name.startsWith("_")) onSkipped?.(joinPath(directory, name));
-  }
-  return names
-    .filter((name) => !isHidden(name) || (!isLast && pattern.includesHidden))
-    .map((name) => joinPath(directory, name));
+  const names = (await namesIn(directory, store)).filter((name) => pattern.matches(name) && !isDirectoryMarker(name));
+  if (pattern.includesHidden) return names.map((name) => joinPath(directory, name));
+  await reportSkipped(directory, names, !isLast, store, options);
+  return names.filter((name) => !isHidden(name, options.includeHidden)).map((name) => joinPath(directory, name));
+}
+
+async function reportSkipped(
+  directory: string,
+  names: readonly string[],
+  onlyDirectories: boolean,
+  store: ListingStore,
+  { includeHidden, onSkipped }: WalkOptions,
+): Promise<void> {
+  if (includeHidden === true || onSkipped === undefined) return;
+  const paths = names.filter(isSurprisingToSkip).map((name) => joinPath(directory, name));
+  await mapBounded(paths, LOOKUPS_MAX, async (path) => {
+    if (!onlyDirectories || (await store.stat(path))?.kind === "directory") onSkipped(path);
+  });
 }
 
 /**
  * Returns a directory and all visible directories below it. Links are followed, but each directory is returned once, under its
  * own path if it has one in the tree. A link to an ancestor of the root is a cycle and is not followed.
  */
-async function directoryTree(root: string, store: ListingStore): Promise<string[]> {
+async function directoryTree(
+  root: string,
+  next: NamePattern | undefined,
+  store: ListingStore,
+  options: WalkOptions,
+): Promise<string[]> {
   if ((await store.stat(root))?.kind !== "directory") return [];
   const realRoot = await store.realPath(root);
   const realPathToPath = new Map<string, string>();
@@ -111,7 +128,11 @@ async function directoryTree(root: string, store: ListingStore): Promise<string[
     if (realPathToPath.has(directory.realPath)) continue;
     const parent = directory;
     realPathToPath.set(parent.realPath, parent.path);
-    const names = (await namesIn(parent.path, store)).filter((name) => !isHidden(name)).sort();
+    const all = await namesIn(parent.path, store);
+    const names = all.filter((name) => !isHidden(name, options.includeHidden)).sort();
+    // The next segment may name a hidden directory, which is then read.
+    const unnamed = all.filter((name) => !(next?.includesHidden === true && next.matches(name)));
+    await reportSkipped(parent.path, unnamed, true, store, options);
     const children = await mapBounded(names, LOOKUPS_MAX, async (name) => {
       const path = joinPath(parent.path, name);
       return (await store.stat(path))?.kind === "directory"

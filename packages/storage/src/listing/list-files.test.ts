@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { encodeManifest } from "../commit/manifest.js";
 import { newOwnerName } from "../commit/owner.js";
 import { fileError } from "../local/file-store.js";
@@ -240,9 +240,9 @@ describe("errors", () => {
 
   it("a glob without a match, and one that matches hidden files only", async () => {
     expect((await failure([at("no*")])).code).toBe("FILE_NOT_FOUND");
-    const hidden = await failure([at("in/_*")]);
+    const hidden = await failure([at("in/?SUCCESS")]);
     expect(hidden.code).toBe("FILE_NOT_FOUND");
-    expect(hidden.message).toMatch(/begins? with _ or \. and (is|are) skipped.*name a file explicitly/);
+    expect(hidden.message).toMatch(/begins? with _ or \. and (is|are) skipped.*includeHidden/);
     expect((await failure([at("x.csv/*")])).code).toBe("FILE_NOT_FOUND");
   });
 
@@ -377,4 +377,23 @@ it.each(["snappy", "lz4", "XZ", "zip", "lzo_deflate"])("a .%s file is listed onl
   for (const options of [TEXT, WHOLE])
     expect((await failure([dirname(at(name))], options)).code).toBe("FILE_UNSUPPORTED");
   expect(await listed([at(name)], { ...WHOLE, raw: true })).toEqual([name]);
+});
+
+it("a pattern warns of the directories that it skips, unless they are metadata or a segment names them", async () => {
+  const root = mkdtempSync(join(tmpdir(), "hidden-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const name of ["src", "_lib", "_temporary", ".git"]) {
+    mkdirSync(join(root, name));
+    writeFileSync(join(root, name, "a.js"), "");
+  }
+  const warningsOf = async (pattern: string, includeHidden = false) => {
+    const warnings: string[] = [];
+    const warn = (_pattern: string, message: string) => void warnings.push(message);
+    await listFiles([join(root, pattern)], { minPartitions: 1, combineSmall: true, includeHidden, warn });
+    return warnings;
+  };
+  for (const pattern of ["**/*.js", "*/a.js", "**"])
+    expect(await warningsOf(pattern)).toEqual([expect.stringMatching(/skips 1 .*_lib\. .*includeHidden/)]);
+  expect(await warningsOf("**/*.js", true)).toEqual([]);
+  expect(await warningsOf("**/_lib/*.js")).toEqual([]);
 });

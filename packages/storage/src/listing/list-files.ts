@@ -23,7 +23,8 @@ import { findBatches, withoutUncommittedBatches } from "./batch-directories.js";
 import { checkComplete, rejectMixtures } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
 import { isGlob } from "./glob.js";
-import { isHidden, type OnSkipped, walkGlob } from "./glob-walk.js";
+import { type WalkOptions, walkGlob } from "./glob-walk.js";
+import { isHidden, skippedWarning } from "./hidden-names.js";
 import { absolutePath, joinPath, plainPath, splitAtCommas } from "./input-paths.js";
 import { fileNotFound } from "./not-found.js";
 import { isPartitionDirectory, partitionValuesOf } from "./partition-directories.js";
@@ -42,7 +43,8 @@ export async function listFiles(
   cloud: ListingStore = store,
 ): Promise<readonly (readonly FileSplit[])[]> {
   const subdirectories = options.combineSmall ? "skip" : "reject";
-  const files = await findFiles(paths, { subdirectories, raw: options.raw, warn: options.warn }, store, cloud);
+  const { raw, includeHidden, warn } = options;
+  const files = await findFiles(paths, { subdirectories, raw, includeHidden, warn }, store, cloud);
   if (options.rejectCompressed === true) {
     for (const { path } of files) requireUncompressed(path);
   }
@@ -57,6 +59,7 @@ interface FindOptions {
   /** What to do with the subdirectories of a directory. "reject" fails, and `ListFilesOptions` describes the others. */
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   readonly raw?: boolean | undefined;
+  readonly includeHidden?: boolean | undefined;
   readonly isUnchecked?: boolean | undefined;
   readonly onSkipped?: ((path: string) => void) | undefined;
   /** Receives a warning about a pattern. */
@@ -122,8 +125,11 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
   const logs: ListedLogs = new Map();
   const noting = notingLogs(store, logs);
   const skipped = new Set<string>();
-  const found = await pathsOf(piece, noting, (path) => skipped.add(path));
-  if (skipped.size > 0) options.warn?.(piece, skippedWarning(piece, [...skipped]));
+  const found = await pathsOf(piece, noting, {
+    includeHidden: options.includeHidden,
+    onSkipped: (path) => skipped.add(path),
+  });
+  if (skipped.size > 0) options.warn?.(piece, skippedWarning(piece, [...skipped].sort()));
   if (options.subdirectories !== "skip") await unreadable(piece, rejectPartsOfTables(piece, found, logs, store));
   const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, noting))).flat();
   if (isCloudUrl(piece) && options.isUnchecked !== true) {
@@ -138,11 +144,6 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
   if (!entersSubdirectories(options)) return distinct;
   const { directory } = await splitAtPattern(piece, store);
   return distinct.map((file) => ({ ...file, partitionValues: partitionValuesOf(file.path.slice(directory.length)) }));
-}
-
-function skippedWarning(pattern: string, paths: readonly string[]): string {
-  const files = paths.length === 1 ? "1 file whose name begins" : `${paths.length} files whose names begin`;
-  return `the pattern ${pattern} skips ${files} with "_", such as ${paths[0]}. As in Hadoop, such names are taken for metadata. To read such a file, pass its exact path`;
 }
 
 /** A partition directory or a pattern must not bypass the log of a table. A file that is named exactly may. */
@@ -171,13 +172,13 @@ function entersSubdirectories({ subdirectories }: FindOptions): boolean {
 }
 
 /** The existing files and directories that a path or pattern names. */
-async function pathsOf(piece: string, store: ListingStore, onSkipped: OnSkipped): Promise<readonly FoundPath[]> {
+async function pathsOf(piece: string, store: ListingStore, options: WalkOptions): Promise<readonly FoundPath[]> {
   const path = absolutePath(piece);
   const named = await findPath(path, store);
   if (named !== undefined && !plainPath(piece).includes("*")) return [named];
   if (isGlob(plainPath(piece))) {
     const { directory, pattern } = await splitAtPattern(piece, store);
-    const walk = () => walkGlob(pattern, directory, store, onSkipped);
+    const walk = () => walkGlob(pattern, directory, store, options);
     const found = await unreadable(path, withoutUncommittedBatches(walk, store)).catch((error: unknown) => {
       // An existing name need not be a valid pattern.
       if (named !== undefined && VolleyError.is(error, "INVALID_ARGUMENT")) return [];
@@ -238,7 +239,8 @@ async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: L
   // Callers that skip every subdirectory want files, not a table.
   if (options.subdirectories !== "skip") await unreadable(path, rejectLoggedInput(path, names, store));
   // As in Spark, a partition directory is not hidden by a key that starts with an underscore.
-  const isVisible = (name: string) => !isHidden(name) || (entersSubdirectories(options) && isPartitionDirectory(name));
+  const isVisible = (name: string) =>
+    !isHidden(name, options.includeHidden) || (entersSubdirectories(options) && isPartitionDirectory(name));
   const batches =
     options.subdirectories === "skip" ? undefined : await unreadable(path, findBatches(path, names, store));
   const entries = names.filter((name) => isVisible(name) && batches?.get(name) !== false);

@@ -5,7 +5,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { ListingStore } from "../local/file-store.js";
 import { basename, dirname } from "../paths.js";
 import { expandBraces, isGlob, namePattern } from "./glob.js";
-import { isHidden } from "./glob-walk.js";
+import { isHidden } from "./hidden-names.js";
 import { joinPath, TILDE_HINT } from "./input-paths.js";
 
 const SUGGESTIONS_MAX = 3;
@@ -58,7 +58,7 @@ async function hiddenFilesHint(directory: string, pattern: string, store: Listin
   );
   if (names.length === 0) return "";
   const which = names.length === 1 ? `${names[0]} begins` : `${names.length} that match begin`;
-  return `; ${which} with _ or . and ${names.length === 1 ? "is" : "are"} skipped, as in Hadoop: name a file explicitly to read it`;
+  return `; ${which} with _ or . and ${names.length === 1 ? "is" : "are"} skipped, as in Hadoop: to read such names, pass { includeHidden: true }`;
 }
 
 async function similarNames(directory: string, name: string, store: ListingStore): Promise<string[]> {

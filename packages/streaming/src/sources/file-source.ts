@@ -24,6 +24,8 @@ export interface FileSourceOptions {
   readonly maxFilesPerTrigger?: number | undefined;
   /** Skips, with a warning, the files of an unfinished batch that have been removed. By default they fail the query. */
   readonly ignoreMissingFiles?: boolean | undefined;
+  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
+  readonly includeHidden?: boolean | undefined;
 }
 
 type ReaderOptions<O> = Omit<O, "minPartitions">;
@@ -87,10 +89,11 @@ export function fileSource(
   requirePath(path, "fileSource: the directory");
   checkFileOptions("read", options, "fileSource", {
     without: ["minPartitions"],
-    own: { maxFilesPerTrigger: undefined, ignoreMissingFiles: undefined },
+    own: { maxFilesPerTrigger: undefined, ignoreMissingFiles: undefined, includeHidden: undefined },
   });
   const { format, maxFilesPerTrigger, ignoreMissingFiles = false, ...readerOptions } = options;
   requireOneOf(ignoreMissingFiles, "fileSource: ignoreMissingFiles", [true, false]);
+  requireOneOf(options.includeHidden ?? false, "fileSource: includeHidden", [true, false]);
   requireCount(maxFilesPerTrigger, "fileSource: maxFilesPerTrigger");
   return new FileSource({
     path: String(path),
@@ -361,13 +364,14 @@ class FileReader implements SourceReader<unknown> {
 /** Returns the files sorted by path. */
 async function listDirectory(
   context: VolleyContext,
-  { path, format }: Settings,
+  { path, format, readerOptions }: Settings,
   mayBeMissing: boolean,
   onSkipped?: (path: string) => void,
 ): Promise<InputFile[]> {
   try {
     return await fileSystem(context).listFiles(path, {
       subdirectories: format === undefined ? "skip" : "onlyPartitions",
+      includeHidden: readerOptions.includeHidden,
       onSkipped,
     });
   } catch (error) {

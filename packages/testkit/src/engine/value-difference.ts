@@ -50,6 +50,7 @@ function internals(value: object): string {
   if (Array.isArray(value)) return `array of ${value.length}`;
   if (value instanceof Date) return `date ${Date.prototype.getTime.call(value)}`;
   if (value instanceof RegExp) return `${RegExp.prototype.toString.call(value)} at ${value.lastIndex}`;
+  if (String(Reflect.get(value, Symbol.toStringTag)).startsWith("Temporal.")) return String(value);
   if (value instanceof URL) return value.href;
   if (value instanceof Number || value instanceof String || value instanceof Boolean || value instanceof BigInt)
     return `boxed ${typeof value.valueOf()} ${Object.is(value.valueOf(), -0) ? "-0" : value.valueOf()}`;

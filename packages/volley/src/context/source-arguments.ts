@@ -5,10 +5,16 @@ import { canonicalEncoding } from "@volley/engine/runtime/text/text-encodings.js
 /** A path, a glob, a directory, the `file:` URL of one, or several of these. */
 export type Paths = string | URL | readonly (string | URL)[];
 
-/** How `textFile` reads its files. */
-export interface TextFileOptions {
+/** The options of `wholeTextFiles` and `binaryFiles`, which `textFile` also has. */
+export interface FileOptions {
   /** The approximate minimum number of partitions. Compressed files are never split. */
   readonly minPartitions?: number | undefined;
+  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
+  readonly includeHidden?: boolean | undefined;
+}
+
+/** How `textFile` reads its files. */
+export interface TextFileOptions extends FileOptions {
   /** "utf-8" (the default), "latin1", "utf-16", or another label of `TextDecoder`, such as "shift_jis". */
   readonly encoding?: string | undefined;
   /** The string that ends a line, of any length. By default lines end at \n, \r\n or \r. */

@@ -62,7 +62,8 @@ import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { Resource } from "@volley/engine/runtime/slot/resource.js";
 import type { Table } from "apache-arrow";
-import { type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
+import { cancelOnReplInterrupt } from "./repl-interrupt.js";
+import { type FileOptions, type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
 import { type ContextParts, startContext } from "./start-context.js";
 
 /** A record must fit in one contiguous buffer. */
@@ -125,6 +126,7 @@ export class VolleyContext {
     this.defaultParallelism = defaultParallelism;
     this.#uiLink = uiLink;
     this.#stop = stop;
+    cancelOnReplInterrupt(this);
   }
 
   /**
@@ -267,10 +269,8 @@ export class VolleyContext {
    */
   textFile(paths: Paths, options: number | TextFileOptions = {}): RDD<string> {
     const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
-    checkOptions(given, "textFile", ["minPartitions", "encoding", "lineSep"]);
-    const minPartitions = this.#minPartitions(given.minPartitions, "textFile");
+    const params = this.#fileParams(paths, given, "textFile", { encoding: undefined, lineSep: undefined });
     const format = textFormat(given);
-    const params = { paths: pathList(paths, "textFile"), minPartitions };
     const isDefault = format.encoding === "utf-8" && format.lineSep === undefined;
     return this.#source("textFile", (make) =>
       isDefault ? textFile(make, params) : delimitedTextFile(make, { ...params, ...format }),
@@ -379,6 +379,18 @@ export class VolleyContext {
     return typeof wanted === "number" ? () => wanted : defaultSplitCount;
   }
 
+  /** `ownRules` are for the options that the method has besides those of `FileOptions`. */
+  #fileParams(paths: Paths, options: number | FileOptions, method: string, ownRules = {}) {
+    const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
+    checkOptions(given, method, {
+      minPartitions: undefined,
+      ...ownRules,
+      includeHidden: [(value) => typeof value === "boolean", "true or false"],
+    });
+    const minPartitions = this.#minPartitions(given.minPartitions, method);
+    return { paths: pathList(paths, method), minPartitions, ...(given.includeHidden && { includeHidden: true }) };
+  }
+
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {
     const method = `${format}File`;
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
@@ -392,11 +404,9 @@ export class VolleyContext {
    * @example vc.wholeTextFiles("pages/").mapValues((html) => html.length)
    * @see Spark's SparkContext.wholeTextFiles
    */
-  wholeTextFiles(paths: Paths, minPartitions?: number): RDD<[path: string, text: string]> {
-    const splits = this.#minPartitions(minPartitions, "wholeTextFiles");
-    return this.#source("wholeTextFiles", (make) =>
-      wholeTextFiles(make, { paths: pathList(paths, "wholeTextFiles"), minPartitions: splits }),
-    );
+  wholeTextFiles(paths: Paths, options: number | FileOptions = {}): RDD<[path: string, text: string]> {
+    const params = this.#fileParams(paths, options, "wholeTextFiles");
+    return this.#source("wholeTextFiles", (make) => wholeTextFiles(make, params));
   }
 
   /**
@@ -405,11 +415,9 @@ export class VolleyContext {
    * @example vc.binaryFiles("images/*.png").mapValues((bytes) => bytes.length)
    * @see Spark's SparkContext.binaryFiles
    */
-  binaryFiles(paths: Paths, minPartitions?: number): RDD<[path: string, bytes: Uint8Array]> {
-    const splits = this.#minPartitions(minPartitions, "binaryFiles");
-    return this.#source("binaryFiles", (make) =>
-      binaryFiles(make, { paths: pathList(paths, "binaryFiles"), minPartitions: splits }),
-    );
+  binaryFiles(paths: Paths, options: number | FileOptions = {}): RDD<[path: string, bytes: Uint8Array]> {
+    const params = this.#fileParams(paths, options, "binaryFiles");
+    return this.#source("binaryFiles", (make) => binaryFiles(make, params));
   }
 
   /**
@@ -419,12 +427,10 @@ export class VolleyContext {
    * @example vc.binaryRecords("points.bin", 16).map((bytes) => new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0))
    * @see Spark's SparkContext.binaryRecords
    */
-  binaryRecords(paths: Paths, recordLength: number): RDD<Uint8Array> {
+  binaryRecords(paths: Paths, recordLength: number, options: FileOptions = {}): RDD<Uint8Array> {
     requireInteger(recordLength, "binaryRecords", "recordLength", 1, RECORD_BYTES_MAX);
-    const minPartitions = this.#minPartitions(undefined, "binaryRecords");
-    return this.#source("binaryRecords", (make) =>
-      binaryRecords(make, { paths: pathList(paths, "binaryRecords"), minPartitions, recordLength }),
-    );
+    const params = this.#fileParams(paths, options, "binaryRecords");
+    return this.#source("binaryRecords", (make) => binaryRecords(make, { ...params, recordLength }));
   }
 
   /**

@@ -27,6 +27,9 @@ function isLazilyInitialized({ parsed }: FunctionAnalysis, name: string): boolea
   const writes: AnyNode[] = [];
   for (const node of nodesOf(parsed.node)) {
     if (node.type === "LogicalExpression" && isName(node["left"], name)) fills.add(node["right"] as AnyNode);
+    if (node.type === "IfStatement" && testsForAbsence(node["test"] as AnyNode, name)) {
+      for (const inner of nodesOf(node["consequent"] as AnyNode)) fills.add(inner);
+    }
     if (node.type === "UpdateExpression" && isName(node["argument"], name)) return false;
     if (node.type !== "AssignmentExpression") continue;
     if (node["operator"] === "??=" || node["operator"] === "||=") fills.add(node);
@@ -34,6 +37,13 @@ function isLazilyInitialized({ parsed }: FunctionAnalysis, name: string): boolea
     else if (/Pattern$/.test((node["left"] as AnyNode).type)) return false;
   }
   return writes.length > 0 && writes.every((node) => fills.has(node));
+}
+
+/** `!name`, or a comparison of it with null or undefined. */
+function testsForAbsence({ operator, argument, left, right }: AnyNode, name: string): boolean {
+  if (operator === "!") return isName(argument, name);
+  if (operator !== "==" && operator !== "===") return false;
+  return isName(left, name) && (isName(right, "undefined") || (right as AnyNode)["raw"] === "null");
 }
 
 function isName(node: unknown, name: string): boolean {

@@ -12,6 +12,7 @@ import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { CaptureGraph, GraphNode } from "../graph.js";
 import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
+import { needsCell } from "../watched-variables.js";
 import { readVariable } from "./bindings.js";
 import { sourceMembers } from "./class-nodes.js";
 import { classOutline } from "./class-source.js";
@@ -23,12 +24,14 @@ interface Use {
   readonly binding: Binding;
 }
 
-/** Creates a cell for each variable that is assigned to and captured by more than one function. */
+/** Creates a cell for each variable that is assigned to, if several functions capture it or executors watch it. */
 export function shareVariables(graph: CaptureGraph, inspector: () => Inspector): void {
   const contexts = new Contexts(graph, inspector);
   for (const uses of candidates(graph)) {
     for (const group of contexts.sameVariable(uses)) {
-      if (group.length > 1 && group.some(({ binding }) => binding.isAssigned)) createCell(group, graph);
+      const writer = group.find(({ binding }) => binding.isAssigned);
+      if (writer?.node.fn === undefined) continue;
+      if (group.length > 1 || needsCell(writer.node.fn, writer.binding)) createCell(group, graph);
     }
   }
 }

@@ -5,6 +5,7 @@ import { ATTRIBUTE, ATTRIBUTE_PLAIN, INTEGRITY_LEVEL, NODE } from "@volley/engin
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
 import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
+import { DURATION_UNITS } from "@volley/engine/lib/values/temporal.js";
 import type { Step } from "../graph.js";
 import { foreignPath } from "./globals.js";
 
@@ -274,8 +275,6 @@ function byTag(value: object): Constructed | undefined {
   return undefined;
 }
 
-const DURATION = "years months weeks days hours minutes seconds milliseconds microseconds nanoseconds".split(" ");
-
 function temporal(value: object, name: string): Constructed | undefined {
   const prototype = (globalThis as { Temporal?: Record<string, { prototype: object }> }).Temporal?.[name]?.prototype;
   if (prototype === undefined || Object.getPrototypeOf(value) !== prototype) return undefined;
@@ -283,7 +282,7 @@ function temporal(value: object, name: string): Constructed | undefined {
   if (name === "Duration")
     return {
       path: ["Temporal", name],
-      args: DURATION.map((unit) => (value as Record<string, unknown>)[unit]),
+      args: DURATION_UNITS.map((unit) => (value as Record<string, unknown>)[unit]),
       prototype,
     };
   return { path: ["Temporal", name, "from"], args: [String(value)], prototype };

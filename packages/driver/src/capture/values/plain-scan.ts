@@ -15,7 +15,10 @@ const VIEW_BYTES_MAX = 1 << 16;
 /** Listing all keys of a longer array costs more than asking the inspector. */
 const LISTED_KEYS_MAX = 4096;
 
-const viewPrototypes = new Set<object>([...VIEW_CLASSES.map((one) => one.prototype as object), Buffer.prototype]);
+const viewPrototypes = new Set<object>([
+  ...VIEW_CLASSES.filter((one) => one !== undefined).map((one) => one.prototype as object),
+  Buffer.prototype,
+]);
 
 export type NamedProperties = (value: object) => readonly (string | symbol)[];
 

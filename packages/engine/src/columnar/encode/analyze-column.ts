@@ -10,11 +10,12 @@
 import { VolleyError } from "../../lib/errors.js";
 import { isBareArray, someHaveHiddenProperties } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
+import { temporalTypeOf } from "../../lib/values/temporal.js";
 import { type NullKind, STRUCT_FIELDS_MAX, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { openClassIdOf } from "../values/row-classes.js";
 import { BatchTooLarge } from "./batch-too-large.js";
-import { CellBudget, NotATable } from "./cell-budget.js";
+import { CellBudget, isSparse, NotATable } from "./cell-budget.js";
 import { type ColumnPlan, countNulls, isNull, plan, planAny, planStruct } from "./column-plan.js";
 import { NumberGathers } from "./number-copy-loops.js";
 import { BYTES, planBytes, planVectors, VECTORS } from "./plan-binary.js";
@@ -152,7 +153,6 @@ class Analyzer {
     const first = values.find((value) => typeof value === "object" && value !== null) as object;
     const prototype = Object.getPrototypeOf(first) as object | null;
     if (prototype === null) return undefined;
-    if (depth >= 2) this.#budget.spendOnColumn();
     if (prototype === Date.prototype) return planDates(values, count, nulls, nullCount);
     if (ArrayBuffer.isView(first)) this.#classes.onView?.(first);
     const vector = VECTORS.get(prototype);
@@ -161,6 +161,8 @@ class Analyzer {
     if (bytes !== undefined) return planBytes(values, count, nulls, nullCount, prototype, bytes);
     const filled = nullCount === 0 ? values : fill(values, count, first);
     const objects: Objects = { values, filled, count, nulls, nullCount, depth, inList };
+    // A null takes a cell in every field of a struct or tuple, but only an offset in a list or in kind `any`.
+    if (isSparse(count, count - nullCount)) return areBareArrays(values, count) ? this.#lists(objects) : undefined;
     return Array.isArray(first) ? this.#arrays(objects) : this.#structs(objects, prototype);
   }
 
@@ -173,6 +175,8 @@ class Analyzer {
     const gathered = gatherStructs(filled, count, prototype);
     if (gathered === undefined || gathered.names.length > STRUCT_FIELDS_MAX) return undefined;
     if (inList && gathered.names.length === 0) return undefined;
+    const cells = gathered.columns.length * count;
+    if (nullCount > 0 && isSparse(cells, countPresent(gathered.columns, values))) return undefined;
     if (someHaveHiddenProperties(values, count)) return undefined;
     const children = this.#elements(gathered.columns, objects);
     const fields = gathered.names.map((name, index): StructField => ({ name, type: children[index]!.type }));
@@ -182,7 +186,10 @@ class Analyzer {
 
   #elements(columns: readonly Column[], { values, count, nullCount, depth, inList }: Objects): ColumnPlan[] {
     if (depth >= 2) this.#budget.spend(columns.length * count);
-    blankStrings(columns, values, nullCount);
+    if (depth >= 1) this.#budget.spendOnColumns(columns.length);
+    if (nullCount > 0) {
+      for (const column of columns) blankUnderNulls(column, values);
+    }
     return columns.map((column) => planTyped(column) ?? this.column(column as unknown[], count, depth + 1, inList));
   }
 
@@ -230,6 +237,7 @@ class Analyzer {
       offsets[i + 1] = total;
     }
     if (depth >= 2 || inList) this.#budget.spend(total);
+    if (depth >= 1) this.#budget.spendOnColumns(1);
     const numbers = this.#numbers.items(values, count, total);
     const child = numbers ? numbersPlan(numbers) : this.column(flatten(values, count, total), total, depth + 1, true);
     return plan({ kind: "list", item: child.type, nulls }, values, count, { nullCount, children: [child], offsets });
@@ -321,14 +329,35 @@ function hasEnumerableProperties(prototype: object): boolean {
   return false;
 }
 
-/** The children of a null row are copies of the first row's. Blanks their strings to avoid storing them again. */
-function blankStrings(columns: readonly Column[], values: readonly unknown[], nullCount: number): void {
-  if (nullCount === 0) return;
+/** Counts the properties that the rows other than nulls really have. */
+function countPresent(columns: readonly Column[], rows: readonly unknown[]): number {
+  let present = 0;
   for (const column of columns) {
     for (let i = 0; i < column.length; i++) {
-      if (typeof column[i] === "string" && isNull(values[i])) column[i] = "";
+      if (column[i] !== MISSING && !isNull(rows[i])) present++;
     }
   }
+  return present;
+}
+
+/** The fields of a null row are those of the placeholder. Replaces the ones whose size varies, so that they cost nothing. */
+function blankUnderNulls(column: Column, rows: readonly unknown[]): void {
+  if (!Array.isArray(column)) return;
+  const placeholder = column[rows.findIndex(isNull)];
+  let blank: unknown;
+  if (typeof placeholder === "string") blank = "";
+  else if (typeof placeholder === "bigint") blank = 0n;
+  else if (typeof placeholder === "object" && placeholder !== null) blank = nullOf(column);
+  else return;
+  for (let i = 0; i < column.length; i++) {
+    if (isNull(rows[i])) column[i] = blank;
+  }
+}
+
+/** A column has one kind of null, so this is the kind that it already has, if any. */
+function nullOf(column: readonly unknown[]): unknown {
+  const index = column.findIndex(isNull);
+  return index < 0 ? null : column[index];
 }
 
 function fill(values: readonly unknown[], count: number, filler: object): unknown[] {
@@ -383,6 +412,7 @@ function isBuiltin(value: object): boolean {
     value instanceof String ||
     value instanceof Boolean ||
     value instanceof BigInt ||
-    value instanceof URL
+    value instanceof URL ||
+    temporalTypeOf(value) !== undefined
   );
 }

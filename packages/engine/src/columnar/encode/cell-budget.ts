@@ -8,10 +8,18 @@ import { TYPE_DEPTH_MAX } from "../column-type.js";
 
 const FIRST_CELLS_PER_ROW = 256;
 const FIRST_CELLS = 8192;
-/** Setting up a column takes about as long as filling this many cells. */
-const CELLS_PER_COLUMN = 64;
+const FIRST_COLUMNS = 128;
+/** A column takes about 200 bytes of metadata and padding, which this many values must share. */
+const VALUES_PER_COLUMN = 32;
 /** Records with optional fields take more cells than they have values. */
 const CELLS_PER_VALUE = 8;
+
+/** Columns may have this many cells for each value that is present. Beyond that, kind `any` is smaller. */
+const CELLS_PER_PRESENT_VALUE = 4;
+
+export function isSparse(cells: number, presentValues: number): boolean {
+  return cells > CELLS_PER_PRESENT_VALUE * presentValues;
+}
 
 /** The batch must be stored as kind `any`. */
 export class NotATable extends Error {}
@@ -20,6 +28,7 @@ export class CellBudget {
   readonly #rows: readonly unknown[];
   readonly rowCount: number;
   #left: number;
+  #columnsLeft = FIRST_COLUMNS;
   #isMeasured = false;
 
   constructor(rows: readonly unknown[], count: number) {
@@ -29,18 +38,26 @@ export class CellBudget {
   }
 
   /** Throws NotATable. */
-  spendOnColumn(): void {
-    this.spend(CELLS_PER_COLUMN);
+  spendOnColumns(columns: number): void {
+    this.#columnsLeft -= columns;
+    this.#check();
   }
 
   /** Throws NotATable. */
   spend(cells: number): void {
     this.#left -= cells;
-    if (this.#left < 0 && !this.#isMeasured) {
-      this.#isMeasured = true;
-      for (let i = 0; i < this.rowCount; i++) this.#left += CELLS_PER_VALUE * valuesIn(this.#rows[i], new Set(), 0);
-    }
-    if (this.#left < 0) throw new NotATable();
+    this.#check();
+  }
+
+  #check(): void {
+    if (this.#left >= 0 && this.#columnsLeft >= 0) return;
+    if (this.#isMeasured) throw new NotATable();
+    this.#isMeasured = true;
+    let values = 0;
+    for (let i = 0; i < this.rowCount; i++) values += valuesIn(this.#rows[i], new Set(), 0);
+    this.#left += values * CELLS_PER_VALUE;
+    this.#columnsLeft += values / VALUES_PER_COLUMN;
+    this.#check();
   }
 }
 

@@ -77,7 +77,8 @@ export function planVectors(
     }
     offsets[i + 1] = total;
   }
-  if (width === undefined || width < 1) width = -1;
+  // A null takes the whole width in a column of fixed length.
+  if (width === undefined || width < 1 || 2 * nullCount > count) width = -1;
   const isFixed = width > 0;
   const data = copyVectors(values, count, isFixed ? width * count : total, isFixed ? width : 0, element);
   return plan({ kind: "vector", element, width: isFixed ? width : undefined, nulls }, values, count, {

@@ -114,7 +114,7 @@ function nameOf(constructor: Function): string {
 
 function inspectClass(constructor: Function): ClassInspection {
   const source = Function.prototype.toString.call(constructor);
-  if (isNative(constructor)) {
+  if (isNative(constructor) || isGlobalClass(constructor)) {
     if (constructor.name === "Promise") return { refused: { reason: "a promise", hint: "await it in mapAsync" } };
     return { refused: { reason: `an instance of the built-in class ${nameOf(constructor)}` } };
   }
@@ -122,6 +122,12 @@ function inspectClass(constructor: Function): ClassInspection {
   const builtinParent = builtinParentOf(constructor);
   if (privateMember !== undefined) return { privateMember, builtinParent };
   return { leaksThis: LEAKS_THIS.test(constructorBody(source)), builtinParent };
+}
+
+/** Node writes many of its classes in JavaScript. A program's own globals are enumerable, and those of Node are not. */
+function isGlobalClass(constructor: Function): boolean {
+  const property = Object.getOwnPropertyDescriptor(globalThis, constructor.name);
+  return property?.enumerable === false && Reflect.get(globalThis, constructor.name) === constructor;
 }
 
 function isNative(constructor: Function): boolean {

@@ -5,6 +5,7 @@
 
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
+import { TEMPORAL_TYPES, temporalFrom } from "../../lib/values/temporal.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSource } from "./byte-source.js";
 import { privateMemberError, privateMemberOf } from "./row-classes.js";
@@ -22,7 +23,7 @@ import {
   type Frame,
   type PendingPrivateFields,
 } from "./value-frames.js";
-import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
+import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES, VIEW_FLOAT16 } from "./value-tags.js";
 
 const NO_BASE = {};
 const addToSet = Set.prototype.add;
@@ -296,9 +297,17 @@ export class ValueDecoder {
         return Object(this.#primitive()) as object;
       case TAG.URL:
         return new URL(this.#source.string());
+      case TAG.TEMPORAL:
+        return this.#temporal();
       default:
         throw corrupt(`unknown tag ${tag}`);
     }
+  }
+
+  #temporal(): object {
+    const type = TEMPORAL_TYPES[this.#source.byte()];
+    if (type === undefined) throw corrupt("unknown Temporal class");
+    return temporalFrom(type, this.#source.string());
   }
 
   #ints(length: number): number[] {
@@ -324,6 +333,8 @@ export class ValueDecoder {
     const bytes = this.#source.copy(length);
     if (index === VIEW_BUFFER) return Buffer.from(bytes.buffer);
     const view = VIEW_CLASSES[index];
+    if (view === undefined && index === VIEW_FLOAT16)
+      throw new VolleyError("BLOCK_CORRUPT", "a row holds a Float16Array, which needs Node 24 or later");
     if (view === undefined) throw corrupt(`unknown view class ${index}`);
     return new view(bytes.buffer);
   }

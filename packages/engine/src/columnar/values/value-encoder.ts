@@ -14,6 +14,7 @@ import {
   type OwnKey,
 } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
+import { TEMPORAL_TYPES, temporalText, temporalTypeOf } from "../../lib/values/temporal.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSink } from "./byte-sink.js";
 import { copyTransferable, isClientError } from "./client-errors.js";
@@ -306,7 +307,17 @@ export class ValueEncoder {
     else if (value instanceof Number || value instanceof String || value instanceof Boolean || value instanceof BigInt)
       this.#boxed(value, prototype);
     else if (value instanceof URL) this.#url(value, prototype);
-    else return false;
+    else return this.#temporal(value, prototype);
+    return true;
+  }
+
+  #temporal(value: object, prototype: object): boolean {
+    const type = temporalTypeOf(value);
+    if (type === undefined) return false;
+    this.#extra(value, prototype, prototype);
+    this.sink.byte(TAG.TEMPORAL);
+    this.sink.byte(TEMPORAL_TYPES.indexOf(type));
+    this.sink.string(temporalText(value, type));
     return true;
   }
 
@@ -319,7 +330,8 @@ export class ValueEncoder {
   #view(value: ArrayBufferView, prototype: object): void {
     this.#classes.onView?.(value);
     const isBuffer = value instanceof Buffer;
-    const index = VIEW_CLASSES.findIndex((one) => value instanceof one);
+    const index = VIEW_CLASSES.findIndex((one) => one !== undefined && value instanceof one);
+    if (index < 0) throw notTransferable(`an instance of the built-in class ${value.constructor.name}`);
     const expected = isBuffer ? Buffer.prototype : (VIEW_CLASSES[index]?.prototype as object);
     this.#extra(value, prototype, expected);
     this.sink.byte(TAG.VIEW);

@@ -6,6 +6,7 @@
  * column type (`hashInt32`, `hashDouble`). Strings are hashed as UTF-16 code units, which for an ASCII column are its
  * bytes (`hashAscii`).
  */
+import { temporalKey } from "../values/temporal.js";
 import { compositeKind, unsupportedPrimitive } from "./key-kind.js";
 
 const HASH_UNDEFINED = 0x1f83d9ab;
@@ -144,6 +145,7 @@ function hashComposite(value: object, depth: number): number {
   if (kind === "array") return hashArray(value as readonly unknown[], depth + 1);
   if (kind === "object") return hashObject(value as Readonly<Record<string, unknown>>, depth + 1);
   if (kind === "bytes") return hashBytes(value as Uint8Array);
+  if (kind === "temporal") return hashString(temporalKey(value)) | 0;
   return hashTime((value as Date).getTime()) | 0;
 }
 

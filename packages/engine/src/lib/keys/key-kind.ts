@@ -2,13 +2,15 @@
  * Classifies the values that can be keys and rejects all others. Composite keys are hashed and compared recursively, so
  * a depth limit turns cycles and extreme nesting into an error instead of a stack overflow.
  */
+
 import { VolleyError } from "../errors.js";
 import { isBytes, isDate, isPlainObject } from "../values/plain-object.js";
+import { temporalTypeOf } from "../values/temporal.js";
 
 /** Deeper keys are rejected. No realistic key nests this far, but a cyclic one does. */
 const KEY_DEPTH_MAX = 200;
 
-export type CompositeKind = "date" | "bytes" | "array" | "object";
+export type CompositeKind = "date" | "temporal" | "bytes" | "array" | "object";
 
 /**
  * Returns the kind of a composite key. Throws UNSUPPORTED_KEY for objects without value semantics, such as class
@@ -30,6 +32,7 @@ export function hashedKind(value: object, depth: number): CompositeKind {
   if (isPlainObject(value)) return "object";
   if (isDate(value)) return "date";
   if (isBytes(value)) return "bytes";
+  if (temporalTypeOf(value) !== undefined) return "temporal";
   const name: unknown = value.constructor?.name;
   const what = `an instance of ${typeof name === "string" && name !== "" ? name : "a class without a name"}`;
   throw unsupportedKey(what, "toJSON" in value ? ". Use String(value) as the key" : "");
@@ -38,7 +41,7 @@ export function hashedKind(value: object, depth: number): CompositeKind {
 export function unsupportedKey(what: string, advice = ""): VolleyError {
   return new VolleyError(
     "UNSUPPORTED_KEY",
-    `${what} cannot be a key: keys are primitives, Dates, Uint8Arrays and Buffers, and arrays and plain objects of these${advice}`,
+    `${what} cannot be a key: keys are primitives, Dates, Temporal values, Uint8Arrays and Buffers, and arrays and plain objects of these${advice}`,
   );
 }
 

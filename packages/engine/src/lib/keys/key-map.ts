@@ -103,6 +103,22 @@ export class KeyMap<K, V> extends Map<K, V> {
   }
 }
 
+/** Where Map has these methods, they do not call `get` and `set`, and so would compare keys by identity. */
+const INSERTING_METHODS = {
+  getOrInsert<K, V>(this: Map<K, V>, key: K, value: V): V {
+    if (!this.has(key)) this.set(key, value);
+    return this.get(key) as V;
+  },
+  getOrInsertComputed<K, V>(this: Map<K, V>, key: K, compute: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key) as V;
+  },
+};
+for (const [name, value] of Object.entries(INSERTING_METHODS)) {
+  if (name in Map.prototype)
+    Object.defineProperty(KeyMap.prototype, name, { value, writable: true, configurable: true });
+}
+
 function tooManyKeys(): VolleyError {
   return new VolleyError("RECORD_TOO_LARGE", `a map cannot hold more than ${MAP_ENTRIES_MAX} keys in JavaScript`);
 }

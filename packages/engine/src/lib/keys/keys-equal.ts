@@ -1,4 +1,5 @@
 /** Equality of keys by value. */
+import { temporalKey } from "../values/temporal.js";
 import { compositeKind, hashedKind } from "./key-kind.js";
 import { compareBytes } from "./ordering.js";
 
@@ -24,6 +25,7 @@ function equalAt(a: unknown, b: unknown, depth: number, kindOf: KindOf): boolean
   if (kind !== kindOf(b, depth)) return false;
   if (kind === "array") return arraysEqual(a as readonly unknown[], b as readonly unknown[], depth + 1, kindOf);
   if (kind === "date") return Object.is((a as Date).getTime(), (b as Date).getTime());
+  if (kind === "temporal") return temporalKey(a) === temporalKey(b);
   if (kind === "bytes") return compareBytes(a as Uint8Array, b as Uint8Array) === 0;
   return objectsEqual(
     a as Readonly<Record<string, unknown>>,

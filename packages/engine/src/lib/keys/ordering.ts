@@ -4,8 +4,9 @@
  * Within a type: numbers by value with NaN last, strings by UTF-16 code unit, false before true, bigints by value,
  * Dates by time with invalid ones last, byte arrays and arrays by element and then by length, and plain objects by
  * their sorted entries. Different types are ordered by a fixed rank: null, boolean, number, bigint, string, Date,
- * bytes, array, object, undefined. An array hole sorts before undefined.
+ * Temporal, bytes, array, object, undefined. An array hole sorts before undefined.
  */
+import { compareTemporals } from "../values/temporal.js";
 import { compositeKind, unsupportedKey } from "./key-kind.js";
 
 const RANK_NULL = 0;
@@ -14,12 +15,19 @@ const RANK_NUMBER = 2;
 const RANK_BIGINT = 3;
 const RANK_STRING = 4;
 const RANK_DATE = 5;
-const RANK_BYTES = 6;
-const RANK_ARRAY = 7;
-const RANK_OBJECT = 8;
-const RANK_UNDEFINED = 9;
+const RANK_TEMPORAL = 6;
+const RANK_BYTES = 7;
+const RANK_ARRAY = 8;
+const RANK_OBJECT = 9;
+const RANK_UNDEFINED = 10;
 
-const COMPOSITE_RANKS = { date: RANK_DATE, bytes: RANK_BYTES, array: RANK_ARRAY, object: RANK_OBJECT } as const;
+const COMPOSITE_RANKS = {
+  date: RANK_DATE,
+  temporal: RANK_TEMPORAL,
+  bytes: RANK_BYTES,
+  array: RANK_ARRAY,
+  object: RANK_OBJECT,
+} as const;
 
 /**
  * Returns a negative number if `a` sorts first, a positive number if `b` does, and 0 if they are equal. Throws
@@ -63,6 +71,8 @@ function compareAt(a: unknown, b: unknown, depth: number): number {
       return compareNumbers(a as number, b as number);
     case RANK_DATE:
       return compareNumbers((a as Date).getTime(), (b as Date).getTime());
+    case RANK_TEMPORAL:
+      return compareTemporals(a as object, b as object);
     case RANK_BYTES:
       return compareBytes(a as Uint8Array, b as Uint8Array);
     case RANK_ARRAY:

@@ -1,6 +1,7 @@
 /** Formats values for error messages, on one line and in JavaScript notation. */
 
 import { isDate, isPlainObject } from "../values/plain-object.js";
+import { temporalTypeOf } from "../values/temporal.js";
 
 /** Enough characters to identify a value without flooding a screen or a log. */
 const LENGTH_MAX = 200;
@@ -50,6 +51,8 @@ function describe(value: unknown, depth: number, showsInstances: boolean): strin
 
 function describeObject(value: object, depth: number, showsInstances: boolean): string {
   if (isDate(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
+  const temporalType = temporalTypeOf(value);
+  if (temporalType !== undefined) return `Temporal.${temporalType} ${value}`;
   if (value instanceof RegExp) return RegExp.prototype.toString.call(value);
   if (depth >= DEPTH_MAX) return Array.isArray(value) ? "[…]" : "{…}";
   if (ArrayBuffer.isView(value))

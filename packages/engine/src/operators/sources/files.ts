@@ -12,6 +12,7 @@ import type { TextFormat } from "../../runtime/text/delimited-text.js";
 interface FilesParams {
   readonly paths: readonly string[];
   readonly minPartitions: MinPartitions;
+  readonly includeHidden?: boolean | undefined;
 }
 
 /** The cost added to each file's size when binaryFiles packs partitions (Spark's spark.files.openCostInBytes). */
@@ -25,8 +26,8 @@ function filesSource<P extends FilesParams>(
     shape: "source",
     countsAtRunTime: true,
     withParallelism: withSlots,
-    prepare: ({ params }, tools) =>
-      tools.listFiles(params.paths, { minPartitions: params.minPartitions, combineSmall: false, ...list }),
+    prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
+      tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false, ...list }),
     partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
     input: (node, partition, metadata) => ({
       kind: "splits",

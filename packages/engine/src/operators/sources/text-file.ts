@@ -7,6 +7,7 @@ import type { FileSplit } from "../../runtime/task/task-io.js";
 export interface TextFileParams {
   readonly paths: readonly string[];
   readonly minPartitions: MinPartitions;
+  readonly includeHidden?: boolean | undefined;
 }
 
 const COMMON = {
@@ -15,8 +16,8 @@ const COMMON = {
   mayRunAhead: true,
   countsAtRunTime: true,
   withParallelism: withSlots,
-  prepare: (node, tools) =>
-    tools.listFiles(node.params.paths, { minPartitions: node.params.minPartitions, combineSmall: false }),
+  prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
+    tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false }),
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
   input: (node, partition, metadata) => ({
     kind: "splits",

@@ -1,6 +1,6 @@
 /** One task's copy of the values that the functions of its stage capture. Values shared by pipelines stay shared. */
 
-import type { Envelope } from "../../closure/deserialize.js";
+import type { Envelope, OnVariable } from "../../closure/deserialize.js";
 import type { DeserializeHost } from "../../closure/types.js";
 import type { StageSpec } from "./task-spec.js";
 
@@ -8,10 +8,12 @@ export class TaskBindings {
   readonly #spec: StageSpec;
   readonly #envelopeOf: (id: number) => Envelope;
   readonly #host: DeserializeHost;
+  readonly #onVariable: OnVariable;
   readonly #envelopeIdToCopy = new Map<number, ReturnType<Envelope["newCopy"]>>();
   readonly #classes = new Map<number, Map<number, Function | undefined>>();
 
-  constructor(spec: StageSpec, envelopeOf: (id: number) => Envelope, host: DeserializeHost) {
+  constructor(spec: StageSpec, envelopeOf: (id: number) => Envelope, host: DeserializeHost, onVariable: OnVariable) {
+    this.#onVariable = onVariable;
     this.#spec = spec;
     this.#envelopeOf = envelopeOf;
     this.#host = host;
@@ -47,7 +49,8 @@ export class TaskBindings {
   }
 
   #copyOf(envelopeId: number): ReturnType<Envelope["newCopy"]> {
-    const copy = this.#envelopeIdToCopy.get(envelopeId) ?? this.#envelopeOf(envelopeId).newCopy(this.#host);
+    const copy =
+      this.#envelopeIdToCopy.get(envelopeId) ?? this.#envelopeOf(envelopeId).newCopy(this.#host, this.#onVariable);
     this.#envelopeIdToCopy.set(envelopeId, copy);
     return copy;
   }

@@ -22,7 +22,11 @@ export class TaskHandles {
   readonly #io: Pick<TaskIo, "readBlock">;
   readonly #accumulators = new Map<number, AccumulatorLike>();
 
-  constructor(io: Pick<TaskIo, "readBlock">) {
+  readonly #onBroadcast: ((id: number, value: unknown) => void) | undefined;
+
+  /** `onBroadcast` is called when a handle first returns its value. */
+  constructor(io: Pick<TaskIo, "readBlock">, onBroadcast?: (id: number, value: unknown) => void) {
+    this.#onBroadcast = onBroadcast;
     this.#io = io;
   }
 
@@ -40,6 +44,7 @@ export class TaskHandles {
   }
 
   #broadcast(id: number, host: DeserializeHost): Broadcast<unknown> {
+    let wasRead = false;
     return new Broadcast(id, () => {
       if (!broadcastValues.has(id)) {
         if (broadcastValues.size >= BROADCASTS_MAX)
@@ -47,6 +52,8 @@ export class TaskHandles {
         const envelope = openEnvelope(this.#io.readBlock({ kind: "broadcast", broadcastId: id }));
         broadcastValues.set(id, envelope.deserialize([0], host)[0]);
       }
+      if (!wasRead) this.#onBroadcast?.(id, broadcastValues.get(id));
+      wasRead = true;
       return broadcastValues.get(id);
     });
   }

@@ -3,6 +3,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { withExactIntegers } from "../../lib/text/json-integers.js";
 import { isDate, isPlainObject } from "../../lib/values/plain-object.js";
+import { temporalTypeOf } from "../../lib/values/temporal.js";
 
 /**
  * Returns primitives as `String` formats them, Dates in ISO 8601 form, and other objects as JSON. A value that
@@ -13,6 +14,7 @@ export function formatRow(row: unknown): string {
   if (row === null || (typeof row !== "object" && typeof row !== "function" && typeof row !== "symbol"))
     return String(row);
   if (typeof row === "object" && isDate(row)) return Number.isNaN(row.getTime()) ? String(row) : row.toISOString();
+  if (typeof row === "object" && temporalTypeOf(row) !== undefined) return String(row);
   try {
     return withExactIntegers((placeholderOf) => {
       const json: string | undefined = JSON.stringify(row, function (this: object, key, value) {

@@ -1,0 +1,152 @@
+/**
+ * Lists the captured variables that executors watch for changes. The values tell an executor whether a task has changed a
+ * variable. Only the source tells its name and line, what it is for, and whether it is mere scratch space.
+ */
+
+import { isMutation } from "@volley/engine/analysis/function-analysis.js";
+import type { NameUse } from "@volley/engine/analysis/name-use.js";
+import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js";
+import { isPackageFile } from "@volley/engine/closure/value-origins.js";
+import { isOwnFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
+import { PLACEHOLDER } from "./functions/factory-source.js";
+import type { Binding, FunctionCapture } from "./functions/function-capture.js";
+import { isOverwritten } from "./functions/overwritten-variables.js";
+import { isScratch } from "./functions/scratch-variables.js";
+import type { CaptureGraph, GraphNode } from "./graph.js";
+import { scriptPath } from "./inspector/scripts.js";
+import { mapPosition } from "./inspector/source-position.js";
+
+/** Limits the variables of one envelope, and the variables of package functions for each. The nearest ones come first. */
+const VARIABLES_MAX = 100;
+
+const GENERATOR_NAME = /rand|rng|seed/i;
+/** The arithmetic of shift-register and congruential generators. */
+const GENERATOR_SOURCE = /Math\.imul|>>>|\^=|[*%] ?\d{5}/;
+
+interface Use {
+  readonly node: GraphNode;
+  readonly fn: FunctionCapture;
+  readonly binding: Binding;
+}
+
+/** Call it once the nodes are numbered. `pools` are the buffers of random bytes that each task refills. */
+export function watchedVariables(graph: CaptureGraph, pools: ReadonlySet<unknown>): WatchedVariable[] {
+  const valueToUses = new Map<unknown, Use[]>();
+  const valueToPackageNodes = new Map<unknown, Set<number>>();
+  for (const node of graph.nodes()) {
+    const { fn } = node;
+    if (fn === undefined) continue;
+    const bindings = fn.bindings.filter(({ value }) => graph.has(value));
+    if (isOfProgram(fn)) {
+      for (const binding of bindings)
+        valueToUses.set(binding.value, [
+          ...(valueToUses.get(binding.value) ?? []).slice(0, VARIABLES_MAX),
+          { node, fn, binding },
+        ]);
+    } else if (!bindings.some((binding) => pools.has(contentOf(binding, graph)))) {
+      const holder = programValueOf(node);
+      const nodes = valueToPackageNodes.get(holder) ?? new Set();
+      for (const { value } of bindings) {
+        if (typeof value === "object") nodes.add(graph.numberOf(value as object));
+      }
+      valueToPackageNodes.set(holder, nodes);
+    }
+  }
+  const watched: WatchedVariable[] = [];
+  for (const [value, uses] of valueToUses) {
+    if (watched.length === VARIABLES_MAX) break;
+    const packageNodes = [...(valueToPackageNodes.get(value) ?? [])].slice(0, VARIABLES_MAX);
+    const content = contentOf(uses[0]!.binding, graph);
+    const isStateless = typeof value === "function" && Object.keys(value).length === 0 && !uses.some(isWriter);
+    if ((isStateless && packageNodes.length === 0) || isScratchSpace(uses, content)) continue;
+    const use = uses.find(isWriter) ?? uses[0]!;
+    const label = labelOf(use);
+    watched.push({
+      label,
+      place: placeOf(use),
+      purpose: purposeOf(label, use, content, packageNodes.length > 0),
+      node: isStateless ? undefined : graph.numberOf(value as object),
+      packageNodes,
+      isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
+    });
+  }
+  return watched;
+}
+
+/** Whether a variable that one function assigns to needs a cell, because executors cannot look into a closure. */
+export function needsCell(fn: FunctionCapture, { name, value }: Binding): boolean {
+  if (fn.analysis.info.usesEval || typeof value === "function" || isScratch(fn.analysis, name)) return false;
+  if (!isOfProgram(fn) && typeof value !== "number" && typeof value !== "bigint") return false;
+  return !isOverwritten(fn.analysis, name, value);
+}
+
+function isOfProgram({ definedAt: { file } }: FunctionCapture): boolean {
+  return !isPackageFile(file) && !isOwnFile(scriptPath(file));
+}
+
+/** The value of the program's variable through which a package's function was reached. */
+function programValueOf(node: GraphNode): unknown {
+  for (let at = node; at.from !== undefined; at = at.from) {
+    if (at.step.kind === "variable" && at.from.fn !== undefined && isOfProgram(at.from.fn)) return at.value;
+  }
+  return undefined;
+}
+
+function contentOf({ value, isCell }: Binding, graph: CaptureGraph): unknown {
+  const description = isCell ? graph.node(value as object).description : undefined;
+  return typeof description === "object" ? description.slots?.[0] : value;
+}
+
+function nameUsesOf({ fn, binding }: Use): readonly NameUse[] {
+  return fn.analysis.free?.names.get(binding.name) ?? [];
+}
+
+function writes(use: NameUse): boolean {
+  return use.access !== "read" || isMutation(use);
+}
+
+function isWriter(use: Use): boolean {
+  return nameUsesOf(use).some(writes);
+}
+
+function isScratchSpace(uses: readonly Use[], content: unknown): boolean {
+  const isLazy = ({ fn, binding }: Use) => isScratch(fn.analysis, binding.name);
+  const writers = uses.filter(isWriter);
+  if (writers.length > 0 && writers.every((use) => isLazy(use) && !nameUsesOf(use).some(isMutation))) return true;
+  return uses.some(({ fn, binding }) => isOverwritten(fn.analysis, binding.name, content, uses.length > 1));
+}
+
+function labelOf({ node, binding }: Use): string {
+  const name = binding.name === PLACEHOLDER.this ? "this" : binding.name;
+  return node.step.kind === "variable" ? `\`${name}\` in \`${node.step.name}\`` : `\`${name}\``;
+}
+
+function placeOf(use: Use): string {
+  const { text, definedAt } = use.fn;
+  const nameUses = nameUsesOf(use);
+  const lines = text.slice(0, (nameUses.find(writes) ?? nameUses[0])?.start ?? 0).split("\n");
+  const column = lines.at(-1)!.length + (lines.length === 1 ? definedAt.column : 0);
+  return `${definedAt.file || "<anonymous>"}:${definedAt.line + lines.length}:${column + 1}`;
+}
+
+function purposeOf(label: string, use: Use, content: unknown, hasPackageState: boolean): WatchedVariable["purpose"] {
+  const isObject = typeof content === "object" && content !== null;
+  const isLookedUp = nameUsesOf(use).some((each) => !writes(each));
+  const isTable = content instanceof Map || (isObject && isPlainObject(content) && Object.keys(content).length === 0);
+  if (isTable) return isLookedUp ? "table" : "total";
+  const type: unknown = isObject
+    ? Object.getOwnPropertyDescriptor(Object.getPrototypeOf(content) ?? {}, "constructor")?.value
+    : undefined;
+  const source = use.fn.text + (typeof type === "function" ? Function.prototype.toString.call(type) : "");
+  const isGenerator = GENERATOR_NAME.test(label) || GENERATOR_SOURCE.test(source);
+  return isGenerator || (hasPackageState && typeof content === "function") ? "generator" : "total";
+}
+
+/** Maps the place at the end of a task's warning to the original source. Other warnings are returned as they are. */
+export function withOriginalPlace(warning: string): string {
+  const [, text, file = "", line, column] = /^(a task modifies .*?) \((.*):(\d+):(\d+)\)$/.exec(warning) ?? [];
+  if (text === undefined) return warning;
+  const place = mapPosition(file, Number(line), Number(column));
+  return `${text} (${place.file}:${place.line})`;
+}

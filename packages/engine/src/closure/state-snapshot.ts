@@ -1,0 +1,147 @@
+/**
+ * A bounded snapshot of the values that a variable reaches, which later tells whether a task has changed them. It calls no
+ * getter and no proxy trap. Of a large collection it keeps the size and a sample.
+ *
+ * Every change to the program's own data counts. Packages keep caches and scratch space in their objects, so there only the
+ * pattern of a generator or a counter does: numbers have changed, and nothing else has.
+ */
+
+// biome-ignore lint/correctness/noNodejsModules: the language cannot detect a proxy without running its traps
+import { types } from "node:util";
+import { isPlainObject } from "../lib/values/plain-object.js";
+import { Cell } from "./deserialize.js";
+import { privateValuesOf } from "./deserialize-classes.js";
+import { originOf } from "./value-origins.js";
+
+/** The values that one snapshot reads. The state of a Mersenne Twister has 624. */
+const VALUES_MAX = 2_000;
+/** The values that are read from one collection. */
+const MEMBERS_MAX = 700;
+/** Listing the keys of an object takes time for all of them, so one with more than this is listed only once. */
+const KEYS_MAX = 10_000;
+const largeObjects = new WeakSet<object>();
+
+/** The size of a collection, and values by their key, index or position. */
+interface Contents {
+  readonly size: number | undefined;
+  readonly members: ReadonlyMap<unknown, unknown>;
+}
+
+interface Entry {
+  readonly object: object;
+  readonly before: Contents;
+  readonly isOfPackage: boolean;
+}
+
+type Change = "number" | "fill" | "other";
+
+export class StateSnapshot {
+  /** The number of values that were read. */
+  cost = 0;
+  /** The shared objects at which the snapshot has stopped, such as broadcasts. */
+  readonly shared: object[] = [];
+  readonly #entries: Entry[] = [];
+
+  /** Objects in `seen` belong to another snapshot, and this one adds its own. */
+  constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
+    const found = [[value, false] as const, ...packageValues.map((each) => [each, true] as const)];
+    for (const [object, isInPackage] of found as [unknown, boolean][]) {
+      if (this.cost >= VALUES_MAX) break;
+      if (!isObject(object) || seen.has(object) || types.isProxy(object)) continue;
+      seen.add(object);
+      if (originOf(object) === "shared") {
+        this.shared.push(object);
+        continue;
+      }
+      const before = contentsOf(object);
+      if (before === undefined) continue;
+      const isOfPackage = isInPackage || belongsToPackage(object, before);
+      this.#entries.push({ object, before, isOfPackage });
+      this.cost += 1 + before.members.size;
+      for (const member of before.members.values()) {
+        if (isObject(member)) (found as unknown[]).push([member, isOfPackage]);
+      }
+    }
+  }
+
+  /** With `isWritten`, the objects of packages count like the program's own. */
+  hasChanged(isWritten: boolean): boolean {
+    const ofPackages = new Set<Change>();
+    for (const { object, before, isOfPackage } of this.#entries) {
+      for (const change of changesOf(object, before)) {
+        if (isOfPackage && !isWritten) ofPackages.add(change);
+        else if (change !== "fill" || !mayFillLazily(object)) return true;
+      }
+    }
+    return ofPackages.has("number") && !ofPackages.has("other");
+  }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "function" || (typeof value === "object" && value !== null);
+}
+
+/** An instance often computes a field when it is first needed. */
+function mayFillLazily(object: object): boolean {
+  return !(object instanceof Cell) && !isPlainObject(object) && !Array.isArray(object);
+}
+
+function belongsToPackage(object: object, { members, size }: Contents): boolean {
+  const isForeign = (code: unknown) => typeof code === "function" && originOf(code) === undefined;
+  if (typeof object === "function") return isForeign(object);
+  if (object instanceof Cell || size !== undefined) return false;
+  if (isPlainObject(object)) return [...members.values()].some(isForeign);
+  const type: unknown = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(object), "constructor")?.value;
+  // An object that is made from a prototype without a class has no origin, and is more often a package's.
+  return !types.isDate(object) && !(typeof type === "function" && originOf(type) === "program");
+}
+
+function changesOf(object: object, before: Contents): Change[] {
+  const now = contentsOf(object, true) ?? before;
+  if (now.size !== before.size) return ["other"];
+  const changes: Change[] = [];
+  for (const [key, value] of now.members) {
+    const old = before.members.get(key);
+    if (Object.is(old, value)) continue;
+    if (old === undefined || old === null) changes.push(now.size === undefined ? "fill" : "other");
+    else changes.push(isNumeric(old) && isNumeric(value) ? "number" : "other");
+  }
+  if (now.members.size < before.members.size) changes.push("other");
+  return changes;
+}
+
+function isNumeric(value: unknown): boolean {
+  return typeof value === "number" || typeof value === "bigint";
+}
+
+/** Returns undefined for an object that is too large to list again. */
+function contentsOf(object: object, isKnown = false): Contents | undefined {
+  if (types.isDataView(object)) return elementsOf(new Uint8Array(object.buffer));
+  if (Array.isArray(object) || types.isTypedArray(object)) return elementsOf(object);
+  if (types.isMap(object))
+    return firstOf(Reflect.get(Map.prototype, "size", object), Map.prototype.entries.call(object));
+  if (types.isSet(object))
+    return firstOf(Reflect.get(Set.prototype, "size", object), Set.prototype.entries.call(object));
+  if (!isKnown && largeObjects.has(object)) return undefined;
+  const keys = Object.keys(object);
+  if (keys.length > KEYS_MAX) largeObjects.add(object);
+  const members = new Map<unknown, unknown>(privateValuesOf(object).entries());
+  if (types.isDate(object)) members.set(Date, Date.prototype.getTime.call(object));
+  for (const key of keys.slice(0, MEMBERS_MAX)) members.set(key, Object.getOwnPropertyDescriptor(object, key)?.value);
+  return { size: keys.length > MEMBERS_MAX ? keys.length : undefined, members };
+}
+
+function elementsOf(array: ArrayLike<unknown>): Contents {
+  const members = new Map<unknown, unknown>();
+  const step = Math.ceil(array.length / MEMBERS_MAX);
+  for (let index = 0; index < array.length; index += step) members.set(index, array[index]);
+  return { size: array.length, members };
+}
+
+function firstOf(size: number, entries: Iterable<[unknown, unknown]>): Contents {
+  const members = new Map<unknown, unknown>();
+  for (const [key, value] of entries) {
+    if (members.set(key, value).size === MEMBERS_MAX) break;
+  }
+  return { size, members };
+}

@@ -1,0 +1,36 @@
+/** Remembers where deserialized values come from, which decides whether a task's change to them is worth a warning. */
+
+import { NODE, type NodeKind } from "./envelope-format.js";
+
+/**
+ * "program" is a function or class of the user's own code. "shared" is not a task's copy of the driver's state: a module, a
+ * global, a result of `vc.setup`, an accumulator, or a value that is built anew, such as a pool of random bytes.
+ */
+type Origin = "program" | "shared";
+
+const SHARED_KINDS: ReadonlySet<NodeKind> = new Set([
+  NODE.module,
+  NODE.global,
+  NODE.known,
+  NODE.handle,
+  NODE.called,
+  NODE.schema,
+  NODE.require,
+]);
+
+const valueToOrigin = new WeakMap<object, Origin>();
+
+/** Whether a script belongs to an installed package. */
+export function isPackageFile(file: string): boolean {
+  return /[\\/]node_modules[\\/]/.test(file);
+}
+
+/** `file` is the script of a function or class. */
+export function recordOrigin(value: unknown, kind: NodeKind, file: string | undefined): void {
+  if (SHARED_KINDS.has(kind) && Object(value) === value) valueToOrigin.set(value as object, "shared");
+  else if (file !== undefined && !isPackageFile(file)) valueToOrigin.set(value as object, "program");
+}
+
+export function originOf(value: object): Origin | undefined {
+  return valueToOrigin.get(value);
+}

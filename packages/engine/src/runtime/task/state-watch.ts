@@ -1,0 +1,82 @@
+/**
+ * Warns of the captured state that a task changes. The change is lost with the task's copy, so a counter stays at zero on
+ * the driver, and a seeded generator repeats its numbers in every partition.
+ */
+
+import type { OnVariable } from "../../closure/deserialize.js";
+import type { WatchedVariable } from "../../closure/envelope-format.js";
+import { StateSnapshot } from "../../closure/state-snapshot.js";
+import { warnOnce } from "../../lib/task-warnings.js";
+import { Broadcast } from "../../lineage/broadcast.js";
+
+/** The values that a slot reads for one stage. Small captures are thus watched in many tasks, and large ones in the first. */
+const STAGE_VALUES_MAX = 4_000;
+
+const ADVICE: Readonly<Record<WatchedVariable["purpose"], string>> = {
+  total: "For a count or a list, use longAccumulator or collectionAccumulator",
+  generator:
+    "A generator repeats its numbers in every partition: create one in mapPartitionsWithIndex, with a seed per partition",
+  table:
+    "To keep a table of remembered results between tasks, create it with vc.resource. To count, use an accumulator",
+};
+
+/** What is left of a stage's allowance, which its tasks in one slot share. */
+export class WatchBudget {
+  valuesLeft = STAGE_VALUES_MAX;
+}
+
+interface Watch {
+  readonly variable: WatchedVariable;
+  readonly snapshot: StateSnapshot;
+  readonly isBroadcast: boolean;
+}
+
+/** Watches the variables of one task. */
+export class StateWatch {
+  readonly #budget: WatchBudget;
+  readonly #watches: Watch[] = [];
+  readonly #seen = new Set<object>();
+  readonly #broadcastIdToVariable = new Map<number, WatchedVariable>();
+
+  constructor(budget: WatchBudget) {
+    this.#budget = budget;
+  }
+
+  /** Call it before any user code has run on the value. */
+  readonly onVariable: OnVariable = (variable, valueOf) => {
+    if (this.#budget.valuesLeft <= 0) return;
+    const value = variable.node === undefined ? undefined : valueOf(variable.node);
+    const snapshot = new StateSnapshot(value, variable.packageNodes.map(valueOf), this.#seen);
+    this.#add({ variable, snapshot, isBroadcast: false });
+    for (const object of snapshot.shared) {
+      if (object instanceof Broadcast) this.#broadcastIdToVariable.set(object.id, variable);
+    }
+  };
+
+  /** Call it when the task first reads a broadcast. */
+  readonly onBroadcast = (id: number, value: unknown): void => {
+    const variable = this.#broadcastIdToVariable.get(id);
+    if (variable === undefined || this.#budget.valuesLeft <= 0) return;
+    this.#add({ variable, snapshot: new StateSnapshot(value, [], this.#seen), isBroadcast: true });
+  };
+
+  #add(watch: Watch): void {
+    this.#watches.push(watch);
+    this.#budget.valuesLeft -= watch.snapshot.cost;
+  }
+
+  /** Call it while the task is still the running one. */
+  warnOfChanges(): void {
+    for (const watch of this.#watches) {
+      if (watch.snapshot.hasChanged(watch.variable.isWritten)) warnOnce(warningOf(watch));
+    }
+  }
+}
+
+/** The driver maps the place at the end to the original source. */
+function warningOf({ variable: { label, place, purpose }, isBroadcast }: Watch): string {
+  const problem = isBroadcast
+    ? `the value of the broadcast ${label}, which only the later tasks of the same slot see, so results depend on where tasks run. Copy the value before you change it`
+    : `${label}, which is a copy: every task starts from the driver's value, and the driver does not see the change. ${ADVICE[purpose]}`;
+  return `a task modifies ${problem} (${place})`;
+}
