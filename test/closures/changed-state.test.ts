@@ -28,7 +28,7 @@ const PROGRAMS: readonly (readonly [declarations: string, fn: string, name?: str
   ],
   ["class Ids { static next = 0; }", "() => Ids.next++", "Ids", TOTAL],
   ["const next = ((s) => () => (s = (s * 48271) % 2147483647))(42);", "() => next()", "s", SEED],
-  ["const rng = mersenne(1);", "() => rng.next()", "rng", SEED],
+  ["const tools = { dice: mersenne(1) };", "() => tools.dice.next()", "tools", SEED],
   ["const draw = randomNormal.source(randomLcg(0.5))();", "() => draw()", "draw", SEED],
   ["const memo = new Map();", "(x) => memo.get(x) ?? memo.set(x, 1).size", "memo", TABLE],
   ["const table = vc.broadcast({ n: 0 });", "() => table.value.n++", "table", "Copy the value"],

@@ -68,7 +68,7 @@ onEveryMaster(
     it("every reader takes includeHidden, which still skips metadata", async () => {
       const root = join(temporaryDirectory(), "hidden");
       const hidden = [".c.json", "_b.json", "_lib/d.json"];
-      for (const name of [...hidden, "a.json", "_temporary/0/e.json", "_spark_metadata/f.json"]) {
+      for (const name of [...hidden, "a.json", "_temporary/0/e.json", "_change_data/f.json"]) {
         mkdirSync(dirname(join(root, "in", name)), { recursive: true });
         writeFileSync(join(root, "in", name), '{"n":1}\n');
       }
@@ -133,7 +133,7 @@ onEveryMaster(
       const session = await SqlSession.create(vc);
       for (const frame of [session.createDataFrame(rows), session.read.parquet(path("parquet"))]) {
         expect(await frame.collect()).toEqual(dates);
-        expect(await frame.selectExpr("typeof(day) AS type").collect()).toEqual([{ type: "DATE" }]);
+        expect(await session.sql`SELECT typeof(day) AS type FROM ${frame}`.collect()).toEqual([{ type: "DATE" }]);
       }
       const durations = vc.parallelize([{ took: from("Duration", "PT1H") }]);
       await expect(durations.saveAsParquetFile(path("durations"))).rejects.toThrow("total(unit)");

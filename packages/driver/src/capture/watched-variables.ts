@@ -65,7 +65,7 @@ export function watchedVariables(graph: CaptureGraph, pools: ReadonlySet<unknown
     watched.push({
       label,
       place: placeOf(use),
-      purpose: purposeOf(label, use, content, packageNodes.length > 0),
+      purpose: purposeOf(label, use, content),
       node: isStateless ? undefined : graph.numberOf(value as object),
       packageNodes,
       isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
@@ -130,7 +130,7 @@ function placeOf(use: Use): string {
   return `${definedAt.file || "<anonymous>"}:${definedAt.line + lines.length}:${column + 1}`;
 }
 
-function purposeOf(label: string, use: Use, content: unknown, hasPackageState: boolean): WatchedVariable["purpose"] {
+function purposeOf(label: string, use: Use, content: unknown): WatchedVariable["purpose"] {
   const isObject = typeof content === "object" && content !== null;
   const isLookedUp = nameUsesOf(use).some((each) => !writes(each));
   const isTable = content instanceof Map || (isObject && isPlainObject(content) && Object.keys(content).length === 0);
@@ -140,7 +140,7 @@ function purposeOf(label: string, use: Use, content: unknown, hasPackageState: b
     : undefined;
   const source = use.fn.text + (typeof type === "function" ? Function.prototype.toString.call(type) : "");
   const isGenerator = GENERATOR_NAME.test(label) || GENERATOR_SOURCE.test(source);
-  return isGenerator || (hasPackageState && typeof content === "function") ? "generator" : "total";
+  return isGenerator ? "generator" : "total";
 }
 
 /** Maps the place at the end of a task's warning to the original source. Other warnings are returned as they are. */

@@ -64,16 +64,16 @@ export class StateSnapshot {
     }
   }
 
-  /** With `isWritten`, the objects of packages count like the program's own. */
-  hasChanged(isWritten: boolean): boolean {
+  /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
+  findChange(isWritten: boolean): "program" | "package" | undefined {
     const ofPackages = new Set<Change>();
     for (const { object, before, isOfPackage } of this.#entries) {
       for (const change of changesOf(object, before)) {
         if (isOfPackage && !isWritten) ofPackages.add(change);
-        else if (change !== "fill" || !mayFillLazily(object)) return true;
+        else if (change !== "fill" || !mayFillLazily(object)) return "program";
       }
     }
-    return ofPackages.has("number") && !ofPackages.has("other");
+    return ofPackages.has("number") && !ofPackages.has("other") ? "package" : undefined;
   }
 }
 
@@ -103,7 +103,8 @@ function changesOf(object: object, before: Contents): Change[] {
   for (const [key, value] of now.members) {
     const old = before.members.get(key);
     if (Object.is(old, value)) continue;
-    if (old === undefined || old === null) changes.push(now.size === undefined ? "fill" : "other");
+    const isNewEntry = now.size !== undefined || (!before.members.has(key) && Object.getPrototypeOf(object) === null);
+    if (old === undefined || old === null) changes.push(isNewEntry ? "other" : "fill");
     else changes.push(isNumeric(old) && isNumeric(value) ? "number" : "other");
   }
   if (now.members.size < before.members.size) changes.push("other");

@@ -17,6 +17,7 @@ export { parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 export { withExactIntegers } from "@volley/engine/lib/text/json-integers.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
+export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { encodeManifest } from "../commit/manifest.js";
 import { newOwnerName } from "../commit/owner.js";
 import { fileError } from "../local/file-store.js";
@@ -240,7 +240,7 @@ describe("errors", () => {
 
   it("a glob without a match, and one that matches hidden files only", async () => {
     expect((await failure([at("no*")])).code).toBe("FILE_NOT_FOUND");
-    const hidden = await failure([at("in/?SUCCESS")]);
+    const hidden = await failure([at("in/*hidden")]);
     expect(hidden.code).toBe("FILE_NOT_FOUND");
     expect(hidden.message).toMatch(/begins? with _ or \. and (is|are) skipped.*includeHidden/);
     expect((await failure([at("x.csv/*")])).code).toBe("FILE_NOT_FOUND");
@@ -380,16 +380,11 @@ it.each(["snappy", "lz4", "XZ", "zip", "lzo_deflate"])("a .%s file is listed onl
 });
 
 it("a pattern warns of the directories that it skips, unless they are metadata or a segment names them", async () => {
-  const root = mkdtempSync(join(tmpdir(), "hidden-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const name of ["src", "_lib", "_temporary", ".git"]) {
-    mkdirSync(join(root, name));
-    writeFileSync(join(root, name, "a.js"), "");
-  }
+  await put("sources/src/a.js", "sources/_lib/a.js", "sources/_temporary/a.js", "sources/.git/a.js");
   const warningsOf = async (pattern: string, includeHidden = false) => {
     const warnings: string[] = [];
     const warn = (_pattern: string, message: string) => void warnings.push(message);
-    await listFiles([join(root, pattern)], { minPartitions: 1, combineSmall: true, includeHidden, warn });
+    await listFiles([at(`sources/${pattern}`)], { minPartitions: 1, combineSmall: true, includeHidden, warn });
     return warnings;
   };
   for (const pattern of ["**/*.js", "*/a.js", "**"])

@@ -13,7 +13,8 @@ const classes: ClassRegistry = { idOf: (type) => known.push(type) - 1, byId: (id
 
 /** The supported classes, with the arguments of an example. */
 const SUPPORTED: readonly (readonly [RegExp, ...unknown[]])[] = [
-  [/^(Object|Array|String|Number|Boolean|Date|ArrayBuffer)$/, 8],
+  [/^Object$/, { a: 1 }],
+  [/^(Array|String|Number|Boolean|Date|ArrayBuffer)$/, 8],
   [/^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$|^DataView$/, Uint8Array.from({ length: 8 }, (_, at) => at + 1).buffer],
   [/^(Map|Set|AggregateError)$/, [[1, 2]]],
   [/^(|Eval|Range|Reference|Syntax|Type|URI)Error$|^RegExp$/, "text"],
@@ -24,7 +25,7 @@ const SUPPORTED: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/^Temporal\.Plain(Time|YearMonth|MonthDay)$/, 2, 11],
   [/^Temporal\.Duration$/, 0, -1, 0, 0, 0, -90, 0, -1500],
 ];
-/** These have no instances of their own, or none that `new` creates. */
+/** These are supported, but `new` does not create them. */
 const WITHOUT_EXAMPLE = new Set(["BigInt", "Buffer"]);
 
 function classesOf(holder: object | undefined, prefix: string): [string, Class][] {
@@ -42,7 +43,7 @@ it("each global class is supported or refused by name", () => {
   for (const [name, type] of ALL) {
     const [pattern, ...args] = SUPPORTED.find(([names]) => names.test(name)) ?? [];
     if (pattern === undefined) {
-      if (!refusalOf(Object.create(type.prototype)).includes(type.name)) neither.push(name);
+      if (!refusalOf(Object.create(type.prototype)).toLowerCase().includes(type.name.toLowerCase())) neither.push(name);
       continue;
     }
     const value = new type(...args);

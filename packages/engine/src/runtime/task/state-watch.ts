@@ -68,13 +68,15 @@ export class StateWatch {
   /** Call it while the task is still the running one. */
   warnOfChanges(): void {
     for (const watch of this.#watches) {
-      if (watch.snapshot.hasChanged(watch.variable.isWritten)) warnOnce(warningOf(watch));
+      const changed = watch.snapshot.findChange(watch.variable.isWritten);
+      if (changed !== undefined)
+        warnOnce(warningOf(watch, changed === "package" ? "generator" : watch.variable.purpose));
     }
   }
 }
 
 /** The driver maps the place at the end to the original source. */
-function warningOf({ variable: { label, place, purpose }, isBroadcast }: Watch): string {
+function warningOf({ variable: { label, place }, isBroadcast }: Watch, purpose: WatchedVariable["purpose"]): string {
   const problem = isBroadcast
     ? `the value of the broadcast ${label}, which only the later tasks of the same slot see, so results depend on where tasks run. Copy the value before you change it`
     : `${label}, which is a copy: every task starts from the driver's value, and the driver does not see the change. ${ADVICE[purpose]}`;
