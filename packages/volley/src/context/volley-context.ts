@@ -344,7 +344,7 @@ export class VolleyContext {
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     const location: unknown = path instanceof URL ? path.href : path;
     if (typeof location !== "string" || location === "") throwInvalid(`${method} takes the path of one table`);
-    return this.services.formats().readDelta(this, location, minPartitions, options) as RDD<T>;
+    return this.services.files.formats().readDelta(this, location, minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -365,7 +365,7 @@ export class VolleyContext {
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
     const name: unknown = table instanceof URL ? table.href : table;
     if (typeof name !== "string" || name === "") throwInvalid(`${method} takes the name or the path of one table`);
-    return this.services.formats().readIceberg(this, name, minPartitions, options) as RDD<T>;
+    return this.services.files.formats().readIceberg(this, name, minPartitions, options) as RDD<T>;
   }
 
   #minPartitions(given: number | undefined, method: string): MinPartitions {
@@ -394,7 +394,9 @@ export class VolleyContext {
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {
     const method = `${format}File`;
     const minPartitions = this.#minPartitionsFor(options?.minPartitions, method);
-    return this.services.formats().readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
+    return this.services.files
+      .formats()
+      .readRecords(this, format, pathList(paths, method), minPartitions, options) as RDD<T>;
   }
 
   /**
@@ -454,7 +456,9 @@ export class VolleyContext {
     if (rdds.length === 0) return this.emptyRDD();
     requireSameContext(rdds, "union");
     const nodes: RddNode[] = rdds.map((rdd) => rdd.node);
-    return this.#source("union", (make) => unionNode(make, nodes, (node) => this.services.knownPartitions(node)));
+    return this.#source("union", (make) =>
+      unionNode(make, nodes, (node) => this.services.lineage.knownPartitions(node)),
+    );
   }
 
   /**
@@ -501,7 +505,7 @@ export class VolleyContext {
     numSlices: number = this.defaultParallelism,
   ): RDD<T> {
     requirePartitions(numSlices, "fromArrow");
-    const rows = this.services.formats().tableRows(table);
+    const rows = this.services.files.formats().tableRows(table);
     const rdd = this.#source<T>("fromArrow", (make) => parallelize(make, numSlices));
     this.services.sources.serveLazily(rdd.node.id, numSlices, sliceOf.bind(undefined, rows, numSlices));
     return rdd;
@@ -509,7 +513,7 @@ export class VolleyContext {
 
   #source<T>(name: string, node: (make: NodeFactory) => RddNode): RDD<T> {
     this.services.assertRunning();
-    return new RDD<T>(this.services, node(this.services.nodeFactoryAt(new CallSite(name))));
+    return new RDD<T>(this.services, node(this.services.lineage.nodeFactoryAt(new CallSite(name))));
   }
 
   // --- Shared variables and added code -------------------------------------------------------------------------------
@@ -523,7 +527,7 @@ export class VolleyContext {
    */
   broadcast<T>(value: T): Broadcast<T> {
     this.services.assertRunning();
-    return this.services.shared.broadcast(value);
+    return this.services.closures.shared.broadcast(value);
   }
 
   /**
@@ -554,7 +558,7 @@ export class VolleyContext {
     this.services.assertRunning();
     requireAnyFunction(create, "resource");
     if (dispose !== undefined) requireAnyFunction(dispose, "resource");
-    return new Resource(`vc.resource ${this.services.shared.nextId()}`, create, dispose);
+    return new Resource(`vc.resource ${this.services.closures.shared.nextId()}`, create, dispose);
   }
 
   /**
@@ -596,7 +600,7 @@ export class VolleyContext {
    */
   register<A extends Accumulator<never, unknown>>(accumulator: A, name?: string): A {
     this.services.assertRunning();
-    return this.services.shared.register(accumulator, name);
+    return this.services.closures.shared.register(accumulator, name);
   }
 
   /**
@@ -646,8 +650,8 @@ export class VolleyContext {
     requireFunction(f, "runJob");
     requireActionOptions(options, "runJob");
     const site = new CallSite("runJob");
-    const node = onePerPartition(this.services.nodeFactoryAt(site), rdd.node, f as never);
-    const results = await this.services.runJob({
+    const node = onePerPartition(this.services.lineage.nodeFactoryAt(site), rdd.node, f as never);
+    const results = await this.services.jobs.runJob({
       node,
       sink: collect(),
       partitions: Array.isArray(partitions) ? [...partitions] : partitions,
@@ -688,7 +692,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.cancelJobGroup
    */
   cancelJobGroup(group: string, reason = `the job group ${JSON.stringify(group)} was cancelled`): void {
-    this.services.cancelJobs((job) => job.group === group, reason);
+    this.services.runner.cancel((job) => job.group === group, reason);
   }
 
   /**
@@ -738,7 +742,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.cancelJobsWithTag
    */
   cancelJobsWithTag(tag: string, reason = `the jobs with the tag ${JSON.stringify(tag)} were cancelled`): void {
-    this.services.cancelJobs((job) => job.tags.includes(tag), reason);
+    this.services.runner.cancel((job) => job.tags.includes(tag), reason);
   }
 
   /**
@@ -758,7 +762,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.cancelAllJobs
    */
   cancelAllJobs(reason = "all jobs were cancelled"): void {
-    this.services.cancelJobs(() => true, reason);
+    this.services.runner.cancel(() => true, reason);
   }
 
   /**
@@ -790,7 +794,7 @@ export class VolleyContext {
    */
   setCheckpointDir(path: string): void {
     if (typeof path !== "string" || path === "") throwInvalid("setCheckpointDir takes a directory's path");
-    this.services.checkpointDir = path;
+    this.services.persistence.checkpointDir = path;
   }
 
   /**
@@ -800,7 +804,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.getCheckpointDir
    */
   getCheckpointDir(): string | undefined {
-    return this.services.checkpointDir;
+    return this.services.persistence.checkpointDir;
   }
 
   /**
@@ -810,7 +814,7 @@ export class VolleyContext {
    * @see Spark's SparkContext.getPersistentRDDs
    */
   getPersistentRDDs(): Map<number, RDD<unknown>> {
-    return this.services.getPersistentRDDs();
+    return this.services.persistence.getPersistentRDDs();
   }
 
   // --- Executors -----------------------------------------------------------------------------------------------------
