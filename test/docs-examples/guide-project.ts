@@ -50,6 +50,7 @@ export class GuideProject {
 /** Asserts that a program has exited with status 0, and has printed what its page states and nothing else. */
 export function expectStatedOutput({ stated }: Program, { status, stdout, stderr }: CommandResult): void {
   expect(status, stderr).toBe(0);
+  expect(stderr).not.toContain("a task modifies");
   // The assertion fails if it is reached, and shows the difference.
   if (!matchesStated(stdout, stated)) expect(stdout.trim()).toBe(stated.join("\n").trim());
 }

@@ -74,13 +74,14 @@ const PATH_COLUMN: ReadCase = {
   options: { pathColumn: "file" },
   rows: ROWS.map((row) => ({ ...row, file: expect.stringMatching(/path-\d+\/part-0/) })),
 };
+const READ_FILES: ReadCase[] = [PATH_COLUMN, { options: { includeHidden: true } }];
 const READ_TABLE = [...READ_COLUMNS, { options: { allowedRoots: ["elsewhere"] } }];
 const ZURICH = [{ city: "Zürich" }];
 
 const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
   csv: [
     ...READ,
-    PATH_COLUMN,
+    ...READ_FILES,
     { options: { encoding: "windows-1252" }, text: Buffer.from("city\nZürich\n", "latin1"), rows: ZURICH },
     { options: { header: false, schema }, text: "Oslo,a;b\nRome,\n" },
     { options: { sep: "|" }, text: "city|note\nOslo|a;b\nRome|\n" },
@@ -99,12 +100,12 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
   ],
   json: [
     ...READ,
-    PATH_COLUMN,
+    ...READ_FILES,
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
     { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
   ],
-  parquet: [...READ_COLUMNS, PATH_COLUMN, { options: { mergeSchema: true } }],
-  arrow: [...READ_COLUMNS, PATH_COLUMN],
+  parquet: [...READ_COLUMNS, ...READ_FILES, { options: { mergeSchema: true } }],
+  arrow: [...READ_COLUMNS, ...READ_FILES],
   delta: [
     ...READ_TABLE,
     { options: { version: 0 }, rows: [OSLO!] },
