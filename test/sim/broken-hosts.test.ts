@@ -44,7 +44,7 @@ function run({ hosts, tasks, taskMs = 5_000, failure }: Cluster) {
   const killed: CoreEvent[] = [];
   for (const [index, host] of hosts.entries())
     dispatch({ type: "executorRegistered", ...identity(index), slots: 1, host });
-  const stage = { stageId: 0, parentShuffleIds: [], partitions: [...attempts.keys()] };
+  const stage = { stageId: 0, parentShuffleIds: [], cachedBlocks: () => [], partitions: [...attempts.keys()] };
   dispatch({ type: "jobSubmitted", job: { jobId: 0, stages: [stage] } });
   while (ended === undefined && now < 3_600_000) {
     now += TICK_MS;
