@@ -97,20 +97,20 @@ onEveryMaster(
     });
 
     it.runIf(temporal !== undefined)("Temporal values are rows and keys, and sort by their own compare", async () => {
-      for (const [type, texts] of Object.entries(ASCENDING)) {
-        const pairs = [...texts, ...texts].reverse().map((text): [object, number] => [from(type, text), 1]);
+      for (const [type, strings] of Object.entries(ASCENDING)) {
+        const pairs = [...strings, ...strings].reverse().map((text): [object, number] => [from(type, text), 1]);
         const counts = context()
           .parallelize(pairs, 3)
           .cache()
           .reduceByKey((a, b) => a + b);
         const sorted = await counts.sortByKey().collect();
-        expect(sorted.map(([key, count]) => [String(key), count])).toEqual(texts.map((text) => [text, 2]));
+        expect(sorted.map(([key, count]) => [String(key), count])).toEqual(strings.map((text) => [text, 2]));
         expect(
           await counts
             .map(([key]) => [{ key }, 1])
             .distinct()
             .count(),
-        ).toBe(texts.length);
+        ).toBe(strings.length);
       }
     });
 

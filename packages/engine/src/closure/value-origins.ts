@@ -4,7 +4,7 @@ import { NODE, type NodeKind } from "./envelope-format.js";
 
 /**
  * "program" is a function or class of the user's own code. "shared" is not a task's copy of the driver's state: a module, a
- * global, a result of `vc.setup`, an accumulator, or a value that is built anew, such as a pool of random bytes.
+ * global, a result of `vc.setup`, an accumulator, or a value that is built again, such as a pool of random bytes.
  */
 type Origin = "program" | "shared";
 
