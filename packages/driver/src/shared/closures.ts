@@ -59,9 +59,10 @@ export class Closures {
     this.#parts = parts;
     // Classes and broadcasts are serialized like closures, and closures refer to both.
     this.classes = new ClassTable((classId, value, isLate) => this.#publishClass(classId, value, isLate));
-    this.shared = new SharedVariables(broadcasts, this.classes, (value) =>
-      this.serialize([value], new CallSite("broadcast")),
-    );
+    this.shared = new SharedVariables(broadcasts, this.classes, (value) => {
+      const site = new CallSite("broadcast");
+      return this.#capture([value], () => site, {});
+    });
     this.setups = new Setups(driver.observers.warnings);
     this.#largeValues = new LargeValues(driver, () => this.shared.nextId());
   }
