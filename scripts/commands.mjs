@@ -201,6 +201,10 @@ export const COMMANDS = {
       "publishes on loopback, installs and runs the README. Select with `-- --node=24 --managers=npm`",
       "run test/releases/rehearse.ts",
     ),
+    verify: command(
+      "runs CI, the long tests, all stress suites and the rehearsal on one commit, and continues where it was interrupted",
+      "node scripts/release/verify.mjs",
+    ),
     audit: command("known vulnerabilities of the bundled packages", "node scripts/release/audit.mjs"),
   },
   record: {

@@ -1,6 +1,6 @@
 /**
  * `npm run docs`: generates ERRORS.md, CONFIG.md and the `VolleyOptions` type from the error and option tables,
- * the README's chart and figures from the benchmark results, and the guide's tables of differences between routes.
+ * the charts and figures from the benchmark results, and the guide's tables of differences between routes.
  * It also fills in what `release.json` states. The files are committed, and a test fails if they are out of date.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -13,7 +13,7 @@ import * as sql from "../packages/sql/src/index.ts";
 import { SPARK_FUNCTIONS } from "../packages/sql/src/spark/function-table.ts";
 import { OPTION_EXCEPTIONS } from "../test/schema/option-exceptions.ts";
 import { DIFFERENCES } from "../test/schema/route-columns.ts";
-import { benchmarkChart, withSpeedFigures } from "./benchmark-chart.ts";
+import { benchmarkChart, frontPageChart, withSpeedFigures } from "./benchmark-chart.ts";
 import { IDENTITY, withIdentity } from "./release/identity.mjs";
 import { LIBRARIES, ROOT } from "./workspace.mjs";
 
@@ -29,13 +29,15 @@ export function generatedDocs(): ReadonlyMap<string, string> {
   const results = readFileSync(join(ROOT, "bench/results/compare-1.md"), "utf8");
   const identified = (path: string) => withIdentity(readFileSync(join(ROOT, path), "utf8"), IDENTITY);
   return new Map([
-    ["README.md", withSpeedFigures(identified("README.md"), results)],
+    ["README.md", identified("README.md")],
+    ["bench/README.md", withSpeedFigures(readFileSync(join(ROOT, "bench/README.md"), "utf8"), results)],
     ["SECURITY.md", identified("SECURITY.md")],
     ["docs/guide/getting-started.md", identified("docs/guide/getting-started.md")],
     ["docs/guide/CONFIG.md", configPage(OPTIONS)],
     ["docs/guide/ERRORS.md", errorsPage(ALL_ERRORS)],
     ["docs/guide/schemas.md", withRouteTables(readFileSync(join(ROOT, "docs/guide/schemas.md"), "utf8"))],
     [FUNCTIONS_PAGE, withSparkFunctions(readFileSync(join(ROOT, FUNCTIONS_PAGE), "utf8"))],
+    ["docs/images/speed.svg", frontPageChart(results, readFileSync(join(ROOT, "bench/results/loop.md"), "utf8"))],
     ["docs/images/benchmarks.svg", benchmarkChart(results)],
     ["packages/driver/src/config/volley-options.ts", optionsType(OPTIONS)],
   ]);

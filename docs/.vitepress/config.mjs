@@ -12,6 +12,7 @@ const METHOD_ROW = /^\| `([\w.]+)` \| (.*) \|$/gm;
 const SECTIONS = {
   Start: [
     "overview",
+    "guide/README",
     "guide/getting-started",
     "guide/from-spark",
     "guide/troubleshooting",

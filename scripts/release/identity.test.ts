@@ -47,7 +47,7 @@ it("the published README and SECURITY.md state the name, the repository and the 
   const directory = documentsOf(SET);
   const readme = readFileSync(join(directory, "README.md"), "utf8");
   expect(relativeLinks(join(directory, "README.md"))).toEqual([]);
-  expect(readme).toContain(`${SET.repository}/raw/v${VERSION}/docs/images/benchmarks.svg`);
+  expect(readme).toContain(`${SET.repository}/raw/v${VERSION}/docs/images/speed.svg`);
   expect(readme).toContain("--package volley@npm:@a/b");
   expect(readFileSync(join(directory, "SECURITY.md"), "utf8")).toContain(SET.securityContact);
 });

@@ -3,6 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
@@ -290,6 +291,33 @@ describe("the live UI", { timeout: 300_000 }, () => {
     expect(await outcome).toMatchObject({ code: "CANCELLED" });
     await expect.poll(() => page.locator(".badge").allTextContents(), WAIT).toEqual(["cancelled", "cancelled"]);
   });
+});
+
+it("shows only the tasks that run, the rows that are known, and the tabs that a plain job has", WAIT, async () => {
+  await using plain = await VolleyContext.create({
+    master: "local[2]",
+    uiPort: 0,
+    heartbeatIntervalMs: 200,
+    logLevel: "silent",
+  });
+  const cancel = new AbortController();
+  const job = plain
+    .range(0, 800, 1, 8)
+    .mapAsync(async (id, { signal }) => (id % 100 < 50 ? id : setTimeout(600_000, id, { signal })))
+    .count({ signal: cancel.signal })
+    .catch((error: unknown) => error);
+  const { page } = await openPage(browser, String(plain.uiWebUrl));
+  await visit(page, "jobs/0", "Job 0");
+  await expect
+    .poll(async () => (await rowsOf(page, "Stages"))[0]?.["Tasks"], WAIT)
+    .toMatch(/, 2 runningRows: 100 done/);
+  expect(await page.locator("main").textContent()).toContain("8 tasks · 100 rows");
+  expect(await page.locator("header .title").textContent()).not.toMatch(/volley\s*volley/i);
+  expect(await page.locator("nav a").allTextContents()).toEqual(
+    TABS.filter((tab) => !/SQL|Streaming|Algorithms/.test(tab)),
+  );
+  cancel.abort();
+  expect(await job).toMatchObject({ code: "CANCELLED" });
 });
 
 describe("a finished run", { timeout: 300_000 }, () => {

@@ -31,6 +31,14 @@ const TABS: Readonly<Record<string, (props: { app: Overview }) => ComponentChild
   Messages: MessagesPage,
 };
 
+/** The tab of a library appears once the application has used it. */
+function isShown(title: string, { computations }: Overview): boolean {
+  const tabOf = (library: string) => ({ sql: "SQL", streaming: "Streaming" })[library] ?? "Algorithms";
+  return (
+    !["SQL", "Streaming", "Algorithms"].includes(title) || computations.some(({ library }) => tabOf(library) === title)
+  );
+}
+
 function useRoute(): { section: string; id: number | undefined } {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
@@ -75,14 +83,16 @@ function Application() {
     return <main>{error === undefined ? "Loading…" : `Cannot load the application. ${error}`}</main>;
 
   const start = app.application;
-  document.title = `${start?.appName ?? "Unknown application"} · Volley`;
+  // The default name would only repeat that of the engine.
+  const name = start?.appName === "volley" ? undefined : (start?.appName ?? "Unknown application");
+  document.title = name === undefined ? "Volley" : `${name} · Volley`;
   const disconnected = "The application has ended or cannot be reached. Set reportFile to keep a report of each run.";
   return (
     <>
       <header>
         <div class="title">
           <strong>Volley</strong>
-          <span class="name">{start?.appName}</span>
+          {name && <span class="name">{name}</span>}
           {start && <span class="muted">{`${start.master} · ${formatDuration(app.nowMs - start.timeMs)}`}</span>}
           <span class="links">
             {MODE === "history" && <a href="./">All runs</a>}
@@ -90,11 +100,13 @@ function Application() {
           </span>
         </div>
         <nav>
-          {Object.keys(TABS).map((title) => (
-            <a key={title} href={`#/${title.toLowerCase()}`} aria-current={title.toLowerCase() === section && "page"}>
-              {title}
-            </a>
-          ))}
+          {Object.keys(TABS)
+            .filter((title) => isShown(title, app))
+            .map((title) => (
+              <a key={title} href={`#/${title.toLowerCase()}`} aria-current={title.toLowerCase() === section && "page"}>
+                {title}
+              </a>
+            ))}
         </nav>
       </header>
       <main>

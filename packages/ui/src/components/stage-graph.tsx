@@ -16,7 +16,10 @@ export function StageGraph({ stages, nowMs }: { stages: readonly Stage[]; nowMs:
 function boxOf(stage: Stage, nowMs: number): Box {
   const { stageId, name, operators, state, numTasks, totals } = stage;
   const tasks = `${formatCount(numTasks)} ${numTasks === 1 ? "task" : "tasks"}`;
-  const work = `${tasks} · ${formatCount(totals.rowsRead)} rows · ${formatDuration(durationOf(stage, nowMs))}`;
+  // Only finished tasks report the rows that they have read, and a range or a shuffle reports none.
+  const rows = Math.max(totals.rowsRead, stage.rows?.rowsDone ?? 0);
+  const counts = rows === 0 ? tasks : `${tasks} · ${formatCount(rows)} rows`;
+  const work = `${counts} · ${formatDuration(durationOf(stage, nowMs))}`;
   // The end of a call site has the line number, so the middle is dropped.
   const shorten = (line: string) => (line.length <= 34 ? line : truncate(line, 22) + line.slice(-12));
   return {

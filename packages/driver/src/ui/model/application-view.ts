@@ -141,8 +141,10 @@ export class ApplicationView {
       nowMs: this.#nowMs,
       notices: this.#notices(),
       jobs: this.#jobs.jobs().map((job) => settle({ ...job, stages: job.stages.map(settle) })),
-      stages: this.#jobs.stages().map((stage) => settle(stage.state === "running" ? stage : this.#stopped(stage))),
-      executors: Array.from(this.#executors.values(), (executor) => this.#stopped(executor)),
+      stages: this.#jobs
+        .stages()
+        .map((stage) => settle(this.#withoutQueued(stage.state === "running" ? stage : this.#stopped(stage)))),
+      executors: Array.from(this.#executors.values(), (executor) => this.#withoutQueued(this.#stopped(executor))),
       storage: this.#storage.list(),
       closures: [...this.#closures.values()],
       computations: this.#computations.list().map(settle),
@@ -187,6 +189,15 @@ export class ApplicationView {
     const { running, killed } = item.attempts;
     if (this.#clock !== undefined || running === 0) return item;
     return { ...item, attempts: { ...item.attempts, running: 0, killed: killed + running } };
+  }
+
+  /** An executor gets its next tasks before it has a free slot. They have started for the scheduler, but do not run yet. */
+  #withoutQueued<T extends Stage | Executor>(item: T): T {
+    if (item.attempts.running === 0) return item;
+    const queued = this.#lanes.countQueued((task) =>
+      "stageId" in item ? task.stageId === item.stageId : task.executorId === item.executorId,
+    );
+    return { ...item, attempts: { ...item.attempts, running: Math.max(0, item.attempts.running - queued) } };
   }
 
   get #nowMs(): number {

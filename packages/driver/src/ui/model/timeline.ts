@@ -62,6 +62,11 @@ export class Lanes {
     return bar;
   }
 
+  /** Counts the attempts that have been sent to an executor, and wait there for a slot. */
+  countQueued(matches: (task: Launch) => boolean): number {
+    return [...this.#executors.values()].flatMap(({ queued }) => [...queued.values()]).filter(matches).length;
+  }
+
   /** Returns a bar that ends at `nowMs` for each attempt that occupies a slot. */
   runningBars(nowMs: number, state: State): Bar[] {
     return [...this.#executors.values()].flatMap(({ running }) =>
