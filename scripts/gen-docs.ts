@@ -58,7 +58,7 @@ function withSparkFunctions(page: string): string {
   const methods = Object.getOwnPropertyNames(sql.Column.prototype).map((name) => `column.${name}`);
   const rows = Object.entries(SPARK_FUNCTIONS).map(([name, { operands }]) => {
     const typed = [...Object.keys(sql), ...methods].find(
-      (each) => each.replace("column.", "").toLowerCase() === name.replaceAll("_", ""),
+      (each) => each.replace(/^(column\.|create)/, "").toLowerCase() === name.replaceAll("_", ""),
     );
     const count = [...new Set(operands)].join(" to ").replace("to Infinity", "or more");
     return `| \`${name}\` | ${count} | ${typed === undefined ? "" : `\`${typed}\``} |\n`;

@@ -19,7 +19,7 @@ export function plain(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value, replace), (_, item) => (item === 0 ? 0 : item));
 }
 
-async function sessionWithTable(vc: VolleyContext, options: F.SqlOptions) {
+export async function sessionWithTable(vc: VolleyContext, options: F.SqlOptions) {
   const session = await F.SqlSession.create(vc, options);
   const rows = ROWS.map(({ d, t, byName, ...others }) => ({
     ...others,

@@ -69,10 +69,118 @@ const pairs = (table: Record<string, string[]>) =>
 const byId = (c: any) => F.Window.partitionBy(c.k).orderBy(c.id);
 const BY_ID = "over (partition by k order by id)";
 
+/** The text of a number shows all of its digits, and the scale of a decimal. */
+const exactly = ([text, typed]: Expression): Expression => {
+  const shown = `cast(${text} as string)`;
+  return typed === undefined ? [shown] : [shown, (c) => typed(c).cast("string")];
+};
+const JSON_TEXTS = [
+  '{"a": 1, "b": ["x", null], "c": {"d": 1.5e7, "a b": true}, "e": {"k": "2024-02-29"}, "t": "2024-11-03T01:30:00"}',
+  '{"A": 2, "b": [], "c": null, "other": 1}',
+  "",
+];
+const JSON_SCHEMA = "a int, b array<string>, c struct<d: double, `a b`: boolean>";
+
+const NUMBERS: Expression[] = [
+  ["m / 3", (c) => c.m.div(3)],
+  ["id / (m + 0.003)"],
+  ["m / (m * m + 1) / 7", (c) => c.m.div(c.m.times(c.m).plus(1)).div(7)],
+  ["cast(m as decimal(38, 18)) / cast(id as decimal(38, 18))"],
+  ["m * 12345678901234.5678 / (big + 2)"],
+  ["m / datediff(t, date '2020-01-01')"],
+  ["m % 0.3 - m * 1.5"],
+  ["m * x", (c) => c.m.times(c.x)],
+  ["1.0 / 3.0"],
+  ["try_divide(m, i)", (c) => F.tryDivide(c.m, c.i)],
+  ["round(m / 2, 2)", (c) => F.round(c.m.div(2), 2)],
+  ["round(m * 50, -1)"],
+  ["round(m, 5)"],
+  ["ceil(m) / 7"],
+  ["round(id + 0.005D, 2)", (c) => F.round(c.id.plus(0.005), 2)],
+  ["round(x * 0.575D, 3)"],
+  ["round(x * 1.5e15, -14)"],
+  ["round(x / 3, 16)"],
+  ["round(-0.001D, 2)"],
+  ["round(cast(x * 1.05 as float), 2)"],
+  ["cast(id + 0.005D as decimal(5, 2))", (c) => c.id.plus(0.005).cast("decimal(5, 2)")],
+  ["cast(x / 3 as decimal(38, 18))"],
+  ["try_cast(x * 58.82D as decimal(3, 1))"],
+  ["cast(x as float) * 3", (c) => c.x.cast("float").times(3)],
+  ["cast(x as float) + m"],
+  ["cast(x as float) * cast(m as float)"],
+  ["coalesce(cast(x as float), 0.1)"],
+  ["case when b then cast(x as float) else 1 end"],
+  ["cast(id * 18 as tinyint) + 100"],
+  ["x * 1e7", (c) => c.x.times(1e7)],
+  ["x / 1e4"],
+  ["x * 1e-20"],
+  ["cast(x * 1e10 as float)"],
+  ["array(x * 1e7, sqrt(x))"],
+  ["pmod(i, 4)", (c) => F.pmod(c.i, 4)],
+  ["pmod(x, -2)"],
+  ["pmod(m, 0.7)"],
+  ["div(i, 2)", (c) => F.div(c.i, 2)],
+  ["id + m div 0.3"],
+  [`avg(m) ${BY_ID}`, (c) => F.avg(c.m).over(byId(c))],
+  [`lag(id, 1, 1.7) ${BY_ID}`, (c) => F.lag(c.id, 1, 1.7).over(byId(c))],
+  ["extract(second from t)"],
+];
+
 /** These have one value for each row. */
 export const SCALARS: Expression[] = [
   ...each(pairs(CASTS), ([type, name]) => [[`cast(${name} as ${type})`, (c) => c[name].cast(type)]]),
   ...each(pairs(TRY_CASTS), ([type, name]) => [[`try_cast(${name} as ${type})`, (c) => c[name].tryCast(type)]]),
+  ...NUMBERS.map(exactly),
+  ["cast(x as float) = 1.7"],
+  ["cast(x as float) > 1.7D", (c) => c.x.cast("float").gt(1.7)],
+  ["concat('0.5', id) = 0.5", (c) => F.concat("0.5", c.id).eq(0.5 as never)],
+  ["digits between 1 and 10", (c) => c.digits.between(1, 10)],
+  ["concat(id, '.04') in (1.0, 2.04)"],
+  ["nullif(concat(id, '.04'), 1.0)"],
+  ["'at ' || t || ' ' || x * 1e7"],
+  ["concat_ws('|', array(x * 1e7), m)"],
+  ["array(bigint(x), int(m), smallint(b), tinyint(i))"],
+  ["string(double(digits) + float(m)) || boolean(i) || timestamp(iso)"],
+  ["initcap(concat(s, ' ßx mcDONALD o\\'neil-éa'))", (c) => F.initcap(F.concat(c.s, " ßx mcDONALD o'neil-éa"))],
+  ["sha2(s, 256)", (c) => F.sha2(c.s, 256)],
+  ["hex(s)", (c) => F.hex(c.s)],
+  ["hex(i)", (c) => F.hex(c.i)],
+  ["months_between(t, d)", (c) => F.monthsBetween(c.t, c.d)],
+  ["months_between(d, date '2023-11-30', false)"],
+  ["months_between(iso, t)"],
+  ["next_day(t, 'Sun')", (c) => F.nextDay(c.t, "Sun")],
+  ["next_day(d, 'we')"],
+  ["dayofyear(t)", (c) => F.dayOfYear(c.t)],
+  ["date_part('DOW', d)"],
+  ...each("year yearofweek quarter month week day dayofweek dow_iso doy hour minute".split(" "), (field) => [
+    [`extract(${field} from t)`, (c) => F.extract(field, c.t)],
+  ]),
+  ["map('a', i, 'b', id)['a']", (c) => F.createMap("a", c.i, "b", c.id).getItem("a")],
+  ["array(p, p).u", (c) => F.array(c.p, c.p).getField("u")],
+  [
+    "to_json(struct(s, x * 1e7 as x, m, b, d, t, xs, byName, p))",
+    (c) =>
+      F.toJson(
+        F.struct({ s: c.s, x: c.x.times(1e7), m: c.m, b: c.b, d: c.d, t: c.t, xs: c.xs, byName: c.byName, p: c.p }),
+      ),
+  ],
+  ...each(JSON_TEXTS, (json) => [
+    [`from_json(${quote(json)}, ${quote(JSON_SCHEMA)})`, () => F.fromJson(F.lit(json), JSON_SCHEMA)],
+    [`to_json(from_json(${quote(json)}, 'struct<e: map<string, date>, t: timestamp>'))`],
+    ...each(["$.a", "$.b[0]", "$.b", "$.c.d", "$.c['a b']", "$.e"], (path) => [
+      [`get_json_object(${quote(json)}, ${quote(path)})`, () => F.getJsonObject(F.lit(json), path)],
+    ]),
+  ]),
+  ["from_json(to_json(xs), 'array<bigint>')"],
+  ["get_json_object(s, '$.a')"],
+  [
+    "sum(id) over (order by i range between 3 preceding and current row)",
+    (c) => F.sum(c.id).over(F.Window.orderBy(c.i).rangeBetween(-3, F.Window.currentRow)),
+  ],
+  [
+    "sum(id) over (order by d range between 30 preceding and unbounded following)",
+    (c) => F.sum(c.id).over(F.Window.orderBy(c.d).rangeBetween(-30, F.Window.unboundedFollowing)),
+  ],
   ["cast(i / 10 as int)", (c) => c.i.div(10).cast("int")],
   ["cast('12' as int) + cast(1.7 as int)", () => F.lit("12").cast("int").plus(F.lit(1.7).cast("int"))],
   ["cast(null as date)", () => F.lit(null).cast("date")],
@@ -289,6 +397,16 @@ export const AGGREGATES: Expression[] = [
     }),
     ([name, typed]) => each(["i", "x"], (column) => [[`${name}(${column})`, (c) => typed(c[column])]]),
   ),
+  exactly(["avg(m)", (c) => F.avg(c.m)]),
+  exactly(["round(avg(m), 2)", (c) => F.round(F.avg(c.m), 2)]),
+  exactly(["sum(m) / sum(id)", (c) => F.sum(c.m).div(F.sum(c.id))]),
+  exactly(["sum(m) / count(*)", (c) => F.sum(c.m).div(F.count())]),
+  exactly(["avg(distinct m / 3) filter (where id > 1)"]),
+  ["percentile_approx(x, 0.5)", (c) => F.percentileApprox(c.x, 0.5)],
+  ["percentile_approx(id, array(0, 0.34, 1), 100)", (c) => F.percentileApprox(c.id, [0, 0.34, 1], 100)],
+  ["listagg(x * 1e7, '; ') within group (order by id desc)"],
+  ["listagg(distinct i) within group (order by i)"],
+  ["listagg(k, '-')", (c) => F.listagg(c.k, "-")],
   ["median(m)", (c) => F.median(c.m)],
   ["count(*)", () => F.count()],
   ["count(distinct i)", (c) => F.countDistinct(c.i)],
@@ -319,6 +437,33 @@ export const QUERIES: readonly (readonly [text: string, typed?: (t: F.DataFrame)
     (t) => t.select((c) => ({ id: c.id!, e: F.explodeOuter(F.split(c.s!, ",")) })).orderBy("id", "e"),
   ],
   ["select explode_outer(xs) from t order by col"],
+  ["select id, id * x as i from t order by abs(i) desc, id"],
+  ["select k, sum(id) id from t group by k order by -id, k"],
+  ["select 0 k, 0 a, 0 b union all select * from (select 7 a, 1 k) join (select 1 k, 5 b) using (k) order by k"],
+  [
+    "with u as (select id, i from t) select 0 i, 0 id, 0 z union all select * from u natural join (select 3 i, 9 z) order by id",
+  ],
+  [
+    "select k, count(*) n from t where id < 0 group by rollup (k)",
+    (t) =>
+      t
+        .where((c) => c.id!.lt(0))
+        .rollup("k")
+        .count(),
+  ],
+  ["select year(d) year, month(d) month, k name, t + interval 1 hour hour from t order by id"],
+  ["select cast(t.m / 3 as string) third, count(*) n from t group by m / 3 order by third"],
+  ["select cast(m / 3 as string) m from (select id, m / 3 as m from t) order by id"],
+  ["select cast(e as string) e from t lateral view explode(array(round(1.005D, 2))) u as e where id = 1"],
+  ["with v as (select id, k from t) select a from v u (a, b) order by a"],
+  [
+    "select row_number() over (order by monotonically_increasing_id()) n from t order by n",
+    (t) => t.select(() => ({ n: F.rowNumber().over(F.Window.orderBy(F.monotonicallyIncreasingId())) })).orderBy("n"),
+  ],
+  [
+    "select k from t where i > 0 order by id desc",
+    (t) => (t.select("k") as F.DataFrame).where((c) => c.i!.gt(0)).orderBy((c) => c.id!.desc()),
+  ],
   [
     "select id, e, w from t lateral view explode(xs) a as e lateral view outer explode(words) c w where id < 6 order by all",
   ],

@@ -71,12 +71,11 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   ],
   "`1 / 0`": [query("1 / 0", "error", "Infinity")],
   "An index out of range": [query("array(1)[3]", "error", null)],
-  "A double as text": [query("cast(12000000D as string)", "1.2E7", "12000000.0")],
-  "`round(1.005, 2)` of a double, and its cast to a decimal": [
-    query("round(1.005D, 2)", 1.01, 1),
-    query("cast(1.005D as decimal(5, 2))", 1.01, 1),
+  "A date minus a date": [query("cast(date '2024-01-03' - date '2024-01-01' as int)", 2, "error")],
+  "JSON that is malformed, or does not fit the schema of `from_json`": [
+    query(`from_json('{"a": "x"}', 'a int').a`, null, "error"),
   ],
-  "Division and `avg` of decimals": [query("1.0 / 3.0", 0.333333, 0.333333333333)],
+  "`percentile_approx`": [query("(select percentile_approx(id, 0.5, 1) = 49 from range(100))", false, true)],
   "A date plus an interval": [
     query("cast(date '2024-01-01' + interval 1 day as string)", "2024-01-02", "2024-01-02 00:00:00"),
   ],

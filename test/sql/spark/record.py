@@ -1,5 +1,5 @@
 """Reads the questions of record.ts from standard input, and writes Spark's answers to the file that the argument names."""
-import datetime, decimal, json, math, os, sys, tempfile
+import datetime, decimal, glob, json, math, os, shutil, sys, tempfile
 
 from pyspark.sql import DataFrame, Row, SparkSession, Window, functions as F
 
@@ -12,6 +12,7 @@ for name, text in {**questions["files"], "t.json": "\n".join(map(json.dumps, que
 
 spark = (SparkSession.builder.master("local[1]").config("spark.ui.enabled", "false")
     .config("spark.sql.shuffle.partitions", "1").config("spark.sql.adaptive.enabled", "false")
+    .config("spark.driver.extraJavaOptions", "-XX:TieredStopAtLevel=1")
     .config("spark.sql.codegen.wholeStage", "false").config("spark.sql.warehouse.dir", f"{root}/warehouse").getOrCreate())
 spark.sparkContext.setLogLevel("OFF")
 
@@ -59,10 +60,16 @@ for zone in questions["zones"]:
     found = {text: attempt(lambda: spark.sql(text)) for text in questions["queries"]}
     for start in range(0, len(questions["scalars"]), 40):
         found.update(columns(questions["scalars"][start:start + 40], "from t order by id"))
-    found.update(columns(questions["aggregates"], "from t group by k order by k"))
+    if questions["aggregates"]:
+        found.update(columns(questions["aggregates"], "from t group by k order by k"))
     # An answer is stored for a later zone only if it differs.
     answers.update({text if text not in answers else f"{zone}: {text}": value
         for text, value in found.items() if text not in answers or answers[text] != value})
+
+if "instantsFile" in questions:
+    nested = "named_struct('wall', cast(t as timestamp_ntz), 'times', array(t), 'byKey', map('k', t))"
+    spark.sql(f"select id, t, {nested} nested from t order by id").coalesce(1).write.parquet(f"{root}/instants")
+    shutil.copy(glob.glob(f"{root}/instants/*.parquet")[0], questions["instantsFile"])
 
 df, other, names = (spark.read.json(f"{root}/{name}.json") for name in ["df", "other", "names"])
 df.createOrReplaceTempView("df")

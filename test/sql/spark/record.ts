@@ -1,19 +1,13 @@
 /** `npm run record dataframes`: records Spark's answers in `answers.json`, in one session. Needs Python 3 and Java 17. */
 
-import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { installPython } from "../../kit/install.ts";
+import { askSpark } from "./ask-spark.ts";
 import { AGGREGATES, QUERIES, SCALARS } from "./expressions.ts";
 import { CALLS, DIFFERENCES, SESSION_CALLS } from "./guide-rows.ts";
-import { COLUMNS, FILES, ROWS, TIME_ZONES } from "./tables.ts";
+import { TIME_ZONES } from "./tables.ts";
 
-const python = join(installPython("pyspark", "pyspark==4.3.0", "numpy", "scikit-learn"), "python");
 const questions = {
-  schema: Object.entries(COLUMNS)
-    .map(([name, [type]]) => `${name} ${type}`)
-    .join(", "),
-  rows: ROWS,
-  files: FILES,
+  instantsFile: join(import.meta.dirname, "instants.parquet"),
   zones: TIME_ZONES,
   scalars: SCALARS.map(([text]) => text),
   aggregates: AGGREGATES.map(([text]) => text),
@@ -23,13 +17,4 @@ const questions = {
     ...Object.values(DIFFERENCES).flatMap((probes) => probes.map(([[code]]) => code)),
   ],
 };
-execFileSync(
-  python,
-  ["record.py", "answers.json"].map((name) => join(import.meta.dirname, name)),
-  {
-    input: JSON.stringify(questions),
-    stdio: ["pipe", "inherit", "inherit"],
-    // PySpark returns instants in the zone of its process.
-    env: { ...process.env, PYSPARK_PYTHON: python, TZ: "UTC" },
-  },
-);
+askSpark(questions, join(import.meta.dirname, "answers.json"));

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VolleyError } from "volley";
-import { identifier, SqlSession, sparkExpr, udf } from "volley/sql";
+import { expr, identifier, SqlSession, sparkExpr, udf, Window } from "volley/sql";
 import { quotedParts } from "../../../packages/sql/src/base/sql-text.ts";
 import { translate } from "../../../packages/sql/src/spark/translate.ts";
 import { errorOf, startFixture } from "../fixture.ts";
@@ -81,12 +81,53 @@ it.each([
   expect(() => session.sparkSql(text)).toThrow(/session\.sql/);
 });
 
-it("has the checks of session.sql, and does not join an instant as other text than Spark's", async () => {
+it("has the checks of session.sql", async () => {
   expect((await errorOf(session.sparkSql("select * from 'orders.csv'").collect())).code).toBe("SQL_UNSUPPORTED");
   expect((await errorOf(session.sparkSql("select 1; select 2").collect())).code).toBe("SQL_UNSUPPORTED");
-  expect((await errorOf(session.sparkSql("select 'at ' || current_timestamp()").collect())).message).toContain(
-    "use concat",
-  );
+});
+
+it.each([
+  ["select id in (select 1) from orders", "IN with a subquery"],
+  ["select a from (select 1 a, 2 a)", "the name a"],
+  ["select * from (select 1 a, 2 a) natural join (select 1 a)", "the name a"],
+  ["select 1 from orders group by grouping sets ((id + total), (total + id))", "written in two ways"],
+  ["select id from orders group by grouping sets ((1), (id, total))", "written in two ways"],
+  ["select * from orders o, orders a join orders b using (id)", "USING or NATURAL"],
+  ["select time '01:02:03 PM'", "PM"],
+  ["select current_date() - date '2024-01-01'", "datediff"],
+  ["select rank() over (partition by id order by monotonically_increasing_id()) from orders", "monotonically"],
+])("refuses %s, whose answer would not be Spark's", async (text, construct) => {
+  const error = await errorOf((async () => session.sparkSql(text).collect())());
+  expect(error).toMatchObject({ code: "SQL_UNSUPPORTED", message: expect.stringContaining(construct) });
+});
+
+it.each([
+  "select year(country) from orders order by id, , 1",
+  "select round(total, 2) from orders where id = = 1",
+  "select round(tags, 2) from orders",
+  "select hour(tags) from orders",
+  "select cast(total as decimal(2, 1)) / missing from orders",
+  "select cast(total as decimal(2, 1)) from orders",
+  "select id, avg(cast(total as decimal(5, 2))) from orders",
+  "select cast(total as decimal(5, 2)) / (id - id) from orders where id div 0 = 1",
+  "select id from orders where country = 0",
+  "select cast(id as date) from orders",
+  "select id from orders where year(max(country)) > 1",
+])("reports the mistake in %s without generated SQL", async (text) => {
+  const { message } = await errorOf(session.sparkSql(text).collect());
+  expect(message.split("\n  at ")[0]).not.toMatch(/__volley|typeof|CASE|CAST\(|NULLS FIRST|lambda|struct_pack/);
+});
+
+it("gives the operators of sparkExpr Spark's meaning, and leaves those of an interpolated expr as they are", async () => {
+  const row = await orders
+    .select((c) => ({
+      spark: sparkExpr`cast(1.0 / 3.0 as string)`,
+      duck: sparkExpr`${expr`1.0 / 3.0`} * 3 + ${sparkExpr`1.0 / 3.0`}`,
+      average: sparkExpr`avg(cast(total as decimal(5, 2)) / 7)`.over(Window.partitionBy(c.id)),
+    }))
+    .orderBy("average")
+    .first();
+  expect(row).toEqual({ spark: "0.333333", duck: 1.333333, average: 1.842857 });
 });
 
 describe("with random quotes, backslashes and comments", () => {

@@ -19,11 +19,14 @@ const FILE_NAME = /[/\\*]|\.(csv|tsv|json|jsonl|ndjson|parquet|txt|gz|zst|db|duc
 
 /**
  * `generated` is whether the query may contain the names that Volley generates. `views` are names that may look like
- * files.
+ * files, and `placeholders` are generated functions that it may call in any case.
  *
  * @throws SQL_UNSUPPORTED
  */
-export function checkQuery(tree: QueryTree, options: { generated: boolean; views?: ReadonlySet<string> }): void {
+export function checkQuery(
+  tree: QueryTree,
+  options: { generated: boolean; views?: ReadonlySet<string>; placeholders?: readonly string[] },
+): void {
   const advice = "Read files with session.read, and name them with createOrReplaceTempView";
   for (const { function: call, table_name: table = "", schema_name: schema } of findAll(tree, isTable)) {
     const name = call?.function_name?.toLowerCase();
@@ -48,7 +51,10 @@ export function checkQuery(tree: QueryTree, options: { generated: boolean; views
   if (calls.includes(BINDS_QUERY)) {
     throw new VolleyError("SQL_UNSUPPORTED", `a query cannot call ${BINDS_QUERY}, which can read files. Use explain()`);
   }
-  if (!options.generated && calls.some((name) => name.startsWith(GENERATED_PREFIX))) {
+  if (
+    !options.generated &&
+    calls.some((name) => name.startsWith(GENERATED_PREFIX) && !options.placeholders?.includes(name))
+  ) {
     throw new VolleyError("SQL_UNSUPPORTED", "a query cannot call Volley's internal functions");
   }
 }

@@ -3,24 +3,25 @@
  *
  * A Date stands for a TIMESTAMP or a DATE as UTC, and for a TIMESTAMPTZ as the instant. DuckDB converts the first two to
  * the third in the session's zone, so either type would shift the Date when it meets a column of the other. A parameter
- * therefore becomes a TIMESTAMPTZ exactly if that spares the bound query such a conversion.
+ * therefore stays a TIMESTAMP only if that spares the bound query such a conversion, or if it is a day that is cast to DATE.
  */
 
 import { VolleyError } from "volley";
-import { duckdb } from "../base/duckdb.js";
-import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
-import { TABLE_FUNCTION } from "../logical/builder.js";
+import { quoteString } from "../base/sql-text.js";
 import { findAll } from "../logical/syntax-tree.js";
-import { containsVariant, encode } from "../types/exchange-encoding.js";
+import { withScalars } from "../types/changed-values.js";
 import type { Parameters } from "../types/parameters.js";
-import { childType, type Field, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
+import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
+import { boundPlan, constantsOf } from "./bound-plan.js";
 
 export interface QueryWithDates {
   readonly sql: string;
   readonly parameters: Parameters;
   /** The types of the parameters that contain a TIMESTAMP, by name. */
   readonly dates: ReadonlyMap<string, SqlType>;
+  /** The names of the parameters that are midnight in UTC, which is how a Date stands for a day. */
+  readonly days: ReadonlySet<string>;
   readonly columnsOfTable: (table: number) => readonly Field[];
 }
 
@@ -33,26 +34,21 @@ interface BoundExpression {
   readonly value?: { readonly value?: unknown };
 }
 
-const QUOTED_OR_GENERATED = new RegExp(
-  `'[^']*'|"[^"]*"|\\$(${GENERATED_PREFIX}p\\d+_)|${TABLE_FUNCTION}\\((\\d+)\\)`,
-  "g",
-);
-
 /** Returns the type with TIMESTAMPTZ in place of each TIMESTAMP. */
 export function withInstants(type: SqlType): SqlType {
-  if (type.id === "TIMESTAMP") return scalarType("TIMESTAMP_TZ", "TIMESTAMPTZ");
-  if (type.id === "LIST") return listType(withInstants(childType(type)));
-  if (type.id === "MAP") return mapType(withInstants(childType(type, 0)), withInstants(childType(type, 1)));
-  return type.id === "STRUCT"
-    ? structType(type.children.map(({ name, type }) => ({ name, type: withInstants(type) })))
-    : type;
+  return withScalars(type, (scalar) => (scalar.id === "TIMESTAMP" ? INSTANT : scalar));
+}
+
+/** Returns the type with TIMESTAMP in place of each TIMESTAMPTZ. */
+export function withoutInstants(type: SqlType): SqlType {
+  return withScalars(type, (scalar) => (scalar.id === INSTANT.id ? scalarType("TIMESTAMP") : scalar));
 }
 
 /** Returns the names of the parameters that must be bound as TIMESTAMPTZ. The query must be known to bind. */
 export async function instantParameters(analyzer: Analyzer, query: QueryWithDates): Promise<string[]> {
   const constants = await constantsOf(analyzer, query.parameters);
-  const conversions = (instants: readonly string[]) =>
-    zoneConversions(analyzer, standalone(query, constants, new Set(instants)));
+  const casts = (instants: readonly string[]) => castsIn(analyzer, query, constants, instants);
+  const conversions = async (instants: readonly string[]) => (await casts(instants))?.filter(makesInstant);
   const initial = await conversions([]);
   if (initial === undefined) {
     const advice = "Pass date.toISOString() instead, and cast it to TIMESTAMPTZ or TIMESTAMP";
@@ -73,7 +69,20 @@ export async function instantParameters(analyzer: Analyzer, query: QueryWithDate
         "Pass the Date separately to each comparison, or cast date.toISOString() to the type that you mean",
     );
   }
-  return chosen;
+  const readsDays = (found: readonly BoundExpression[]) => found.filter((cast) => isCast(cast, ZONED, /"id":"DATE"/));
+  const dayCount = readsDays((await casts(chosen)) ?? []).length;
+  const instants = [...chosen];
+  const tryInstants = async (added: readonly string[]) => {
+    const found = await casts([...instants, ...added]);
+    if (found === undefined || found.filter(makesInstant).length > remaining.length) return false;
+    const shiftsDay = readsDays(found).length > dayCount && added.some((name) => query.days.has(name));
+    if (!shiftsDay) instants.push(...added);
+    return !shiftsDay;
+  };
+  const undecided = names.filter((name) => !chosen.includes(name));
+  if (undecided.length === 0 || (await tryInstants(undecided)) || undecided.length === 1) return instants;
+  for (const name of undecided) await tryInstants([name]);
+  return instants;
 }
 
 /** Whether each conversion has its own counterpart, which converts the same kind of expression, among `others`. */
@@ -116,57 +125,29 @@ async function fewestConversions(
   return [...direct, ...chosen];
 }
 
-/** Returns each parameter as a constant of its type. */
-async function constantsOf(analyzer: Analyzer, parameters: Parameters): Promise<Map<string, string>> {
-  const names = Object.keys(parameters.values);
-  const items = names.map((name) => `CAST($${name} AS VARCHAR), typeof($${name})`);
-  const [row = []] = await analyzer.query(`SELECT ${items.join(", ")}`, parameters);
-  return new Map(
-    names.map((name, index) => {
-      const text = row[2 * index];
-      const type = row[2 * index + 1];
-      const literal = text === null ? "NULL" : quoteString(String(text).replaceAll("\0", ""));
-      return [name, text === null || type === "VARCHAR" ? literal : `CAST(${literal} AS ${type})`];
-    }),
-  );
-}
-
-/** DuckDB cannot serialize the plan of a query with parameters or Volley's tables. A Date's text is its name. */
-function standalone(
+/** Returns the casts of the query, or undefined if it has no serializable plan. A Date's text is its name. */
+async function castsIn(
+  analyzer: Analyzer,
   { sql, dates, columnsOfTable }: QueryWithDates,
-  constants: ReadonlyMap<string, string>,
-  instants: ReadonlySet<string>,
-): string {
-  return sql.replace(QUOTED_OR_GENERATED, (match, name: string | undefined, table: string | undefined) => {
-    if (table !== undefined) {
-      const items = columnsOfTable(Number(table)).map(
-        ({ name, type }) =>
-          `${containsVariant(type) ? encode(`CAST(NULL AS ${type.sql})`, type) : `CAST(NULL AS ${type.sql})`} AS ${quoteName(name)}`,
-      );
-      return `(SELECT ${items.join(", ")})`;
-    }
-    if (name === undefined) return match;
-    const type = dates.get(name);
-    if (type === undefined) return constants.get(name)!;
-    return `CAST(${quoteString(name)} AS ${(instants.has(name) ? withInstants(type) : type).sql})`;
-  });
+  others: ReadonlyMap<string, string>,
+  instants: readonly string[],
+): Promise<BoundExpression[] | undefined> {
+  const constants = new Map(others);
+  for (const [name, type] of dates)
+    constants.set(name, `CAST(${quoteString(name)} AS ${(instants.includes(name) ? withInstants(type) : type).sql})`);
+  const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
+  return plan && findAll(plan, (node): node is BoundExpression => "type" in node && node.type === "OPERATOR_CAST");
 }
 
-/** Returns the casts that depend on the session's zone, or undefined if the query has no serializable plan. */
-async function zoneConversions(analyzer: Analyzer, sql: string): Promise<BoundExpression[] | undefined> {
-  const [row] = await analyzer.query(
-    "SELECT json_serialize_plan($sql, optimize := false, skip_null := true, skip_empty := true)",
-    {
-      values: { sql },
-      types: { sql: duckdb().VARCHAR },
-    },
+const ZONED = /"id":"TIMESTAMP\w* WITH TIME ZONE"/;
+
+function isCast(cast: BoundExpression, from: RegExp, to: RegExp): boolean {
+  return (
+    to.test(JSON.stringify(cast.return_type)) && from.test(JSON.stringify(cast.children?.[0]?.return_type ?? null))
   );
-  const plan = JSON.parse(String(row?.[0])) as { error: boolean };
-  if (plan.error) return undefined;
-  const has = (expression: BoundExpression | undefined, id: RegExp) =>
-    id.test(JSON.stringify(expression?.return_type ?? null));
-  const isCast = (node: object): node is BoundExpression => "type" in node && node.type === "OPERATOR_CAST";
-  return findAll(plan, isCast).filter(
-    (cast) => has(cast, /"id":"TIMESTAMP\w* WITH TIME ZONE"/) && has(cast.children?.[0], /"id":"(DATE|TIMESTAMP\w*)"/),
-  );
+}
+
+/** Whether a cast applies the session's zone to a day or to a time on a wall clock. */
+function makesInstant(cast: BoundExpression): boolean {
+  return isCast(cast, /"id":"(DATE|TIMESTAMP\w*)"/, ZONED);
 }

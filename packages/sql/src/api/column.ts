@@ -5,8 +5,16 @@ import { copyOfData, type ValueType } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { sparkCast, TRY_CAST } from "../spark/casts.js";
-import { itemAt, SPARK_FUNCTIONS, type SparkFunction, type SparkFunctionName } from "../spark/function-table.js";
+import {
+  itemAt,
+  overWindow,
+  SPARK_FUNCTIONS,
+  type SparkFunction,
+  type SparkFunctionName,
+} from "../spark/function-table.js";
+import { typed } from "../spark/placeholders.js";
 import { regexText } from "../spark/regex.js";
+import type { OperationName } from "../spark/typed-operations.js";
 import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
@@ -19,11 +27,14 @@ export type Render = (builder: QueryBuilder) => string;
 /** @internal Returns the type that a zod schema gave the values of an expression over `input`. */
 export type Declared = (input: Resolved) => ValueType | undefined;
 
+/** @internal */
+export type Finish = (sql: string, builder: QueryBuilder) => string;
+
 /** @internal The optional parts of a column. */
 export interface ColumnParts {
   readonly call?: Render;
   /** Wraps the SQL of `call` after `over` has been appended to it. */
-  readonly finish?: (sql: string) => string;
+  readonly finish?: Finish;
   readonly declared?: Declared;
   readonly kind?: ColumnKind;
 }
@@ -77,6 +88,20 @@ export type ItemOf<T, K = never> = unknown extends T
     : T extends Iterable<infer Element>
       ? Element
       : T[K & keyof T];
+
+/** The fields of a struct, or of the structs in a list. */
+export type FieldName<T> = unknown extends T
+  ? string
+  : T extends readonly (infer Item)[]
+    ? keyof NonNullable<Item> & string
+    : keyof T & string;
+
+/** The type of the field `K` of a struct, or of the list of that field for a list of structs. */
+export type FieldOf<T, K> = unknown extends T
+  ? T
+  : T extends readonly (infer Item)[]
+    ? (NonNullable<Item>[K & keyof NonNullable<Item>] | NullIn<Item>)[]
+    : T[K & keyof T];
 
 /** A column that can be used as a condition. */
 export type Condition = Column<boolean | Missing>;
@@ -159,7 +184,17 @@ export class WindowSpec {
    * @example Window.partitionBy(c.city).orderBy(c.day).rowsBetween(-6, 0)
    */
   rowsBetween(from: number, to: number): WindowSpec {
-    return new WindowSpec(this.#partitions, this.#order, `ROWS BETWEEN ${frameBound(from)} AND ${frameBound(to)}`);
+    return new WindowSpec(this.#partitions, this.#order, frame("ROWS", from, to));
+  }
+
+  /**
+   * Sets the frame, in differences from the current row's value of the only sort key, with both ends included. For a date,
+   * they are days.
+   *
+   * @example Window.orderBy(c.seconds).rangeBetween(-3600, Window.currentRow)
+   */
+  rangeBetween(from: number, to: number): WindowSpec {
+    return new WindowSpec(this.#partitions, this.#order, frame("RANGE", from, to));
   }
 
   /** @internal */
@@ -170,10 +205,14 @@ export class WindowSpec {
   }
 }
 
-function frameBound(offset: number): string {
+function frame(unit: "ROWS" | "RANGE", from: number, to: number): string {
+  const method = `${unit.toLowerCase()}Between`;
+  return `${unit} BETWEEN ${frameBound(from, method)} AND ${frameBound(to, method)}`;
+}
+
+function frameBound(offset: number, method: string): string {
   const isUnbounded = Math.abs(offset) === Number.POSITIVE_INFINITY;
-  if (!isUnbounded && !Number.isSafeInteger(offset))
-    throw invalidArgument("rowsBetween", "integers or ±Infinity", offset);
+  if (!isUnbounded && !Number.isSafeInteger(offset)) throw invalidArgument(method, "integers or ±Infinity", offset);
   if (offset === 0) return "CURRENT ROW";
   return `${isUnbounded ? "UNBOUNDED" : Math.abs(offset)} ${offset < 0 ? "PRECEDING" : "FOLLOWING"}`;
 }
@@ -193,7 +232,7 @@ export class Column<out T = unknown> {
   readonly declared: Declared;
   /** The SQL of a function call without parentheses around it, to which `over` can be appended. */
   readonly #call: Render;
-  readonly #finish: (sql: string) => string;
+  readonly #finish: Finish;
 
   /** @internal */
   constructor(
@@ -260,7 +299,7 @@ export class Column<out T = unknown> {
     this: Column<A>,
     other: O,
   ): Result<boolean, A, O> {
-    return infix(this, "AND", other);
+    return compose([this, other], (left, right) => `(${left} AND ${right})`, CONDITION);
   }
 
   /** `OR` */
@@ -268,7 +307,7 @@ export class Column<out T = unknown> {
     this: Column<A>,
     other: O,
   ): Result<boolean, A, O> {
-    return infix(this, "OR", other);
+    return compose([this, other], (left, right) => `(${left} OR ${right})`, CONDITION);
   }
 
   /** `NOT` */
@@ -291,9 +330,9 @@ export class Column<out T = unknown> {
     return infix(this, "*", other);
   }
 
-  /** `/`, which is floating-point division even for integers. */
+  /** `/`, which gives a double even for integers. With a decimal and no double, it gives a decimal with Spark's digits. */
   div<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
-    return compose([this, other], (dividend, divisor) => `(CAST(${dividend} AS DOUBLE) / ${divisor})`);
+    return infix(this, "/", other);
   }
 
   /** `%`. The result has the sign of this column. */
@@ -318,7 +357,7 @@ export class Column<out T = unknown> {
   isin(...given: unknown[]): Column {
     const values: unknown[] = given.length === 1 && Array.isArray(given[0]) ? given[0] : given;
     if (values.length === 0) return compose([this], () => "FALSE", CONDITION);
-    return compose([this, ...values], (value, ...list) => `(${value} IN (${list.join(", ")}))`, CONDITION);
+    return compose([this, ...values], (...sql) => typed("IN", ...sql), CONDITION);
   }
 
   /** `BETWEEN`, which includes both bounds. */
@@ -327,7 +366,7 @@ export class Column<out T = unknown> {
     low: L,
     high: H,
   ): Result<boolean, A, L | H> {
-    return compose([this, low, high], (value, from, to) => `(${value} BETWEEN ${from} AND ${to})`, CONDITION);
+    return compose([this, low, high], (...sql) => typed("BETWEEN", ...sql), CONDITION);
   }
 
   /** `LIKE`. In the pattern, `%` matches any text, `_` matches one character, and a backslash escapes the next one. */
@@ -395,10 +434,10 @@ export class Column<out T = unknown> {
     return compose([this], (value) => sparkCast(value, type, "null"));
   }
 
-  /** Returns a field of a struct. */
-  getField<A, K extends keyof NonNullable<A> & string>(this: Column<A>, name: K): Result<NonNullable<A>[K], A> {
+  /** Returns a field of a struct, or the list of that field for a list of structs. */
+  getField<A, K extends FieldName<NonNullable<A>>>(this: Column<A>, name: K): Result<FieldOf<NonNullable<A>, K>, A> {
     requireNames([name], "getField");
-    return compose([this], (value) => `struct_extract(${value}, ${quoteString(name)})`, {
+    return compose([this], (value) => typed("field", value, quoteString(name)), {
       declared: (input) => declaredField(this.declared(input), name),
     });
   }
@@ -447,10 +486,13 @@ export class Column<out T = unknown> {
     if (!(window instanceof WindowSpec))
       throw invalidArgument("over", "a window, such as Window.partitionBy(c.key)", window);
     markUsed(this);
-    return new Column((builder) => this.#finish(`${this.#call(builder)} OVER (${window.render(builder)})`), {
-      declared: this.declared,
-      kind: "window",
-    });
+    return new Column(
+      (builder) => this.#finish(overWindow(this.#call(builder), `(${window.render(builder)})`), builder),
+      {
+        declared: this.declared,
+        kind: "window",
+      },
+    );
   }
 }
 
@@ -489,7 +531,7 @@ export function sparkFunction<T>(
   given: readonly unknown[],
   parts: ColumnParts = {},
 ): Column<T> {
-  const { operands: range, sql, constant, finish, kind }: SparkFunction = SPARK_FUNCTIONS[name];
+  const { operands: range, sql, constant, finish, operation, kind }: SparkFunction = SPARK_FUNCTIONS[name];
   const method = name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
   const operands = [...given];
   const isOptional = () => operands.length > range[0] && Number.isFinite(range[1]);
@@ -500,11 +542,21 @@ export function sparkFunction<T>(
   if (constant !== undefined && constant.index < operands.length) {
     const text = operands[constant.index];
     if (typeof text !== "string") throw invalidArgument(method, "a constant pattern or unit", text);
-    operands.splice(constant.index, 1, ...constant.convert(text));
+    operands.splice(
+      constant.index,
+      1,
+      ...constant.convert(text).map((each) => (constant.shapesSql ? new Column(() => quoteString(each)) : each)),
+    );
   }
-  if (finish === undefined) return compose(operands, sql, kind === "generator" ? { ...parts, kind } : parts);
+  if (finish === undefined && operation === undefined)
+    return compose(operands, sql, kind === "generator" ? { ...parts, kind } : parts);
   const call = renderOperand(compose(operands, sql));
-  return new Column((builder) => finish(call(builder)), { ...parts, call, finish });
+  const others = operands.slice(1).map(renderOperand);
+  const wrap: Finish = (text, builder) =>
+    operation === undefined
+      ? (finish?.(text, ...others.map((render) => render(builder))) ?? text)
+      : typed(operation, text);
+  return new Column((builder) => wrap(call(builder), builder), { ...parts, call, finish: wrap });
 }
 
 /** For an expression that returns one of its operands. */
@@ -524,10 +576,10 @@ function requireNotNull(operand: unknown, method: string, instead: string): unkn
   );
 }
 
-function infix<T>(left: unknown, operator: string, right: unknown): Column<T> {
+function infix<T>(left: unknown, operator: OperationName, right: unknown): Column<T> {
   return compose(
     [left, right],
-    (first, second) => `(${first} ${operator} ${second})`,
+    (first, second) => typed(operator, first, second),
     "+-*/%".includes(operator) ? {} : CONDITION,
   );
 }

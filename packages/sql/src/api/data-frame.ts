@@ -22,9 +22,17 @@ import {
   type Widen,
 } from "./column.js";
 import { count } from "./functions.js";
-import { type DropnaOptions, dropMissing, type FillValue, fillMissing, isFillValue } from "./missing-values.js";
-import { filter, project } from "./projections.js";
-import type { ColumnName, Joined, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
+import {
+  type DropnaOptions,
+  dropMissing,
+  type FillValue,
+  fillMissing,
+  isFillValue,
+  replaceValues,
+  type SubsetOptions,
+} from "./missing-values.js";
+import { filter, project, rememberHidden, withHiddenColumns } from "./projections.js";
+import type { ColumnName, Joined, JoinKind, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
 import { randomRows, rowsWithDraw } from "./sampling.js";
 import type { SessionState } from "./session-state.js";
 import { describeColumns, findPivot, type PivotValue, pivot } from "./summaries.js";
@@ -86,14 +94,16 @@ export class DataFrame<T = Row> {
   select(...args: unknown[]): unknown {
     if (typeof args[0] !== "function" || args.length > 1) {
       requireNames(args, "select", 1);
-      return this.#derive("select", (input) => project(input, sql.itemsOf(input, args)), args);
+      return this.#derive("select", (input) => rememberHidden(input, sql.itemsOf(input, args), project), args);
     }
     const [columns, check] = this.#selection("select", args[0]);
     return this.#derive(
       "select",
       async (input, builder) => {
         await check(input, builder);
-        return sql.selectFrom(sql.renderItems(columns, input, builder), `(${input.sql})`);
+        return rememberHidden(input, sql.renderItems(columns, input, builder), (_, items) =>
+          sql.selectFrom(items, `(${input.sql})`),
+        );
       },
       columns.map(([name]) => name),
     );
@@ -146,9 +156,10 @@ export class DataFrame<T = Row> {
     requireNames(names, "drop");
     const build: Build = (input) => {
       const dropped = names.map((name) => sql.positionOf(name, input));
-      return project(
+      return rememberHidden(
         input,
         sql.itemsOf(input).filter((_, index) => !dropped.includes(index)),
+        project,
       );
     };
     return this.#derive("drop", build, sql.withoutNames(this.node.names, names) ?? null);
@@ -165,8 +176,8 @@ export class DataFrame<T = Row> {
     return this.#derive("unnest", (input, builder) => sql.unnest(input, name, builder), null);
   }
 
-  /** Replaces null and NaN in all columns that can hold `value` exactly, and leaves the others as they are. */
-  fillna(value: FillValue): DataFrame<T>;
+  /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly, and leaves the others as they are. */
+  fillna(value: FillValue, options?: SubsetOptions<ColumnName<T>>): DataFrame<T>;
   /**
    * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
    *
@@ -176,7 +187,8 @@ export class DataFrame<T = Row> {
   fillna<V extends { readonly [K in keyof T]?: FillValue }>(
     values: V,
   ): DataFrame<{ [K in keyof T]: K extends keyof V ? NonNullable<T[K]> : T[K] }>;
-  fillna(given: unknown): unknown {
+  fillna(given: unknown, options: object = {}): unknown {
+    const subset = subsetOf(options, "fillna");
     const entries = isFillValue(given) ? undefined : isRecord(given) ? Object.entries(given) : [];
     if (entries !== undefined && (entries.length === 0 || !entries.every(([, value]) => isFillValue(value))))
       throw invalidArgument(
@@ -185,7 +197,37 @@ export class DataFrame<T = Row> {
         given,
       );
     const values = copyOfData(entries === undefined ? (given as FillValue) : new Map(entries as [string, FillValue][]));
-    return this.#derive("fillna", (input, builder) => fillMissing(input, values, builder));
+    return this.#derive("fillna", (input, builder) => fillMissing(input, values, builder, subset));
+  }
+
+  /**
+   * Replaces a value by another or by null, in all columns that can hold it, or in those of `subset`. An action fails with
+   * `SQL_ANALYSIS` if such a column cannot hold the new value.
+   *
+   * @example orders.replace("FR", "France", { subset: ["country"] })
+   * @see Spark's `DataFrame.replace`
+   */
+  replace(
+    old: FillValue | readonly FillValue[],
+    value: FillValue | null | readonly (FillValue | null)[],
+    options?: SubsetOptions<ColumnName<T>>,
+  ): DataFrame<T>;
+  /** Replaces each key of a Map, or of an object, by its value. */
+  replace(
+    replacements: ReadonlyMap<FillValue, FillValue | null> | Readonly<Record<string, string | null>>,
+    options?: SubsetOptions<ColumnName<T>>,
+  ): DataFrame<T>;
+  replace(first: unknown, second?: unknown, third?: unknown): unknown {
+    const hasPairs = first instanceof Map || (isRecord(first) && !isFillValue(first));
+    const subset = subsetOf((hasPairs ? second : third) ?? {}, "replace");
+    const olds = [first].flat();
+    let pairs: unknown[][] = olds.map((old, index) => [old, Array.isArray(second) ? second[index] : second]);
+    if (hasPairs) pairs = first instanceof Map ? [...first] : Object.entries(first);
+    const isPair = ([old, value]: unknown[]) => isFillValue(old) && (value === null || isFillValue(value));
+    if (!pairs.every(isPair) || (Array.isArray(second) && second.length !== olds.length))
+      throw invalidArgument("replace", "strings, numbers, booleans or Dates, and a new value or null for each", first);
+    const replacements = copyOfData(new Map(pairs as [FillValue, FillValue | null][]));
+    return this.#derive("replace", (input, builder) => replaceValues(input, replacements, builder, subset));
   }
 
   /**
@@ -275,7 +317,8 @@ export class DataFrame<T = Row> {
     );
     return this.#derive("where", async (input, builder) => {
       await checkUnused(`(${input.sql})`, builder);
-      return filter(input, render(builder));
+      const condition = render(builder);
+      return withHiddenColumns(input, condition, (rows) => filter(rows, condition));
     });
   }
 
@@ -314,15 +357,22 @@ export class DataFrame<T = Row> {
     other: DataFrame<R>,
     on: K | readonly K[],
     how?: How,
-  ): DataFrame<Joined<T, R, K, How>>;
+  ): DataFrame<Joined<T, R, K, JoinKind<How>>>;
+  /** Joins on named keys after `alias`. The result has each key once without a prefix, and also the columns of both sides. */
+  join<L, R, K extends Unaliased<L> & Unaliased<R>, How extends JoinType = "inner">(
+    this: DataFrame<L>,
+    other: DataFrame<R>,
+    on: K | readonly K[],
+    how?: How,
+  ): DataFrame<Simplify<{ [P in K]: L[keyof L & (P | `${string}.${P}`)] } & Joined<L, R, never, JoinKind<How>>>>;
   /** Joins on any condition. A name that both sides have is `SQL_ANALYSIS`, except in a semi or anti join. */
   join<R, How extends JoinType = "inner">(
     other: DataFrame<R>,
     on: (left: Columns<T>, right: Columns<R>) => Condition,
     how?: How,
-  ): DataFrame<Joined<T, R, never, How>>;
-  join<R>(other: DataFrame<R>, on: unknown, how: JoinType = "inner"): unknown {
-    if (!sql.JOIN_TYPES.includes(how)) throw invalidArgument("join", `one of ${sql.JOIN_TYPES.join(", ")}`, how);
+  ): DataFrame<Joined<T, R, never, JoinKind<How>>>;
+  join<R>(other: DataFrame<R>, on: unknown, type: JoinType = "inner"): unknown {
+    const how = sql.joinKind(type);
     if (typeof on === "function") {
       const [{ render }, checkUnused] = trackColumns("join", "condition", () =>
         requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join"),
@@ -394,7 +444,13 @@ export class DataFrame<T = Row> {
     }
     if (keys.length === 0) throw new VolleyError("INVALID_ARGUMENT", "orderBy takes at least one column");
     const renders = keys.map(renderSortKey);
-    return this.#withClause("orderBy", (builder) => `ORDER BY ${renders.map((render) => render(builder)).join(", ")}`);
+    return this.#derive("orderBy", (input, builder) => {
+      const order = renders.map((render) => render(builder)).join(", ");
+      return withHiddenColumns(input, order, (rows) => ({
+        ...rows,
+        sql: `SELECT * FROM (${rows.sql}) ORDER BY ${order}`,
+      }));
+    });
   }
 
   /** Keeps the first `n` rows. */
@@ -810,6 +866,10 @@ export type SameColumns<T, R> = string extends keyof T | keyof R
   ? unknown
   : { [K in keyof T]: Widened<T[K]> } & { [K in Exclude<keyof R, keyof T>]: never };
 
+/** The names of the columns, with and without the prefix of `alias`. */
+export type Unaliased<T> =
+  ColumnName<T> extends infer Name ? (Name extends `${string}.${infer Own}` ? Own : Name & string) : never;
+
 /** The row type after `unnest`. The fields of a struct that may be null may be null too. */
 export type Unnested<T, K extends keyof T> = string extends keyof T
   ? T
@@ -898,6 +958,14 @@ export function nodeOf(frame: unknown, session: SessionState, method: string): Q
   if (!(frame instanceof DataFrame)) throw invalidArgument(method, "a DataFrame", frame);
   if (frame.session.context === session.context) return frame.node;
   throw new VolleyError("INVALID_ARGUMENT", `${method}: the DataFrames belong to different contexts`);
+}
+
+function subsetOf(options: object, method: string): string[] | undefined {
+  checkOptions(options, method, ["subset"]);
+  if (!("subset" in options) || options.subset === undefined) return undefined;
+  const subset: unknown[] = [options.subset].flat();
+  requireNames(subset, method, 1);
+  return subset;
 }
 
 function unknownColumns(): VolleyError {

@@ -1,6 +1,7 @@
 /** Spark's functions of dates and times. They read an instant, which is a TIMESTAMPTZ, in the session's time zone. */
 
 import { type Column, type Missing, type Numeric, type Result, sparkFunction, type TypeOf } from "./column.js";
+import { flag } from "./functions.js";
 
 /** The units of `dateTrunc`. A week begins on Monday. */
 export type DateUnit =
@@ -244,4 +245,46 @@ export function dateTrunc<T extends Date | Missing>(
   column: Column<T>,
 ): Result<Date, T> {
   return sparkFunction("date_trunc", [unit, column]);
+}
+
+/**
+ * Returns the day of the year, from 1.
+ *
+ * @example dayOfYear(c.day)
+ */
+export function dayOfYear<T extends string | Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("dayofyear", [column]);
+}
+
+/**
+ * Returns a field: `year`, `yearofweek`, `quarter`, `month`, `week`, `day`, `dayofweek`, `dayofweek_iso`, `doy`, `hour`,
+ * `minute`, or `second` with its fraction. Any other name throws `INVALID_ARGUMENT`.
+ *
+ * @example extract("week", c.day)
+ */
+export function extract<T extends string | Date | Missing>(field: string, column: Column<T>): Result<number, T> {
+  return sparkFunction("extract", [field, column]);
+}
+
+/**
+ * Returns the months from `start` to `end`. They are whole if both have the same day of the month, or both end their months.
+ * Otherwise the rest is a fraction of 31 days, with 8 places unless `roundOff` is false.
+ *
+ * @example monthsBetween(c.shipped, c.ordered)
+ */
+export function monthsBetween<T extends string | Date | Missing, O extends Column<string | Date | Missing> | Date>(
+  end: Column<T>,
+  start: O,
+  roundOff = true,
+): Result<number, T, O> {
+  return sparkFunction("months_between", [end, start, flag(roundOff, "monthsBetween", "roundOff")]);
+}
+
+/**
+ * Returns the first later date that is a certain day of the week, such as `"Mo"`, `"Mon"` or `"Monday"`.
+ *
+ * @example nextDay(c.day, "Mon")
+ */
+export function nextDay<T extends string | Date | Missing>(column: Column<T>, dayOfWeek: string): Result<Date, T> {
+  return sparkFunction("next_day", [column, dayOfWeek]);
 }

@@ -2,7 +2,9 @@
 
 import { checkOptions } from "volley/extend";
 import type { ValueType } from "volley/schema";
+import type { QueryBuilder } from "../execution/query-builder.js";
 import type { SparkFunctionName } from "../spark/function-table.js";
+import { SPARK_TEXT, typed } from "../spark/placeholders.js";
 import { translate } from "../spark/translate.js";
 import { invalidArgument, requireUnquotedValues, templateParts } from "./arguments.js";
 import {
@@ -56,9 +58,14 @@ export function flag(value: unknown, method: string, option: string): Column {
   return new Column(() => String(value));
 }
 
-/** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date a TIMESTAMP. */
+/** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date an instant. */
 export function lit<T>(value: T): Column<Widen<T>> {
-  const column = new Column<Widen<T>>(renderOperand(value));
+  const render = renderOperand(value);
+  // In another zone, the query builder chooses the type, because a Date may also stand for a day.
+  const isInstant = (builder: QueryBuilder) => value instanceof Date && builder.action.settings.timeZone === "UTC";
+  const column = new Column<Widen<T>>((builder) =>
+    isInstant(builder) ? `CAST(${render(builder)} AS TIMESTAMPTZ)` : render(builder),
+  );
   if (value === null) nullLiterals.add(column);
   return column;
 }
@@ -85,13 +92,14 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
 export function sparkExpr<T = Row[string]>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
   const parts = templateParts(strings, "sparkExpr", "a template literal, as in sparkExpr`a + 1`");
   const text = translate({ parts, values: operands, isExpression: (value) => value instanceof Column });
-  return fromTemplate(text.parts, text.values, text.generators > 0 ? "generator" : "expression");
+  return fromTemplate(text.parts, text.values, text.generators > 0 ? "generator" : "expression", SPARK_TEXT);
 }
 
 function fromTemplate<T>(
   parts: readonly string[],
   operands: readonly unknown[],
   kind: ColumnKind = "expression",
+  placeholder = "",
 ): Column<T> {
   requireUnquotedValues(parts, "expr");
   requireInertNames(parts, operands, "expr");
@@ -107,7 +115,8 @@ function fromTemplate<T>(
   // The line break ends a trailing comment.
   const inner = compose(columns, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
   const render = renderOperand(inner);
-  return new Column((builder) => `(${render(builder)})`, { call: render, kind });
+  const finish = (sql: string) => `${placeholder}(${sql})`;
+  return new Column((builder) => finish(render(builder)), { call: render, finish, kind });
 }
 
 /** Counts the rows, or the values of a column that are not null. */
@@ -132,7 +141,7 @@ export function sum(column: Column<number | bigint | Missing>): Column<number | 
   return sparkFunction("sum", [column]);
 }
 
-/** Returns the arithmetic mean, or null if there are no values. */
+/** Returns the arithmetic mean, or null if there are no values. That of decimals is a decimal with four more places. */
 export function avg(column: Column<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("avg", [column]);
 }
@@ -150,6 +159,38 @@ export function max<T>(column: Column<T>): Column<T | null> {
 /** Returns the exact median. For an even number of numbers, it is the mean of the middle two. */
 export function median(column: Column<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("median", [column]);
+}
+
+/**
+ * Returns the smallest value that has at least `fraction` of the values at or below it. The result is exact, which is
+ * within every `accuracy`, and needs memory for all values of a group.
+ *
+ * @example percentileApprox(c.total, 0.95)
+ */
+export function percentileApprox<T extends number | bigint | Date | Missing>(
+  column: Column<T>,
+  fraction: number,
+  accuracy?: number,
+): Column<T | null>;
+/** Returns a value for each of the fractions. */
+export function percentileApprox<T extends number | bigint | Date | Missing>(
+  column: Column<T>,
+  fractions: readonly number[],
+  accuracy?: number,
+): Column<NonNullable<T>[] | null>;
+export function percentileApprox(column: Column, fractions: number | readonly number[], accuracy?: number): Column {
+  if (![fractions].flat().every((fraction) => fraction >= 0 && fraction <= 1))
+    throw invalidArgument("percentileApprox", "fractions from 0 to 1", fractions);
+  return sparkFunction("percentile_approx", [column, fractions, accuracy]);
+}
+
+/**
+ * Joins the text of the values that are not null, in no particular order. Without values, it is null.
+ *
+ * @example listagg(c.product, ", ")
+ */
+export function listagg(column: Column<unknown>, separator?: string): Column<string | null> {
+  return sparkFunction("listagg", [requireColumn(column, "listagg"), separator]);
 }
 
 /** Returns the sample standard deviation, or null for fewer than two values. */
@@ -230,7 +271,7 @@ export function least<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
   return ofValues("least", [first, ...rest], required);
 }
 
-/** Rounds half away from zero, to `digits` decimal places (0 by default). */
+/** Rounds half away from zero, to a constant number of places (0 by default). A double counts as its shortest text, so 1.005 becomes 1.01. */
 export function round<T extends number | bigint | Missing>(
   column: Column<T>,
   digits?: Exclude<Numeric, null>,
@@ -305,6 +346,24 @@ export function tryDivide(dividend: Numeric, divisor: Numeric): Column<number | 
 }
 
 /**
+ * Returns the remainder, which is not negative if the divisor is positive.
+ *
+ * @example pmod(c.offset, 24)
+ */
+export function pmod<A extends Numeric, B extends Numeric>(dividend: A, divisor: B): Result<number, TypeOf<A>, B> {
+  return sparkFunction("pmod", [dividend, divisor]);
+}
+
+/**
+ * Divides integers or decimals, and drops the fraction, like Spark's operator `div`. The method `div` is `/` instead.
+ *
+ * @example div(c.seconds, 60)
+ */
+export function div<A extends Numeric, B extends Numeric>(dividend: A, divisor: B): Result<number, TypeOf<A>, B> {
+  return sparkFunction("div", [dividend, divisor]);
+}
+
+/**
  * Gives each row another BIGINT, from 0 and increasing with the order of the rows. All rows pass through one task. Unless
  * the rows are sorted or cached, another action may number them differently.
  *
@@ -368,14 +427,10 @@ export class CaseWhen<T> extends Column<T | null> {
 export type CaseValue<T> = [T] extends [null] ? unknown : Comparable<T>;
 
 function caseOf<T>(operands: readonly unknown[]): Column<T> {
-  const keyword = (index: number) => (index === operands.length - 1 ? "ELSE" : index % 2 === 0 ? "WHEN" : "THEN");
-  return compose(
-    operands,
-    (...sql) => `(CASE ${sql.map((text, index) => `${keyword(index)} ${text}`).join(" ")} END)`,
-    {
-      declared: declaredByAny(operands.filter((_, index) => keyword(index) !== "WHEN")),
-    },
-  );
+  const isValue = (index: number) => index % 2 === 1 || index === operands.length - 1;
+  return compose(operands, (...sql) => typed("CASE", ...sql), {
+    declared: declaredByAny(operands.filter((_, index) => isValue(index))),
+  });
 }
 
 /**
@@ -397,4 +452,10 @@ export const Window = {
   partitionBy: (...columns: Column<unknown>[]): WindowSpec => new WindowSpec().partitionBy(...columns),
   /** See `WindowSpec.orderBy`. */
   orderBy: (...keys: SortKey[]): WindowSpec => new WindowSpec().orderBy(...keys),
+  /** The start of the partition, for `rowsBetween` and `rangeBetween`. */
+  unboundedPreceding: Number.NEGATIVE_INFINITY,
+  /** The end of the partition. */
+  unboundedFollowing: Number.POSITIVE_INFINITY,
+  /** The current row, and in `rangeBetween` also its peers. */
+  currentRow: 0,
 };

@@ -1,4 +1,4 @@
-/** The SQL of `fillna` and `dropna`. As in Spark, NaN counts as missing, like null. */
+/** The SQL of `fillna`, `dropna` and `replace`. As in Spark, NaN counts as missing, like null. */
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
@@ -23,16 +23,24 @@ export interface DropnaOptions<Name extends string = string> {
   readonly subset?: readonly Name[] | undefined;
 }
 
+/** The options of `DataFrame.fillna` and `DataFrame.replace`. */
+export interface SubsetOptions<Name extends string = string> {
+  /** The columns to change. The default is all of them. */
+  readonly subset?: readonly Name[] | undefined;
+}
+
 export function isFillValue(value: unknown): value is FillValue {
   return ["string", "number", "bigint", "boolean"].includes(typeof value) || isValidDate(value);
 }
 
-/** `values` are by the name of the column. A single value fills all columns that can hold it. */
+/** `values` are by the name of the column. A single value fills all columns of `subset` that can hold it. */
 export async function fillMissing(
   input: Resolved,
   values: FillValue | ReadonlyMap<string, FillValue>,
   builder: QueryBuilder,
+  subset = input.names,
 ): Promise<Resolved> {
+  const positions = subset.map((name) => positionOf(name, input));
   const columns = await builder.describe(input.sql);
   const byPosition = isFillValue(values)
     ? undefined
@@ -41,20 +49,47 @@ export async function fillMissing(
     const [name, sql, declared] = item;
     const { type } = columns[index]!;
     const value = isFillValue(values) ? values : byPosition!.get(index);
-    if (value === undefined) return item;
+    if (value === undefined || !positions.includes(index)) return item;
     if (!canHold(type, value)) {
       if (byPosition === undefined) return item;
-      throw new VolleyError(
-        "SQL_ANALYSIS",
-        `fillna: the ${type.sql} column "${name}" cannot hold ${showValue(value)}. Cast it first`,
-      );
+      throw cannotHold("fillna", name, type, value);
     }
-    // A cast to TIMESTAMPTZ would be a conversion that the session's time zone shifts.
-    const parameter = builder.parameter(value);
-    const fill = type.id === "TIMESTAMP_TZ" ? parameter : `CAST(${parameter} AS ${type.sql})`;
+    const fill = constantOf(value, type, builder);
     return [name, `coalesce(${withoutNan(sql, type)}, ${fill})`, declared && { ...declared, isOptional: false }];
   });
   return project(input, items);
+}
+
+/** A Date is its time in UTC in a column without a zone. As text, it does not depend on the session's zone. */
+function constantOf(value: FillValue | null, type: SqlType, builder: QueryBuilder): string {
+  return `CAST(${builder.parameter(value instanceof Date ? value.toISOString() : value)} AS ${type.sql})`;
+}
+
+/** Replaces values in the columns of `subset` that have their kind. Throws SQL_ANALYSIS if one cannot hold a new value. */
+export async function replaceValues(
+  input: Resolved,
+  replacements: ReadonlyMap<FillValue, FillValue | null>,
+  builder: QueryBuilder,
+  subset = input.names,
+): Promise<Resolved> {
+  const positions = subset.map((name) => positionOf(name, input));
+  const columns = await builder.describe(input.sql);
+  const items = itemsOf(input).map((item, index): Item => {
+    const [name, sql] = item;
+    const { type } = columns[index]!;
+    const pairs = positions.includes(index) ? [...replacements].filter(([old]) => canHold(type, old)) : [];
+    const branches = pairs.map(([old, value]) => {
+      if (value !== null && !canHold(type, value)) throw cannotHold("replace", name, type, value);
+      return `WHEN ${sql} = ${constantOf(old, type, builder)} THEN ${constantOf(value, type, builder)}`;
+    });
+    return branches.length === 0 ? item : [name, `(CASE ${branches.join(" ")} ELSE ${sql} END)`];
+  });
+  return project(input, items);
+}
+
+function cannotHold(method: string, name: string, type: SqlType, value: FillValue): VolleyError {
+  const problem = `the ${type.sql} column "${name}" cannot hold ${showValue(value)}`;
+  return new VolleyError("SQL_ANALYSIS", `${method}: ${problem}. Cast it first`);
 }
 
 export async function dropMissing(input: Resolved, options: DropnaOptions, builder: QueryBuilder): Promise<Resolved> {

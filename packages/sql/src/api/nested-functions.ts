@@ -22,6 +22,7 @@ import {
 } from "./column.js";
 import type { Selected, Selection } from "./data-frame.js";
 import { flag, listOf, ofValues } from "./functions.js";
+import type { Row } from "./row-types.js";
 
 /**
  * Returns a struct with the columns as its fields.
@@ -128,4 +129,42 @@ export function arrayDistinct<T extends readonly unknown[] | Missing>(column: Co
  */
 export function sortArray<T extends readonly unknown[] | Missing>(column: Column<T>, ascending = true): Column<T> {
   return ofValues("sort_array", [requireColumn(column, "sortArray"), flag(ascending, "sortArray", "ascending")]);
+}
+
+/**
+ * Returns a map of keys and values, which are given in turn. A null or repeated key is `SQL_EXECUTION`.
+ *
+ * @example createMap(lit("city"), c.city, lit("zip"), c.zip)
+ */
+export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<Map<TypeOf<K>, TypeOf<V> | null>> {
+  if (others.length % 2 === 1) throw invalidArgument("createMap", "a value after each key", others.at(-1));
+  return sparkFunction("map", [key, value, ...others]);
+}
+
+/**
+ * Parses JSON by a schema in Spark's DDL. A missing field is null. Text that is not JSON, and a value that does not fit its
+ * type, are `SQL_EXECUTION`, whereas Spark gives nulls. The type argument is not checked.
+ *
+ * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>")
+ */
+export function fromJson<T = Row>(column: Column<string | Missing>, schema: string): Column<T | null> {
+  return sparkFunction("from_json", [column, schema]);
+}
+
+/**
+ * Returns a struct, a list or a map as JSON. The null fields of a struct are left out.
+ *
+ * @example toJson(struct({ city: c.city, zip: c.zip }))
+ */
+export function toJson<T extends object | Missing>(column: Column<T>): Result<string, T> {
+  return sparkFunction("to_json", [column]);
+}
+
+/**
+ * Returns the text of the JSON value at a path, or null if there is none. The path has names and indexes, but no `*`.
+ *
+ * @example getJsonObject(c.payload, "$.items[0].name")
+ */
+export function getJsonObject(column: Column<string | Missing>, path: string): Column<string | null> {
+  return sparkFunction("get_json_object", [column, path]);
 }

@@ -5,7 +5,8 @@
 
 import { quotedParts, quoteName, replaceQuotedNames, withoutQuotedParts } from "../base/sql-text.js";
 import type { Resolved } from "../execution/query-builder.js";
-import { type Item, itemsOf, selectFrom } from "./transformations.js";
+import { TYPED } from "../spark/placeholders.js";
+import { type Item, itemsOf, sameName, selectFrom } from "./transformations.js";
 
 /** A SELECT to which further columns can be added. */
 interface Projection {
@@ -24,7 +25,7 @@ const NEEDS_OWN_SELECT =
 /** Expressions of only these words, columns and parameters mean the same wherever and however often they are written. */
 const PLAIN_WORDS = new Set(
   `and or not is null in between like distinct case when then else end true false cast as coalesce lower upper length
-  substring concat round abs year month isnan boolean integer int bigint float double decimal varchar date timestamp`.split(
+  substring concat round abs year month isnan boolean integer int bigint float double decimal varchar date timestamp ${TYPED}`.split(
     /\s+/,
   ),
 );
@@ -50,6 +51,36 @@ export function filter(input: Resolved, condition: string): Resolved {
     if (merged) return select(previous.base, merged.slice(0, -1), [...previous.conditions, merged.at(-1)![1]], true);
   }
   return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${condition}` };
+}
+
+/** For the results of `select` and `drop`, and of filters and sorts of those, the same rows with all columns of the input. */
+const widerQueries = new WeakMap<Resolved, () => Resolved>();
+
+type Select = (input: Resolved, items: readonly Item[]) => Resolved;
+
+/** Returns `write(input, items)`, and lets a later filter or sort use the columns that it leaves out, as in Spark. */
+export function rememberHidden(input: Resolved, items: readonly Item[], write: Select): Resolved {
+  const result = write(input, items);
+  widerQueries.set(result, () => {
+    const rows = widerQueries.get(input)?.() ?? input;
+    const hidden = itemsOf(rows).filter(([name]) => !items.some(([own]) => sameName(own, name)));
+    return selectFrom([...items, ...hidden], `(${rows.sql})`);
+  });
+  return result;
+}
+
+/** Applies a filter or a sort, whose SQL is `clause`. If that names a column that was left out, it sees those too. */
+export function withHiddenColumns(input: Resolved, clause: string, apply: (rows: Resolved) => Resolved): Resolved {
+  const wider = widerQueries.get(input);
+  if (wider === undefined) return apply(input);
+  const isIn = ({ names }: Resolved, used: string) => names.some((name) => sameName(name, used));
+  const unknown = [...namesIn(clause), ...wordsIn(clause)].filter((name) => !isIn(input, name));
+  const rows = wider();
+  const result = unknown.some((name) => isIn(rows, name))
+    ? { ...input, sql: selectFrom(itemsOf(input), `(${apply(rows).sql})`).sql }
+    : apply(input);
+  widerQueries.set(result, () => apply(rows));
+  return result;
 }
 
 function select(base: Resolved, own: readonly Item[], conditions: readonly string[], isMergeable: boolean): Resolved {

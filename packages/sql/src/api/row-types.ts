@@ -97,8 +97,26 @@ export type RowOf<S extends Schema> = {
 /** Makes the columns `K` nullable. */
 export type Nullable<T, K extends keyof T = keyof T> = { [P in keyof T]: P extends K ? T[P] | null : T[P] };
 
-/** The types of join. `semi` and `anti` return the left rows that have a match, or that have none. */
-export type JoinType = "inner" | "left" | "right" | "full" | "semi" | "anti";
+/** The types of join, with Spark's spellings. `semi` and `anti` return the left rows that have a match, or that have none. */
+export type JoinType =
+  | "inner"
+  | "cross"
+  | "outer"
+  | `${"left" | "right" | "full"}${"" | "outer" | "_outer"}`
+  | `${"" | "left" | "left_"}${"semi" | "anti"}`;
+
+/** The usual name of a type of join. */
+export type JoinKind<How extends JoinType> = How extends `${string}semi`
+  ? "semi"
+  : How extends `${string}anti`
+    ? "anti"
+    : How extends `left${string}`
+      ? "left"
+      : How extends `right${string}`
+        ? "right"
+        : How extends "inner" | "cross"
+          ? "inner"
+          : "full";
 
 /** The row type of a join whose columns `K` are on both sides and appear once. */
 export type Joined<L, R, K extends keyof L & keyof R, How extends JoinType> = How extends "semi" | "anti"

@@ -160,7 +160,7 @@ export class SqlSession {
     const written = isText ? [source] : templateParts(source, "sparkSql", "a string or a template literal");
     const isRegistered = (name: string) => this.#state.functions.has(name);
     const { parts, values, names } = translate({ parts: written, values: given, parameters, isRegistered });
-    const query = { ...this.#fromTemplate(parts, values, names), isSpark: true };
+    const query = { ...this.#fromTemplate(parts, values, names), sparkText: written.join("?") };
     const origin = describeText(written.join("?"), query.subqueries);
     return new DataFrame(this.#state, { ...textNode(this.#state, query, new CallSite("sparkSql")), origin });
   }
@@ -265,7 +265,7 @@ interface QueryText {
   readonly text: string;
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly subqueries: ReadonlyMap<string, QueryNode>;
-  readonly isSpark?: boolean;
+  readonly sparkText?: string;
 }
 
 /** The caller may change its rows after the call. A zod schema may ask for the instances that `toJSON` would replace. */
@@ -280,7 +280,7 @@ function namesInRows(rows: readonly object[]): string[] {
 
 /** @internal */
 export function textNode(state: SessionState, query: QueryText, site: CallSite): QueryNode {
-  const { text, parameters, subqueries, isSpark } = query;
+  const { text, parameters, subqueries, sparkText } = query;
   // Names mean what they mean now, so that a view can be replaced by a query of itself. Later names are found too.
   const views = new Map(state.views);
   const functions = new Map(state.functions);
@@ -293,7 +293,7 @@ export function textNode(state: SessionState, query: QueryText, site: CallSite):
         views: new Map([...state.views, ...views, ...subqueries]),
         functions: new Map([...state.functions, ...functions]),
       };
-      return resolveText({ text, parameters, isSpark, ...names }, builder);
+      return resolveText({ text, parameters, sparkText, ...names }, builder);
     },
   };
 }

@@ -147,3 +147,30 @@ export function regexpExtract<T extends string | Missing>(
 ): Result<string, T> {
   return sparkFunction("regexp_extract", [column, regexText(regex), group]);
 }
+
+/**
+ * Puts the first letter of each word in upper case, and the others in lower case. Only a space ends a word.
+ *
+ * @example initcap(c.name)
+ */
+export function initcap<T extends string | Missing>(column: Column<T>): Result<string, T> {
+  return sparkFunction("initcap", [column]);
+}
+
+/**
+ * Returns the SHA-256 hash of text or bytes, as hexadecimal digits. Other lengths fail with `SQL_UNSUPPORTED`.
+ *
+ * @example sha2(c.email, 256)
+ */
+export function sha2<T extends string | Uint8Array | Missing>(column: Column<T>, bits: 256 | 0): Result<string, T> {
+  return sparkFunction("sha2", [column, bits]);
+}
+
+/**
+ * Returns the hexadecimal digits of an integer, of bytes, or of the UTF-8 of text.
+ *
+ * @example hex(c.id)
+ */
+export function hex<T extends string | number | bigint | Uint8Array | Missing>(column: Column<T>): Result<string, T> {
+  return sparkFunction("hex", [column]);
+}

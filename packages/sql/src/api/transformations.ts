@@ -13,15 +13,34 @@ import {
   wrongSeparatorHint,
 } from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
+import { typed } from "../spark/placeholders.js";
 import { type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
+import { invalidArgument } from "./arguments.js";
 import type { Column } from "./column.js";
-import type { JoinType } from "./row-types.js";
+import type { JoinKind, JoinType } from "./row-types.js";
 
 /** A column of a result: its name, the SQL of its value, and the type that a zod schema gave it. */
 export type Item = readonly [name: string, sql: string, declared?: ValueType | undefined];
 
-export const JOIN_TYPES: readonly JoinType[] = ["inner", "left", "right", "full", "semi", "anti"];
+type Kind = JoinKind<JoinType>;
+
+/** @throws INVALID_ARGUMENT */
+export function joinKind(how: unknown): Kind {
+  const name = String(how).toLowerCase().replaceAll("_", "");
+  if (name === "inner" || name === "cross") return "inner";
+  const [, side, filter] =
+    /^(?:(left|right|full)(?:outer)?|(?:left)?(semi|anti))$/.exec(name === "outer" ? "full" : name) ?? [];
+  if (side !== undefined || filter !== undefined) return (side ?? filter) as Kind;
+  throw invalidArgument("join", "one of inner, left, right, full, semi, anti", how);
+}
+
+/** Returns the column that a named key means. After `alias`, that is the only column with a prefix before the name. */
+function keyName(name: string, side: Resolved): string {
+  if (side.names.some((other) => sameName(other, name))) return name;
+  const [aliased, another] = side.names.filter((other) => sameName(other.slice(other.indexOf(".") + 1), name));
+  return aliased !== undefined && another === undefined ? aliased : name;
+}
 
 /** The names of a DataFrame's columns, or undefined if only an action can find them. */
 export type Names = readonly string[] | undefined;
@@ -62,22 +81,25 @@ export function selectFrom(items: readonly Item[], from: string, advice?: string
 }
 
 /** `on` is the names of the keys, the SQL of a condition over the tables `left` and `right`, or undefined for all pairs. */
-export function join(
-  left: Resolved,
-  right: Resolved,
-  on: readonly string[] | string | undefined,
-  how: JoinType,
-): Resolved {
+export function join(left: Resolved, right: Resolved, on: readonly string[] | string | undefined, how: Kind): Resolved {
   const keys = typeof on === "object" ? on : [];
-  const leftKeys = itemsOf(left, keys, '"left".');
-  const rightKeys = itemsOf(right, keys, '"right".');
+  const leftKeys = itemsOf(
+    left,
+    keys.map((key) => keyName(key, left)),
+    '"left".',
+  );
+  const rightKeys = itemsOf(
+    right,
+    keys.map((key) => keyName(key, right)),
+    '"right".',
+  );
   const keyPairs = keys.map((name, index) => ({
     name,
     first: leftKeys[index]?.[1] as string,
     second: rightKeys[index]?.[1] as string,
   }));
   const condition =
-    typeof on === "string" ? on : keyPairs.map(({ first, second }) => `${first} = ${second}`).join(" AND ");
+    typeof on === "string" ? on : keyPairs.map(({ first, second }) => typed("=", first, second)).join(" AND ");
   const from = `(${left.sql}) AS "left" ${how.toUpperCase()} JOIN (${right.sql}) AS "right" ON ${condition || "TRUE"}`;
   const others = (side: Resolved, table: string) =>
     itemsOf(
@@ -95,7 +117,9 @@ export function join(
 }
 
 /** Returns the names of the result of `join`, from those of its sides. */
-export function joinedNames(left: Names, right: Names, keys: readonly string[], how: JoinType): Names {
+export function joinedNames(left: Names, right: Names, keys: readonly string[], how: Kind): Names {
+  const hasKeys = (names: Names) => keys.every((key) => names?.some((name) => sameName(name, key)) ?? true);
+  if (!hasKeys(left) || !hasKeys(right)) return undefined;
   const others = how === "semi" || how === "anti" ? left : left && right && [...left, ...right];
   return others && [...keys, ...withoutNames(others, keys)!];
 }
@@ -183,7 +207,9 @@ export function aggregate(
   const keyItems = itemsOf(input, keys);
   const list = keyItems.map(([, sql]) => sql).join(", ");
   const clause = keys.length === 0 ? "()" : grouping === "" ? list : `${grouping} (${list})`;
-  return selectFrom([...keyItems, ...aggregates], `(${input.sql}) GROUP BY ${clause}`);
+  // Over no rows, Spark has no row for the grand total.
+  const having = grouping === "" || keys.length === 0 ? "" : " HAVING count(*) > 0";
+  return selectFrom([...keyItems, ...aggregates], `(${input.sql}) GROUP BY ${clause}${having}`);
 }
 
 export function renderItems(

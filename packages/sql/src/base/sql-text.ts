@@ -60,6 +60,11 @@ export function withoutQuotedParts(sql: string): string {
   return sql.replace(COMMENT_OR_QUOTED, " ");
 }
 
+/** Like `withoutQuotedParts`, but all other characters keep their positions. */
+export function withoutQuotedText(sql: string): string {
+  return sql.replace(COMMENT_OR_QUOTED, (part) => " ".repeat(part.length));
+}
+
 /**
  * Returns the SQL for a value's text as people read it. JavaScript's numbers are DOUBLEs, which DuckDB writes as `19.0`.
  * In a nested value, that suffix is removed only if no other part could contain it.

@@ -7,17 +7,20 @@ import { containsKind, TypeInference, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
-import { instantParameters, withInstants } from "../analysis/instant-parameters.js";
+import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
+import { specialize } from "../analysis/specialize.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
+import { withSparkExpressions } from "../spark/operators.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
 import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
@@ -90,6 +93,9 @@ export class QueryBuilder {
   readonly #dates = new Map<string, SqlType>();
   /** The columns of the queries that have been bound, by their text. */
   readonly #described = new Map<string, Field[]>();
+  /** The results of `#executable`, by the text with placeholders. */
+  readonly #executables = new Map<string, string>();
+  readonly #sparkExpressions = new Map<string, string>();
   #readsCache = false;
   #reused: Reuse | undefined;
   /** The queries that are computed once for all of their uses, by name. Each may read the earlier ones. */
@@ -159,7 +165,7 @@ export class QueryBuilder {
     const name = `${GENERATED_PREFIX}p${this.#parameters.size + 1}_`;
     const description = `the parameter $${label}`;
     const inferred = new TypeInference({ subject: description, integers: true }).addAll([value]).type();
-    const type = sqlTypeOf(inferred, `$${label}`);
+    const type = withoutInstants(sqlTypeOf(inferred, `$${label}`));
     const parameter = { name, label, type, value };
     // Binding checks the value now, while the error can still name the DataFrame.
     bindParameters([parameter]);
@@ -198,8 +204,8 @@ export class QueryBuilder {
   }
 
   /** Returns the columns of a table that stores the result of a query. `columns` is the result of `describe`. */
-  tableColumns(query: string, fields: readonly Field[]): Promise<readonly TableColumn[]> {
-    const sql = this.withShared(query);
+  async tableColumns(query: string, fields: readonly Field[]): Promise<readonly TableColumn[]> {
+    const sql = await this.#executable(query);
     const hasOnlySums = this.hasOnlySums(query);
     const columns = fields.map((field) => ({ ...field, hasOnlySums }));
     return withCollations(this.action.analyzer, { sql, parameters: this.#parametersOf(sql), columns });
@@ -216,8 +222,8 @@ export class QueryBuilder {
   }
 
   /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
-  parts(query: string) {
-    const sql = this.withShared(query);
+  async parts(query: string) {
+    const sql = await this.#executable(query);
     const parameters = this.#usedIn(sql).map(({ type, value }) => [type.sql, value]);
     return { sql, parameters, tables: this.#tables as ReadonlyMap<number, Table> };
   }
@@ -238,7 +244,8 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     try {
       let columns = await this.#describe(sql);
-      if (await this.#bindInstants(this.withShared(sql))) {
+      if (await this.#bindInstants(await this.#executable(sql))) {
+        this.#executables.clear();
         this.#described.clear();
         columns = await this.#describe(sql);
       }
@@ -269,14 +276,14 @@ export class QueryBuilder {
 
   /** Returns the types of a query's columns as `DESCRIBE` writes them. */
   async typeNames(query: string): Promise<string[]> {
-    const sql = this.withShared(query);
+    const sql = await this.#executable(query);
     const rows = await this.action.analyzer.query(`DESCRIBE ${sql}`, this.#parametersOf(sql));
     return rows.map((row) => String(row[1]));
   }
 
   /** Returns the logical plan of a query that `describe` has accepted, and prepares its scans. */
   async logicalPlan(sql: string, width: number): Promise<LogicalPlan> {
-    const plan = await this.#optimize(this.withShared(sql), width);
+    const plan = await this.optimizedPlan(sql, width);
     for (const [node, request] of scanRequests(plan)) {
       const table = this.#tables.get(node.table)!;
       const { source, ...scan } = await table.scan(request);
@@ -290,8 +297,8 @@ export class QueryBuilder {
   }
 
   /** Like `logicalPlan`, but prepares no scans. */
-  optimizedPlan(sql: string, width: number): Promise<LogicalPlan> {
-    return this.#optimize(this.withShared(sql), width);
+  async optimizedPlan(sql: string, width: number): Promise<LogicalPlan> {
+    return this.#optimize(await this.#executable(sql), width);
   }
 
   async compile(sql: string, width: number): Promise<CompiledQuery> {
@@ -308,7 +315,7 @@ export class QueryBuilder {
 
   /** Returns the plan that runs a query unchanged in one task. There must be no `reasonToDistribute`. */
   async compileWhole(body: string, width: number, slots: number): Promise<CompiledQuery> {
-    const sql = this.withShared(body);
+    const sql = await this.#executable(body);
     const tables = [...this.#tables].filter(([id, table]) => sql.includes(tableQuery(id, table)));
     const needsRequests = tables.some(([, { whole }]) => (whole as WholeTable).needsRequests);
     const requests = needsRequests ? [...scanRequests(await this.#optimize(sql, width))] : undefined;
@@ -358,20 +365,39 @@ export class QueryBuilder {
     return text.replace(GENERATED_NAME, (name) => this.#labels.get(name.replace(/call$/, "")) ?? name);
   }
 
-  async #describe(query: string): Promise<Field[]> {
-    const sql = this.withShared(query);
+  /** Returns the whole text of a query as DuckDB runs it, with the shared queries and without placeholders. */
+  async #executable(query: string): Promise<string> {
+    const known = this.#executables.get(query);
+    if (known !== undefined) return known;
     const { analyzer } = this.action;
+    await this.#declareFunctions();
+    const typed = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    const sql = await specialize(analyzer, {
+      sql: typed,
+      parameters: this.#usedIn(typed),
+      columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
+      bind: (text) => this.#bind(text),
+    });
+    this.#executables.set(query, sql);
+    return sql;
+  }
+
+  async #bind(sql: string): Promise<Field[]> {
+    const { analyzer } = this.action;
+    const tree = await analyzer.parse(sql);
+    checkQuery(tree, { generated: true });
+    if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
+    const { values, types } = this.#parametersOf(sql);
+    return analyzer.withConnection(async (connection) => {
+      // The types of a prepared statement are not final until its parameters are bound.
+      const result = await connection.run(`SELECT * FROM (${sql}) LIMIT 0`, values, types);
+      return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+    });
+  }
+
+  async #describe(query: string): Promise<Field[]> {
     try {
-      const tree = await analyzer.parse(sql);
-      checkQuery(tree, { generated: true });
-      if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
-      await this.#declareFunctions();
-      const { values, types } = this.#parametersOf(sql);
-      return await analyzer.withConnection(async (connection) => {
-        // The types of a prepared statement are not final until its parameters are bound.
-        const result = await connection.run(`SELECT * FROM (${sql}) LIMIT 0`, values, types);
-        return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
-      });
+      return await this.#bind(await this.#executable(query));
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
       // The text of a DataFrame's query is generated, so a position in it would not help.
@@ -388,7 +414,9 @@ export class QueryBuilder {
     const dates = new Map([...this.#dates].filter(([name]) => name in parameters.values));
     if (dates.size === 0) return false;
     const columnsOfTable = (id: number) => this.#tables.get(id)!.columns;
-    const names = await instantParameters(this.action.analyzer, { sql, parameters, dates, columnsOfTable });
+    const isDay = (value: unknown) => !(value instanceof Date) || value.getTime() % MS_PER_DAY === 0;
+    const days = new Set([...dates.keys()].filter((name) => isDay(this.#parameters.get(name)?.value)));
+    const names = await instantParameters(this.action.analyzer, { sql, parameters, dates, days, columnsOfTable });
     let hasChanged = false;
     // A query around an earlier one decides again, because it may use the same Date in further places.
     for (const [name, plain] of dates) {

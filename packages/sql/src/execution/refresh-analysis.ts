@@ -43,7 +43,7 @@ export async function describeQuery(
   query: BoundQuery,
   { partitionBy, revision }: { readonly partitionBy: readonly string[]; readonly revision: string | undefined },
 ): Promise<QueryFacts> {
-  const { sql, tables, parameters } = query.parts();
+  const { sql, tables, parameters } = await query.parts();
   const deltas = [...tables.values()].flatMap(({ delta }) => delta ?? []);
   const inputs = [...new Map(deltas.map((input) => [input.snapshot, input])).values()];
   const tree = await analyzer.parse(sql);
@@ -90,7 +90,7 @@ function varies(
 
 /** Traces the column at `index`, which the table stores as `type`. An input that the plan does not scan has no entry. */
 export async function traceInputs(action: Action, query: BoundQuery, index: number, type: string) {
-  const { sql, tables } = query.parts();
+  const { sql, tables } = await query.parts();
   // Plans do not show the collation of a column, under which different strings are equal.
   const hasCollation = /\bcollate\b/i.test(withoutQuotedParts(sql));
   const snapshotToTrace = new Map<DeltaSnapshot, InputTrace>();

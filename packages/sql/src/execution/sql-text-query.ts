@@ -16,8 +16,13 @@ import {
   rewriteChildren,
   type SelectTree,
 } from "../logical/syntax-tree.js";
+import { withSparkClauses } from "../spark/clauses.js";
+import { printSparkQuery } from "../spark/operators.js";
+import { CALL, TYPED } from "../spark/placeholders.js";
+import { withWrittenText } from "../spark/written-text.js";
 import { mixedColumnIn } from "./mixed-columns.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
+import { partDescriber, queriesIn } from "./query-parts.js";
 import type { FunctionDefinition } from "./user-function.js";
 
 export interface TextQuery {
@@ -26,8 +31,8 @@ export interface TextQuery {
   /** The views and functions that the text can use, by name in lower case. */
   readonly views: ReadonlyMap<string, QueryNode>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
-  /** Whether the text was translated from Spark's SQL, and so must have Spark's meaning or fail. */
-  readonly isSpark?: boolean | undefined;
+  /** The user's text, if `text` was translated from Spark's SQL, and so must have Spark's meaning or fail. */
+  readonly sparkText?: string | undefined;
 }
 
 /**
@@ -55,8 +60,16 @@ export async function viewsIn(text: string, views: TextQuery["views"], builder: 
 /** Views become common table expressions around the query, so that DuckDB applies its own scoping rules to them. */
 export async function resolveText(query: TextQuery, builder: QueryBuilder): Promise<Resolved> {
   const { analyzer } = builder.action;
-  const tree = await analyzer.parse(query.text);
-  checkQuery(tree, { generated: false, views: new Set(query.views.keys()) });
+  const { sparkText } = query;
+  const isSpark = sparkText !== undefined;
+  const tree = await analyzer
+    .parse(query.text)
+    .catch((error: unknown) => Promise.reject(isSpark ? withWrittenText(error, sparkText) : error));
+  checkQuery(tree, {
+    generated: false,
+    views: new Set(query.views.keys()),
+    placeholders: isSpark ? [CALL, TYPED] : [],
+  });
 
   const tables = [];
   const declared = new Map<string, ValueType>();
@@ -71,14 +84,23 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   }
   forgetComputedCollections(tree, declared);
   declareAliases(tree, declared);
-  const bound = bindNames(tree, query, builder);
-  const [body] = await analyzer.print([bound]);
-  const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body as string);
+  let bound = bindNames(tree, query, builder);
+  const print = async (part: QueryTree) =>
+    isSpark ? printSparkQuery(part, analyzer) : (await analyzer.print([part])).join();
+  const describePart = partDescriber(tables, builder, print);
+  if (isSpark) {
+    const queryToScopes = new Map(Array.from(queriesIn(bound), ({ query, scopes }) => [query, scopes]));
+    const namesOf = async (part: QueryTree, select: SelectTree) =>
+      (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);
+    bound = await withSparkClauses(bound, { aggregates: analyzer.functions.aggregates, namesOf });
+  }
+  const body = await print(bound);
+  const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);
 
   const generated = (await builder.describe(sql)).map(({ name }) => name);
-  const conflict = await mixedColumnIn(bound, tables, builder);
+  const conflict = await mixedColumnIn(bound, describePart, builder);
   if (conflict !== undefined) {
-    if (query.isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
+    if (isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
     const message = `${conflict}, so all of its values are compared and returned as text. Cast one of them`;
     postEvent(builder.action.context, { kind: "log", level: "warn", message });
   }

@@ -22,6 +22,11 @@ export interface ExpressionTree {
   readonly type_expr?: { readonly type_name: string };
   readonly identifier?: string;
   readonly collation?: string;
+  readonly case_checks?: readonly { readonly when_expr: ExpressionTree; readonly then_expr: ExpressionTree }[];
+  readonly else_expr?: ExpressionTree;
+  readonly subquery_type?: string;
+  readonly relation_name?: string;
+  readonly exclude_list?: readonly string[];
 }
 
 export interface OrderTree {
@@ -88,6 +93,7 @@ export interface JoinTree extends TableTree {
   readonly condition: ExpressionTree | null;
   readonly join_type: string;
   readonly ref_type: string;
+  readonly using_columns?: readonly string[];
 }
 
 /** The functions of DuckDB whose kind the syntax tree does not show. */
@@ -98,6 +104,10 @@ export interface FunctionCatalog {
 
 export function isExpression(node: object): node is ExpressionTree {
   return "class" in node;
+}
+
+export function isSelect(node: object): node is SelectTree {
+  return "select_list" in node;
 }
 
 export function isTable(node: object): node is TableTree {

@@ -4,6 +4,8 @@ import { fileSystem, type InputFile } from "volley/extend";
 import { fileList, quoteName } from "../base/sql-text.js";
 import type { SplitPart } from "../task/file-scan.js";
 import { stageFooter } from "../task/parquet-file.js";
+import { int96Query, withInt96Instants } from "../types/parquet-instants.js";
+import type { Field } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
 import type { Action } from "./table.js";
@@ -15,7 +17,7 @@ export const PARQUET: FileFormat = {
     const file = files[0]!;
     return inspect(action.settings.timeZone, async (inspector) => {
       const copy = await copyFooter(file, inspector, action);
-      const columns = await inspector.columnsOf(`read_parquet(${copy}, hive_partitioning = false)`);
+      const columns = await storedColumns(copy, inspector);
       const [row] = await inspector.query(`SELECT num_rows FROM parquet_file_metadata(${copy})`);
       const rows = Number(row?.[0]);
       const sizes = await inspector.query(
@@ -71,16 +73,23 @@ export const MERGED_PARQUET: FileFormat = {
         const copying = files.slice(start, start + FOOTER_BATCH).map((file) => copyFooter(file, inspector, action));
         // The directory of the copies is removed after a failure, so none may still be in progress.
         await Promise.allSettled(copying);
-        const reads = (await Promise.all(copying)).map(
-          (copy) => `FROM read_parquet(${copy}, hive_partitioning = false)`,
-        );
-        const known = columns.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`);
-        return inspector.columnsOf(`(${[`SELECT ${known.join(", ")}`, ...reads].join(" UNION ALL BY NAME ")})`);
+        const selects = new Set([selectNulls(columns)]);
+        for (const copy of await Promise.all(copying)) selects.add(selectNulls(await storedColumns(copy, inspector)));
+        return inspector.columnsOf(`(${[...selects].join(" UNION ALL BY NAME ")})`);
       });
     }
     return { ...first, columns, layout: { format: "parquet", mergesSchemas: true } };
   },
 };
+
+async function storedColumns(copy: string, inspector: Inspector): Promise<Field[]> {
+  const columns = await inspector.columnsOf(`read_parquet(${copy}, hive_partitioning = false)`);
+  return withInt96Instants(columns, await inspector.query(int96Query(copy)));
+}
+
+function selectNulls(columns: readonly Field[]): string {
+  return `SELECT ${columns.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`).join(", ")}`;
+}
 
 /** Returns the argument by which a table function reads the local copy. */
 async function copyFooter(file: InputFile, inspector: Inspector, { context }: Action): Promise<string> {

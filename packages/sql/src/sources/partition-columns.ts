@@ -4,12 +4,13 @@ import type { InputFile } from "volley/extend";
 import type { Analyzer } from "../analysis/analyzer.js";
 import type { Expression } from "../logical/nodes.js";
 import { partitionLiteral } from "../task/scan-query.js";
-import { scalarType, type TableColumn } from "../types/sql-type.js";
+import { INSTANT, scalarType, type TableColumn } from "../types/sql-type.js";
 
 /** The types that DuckDB tries, in this order, with the form that a value must have. */
 const CANDIDATE_TYPES = [
   ["DATE", /^\d{4}-\d\d?-\d\d?$/],
-  ["TIMESTAMP", /^\d{4}-\d\d?-\d\d?([ T][\d:.]+Z?)?$/],
+  ["TIMESTAMP", /^\d{4}-\d\d?-\d\d?([ T][\d:.]+)?$/],
+  [INSTANT.sql, /^\d{4}-\d\d?-\d\d?([ T][\d:.]+(Z|[+-]\d\d(:\d\d)?)?)?$/],
   ["BIGINT", /^-?(0|[1-9]\d*)$/],
 ] as const;
 
@@ -31,7 +32,7 @@ export async function inferPartitionColumn(
     const failures = await analyzer.query(
       `FROM unnest([${literals.join(", ")}]) t(v) WHERE TRY_CAST(v AS ${type}) IS NULL`,
     );
-    if (failures.length === 0) return { name, type: scalarType(type) };
+    if (failures.length === 0) return { name, type: type === INSTANT.sql ? INSTANT : scalarType(type) };
   }
   return { name, type: scalarType("VARCHAR") };
 }

@@ -108,7 +108,9 @@ async function scanIfValid(
   const fromDirectories = columns.filter(({ name }) => keys.includes(name));
   const stored = columns.filter((column) => !fromDirectories.includes(column));
   const isAsWritten = ({ name, type }: TableColumn) => {
-    const literals = type.id === "TIMESTAMP" ? undefined : directoryLiterals(files, name, fieldSchema(schema, name)!);
+    const literals = type.id.startsWith("TIMESTAMP")
+      ? undefined
+      : directoryLiterals(files, name, fieldSchema(schema, name)!);
     return files.every((file) => literals?.get(file) === partitionLiteral(file, name));
   };
   if (stored.length === 0 || !fromDirectories.every(isAsWritten)) return undefined;

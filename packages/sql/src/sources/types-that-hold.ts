@@ -2,8 +2,8 @@
 
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, isDateOrTimestamp, withScalars, withText } from "../types/changed-values.js";
-import { canBeMisread, isMisread } from "../types/misread-text.js";
-import { type Field, type SqlType, scalarType, structType } from "../types/sql-type.js";
+import { canBeMisread, isMisread, ZONE } from "../types/misread-text.js";
+import { type Field, INSTANT, type SqlType, scalarType, structType } from "../types/sql-type.js";
 import type { Inspector } from "./inspector.js";
 
 /** DuckDB guesses the order of the day and the month, so only dates in ISO 8601 are inferred. */
@@ -15,6 +15,8 @@ const WIDER: Readonly<Record<string, SqlType>> = {
   DOUBLE: scalarType("HUGEINT"),
   HUGEINT: scalarType("DECIMAL", "DECIMAL(38,18)"),
   TIMESTAMP: scalarType("TIMESTAMP_NS"),
+  TIMESTAMP_NS: INSTANT,
+  TIMESTAMP_TZ: scalarType("TIMESTAMP_TZ_NS", "TIMESTAMPTZ_NS"),
 };
 
 /** `sample` is a table with text in place of all scalars. A type whose id is in `formats` is the user's choice. */
@@ -74,5 +76,8 @@ export async function withMixedScalarsAsText(
 
 function doesNotFit(text: string, _: SqlType, type: SqlType): string {
   const misread = isMisread(text, type, true);
-  return isDateOrTimestamp(type) ? `NOT regexp_matches(${text}, ${quoteString(ISO_DATE)}) OR ${misread}` : misread;
+  if (!isDateOrTimestamp(type)) return misread;
+  // A time with a zone is an instant, also if that zone is UTC.
+  const losesZone = type.id.startsWith(INSTANT.id) ? "FALSE" : `regexp_matches(${text}, ${quoteString(ZONE)})`;
+  return `NOT regexp_matches(${text}, ${quoteString(ISO_DATE)}) OR ${losesZone} OR ${misread}`;
 }

@@ -1,6 +1,7 @@
 /** Spark's casts, in its ANSI mode. DuckDB's own round numbers, drop offsets and accept more text. */
 
 import { castTo } from "../analysis/schema.js";
+import { typed } from "./placeholders.js";
 import { choose, failure, once } from "./templates.js";
 
 /** What happens to a value that cannot be converted: it becomes null, or an error that names this function. */
@@ -35,12 +36,11 @@ export function sparkCast(value: string, written: string, onError: OnError): str
   const cast = (sql: string, to = type) => `${onError === "null" ? "TRY_" : ""}${castTo(sql, to)}`;
   if (/^timestamp(tz|_ltz)?$/.test(name)) return asInstant(value, onError);
   if (name === "date") return asDate(value, onError);
-  if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name)) return asTextOrList(value);
+  if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name)) return typed("string", value);
   if (name === "binary")
     return choose(value, (x) => `CASE WHEN ${isText(x)} THEN encode(CAST(${x} AS VARCHAR)) ELSE ${cast(x)} END`);
   if (INTEGER.test(type)) {
-    const parse = (text: string) =>
-      String.raw`CASE WHEN regexp_full_match(${text}, '\s*[+-]?\d+\s*') THEN TRY_${castTo(text, type)} END`;
+    const parse = (text: string) => parseInteger(text, type);
     return choose(
       value,
       (x) => `CASE WHEN ${isText(x)} THEN ${fromText(x, parse, type, onError)}
@@ -50,20 +50,38 @@ export function sparkCast(value: string, written: string, onError: OnError): str
     );
   }
   if (FRACTIONAL.test(type)) {
-    // Java's floating-point numbers may end in a letter for their type.
-    const suffix = type.includes("(") ? "" : "[dDfF]?";
-    const parse = (text: string) =>
-      `coalesce(CASE WHEN NOT contains(${text}, '_') THEN TRY_${castTo(text, type)} END,
-        TRY_${castTo(String.raw`regexp_extract(${text}, '^\s*([\d.eE+-]+)${suffix}\s*$', 1)`, type)})`;
+    const parse = (text: string) => parseFractional(text, type);
+    const [, precision, scale = "0"] = /^(?:dec|decimal|numeric) ?\( *(\d+) *(?:, *(\d+) *)?\)$/.exec(type) ?? [];
+    const convert = (x: string) =>
+      precision === undefined
+        ? cast(typed("decimal_to_double", x))
+        : typed(onError === "null" ? "try_to_decimal" : "to_decimal", x, precision, scale);
     return choose(
       value,
       (x) => `CASE WHEN ${isText(x)} THEN ${fromText(x, parse, type, onError)}
-        WHEN typeof(${x}) LIKE 'TIMESTAMP%' THEN ${cast(unixSeconds(x))} ELSE ${cast(x)} END`,
+        WHEN typeof(${x}) LIKE 'TIMESTAMP%' THEN ${cast(unixSeconds(x))} ELSE ${convert(x)} END`,
     );
   }
   if (!/^bool(ean)?$/.test(name)) return cast(value, type === name ? written : type);
   const parse = (text: string) => `TRY_CAST(trim(${text}, ' ' || chr(9) || chr(10) || chr(13)) AS BOOLEAN)`;
   return choose(value, (x) => `CASE WHEN ${isText(x)} THEN ${fromText(x, parse, type, onError)} ELSE ${cast(x)} END`);
+}
+
+function parseFractional(text: string, type: string): string {
+  // Java's floating-point numbers may end in a letter for their type.
+  const suffix = type.includes("(") ? "" : "[dDfF]?";
+  return `coalesce(CASE WHEN NOT contains(${text}, '_') THEN TRY_${castTo(text, type)} END,
+    TRY_${castTo(String.raw`regexp_extract(${text}, '^\s*([\d.eE+-]+)${suffix}\s*$', 1)`, type)})`;
+}
+
+function parseInteger(text: string, type: string): string {
+  return String.raw`CASE WHEN regexp_full_match(${text}, '\s*[+-]?\d+\s*') THEN TRY_${castTo(text, type)} END`;
+}
+
+/** Like `sparkCast`, for a value that is known to be text. */
+export function textAsNumber(text: string, type: "bigint" | "double"): string {
+  const parse = type === "bigint" ? parseInteger : parseFractional;
+  return fromText(text, (x) => parse(x, type), type, TRY_CAST);
 }
 
 /** Converts `x` as text. `parse` returns null for text that is not of `type`, which `expected` describes in the error. */
@@ -88,25 +106,7 @@ export function unixSeconds(x: string): string {
 
 /** Returns the text of a scalar. Spark and DuckDB write nested values differently, so those fail. */
 export function asText(value: string): string {
-  return choose(value, scalarText);
-}
-
-function scalarText(x: string): string {
-  const problem = "is a nested value, whose text would not be Spark's. For DuckDB's text, cast it in expr";
-  return `CASE WHEN ${isInstant(x)} THEN CAST(CAST(${x} AS TIMESTAMP) AS VARCHAR)
-    WHEN typeof(${x}) LIKE 'DECIMAL%' THEN regexp_replace(CAST(${x} AS VARCHAR), '^(-?)[.]', '\\10.')
-    WHEN typeof(${x}) = 'BLOB' THEN decode(CAST(${x} AS BLOB))
-    WHEN typeof(${x}) SIMILAR TO '(STRUCT|MAP).*|.*\\]' THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "VARCHAR")}
-    ELSE CAST(${x} AS VARCHAR) END`;
-}
-
-function asTextOrList(value: string): string {
-  const items = (x: string) => `list_transform(TRY_CAST(${x} AS VARCHAR[]), lambda item: coalesce(item, 'null'))`;
-  return choose(
-    value,
-    (x) => String.raw`CASE WHEN typeof(${x}) SIMILAR TO '([A-Z]+|DECIMAL[(\d,)]+)\[\]'
-      THEN '[' || array_to_string(${items(x)}, ', ') || ']' ELSE ${scalarText(x)} END`,
-  );
+  return typed("text", value);
 }
 
 /** Returns a DATE. An instant is read in the session's time zone. */

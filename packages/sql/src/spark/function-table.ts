@@ -24,19 +24,29 @@ import {
   unixSeconds,
 } from "./casts.js";
 import { parsingSteps, printingFormat } from "./date-patterns.js";
+import { checkedSchema, fromJson, getJsonObject, jsonPath } from "./json.js";
+import { typed, unquoted } from "./placeholders.js";
 import { plainText, re2Replacement, toRe2 } from "./regex.js";
-import { choose, once } from "./templates.js";
+import { choose, eachItem, once } from "./templates.js";
+import type { OperationName } from "./typed-operations.js";
 
 export interface SparkFunction {
   /** The least and the greatest number of operands. */
   readonly operands: readonly [number, number];
   readonly sql: (...operands: string[]) => string;
   /** The operand that must be constant text. `sql` receives the results of `convert` in its place. */
-  readonly constant?: { readonly index: number; readonly convert: (text: string) => string[] };
-  /** Wraps the call after `FILTER` and `OVER` have been appended to it. */
-  readonly finish?: (call: string) => string;
-  /** An aggregate is one call, which may have `DISTINCT`. A generator returns several rows. */
-  readonly kind?: "aggregate" | "generator";
+  readonly constant?: {
+    readonly index: number;
+    readonly convert: (text: string) => string[];
+    /** Whether `sql` needs the results themselves, as string constants. Otherwise they may be parameters. */
+    readonly shapesSql?: boolean;
+  };
+  /** Wraps the call after `FILTER` and `OVER` have been appended to it. It also receives the operands after the first. */
+  readonly finish?: (call: string, ...others: string[]) => string;
+  /** The typed operation around the finished call. */
+  readonly operation?: "sum" | "avg";
+  /** An aggregate is one call, which may have `DISTINCT`. A generator returns several rows. "call" is any other aggregate or window function. */
+  readonly kind?: "aggregate" | "generator" | "call";
 }
 
 const MANY = Number.POSITIVE_INFINITY;
@@ -69,23 +79,30 @@ function native(name: string, least = 1, most = least, more: Partial<SparkFuncti
 }
 
 const aggregate = (name: string) => native(name, 1, 1, { kind: "aggregate" });
-const ofDate = (name: string) => entry(1, 1, (x) => `${name}(${asDate(x)})`);
-const ofTime = (name: string) => entry(1, 1, (x) => `${name}(${asLocalTime(x)})`);
+const windowed = (name: string, operands = 0) => native(name, operands, operands, { kind: "call" });
 const integer = (x: string) => `CAST(${x} AS INTEGER)`;
+const ofDate = (name: string) => entry(1, 1, (x) => integer(`${name}(${asDate(x)})`));
+const ofTime = (name: string) => entry(1, 1, (x) => integer(`${name}(${asLocalTime(x)})`));
+const dayOfWeek = (x: string) => integer(`dayofweek(${asDate(x)}) + 1`);
+const byType = (name: OperationName, least = 1, most = least) =>
+  entry(least, most, (...operands) => typed(name, ...operands));
+const castFunction = (type: string) => entry(1, 1, (x) => sparkCast(x, type, { instead: "try_cast" }));
 /** Spark's logarithm is null where DuckDB's is NaN or infinite. */
 const positive = (x: string) => `nullif(greatest(CAST(${x} AS DOUBLE), 0), 0)`;
 const withoutNulls = (list: string) => `coalesce(list_filter(${list}, lambda item: item IS NOT NULL), [])`;
 
 function isTrue(flag: string): boolean {
   if (/^(true|false)$/i.test(flag)) return flag.toLowerCase() === "true";
-  throw new VolleyError("SQL_UNSUPPORTED", "the last operand of first and sort_array must be true or false");
+  throw new VolleyError(
+    "SQL_UNSUPPORTED",
+    "the last operand of first, months_between and sort_array must be true or false",
+  );
 }
 
-/** DuckDB would round a BIGINT to a DOUBLE first. */
-function rounding(name: string): SparkFunction {
-  const write = (x: string) =>
-    `CASE WHEN typeof(${x}) = 'BIGINT' THEN CAST(${x} AS BIGINT) ELSE CAST(${name}(${x}) AS BIGINT) END`;
-  return entry(1, 1, (x) => choose(x, write));
+function offset(name: string): SparkFunction {
+  const write = (x: string, rows = "1", fallback?: string) =>
+    `${name}(${x}, ${rows}${fallback === undefined ? "" : `, ${typed("fallback", fallback, x)}`})`;
+  return entry(1, 3, write, { kind: "call" });
 }
 
 function padding(name: string): SparkFunction {
@@ -148,8 +165,7 @@ function substring(text: string, start: string, ...size: string[]): string {
 }
 
 function concatWs(separator: string, ...values: string[]): string {
-  const items = (x: string) => `CASE WHEN ${isList(x)} THEN TRY_CAST(${x} AS VARCHAR[]) ELSE [${asText(x)}] END`;
-  return `concat_ws(${separator}, ${values.map((value) => choose(value, items)).join(", ")})`;
+  return `concat_ws(${separator}, ${values.map((value) => typed("texts", value)).join(", ")})`;
 }
 
 function split(value: string, regex: string, plain: string): string {
@@ -196,6 +212,106 @@ function lower(operand: string): string {
   });
 }
 
+function initcap(text: string): string {
+  const capitalized = (word: string) =>
+    `upper(replace(left(${word}, 1), 'ß', 'S')) || CASE WHEN ${word} LIKE 'ß%' THEN 's' ELSE '' END || substr(${word}, 2)`;
+  return `array_to_string(${eachItem(`string_split(${lower(text)}, ' ')`, capitalized)}, ' ')`;
+}
+
+/** A part of a month counts as a fraction of 31 days, unless both days have the same number or both end their months. */
+function monthsBetween(end: string, start: string, rounds = "true"): string {
+  const difference = once([asInstant(end), asInstant(start)], (...instants) => {
+    const minus = (part: (day: string, instant: string) => string) =>
+      `(${instants.map((instant) => part(`CAST(${instant} AS DATE)`, instant)).join(" - ")})`;
+    const months = minus((day) => `(year(${day}) * 12 + month(${day}))`);
+    const days = minus((day) => `day(${day})`);
+    const seconds = minus(
+      (day, instant) => `((epoch_us(${instant}) - epoch_us(${instantAt(`CAST(${day} AS TIMESTAMP)`)})) // 1000000)`,
+    );
+    const areLast = instants.map((instant) => `CAST(${instant} AS DATE) = last_day(CAST(${instant} AS DATE))`);
+    return `${months} + CASE WHEN ${days} = 0 OR (${areLast.join(" AND ")}) THEN 0e0 ELSE (${days} * 86400 + ${seconds}) / 2678400e0 END`;
+  });
+  return isTrue(rounds) ? `(floor(${difference} * 1e8 + 5e-1) / 1e8)` : difference;
+}
+
+const WEEKDAYS = "sunday monday tuesday wednesday thursday friday saturday".split(" ");
+
+function weekdayNumber(written: string): string[] {
+  const name = written.toLowerCase();
+  const index = WEEKDAYS.findIndex((day) => [day, day.slice(0, 2), day.slice(0, 3)].includes(name));
+  if (index >= 0) return [String(index)];
+  throw new VolleyError("INVALID_ARGUMENT", `nextDay takes a day of the week, such as "Mon", not "${written}"`);
+}
+
+function nextDay(date: string, weekday: string): string {
+  return once([asDate(date)], (day) => `${day} + ${integer(`(${integer(weekday)} + 6 - dayofweek(${day})) % 7 + 1`)}`);
+}
+
+/** The fields of `extract`, by their names in Spark. */
+const FIELDS: readonly (readonly [names: string, sql: (x: string) => string])[] = [
+  ["year y years yr yrs", ofDate("year").sql],
+  ["yearofweek", ofDate("isoyear").sql],
+  ["quarter qtr", ofDate("quarter").sql],
+  ["month mon mons months", ofDate("month").sql],
+  ["week w weeks", ofDate("weekofyear").sql],
+  ["day d days", ofDate("day").sql],
+  ["dayofweek dow", dayOfWeek],
+  ["dayofweek_iso dow_iso", ofDate("isodow").sql],
+  ["doy", ofDate("dayofyear").sql],
+  ["hour h hours hr hrs", ofTime("hour").sql],
+  ["minute m min mins minutes", ofTime("minute").sql],
+  ["second s sec seconds secs", (x) => `CAST(microsecond(${asLocalTime(x)}) * 0.000001 AS DECIMAL(8,6))`],
+];
+
+function fieldNamed(name: string): (x: string) => string {
+  const [, sql] = FIELDS.find(([names]) => names.split(" ").includes(name.toLowerCase())) ?? [];
+  if (sql !== undefined) return sql;
+  const known = FIELDS.map(([names]) => names.split(" ")[0]).join(", ");
+  throw new VolleyError("INVALID_ARGUMENT", `extract takes one of ${known} as field, not "${name}"`);
+}
+
+function checkedField(name: string): string[] {
+  fieldNamed(name);
+  return [name];
+}
+
+const EXTRACT = entry(2, 2, (name, x) => fieldNamed(unquoted(name))(x), {
+  constant: { index: 0, convert: checkedField, shapesSql: true },
+});
+
+function pmod(dividend: string, divisor: string): string {
+  const remainder = typed("%", dividend, divisor);
+  return once(
+    [remainder, divisor],
+    (r, n) => `CASE WHEN ${r} < 0 THEN cast_to_type((${r} + ${n}) % ${n}, ${r}) ELSE ${r} END`,
+  );
+}
+
+function mapOf(...operands: string[]): string {
+  if (operands.length % 2 === 1) throw new VolleyError("INVALID_ARGUMENT", "a map needs a value after each key");
+  const [keys, values] = [0, 1].map((side) => typed("array", ...operands.filter((_, index) => index % 2 === side)));
+  return `map(${keys}, ${values})`;
+}
+
+const AVERAGE = native("avg", 1, 1, { kind: "aggregate", operation: "avg" });
+const ROW_ID = "(row_number() OVER () - 1)";
+
+/**
+ * Appends a window to a call. DuckDB cannot nest `monotonically_increasing_id` in a window, but a window without an
+ * order already has the order of those ids.
+ *
+ * @throws SQL_UNSUPPORTED
+ */
+export function overWindow(call: string, window: string): string {
+  if (!window.includes(ROW_ID)) return `${call} OVER ${window}`;
+  if (/^\(order by (asc )?nulls first ?\)$/i.test(window.replace(`${ROW_ID} `, "")))
+    return `${call.replace(/^(dense_)?rank\(/, "row_number(")} OVER (ROWS UNBOUNDED PRECEDING)`;
+  throw new VolleyError(
+    "SQL_UNSUPPORTED",
+    "monotonically_increasing_id can be in a window only as its whole, ascending order. Add it as a column first",
+  );
+}
+
 /** The functions by Spark's SQL name. The name of a typed function is the same in camel case. */
 export const SPARK_FUNCTIONS = {
   // Strings
@@ -203,8 +319,10 @@ export const SPARK_FUNCTIONS = {
   concat_ws: entry(2, MANY, concatWs),
   contains: native("contains", 2),
   endswith: native("ends_with", 2),
-  instr: native("instr", 2),
-  length: native("length"),
+  hex: byType("hex"),
+  initcap: entry(1, 1, initcap),
+  instr: entry(2, 2, (text, part) => integer(`instr(${text}, ${part})`)),
+  length: entry(1, 1, (text) => integer(`length(${text})`)),
   lower: entry(1, 1, lower),
   lpad: padding("lpad"),
   md5: native("md5"),
@@ -217,6 +335,7 @@ export const SPARK_FUNCTIONS = {
   replace: entry(2, 3, (text, search, by = "''") => `replace(${text}, ${search}, ${by})`),
   rlike: native("regexp_matches", 2, 2, { constant: REGEX }),
   rpad: padding("rpad"),
+  sha2: byType("sha2", 2),
   split: entry(2, 2, split, { constant: { index: 1, convert: (regex) => [toRe2(regex), plainText(regex)] } }),
   startswith: native("starts_with", 2),
   substr: entry(2, 3, substring),
@@ -232,12 +351,15 @@ export const SPARK_FUNCTIONS = {
   date: entry(1, 1, (x) => asDate(x)),
   date_add: entry(2, 2, (date, days) => `(${asDate(date)} + ${integer(days)})`),
   date_format: entry(2, 2, (x, format) => `strftime(${asLocalTime(x)}, ${format})`, { constant: PRINTING }),
+  date_part: EXTRACT,
   date_sub: entry(2, 2, (date, days) => `(${asDate(date)} - ${integer(days)})`),
   date_trunc: entry(2, 2, dateTrunc, { constant: { index: 0, convert: truncationUnit } }),
-  datediff: entry(2, 2, (end, start) => `(${asDate(end)} - ${asDate(start)})`),
+  datediff: entry(2, 2, (end, start) => integer(`${asDate(end)} - ${asDate(start)}`)),
   day: ofDate("day"),
   dayofmonth: ofDate("day"),
-  dayofweek: entry(1, 1, (x) => `(dayofweek(${asDate(x)}) + 1)`),
+  dayofweek: entry(1, 1, dayOfWeek),
+  dayofyear: ofDate("dayofyear"),
+  extract: EXTRACT,
   from_unixtime: entry(
     1,
     2,
@@ -246,9 +368,11 @@ export const SPARK_FUNCTIONS = {
     { constant: PRINTING },
   ),
   hour: ofTime("hour"),
-  last_day: ofDate("last_day"),
+  last_day: entry(1, 1, (x) => `last_day(${asDate(x)})`),
   minute: ofTime("minute"),
   month: ofDate("month"),
+  months_between: entry(2, 3, monthsBetween),
+  next_day: entry(2, 2, nextDay, { constant: { index: 1, convert: weekdayNumber } }),
   quarter: ofDate("quarter"),
   second: ofTime("second"),
   to_date: parsing("DATE", { instead: "tryToDate" }),
@@ -261,9 +385,10 @@ export const SPARK_FUNCTIONS = {
 
   // Numbers
   abs: native("abs"),
-  ceil: rounding("ceil"),
+  ceil: byType("ceil"),
+  div: byType("//", 2),
   exp: native("exp"),
-  floor: rounding("floor"),
+  floor: byType("floor"),
   isnan: entry(1, 1, (x) => `coalesce(isnan(${x}), FALSE)`),
   ln: entry(1, 1, (x) => `ln(${positive(x)})`),
   log: entry(
@@ -276,24 +401,38 @@ export const SPARK_FUNCTIONS = {
         .join(" / ")})`,
   ),
   log10: entry(1, 1, (x) => `log10(${positive(x)})`),
+  pmod: entry(2, 2, pmod),
   pow: native("pow", 2),
   power: native("pow", 2),
-  round: native("round", 1, 2),
+  round: byType("round", 1, 2),
   sqrt: native("sqrt"),
-  try_divide: entry(2, 2, (dividend, divisor) => `(CAST(${dividend} AS DOUBLE) / nullif(${divisor}, 0))`),
+  try_divide: byType("try_divide", 2),
+
+  // Casts
+  bigint: castFunction("bigint"),
+  boolean: castFunction("boolean"),
+  double: castFunction("double"),
+  float: castFunction("float"),
+  int: castFunction("int"),
+  smallint: castFunction("smallint"),
+  string: castFunction("string"),
+  timestamp: castFunction("timestamp"),
+  tinyint: castFunction("tinyint"),
 
   // Nulls and choices
-  coalesce: native("coalesce", 1, MANY),
-  greatest: native("greatest", 2, MANY),
-  if: entry(3, 3, (test, yes, no) => `(CASE WHEN ${test} THEN ${yes} ELSE ${no} END)`),
-  ifnull: native("coalesce", 2),
+  coalesce: byType("coalesce", 1, MANY),
+  greatest: byType("greatest", 2, MANY),
+  if: byType("CASE", 3),
+  ifnull: byType("coalesce", 2),
   isnull: entry(1, 1, (x) => `(${x} IS NULL)`),
-  least: native("least", 2, MANY),
-  nullif: native("nullif", 2),
-  nvl: native("coalesce", 2),
+  least: byType("least", 2, MANY),
+  nullif: entry(2, 2, (value, other) =>
+    once([value, other], (x, y) => `CASE WHEN ${typed("=", x, y)} THEN NULL ELSE ${x} END`),
+  ),
+  nvl: byType("coalesce", 2),
 
   // Lists and maps
-  array: native("list_value", 0, MANY),
+  array: byType("array", 0, MANY),
   array_contains: entry(2, 2, arrayContains),
   array_distinct: entry(1, 1, (list) =>
     once([list], (x) => `list_filter(${x}, lambda __item, __index: list_position(${x}, __item) = __index)`),
@@ -308,37 +447,54 @@ export const SPARK_FUNCTIONS = {
       kind: "generator",
     },
   ),
+  map: entry(0, MANY, mapOf),
   size: entry(1, 1, (x) => integer(`cardinality(${x})`)),
   sort_array: entry(1, 2, (list, isAscending = "true") =>
     isTrue(isAscending) ? `list_sort(${list}, 'ASC', 'NULLS FIRST')` : `list_sort(${list}, 'DESC', 'NULLS LAST')`,
   ),
 
+  // JSON
+  from_json: entry(2, 2, (text, schema) => fromJson(text, unquoted(schema)), {
+    constant: { index: 1, convert: checkedSchema, shapesSql: true },
+  }),
+  get_json_object: entry(2, 2, getJsonObject, { constant: { index: 1, convert: jsonPath } }),
+  to_json: byType("json"),
+
   // Aggregates
-  avg: aggregate("avg"),
+  avg: AVERAGE,
   collect_list: native("list", 1, 1, { kind: "aggregate", finish: withoutNulls }),
-  collect_set: entry(1, 1, (x) => `list(DISTINCT ${x})`, { finish: withoutNulls }),
-  corr: native("corr", 2, 2, { finish: (call) => `nullif(${call}, CAST('NaN' AS DOUBLE))` }),
+  collect_set: entry(1, 1, (x) => `list(DISTINCT ${x})`, { kind: "call", finish: withoutNulls }),
+  corr: native("corr", 2, 2, { kind: "call", finish: (call) => `nullif(${call}, CAST('NaN' AS DOUBLE))` }),
   count: native("count", 0, 1, { kind: "aggregate" }),
-  count_distinct: entry(1, MANY, countDistinct),
-  first: entry(1, 2, (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`),
-  grouping: native("grouping"),
+  count_distinct: entry(1, MANY, countDistinct, { kind: "call" }),
+  first: entry(1, 2, (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`, {
+    kind: "call",
+  }),
+  grouping: windowed("grouping", 1),
+  listagg: entry(1, 2, (x) => `list(${x})`, {
+    kind: "aggregate",
+    finish: (list, separator = "''") =>
+      `list_aggregate(${typed("texts", list)}, 'string_agg', coalesce(${separator}, ''))`,
+  }),
   max: aggregate("max"),
-  mean: aggregate("avg"),
+  mean: AVERAGE,
   // DuckDB's median of decimals has their scale, which may lose half a unit.
   median: entry(1, 1, (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
   min: aggregate("min"),
+  // The exact percentile is within every accuracy.
+  percentile_approx: entry(2, 3, (x, fraction) => `quantile_disc(${x}, ${fraction})`, { kind: "aggregate" }),
   stddev: aggregate("stddev"),
-  sum: aggregate("sum"),
+  sum: native("sum", 1, 1, { kind: "aggregate", operation: "sum" }),
   variance: aggregate("variance"),
 
   // Windows
-  dense_rank: native("dense_rank", 0),
-  lag: native("lag", 1, 3),
-  lead: native("lead", 1, 3),
-  monotonically_increasing_id: entry(0, 0, () => "(row_number() OVER () - 1)"),
-  ntile: native("ntile"),
-  rank: native("rank", 0),
-  row_number: native("row_number", 0),
+  dense_rank: windowed("dense_rank"),
+  lag: offset("lag"),
+  lead: offset("lead"),
+  monotonically_increasing_id: entry(0, 0, () => ROW_ID, { kind: "call" }),
+  ntile: windowed("ntile", 1),
+  rank: windowed("rank"),
+  row_number: windowed("row_number"),
 } satisfies Record<string, SparkFunction>;
 
 export type SparkFunctionName = keyof typeof SPARK_FUNCTIONS;

@@ -37,6 +37,29 @@ export function choose(operand: string, write: (operand: string) => string): str
   return bind([operand], canRepeat, write);
 }
 
+/** Returns `list_transform` of a list, with the expression that `write` returns for one element. */
+export function eachItem(list: string, write: (item: string) => string): string {
+  const variable = freeVariable([]);
+  return `list_transform(${list}, lambda ${variable}: ${insideLambda(() => write(variable))})`;
+}
+
+/** A typed operation is written after the lambdas around it, so its operands may already use their variables. */
+function freeVariable(operands: readonly string[]): string {
+  const name = (level: number) => `${GENERATED_PREFIX}v${level}`;
+  let level = depth;
+  while (operands.some((sql) => sql === name(level) || sql.startsWith(`${name(level)}.`))) level++;
+  return name(level);
+}
+
+function insideLambda(write: () => string): string {
+  depth++;
+  try {
+    return write();
+  } finally {
+    depth--;
+  }
+}
+
 function bind(
   operands: readonly string[],
   canRepeat: (sql: string) => boolean,
@@ -44,17 +67,12 @@ function bind(
 ): string {
   const bound = operands.filter((sql) => !canRepeat(sql));
   if (bound.length === 0) return `(${write(...operands)})`;
-  const variable = `${GENERATED_PREFIX}v${depth}`;
+  const variable = freeVariable(operands);
   const fields = bound.map((sql, index) => `f${index} := ${sql}`);
   const value = bound.length === 1 ? bound[0] : `struct_pack(${fields.join(", ")})`;
   const reference = (sql: string) => (bound.length === 1 ? variable : `${variable}.f${bound.indexOf(sql)}`);
-  depth++;
-  try {
-    const body = write(...operands.map((sql) => (bound.includes(sql) ? reference(sql) : sql)));
-    return `list_transform([${value}], lambda ${variable}: ${body})[1]`;
-  } finally {
-    depth--;
-  }
+  const body = insideLambda(() => write(...operands.map((sql) => (bound.includes(sql) ? reference(sql) : sql))));
+  return `list_transform([${value}], lambda ${variable}: ${body})[1]`;
 }
 
 /**

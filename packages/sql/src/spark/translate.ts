@@ -1,15 +1,17 @@
 /**
  * Translates a closed subset of Spark's SQL to DuckDB's. It works on tokens and brackets, without a grammar: it rewrites
  * what differs, refuses every function and operator that it does not know, and leaves the syntax to DuckDB's parser.
+ * What depends on names or types is decided later, in the syntax tree: see clauses.ts and operators.ts.
  */
 
 import { VolleyError } from "volley";
 import { quoteName, quoteString } from "../base/sql-text.js";
-import { isInstant, sparkCast } from "./casts.js";
-import { itemAt, SPARK_FUNCTIONS, type SparkFunction, structOf } from "./function-table.js";
+import { overWindow, SPARK_FUNCTIONS, type SparkFunction, structOf } from "./function-table.js";
+import { deferredCall, INTERPOLATED } from "./placeholders.js";
 import { toRe2 } from "./regex.js";
-import { choose, failure, VALUE_MARK } from "./templates.js";
+import { VALUE_MARK } from "./templates.js";
 import { is, splitAtCommas, type Token, tokenize } from "./tokens.js";
+import { unsupported } from "./unsupported.js";
 
 export interface SparkText {
   /** The text around the interpolated `values`. */
@@ -19,7 +21,7 @@ export interface SparkText {
   readonly parameters?: Readonly<Record<string, unknown>>;
   /** Whether a function is registered, by its name in lower case. */
   readonly isRegistered?: (name: string) => boolean;
-  /** Whether a value stands for an expression, which must not be evaluated twice. */
+  /** Whether a value stands for an expression, which keeps its own meaning. */
   readonly isExpression?: (value: unknown) => boolean;
 }
 
@@ -38,17 +40,19 @@ interface Term {
   readonly keyword?: string;
   /** The name to give the column, if the term is a whole item of a select list. */
   readonly columnName?: string | undefined;
+  /** Whether it is an operand that directly follows FROM or JOIN. */
+  readonly isTable?: boolean;
 }
+
+type Constant = NonNullable<SparkFunction["constant"]>;
 
 const words = (text: string) => new Set(text.split(/\s+/));
 
 /** The keywords that a bracket may follow. Any other word before a bracket is a function. */
 const KEYWORDS = words(`select from where and or not in on using as by having when then else case exists over join union
   all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
-const SYMBOLS = words(", . ; + - * % = == <> != < <= > >= ||");
-/** DuckDB would divide a FLOAT in single precision. */
+const SYMBOLS = words(", . ; + - * / % = == <> != < <= > >= ||");
 const REPLACED_SYMBOLS: Readonly<Record<string, string>> = {
-  "/": "* 1e0 /",
   "<=>": "IS NOT DISTINCT FROM",
   "!": "NOT",
 };
@@ -66,13 +70,6 @@ const CAST_TYPE =
 /** @throws SQL_UNSUPPORTED outside the subset, SQL_PARSE, SQL_ANALYSIS for a missing parameter, or INVALID_ARGUMENT */
 export function translate(text: SparkText): Translation {
   return new Translator(text).run();
-}
-
-function unsupported(construct: string): VolleyError {
-  return new VolleyError(
-    "SQL_UNSUPPORTED",
-    `${construct} is not in the supported subset of Spark's SQL. Write it in DuckDB's SQL, with session.sql or expr`,
-  );
 }
 
 class Translator {
@@ -116,7 +113,6 @@ class Translator {
       this.#generators = outer;
       this.#hasWindow = hadWindow;
     }
-    guardConcatenation(terms);
     escapeLikePatterns(terms);
     orderNulls(terms);
     nameColumns(terms);
@@ -138,6 +134,15 @@ class Translator {
     if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
     if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to")))
       throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
+    if (
+      word === "div" &&
+      previous !== undefined &&
+      previous.keyword === undefined &&
+      !/^(,|from)?$/i.test(next?.text ?? "")
+    ) {
+      rest.shift();
+      return { sql: "//", keyword: word };
+    }
     if (word === "lateral" && is(next, "view")) return this.#lateralView(rest);
     if (word === "left" && is(next, "semi", "anti")) return { sql: rest.splice(0, 2)[1]?.text ?? "", keyword: word };
     if (
@@ -169,7 +174,7 @@ class Translator {
         rest.splice(0, 2);
         if (rest[0]?.kind === "(") throw unsupported(`the qualified function ${field.text}`);
         term = { sql: `${term.sql}.${this.#name(field, true)}` };
-      } else return term;
+      } else return { ...term, isTable: /^(from|join)$/.test(previous?.keyword ?? "") };
     }
   }
 
@@ -183,7 +188,9 @@ class Translator {
     if (next?.kind === "(") {
       const isNames = next.children.every((child) => child.kind === "word" || child.kind === "name" || is(child, ","));
       const followsTable =
-        previous?.keyword === "as" || (previous?.keyword === undefined && previous?.sql.endsWith(")"));
+        previous?.keyword === "as" ||
+        previous?.isTable === true ||
+        (previous?.keyword === undefined && previous?.sql.endsWith(")"));
       const startsCommonTable =
         is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with");
       if (!isNames || !(followsTable || startsCommonTable)) return this.#call(token, rest);
@@ -194,6 +201,7 @@ class Translator {
     if (token.kind === "value" || token.kind === "parameter") return { sql: this.#value(token) };
     if (next?.kind === "string" && token.kind === "word") {
       if (is(token, "x", "e")) throw unsupported(`a string with the prefix ${token.text}`);
+      if (is(token, "time") && /[a-z]/i.test(next.text)) throw unsupported("a TIME with letters, such as PM,");
       if (/^(date|timestamp(_[ln]tz)?)$/i.test(token.text))
         return { sql: this.#cast(this.#sequence(rest.splice(0, 1)), token.text, false) };
     }
@@ -216,7 +224,7 @@ class Translator {
   #value(token: Token): string {
     const { name, value } = this.#valueOf(token);
     const mark = this.#bind(name, value);
-    return this.#text.isExpression?.(value) === true ? `(${mark})` : mark;
+    return this.#text.isExpression?.(value) === true ? `${INTERPOLATED}(${mark})` : mark;
   }
 
   #bind(name: string, value: unknown): string {
@@ -228,24 +236,30 @@ class Translator {
   }
 
   /** Converts constant text, such as a pattern. What is derived from a parameter is a parameter too. */
-  #constant([token, extra]: readonly Token[], convert: (text: string) => string[], owner: string): string[] {
+  #constant(
+    [token, extra]: readonly Token[],
+    { convert, shapesSql }: Omit<Constant, "index">,
+    owner: string,
+  ): string[] {
     if (token?.kind === "string" && extra === undefined) return convert(token.text).map(stringLiteral);
     if ((token?.kind === "value" || token?.kind === "parameter") && extra === undefined) {
       const { name, value } = this.#valueOf(token);
-      if (typeof value === "string") return convert(value).map((derived) => this.#bind(name, derived));
+      if (typeof value === "string")
+        return convert(value).map((derived) => (shapesSql ? stringLiteral(derived) : this.#bind(name, derived)));
     }
     throw unsupported(`${owner} with a pattern or a unit that is not a constant string`);
   }
 
   #index(sql: string, [key, extra]: readonly Token[]): string {
     if (key?.kind === "string" && extra === undefined) return `(${sql})[${stringLiteral(key.text)}]`;
-    if (key?.kind === "number" && extra === undefined && /^\d+$/.test(key.text)) return itemAt(sql, key.text);
+    if (key?.kind === "number" && extra === undefined && /^\d+$/.test(key.text))
+      return deferredCall("item", [sql, key.text]);
     throw unsupported("a computed index");
   }
 
   #cast(sql: string, type: string, isTry: boolean): string {
     if (!CAST_TYPE.test(type.toLowerCase())) throw unsupported(`a cast to ${type}`);
-    return sparkCast(sql, type, isTry ? "null" : { instead: "try_cast" });
+    return deferredCall(isTry ? "try_cast" : "cast", [sql, quoteString(type)]);
   }
 
   /** Returns an operand of a call, in brackets if it has operators. */
@@ -260,7 +274,7 @@ class Translator {
     const { children } = rest.shift() as Token;
     if (token.kind !== "word" && token.kind !== "name") throw unsupported("a value as the name of a function");
     const name = token.text.toLowerCase();
-    const items = splitAtCommas(children);
+    const items = name === "extract" ? extractOperands(children) : splitAtCommas(children);
     const all = () => items.map((item) => this.#argument(item)).join(", ");
     if (this.#text.isRegistered?.(name) === true) return { sql: `${quoteName(name)}(${all()})` };
     if (name === "range") return { sql: `(SELECT id FROM range(${all()}) AS numbers(id))` };
@@ -277,25 +291,30 @@ class Translator {
 
     const isDistinct = is(items[0]?.[0], "distinct");
     if (isDistinct) items[0]?.shift();
-    const { call, entry } = this.#function(isDistinct && name === "count" ? "count_distinct" : name, items);
+    const { call, entry, operands } = this.#function(isDistinct && name === "count" ? "count_distinct" : name, items);
     if (isDistinct && name !== "count" && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
     if (entry.kind === "generator" && ++this.#generators > 1) throw unsupported("a second generator in one SELECT");
-    const clauses = [isDistinct && name !== "count" ? call.replace("(", "(DISTINCT ") : call];
+    let sql = isDistinct && name !== "count" ? call.replace("(", "(DISTINCT ") : call;
     if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls"))
       throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
-    if (is(rest[0], "filter") && rest[1]?.kind === "(")
-      clauses.push("FILTER", this.#sequence(rest.splice(0, 2).slice(1)));
+    if (is(rest[0], "within") && is(rest[1], "group")) {
+      if (name !== "listagg") throw unsupported(`WITHIN GROUP after ${name}`);
+      sql = `${sql.slice(0, -1)} ${this.#sequence(rest.splice(0, 3)[2]?.children ?? [])})`;
+    }
+    if (is(rest[0], "filter") && rest[1]?.kind === "(") sql += ` FILTER ${this.#sequence(rest.splice(0, 2).slice(1))}`;
     this.#hasWindow ||= is(rest[0], "over");
     // Spark computes the window after it has exploded the rows, and DuckDB before.
     if (this.#hasWindow && this.#generators > 0) throw unsupported("a generator and a window function in one SELECT");
-    if (is(rest[0], "over")) clauses.push("OVER", this.#sequence(rest.splice(0, 2).slice(1)));
-    const sql = entry.finish?.(clauses.join(" ")) ?? clauses.join(" ");
+    const hasClauses = is(rest[0], "over") || sql !== call;
+    if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
+    if (is(rest[0], "over")) sql = overWindow(sql, this.#sequence(rest.splice(0, 2).slice(1)));
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
-    return { sql, columnName: /\b(CASE|lambda)\b/.test(sql) ? columnName : undefined };
+    const isGenerated = entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);
+    return { sql: entry.finish?.(sql, ...operands.slice(1)) ?? sql, columnName: isGenerated ? columnName : undefined };
   }
 
-  #function(name: string, items: readonly Token[][]): { call: string; entry: SparkFunction } {
+  #function(name: string, items: readonly Token[][]): { call: string; entry: SparkFunction; operands: string[] } {
     if (!Object.hasOwn(SPARK_FUNCTIONS, name)) throw unsupported(`the function ${name}`);
     const entry: SparkFunction = SPARK_FUNCTIONS[name as keyof typeof SPARK_FUNCTIONS];
     const [least, most] = entry.operands;
@@ -303,9 +322,9 @@ class Translator {
     if (items.some((item) => is(item.at(-1), "*")) && (name !== "count" || items[0]?.length !== 1))
       throw unsupported(`* in ${name}`);
     const operands = items.flatMap((item, index) =>
-      index === entry.constant?.index ? this.#constant(item, entry.constant.convert, name) : [this.#argument(item)],
+      index === entry.constant?.index ? this.#constant(item, entry.constant, name) : [this.#argument(item)],
     );
-    return { call: entry.sql(...operands), entry };
+    return { call: entry.kind === undefined ? deferredCall(name, operands) : entry.sql(...operands), entry, operands };
   }
 
   #struct(name: string, items: readonly Token[][]): string {
@@ -346,7 +365,7 @@ class Translator {
 
   #regexMatch(rest: Token[], previous: Term): Term {
     const pattern = rest.splice(0, is(rest[2], "||") ? 3 : 2).slice(1);
-    const [regex] = this.#constant(pattern, (text) => [toRe2(text)], "RLIKE");
+    const [regex] = this.#constant(pattern, { convert: (text) => [toRe2(text)] }, "RLIKE");
     if (previous.keyword === undefined) return { sql: `~ ${regex}` };
     previous.sql = "";
     return { sql: `!~ ${regex}` };
@@ -395,17 +414,28 @@ function orderNulls(terms: readonly Term[]): void {
   finish();
 }
 
-/** `||` also joins lists, so its operands cannot be cast to text, and DuckDB would write an instant with its offset. */
-function guardConcatenation(terms: readonly Term[]): void {
-  const problem = "is an instant, which || cannot join. Cast it to a string, or use concat";
-  for (const [index, term] of terms.entries()) {
-    const isOperand = terms[index - 1]?.keyword === "||" || terms[index + 1]?.keyword === "||";
-    if (!isOperand || term.keyword !== undefined || /^('|end$)/i.test(term.sql)) continue;
-    term.sql = choose(term.sql, (x) => {
-      const fails = failure(`CAST(${x} AS VARCHAR)`, problem, "BOOLEAN");
-      return `CASE WHEN NOT ${isInstant(x)} THEN ${x} WHEN ${fails} THEN ${x} END`;
-    });
-  }
+/** Turns `field FROM value` into the operands of a call. */
+function extractOperands(tokens: readonly Token[]): Token[][] {
+  const [field, from, ...value] = tokens;
+  if (field === undefined || !is(from, "from"))
+    throw new VolleyError("SQL_PARSE", "extract needs a field, FROM and a value");
+  return [[{ ...field, kind: "string" }], value];
+}
+
+/** Without AS, DuckDB does not take a keyword such as `year` or `name` for an alias. */
+function isBareAlias(terms: readonly Term[], index: number): boolean {
+  const word = terms[index]?.sql ?? "";
+  const value = terms[index - 1];
+  if (value === undefined || value.keyword !== undefined || !/^[a-z_]\w*$/i.test(word)) return false;
+  const isUnit = /^(year|month|week|day|hour|minute|(milli|micro)?second)s?$/i.test(word);
+  const amount = /^[+-]$/.test(terms[index - 2]?.sql ?? "") ? index - 2 : index - 1;
+  const endsInterval =
+    isUnit && /^(interval|\w*(year|month|week|day|hour|minute|second)s?)$/i.test(terms[amount - 1]?.sql ?? "");
+  return (
+    !endsInterval &&
+    !/^(end|null|true|false|unknown)$/i.test(word) &&
+    !/^(is|escape|collate|zone|interval)$/i.test(value.sql)
+  );
 }
 
 function nameColumns(terms: readonly Term[]): void {
@@ -417,7 +447,9 @@ function nameColumns(terms: readonly Term[]): void {
     else if (/^(from|where|by|union|intersect|except)$/.test(term.keyword ?? "")) isInList = false;
     const startsItem = /^(select|distinct|,)$/.test(before?.keyword ?? "");
     const endsItem = after === undefined || /^(from|,|;)$/.test(after.keyword ?? "");
-    if (isInList && startsItem && endsItem && term.columnName !== undefined)
+    if (isInList && endsItem && term.keyword === undefined && isBareAlias(terms, index))
+      term.sql = `AS ${quoteName(term.sql)}`;
+    else if (isInList && startsItem && endsItem && term.columnName !== undefined)
       term.sql += ` AS ${quoteName(withoutNul(term.columnName))}`;
   }
 }

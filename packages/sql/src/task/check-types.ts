@@ -19,7 +19,7 @@ export interface CheckSpec {
   readonly columns: readonly TableColumn[];
   readonly checks: readonly FieldChecks[];
   readonly fromDirectories: readonly TableColumn[];
-  /** Whether the session casts an instant to a TIMESTAMP in UTC, as the JavaScript reader does. */
+  /** Whether the session casts between an instant and a TIMESTAMP in UTC, as the JavaScript reader does. */
   readonly isUtc: boolean;
   /** With more suspect rows than this in a split, its files are left to the JavaScript reader. */
   readonly suspectsMax: number;
@@ -56,9 +56,10 @@ async function suspectRows(spec: CheckSpec, part: SplitPart, limit: number, conn
   await stageParts(scan, [part], { connection, staged, joinKeys: [], triesParallelCsv: false });
   const table = `read_parquet(${fileList([staged[0]!.localPath])}, ${NO_HIVE_PARTITIONING}, ${MAY_HAVE_NAN})`;
   const stored = await connection.columnsOf(`FROM ${table}`);
-  const tests = columns.map(({ name, declared }, index) => {
+  const tests = columns.map(({ name, declared, type: wanted }, index) => {
     const type = stored.find((column) => column.name === name)?.type;
-    if (type === undefined || (type.id === "TIMESTAMP_TZ" && !isUtc)) return undefined;
+    const isShifted = !isUtc && (type?.id === "TIMESTAMP_TZ") !== (wanted.id === "TIMESTAMP_TZ");
+    if (type === undefined || isShifted) return undefined;
     return isSuspect(quoteName(name), type, declared!, checks[index]!);
   });
   const hidesDirectory = fromDirectories.some(({ name }) => stored.some((column) => column.name === name));

@@ -5,6 +5,7 @@ import { type FileRange, type InputFile, localPathOf, readFileRange } from "voll
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
+import { containsInstant } from "../types/parquet-instants.js";
 import { structType, type TableColumn } from "../types/sql-type.js";
 import { countedQuery } from "./counted-files.js";
 import type { Quoting } from "./csv-scanner.js";
@@ -204,7 +205,8 @@ export async function stageParts(
   // The queries tell which file is damaged, if one of the steps below fails.
   setQueries();
   if (layout.format === "parquet") {
-    if (spec.hasSeveralFiles && layout.table === undefined) {
+    const mayHaveInt96 = spec.selected.some(({ column, isStored }) => isStored && containsInstant(column.type));
+    if ((spec.hasSeveralFiles || mayHaveInt96) && layout.table === undefined) {
       scans = await splitByTypes(spec, scans, connection, layout.mergesSchemas === true);
       setQueries();
     }

@@ -4,6 +4,7 @@ import { warnOnce } from "volley/extend";
 import { childPath } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, isRounded } from "../types/changed-values.js";
+import { containsInstant, int96AsInstants, int96Query, withInt96Instants } from "../types/parquet-instants.js";
 import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
@@ -42,21 +43,38 @@ export async function conversionsOf(
   const typesToConversions = new Map<string, Conversions>();
   const pathToConversions = new Map<string, Conversions>();
   for (const [alike] of (await result.getRowsJS()) as [string[]][]) {
-    const file = `read_parquet(${fileList([alike[0]!])}, ${NO_HIVE_PARTITIONING})`;
-    const row = structType(await connection.columnsOf(`FROM ${file}`));
-    warnOfIgnoredFields(row, table);
-    const types = columns.map(({ name }) => fieldType(row, [name]));
-    const mayRound = (column: Field, stored?: SqlType) =>
-      stored && anyScalar("", stored, column.type, isRoundedToDouble);
-    if (isMerged && !columns.some((column, index) => mayRound(column, types[index]))) continue;
-    const key = JSON.stringify(types.map((type) => type?.sql));
-    const entries = columns.flatMap((column, index) =>
-      types[index]?.sql === column.type.sql ? [] : [[column.name, convert(column, types[index], isMerged)] as const],
-    );
+    const file = fileList([alike[0]!]);
+    const read = structType(await connection.columnsOf(`FROM read_parquet(${file}, ${NO_HIVE_PARTITIONING})`));
+    warnOfIgnoredFields(read, table);
+    const hasInstants = columns.some(({ type }) => containsInstant(type));
+    const flags = hasInstants ? await (await connection.run(int96Query(file))).getRows() : [];
+    const row = structType(withInt96Instants(read.children, flags));
+    const values = columns.map(({ name, type }) => storedValue(name, read, containsInstant(type) ? row : read));
+    const needsConversion = (column: Field, { sql, type }: StoredValue) =>
+      sql !== quoteName(column.name) || (type && anyScalar("", type, column.type, isRoundedToDouble));
+    if (isMerged && !columns.some((column, index) => needsConversion(column, values[index]!))) continue;
+    const key = JSON.stringify(values.map(({ sql, type }) => [sql, type?.sql]));
+    const entries = columns.flatMap((column, index) => {
+      const value = values[index]!;
+      const isSame = value.type?.sql === column.type.sql && value.sql === quoteName(column.name);
+      return isSame ? [] : [[column.name, convert(column, value, isMerged)] as const];
+    });
     if (!typesToConversions.has(key)) typesToConversions.set(key, new Map(entries));
     for (const path of alike) pathToConversions.set(path, typesToConversions.get(key)!);
   }
   return pathToConversions;
+}
+
+/** A column of one file. It has no type if the file lacks it. */
+interface StoredValue {
+  readonly sql: string;
+  readonly type: SqlType | undefined;
+}
+
+function storedValue(name: string, read: SqlType, row: SqlType): StoredValue {
+  const asRead = fieldType(read, [name]);
+  const type = fieldType(row, [name]);
+  return { sql: asRead && type ? int96AsInstants(quoteName(name), asRead, type) : quoteName(name), type };
 }
 
 function warnOfIgnoredFields(row: SqlType, table: SqlType): void {
@@ -78,8 +96,7 @@ function missingFields(stored: SqlType, type: SqlType, path = ""): string[] {
 }
 
 /** Returns an expression that fails if the column is missing, or if the cast to the table's type rounds a value. */
-function convert({ name, type }: Field, stored: SqlType | undefined, isMerged: boolean): string {
-  const value = quoteName(name);
+function convert({ name, type }: Field, { sql: value, type: stored }: StoredValue, isMerged: boolean): string {
   const fail = (problem: string, advice: string) => `error(${quoteString(`${problem}. ${advice}`)})`;
   if (stored === undefined)
     return isMerged ? "NULL" : fail(`column "${name}" of the first file is missing`, MERGE_ADVICE);

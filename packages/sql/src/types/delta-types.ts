@@ -3,6 +3,7 @@ import {
   childType,
   decimalDigits,
   type Field,
+  INSTANT,
   listType,
   mapType,
   type SqlType,
@@ -39,7 +40,7 @@ const ICEBERG_TYPES: Readonly<Record<string, SqlType>> = {
 export function tableSqlType(type: TableType): SqlType {
   switch (type.kind) {
     case "primitive":
-      if (type.name === "timestamp") return scalarType("TIMESTAMP_TZ", "TIMESTAMP WITH TIME ZONE");
+      if (type.name === "timestamp") return INSTANT;
       return ICEBERG_TYPES[type.name] ?? scalarType(PRIMITIVES[type.name]!);
     case "decimal":
       return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);

@@ -9,7 +9,8 @@ import { decimalDigits, isInteger, type SqlType } from "./sql-type.js";
 
 /** A number that is not also a code, as 007, +49, 0x1F and 1_000 are. */
 const PLAIN_NUMBER = String.raw`(?i)^\s*-?(((0|[1-9]\d*)(\.\d*)?|\.\d+)(e[+-]?\d+)?|nan|inf(inity)?)\s*$`;
-const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
+/** Matches a time that is followed by an offset or by the name of a zone. */
+export const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
 const UTC = String.raw`(?i)(z|utc|gmt|[+-]00(:?00)?)\s*$`;
 /** A double keeps every number of this many digits. */
 const DOUBLE_DIGITS = 15;

@@ -34,6 +34,9 @@ export function scalarType(id: string, sql = id): SqlType {
   return { id, sql, children: [] };
 }
 
+/** A point in time, which Spark calls `timestamp`. DuckDB's TIMESTAMP is the time on a wall clock instead. */
+export const INSTANT = scalarType("TIMESTAMP_TZ", "TIMESTAMP WITH TIME ZONE");
+
 export function listType(element: SqlType): SqlType {
   return { id: "LIST", sql: `${element.sql}[]`, children: [{ name: "element", type: element }] };
 }

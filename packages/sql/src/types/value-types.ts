@@ -10,7 +10,16 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
 } from "volley/schema";
-import { childType, decimalDigits, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
+import {
+  childType,
+  decimalDigits,
+  INSTANT,
+  listType,
+  mapType,
+  type SqlType,
+  scalarType,
+  structType,
+} from "./sql-type.js";
 
 /** A field that is always null is a VARCHAR. */
 const SCALAR_IDS: Readonly<Record<ScalarKind, string>> = {
@@ -21,7 +30,7 @@ const SCALAR_IDS: Readonly<Record<ScalarKind, string>> = {
   safeint: "BIGINT",
   bigint: "BIGINT",
   boolean: "BOOLEAN",
-  date: "TIMESTAMP",
+  date: INSTANT.id,
   bytes: "BLOB",
 };
 
@@ -81,7 +90,10 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
       return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);
     default: {
       if (type.isJson === true) return scalarType("VARCHAR", "JSON");
-      const usual = scalarType(type.isWide === true ? "HUGEINT" : SCALAR_IDS[type.kind]);
+      const usual =
+        type.kind === "date"
+          ? dateType(type.stored)
+          : scalarType(type.isWide === true ? "HUGEINT" : SCALAR_IDS[type.kind]);
       // Dates that were read as text stay text.
       if (!keepsStored || type.stored === undefined || (type.kind === "string" && isTemporal(type.stored)))
         return usual;
@@ -90,8 +102,13 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
   }
 }
 
+/** A Date is an instant, unless its schema says that it is a day or the time on a wall clock. */
+function dateType(stored: StoredType | undefined): SqlType {
+  return stored === undefined || stored.startsWith("timestamp") ? INSTANT : scalarType("TIMESTAMP");
+}
+
 function storedSqlType(stored: StoredType): SqlType | undefined {
-  if (stored.startsWith("timestamp")) return scalarType("TIMESTAMP_TZ", "TIMESTAMP WITH TIME ZONE");
+  if (stored.startsWith("timestamp")) return INSTANT;
   if (stored === "json") return scalarType("VARCHAR", "JSON");
   const id = Object.keys(STORED_TYPES).find((name) => STORED_TYPES[name] === stored);
   return id === undefined ? undefined : scalarType(id);

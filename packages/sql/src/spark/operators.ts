@@ -1,0 +1,149 @@
+/** Gives the operators in translated text Spark's meaning, in the syntax tree, and then writes the functions. */
+
+import type { Analyzer } from "../analysis/analyzer.js";
+import {
+  type ExpressionTree,
+  findAll,
+  isExpression,
+  isSelect,
+  type QueryTree,
+  rewrite,
+  rewriteChildren,
+  selectTree,
+} from "../logical/syntax-tree.js";
+import { sparkCast } from "./casts.js";
+import { withSparkClauses } from "./clauses.js";
+import { itemAt, SPARK_FUNCTIONS, type SparkFunction, type SparkFunctionName } from "./function-table.js";
+import {
+  CALL,
+  cutAtCalls,
+  INTERPOLATED,
+  type Pieces,
+  replaceCalls,
+  SPARK_TEXT,
+  TYPED,
+  unquoted,
+} from "./placeholders.js";
+import type { OperationName } from "./typed-operations.js";
+
+const OPERATORS: readonly OperationName[] = ["+", "-", "*", "/", "%", "//", "||"];
+const COMPARISONS: Readonly<Record<string, OperationName>> = {
+  COMPARE_EQUAL: "=",
+  COMPARE_NOTEQUAL: "<>",
+  COMPARE_LESSTHAN: "<",
+  COMPARE_LESSTHANOREQUALTO: "<=",
+  COMPARE_GREATERTHAN: ">",
+  COMPARE_GREATERTHANOREQUALTO: ">=",
+  COMPARE_DISTINCT_FROM: "IS DISTINCT FROM",
+  COMPARE_NOT_DISTINCT_FROM: "IS NOT DISTINCT FROM",
+  COMPARE_IN: "IN",
+  COMPARE_BETWEEN: "BETWEEN",
+};
+
+/** Returns the SQL of a translated query. It has typed operations, but no other placeholders. */
+export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Promise<string> {
+  const [sql = ""] = await analyzer.print([rewrite(await withColumnNames(tree, analyzer), asTypedOperation)]);
+  return replaceCalls(sql, CALL, (name, ...operands) => writeCall(unquoted(name), operands));
+}
+
+/** Does the same for each `sparkExpr` in a query. `known` holds the results so far, by their text. */
+export async function withSparkExpressions(
+  sql: string,
+  analyzer: Analyzer,
+  known: Map<string, string>,
+): Promise<string> {
+  if (!sql.includes(SPARK_TEXT)) return sql;
+  const resolve = async (pieces: Pieces): Promise<string> => {
+    const texts: string[] = [];
+    for (const piece of pieces) {
+      if (typeof piece === "string") {
+        texts.push(piece);
+        continue;
+      }
+      const operands: string[] = [];
+      for (const operand of piece.operands) operands.push(await resolve(operand));
+      const text = `SELECT (${operands.join(", ")}\n) AS value`;
+      const printed =
+        known.get(text) ??
+        (await printSparkQuery(await withSparkClauses(await analyzer.parse(text), analyzer.functions), analyzer));
+      known.set(text, printed);
+      const expression = printed.replace(/^SELECT | AS "?value"?$/g, "");
+      texts.push(`(${replaceCalls(expression, INTERPOLATED, (column) => `(${column})`)})`);
+    }
+    return texts.join("");
+  };
+  return resolve(cutAtCalls(sql, SPARK_TEXT));
+}
+
+function writeCall(name: string, operands: readonly string[]): string {
+  const [value = "", second = ""] = operands;
+  if (name === "cast") return sparkCast(value, unquoted(second), { instead: "try_cast" });
+  if (name === "try_cast") return sparkCast(value, unquoted(second), "null");
+  if (name === "item") return itemAt(value, second);
+  const entry: SparkFunction = SPARK_FUNCTIONS[name as SparkFunctionName];
+  return entry.sql(...operands);
+}
+
+/** Returns the operation of a node, and its operands. */
+function operationOf(node: ExpressionTree): [OperationName, (ExpressionTree | undefined)[]] | undefined {
+  const comparison = COMPARISONS[node.type];
+  if (comparison === "BETWEEN") return [comparison, [node.input, node.lower, node.upper]];
+  if (comparison !== undefined) return [comparison, [...(node.children ?? [node.left, node.right])]];
+  if (node.case_checks !== undefined)
+    return ["CASE", [...node.case_checks.flatMap((check) => [check.when_expr, check.then_expr]), node.else_expr]];
+  const operator = OPERATORS.find((name) => name === node.function_name);
+  if (operator === undefined || node.arguments?.length !== 2) return undefined;
+  return [operator, node.arguments.map(({ expression }) => expression)];
+}
+
+function asTypedOperation(node: object): object | undefined {
+  if (!isExpression(node)) return undefined;
+  const { function_name: name, alias } = node;
+  if (name === INTERPOLATED) return node;
+  if (name === "sum" || name === "avg")
+    return typedCall(name, [{ ...rewriteChildren(node, asTypedOperation), alias: "" }], alias);
+  const [operation, operands = []] = operationOf(node) ?? [];
+  // A row has no type of its own: DuckDB compares its fields one by one.
+  if (operation === undefined || operands.some((operand) => operand?.function_name === "row")) return undefined;
+  return typedCall(operation, rewrite(operands, asTypedOperation), alias);
+}
+
+function typedCall(name: OperationName, operands: readonly (ExpressionTree | undefined)[], alias = ""): object {
+  const constant = { class: "CONSTANT", type: "VALUE_CONSTANT", literal: { kind: "STRING", text: name } };
+  return {
+    class: "FUNCTION",
+    type: "FUNCTION",
+    alias,
+    function_name: TYPED,
+    qualified_name: { path: [TYPED] },
+    order_bys: { type: "ORDER_MODIFIER", orders: [] },
+    distinct: false,
+    is_operator: false,
+    export_state: false,
+    arguments: [constant, ...operands].map((expression) => ({ expression })),
+  };
+}
+
+/** DuckDB names a column without an alias after its SQL, which is of no use if that is generated. */
+async function withColumnNames(tree: QueryTree, analyzer: Analyzer): Promise<QueryTree> {
+  const isUnnamed = (item: ExpressionTree) => !item.alias && !/^(COLUMN_REF|STAR|CONSTANT|PARAMETER)$/.test(item.class);
+  const items = findAll(tree, isSelect).flatMap(({ select_list }) => select_list.filter(isUnnamed));
+  if (items.length === 0) return tree;
+  const texts = await analyzer.print(items.map((item) => selectTree(item)));
+  const itemToName = new Map<object, string>(items.map((item, index) => [item, readable(texts[index] ?? "")]));
+  const name = (node: object): object | undefined => {
+    const alias = itemToName.get(node);
+    return alias === undefined ? undefined : { ...rewriteChildren(node, name), alias };
+  };
+  return rewrite(tree, name);
+}
+
+function readable(query: string): string {
+  const asWritten = (quoted: string, ...operands: string[]) => {
+    const name = unquoted(quoted);
+    const [value, second = ""] = operands;
+    if (name.endsWith("cast")) return `${name}(${value} as ${unquoted(second)})`;
+    return name === "item" ? `${value}[${second}]` : `${name}(${operands.join(", ")})`;
+  };
+  return replaceCalls(replaceCalls(query.slice("SELECT ".length), CALL, asWritten), TYPED, (_, first = "") => first);
+}

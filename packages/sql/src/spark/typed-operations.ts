@@ -1,0 +1,302 @@
+/**
+ * The operations whose SQL depends on the types of their operands. Until a type is known, an operation must write SQL that
+ * binds, and preferably the SQL for the most common types, which spares `specialize` a round.
+ */
+
+import { VolleyError } from "volley";
+import { childType, decimalDigits, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
+import { textAsNumber } from "./casts.js";
+import {
+  type ArithmeticOperator,
+  type Digits,
+  decimalArithmetic,
+  decimalAsDouble,
+  decimalType,
+  doubleAsDecimal,
+  type Exact,
+  integralQuotient,
+  MAX_PRECISION,
+  resultDigits,
+  roundedDouble,
+} from "./numbers.js";
+import { eachItem } from "./templates.js";
+import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
+
+export interface Operand {
+  readonly sql: string;
+  /** It is UNKNOWN until the operand has been bound. */
+  readonly type: SqlType;
+  /** The value, if the operand is an integer constant or parameter. */
+  readonly integer?: bigint | undefined;
+}
+
+export const UNKNOWN = scalarType("UNKNOWN");
+
+export interface TypedOperation {
+  readonly write: (...operands: Operand[]) => string;
+  /** Returns the type of the result, as far as arithmetic needs it. A long sum then needs only the types of its terms. */
+  readonly resultType?: (...operands: Operand[]) => SqlType;
+  /** Returns the expression whose type counts as that of the operand. */
+  readonly typedBy?: (sql: string) => string;
+  /** Whether the result is a boolean, although DuckDB may not accept the operands as they are. */
+  readonly isComparison?: boolean;
+}
+
+const DOUBLE = scalarType("DOUBLE");
+const INTEGER_DIGITS: Readonly<Record<string, number>> = {
+  TINYINT: 3,
+  SMALLINT: 5,
+  INTEGER: 10,
+  UTINYINT: 5,
+  USMALLINT: 10,
+};
+/** Also of a sum of integers, which is a BIGINT in Spark. */
+const BIGINT_DIGITS = 20;
+/** The digits that Spark adds to the precision of a sum, and to the precision and the scale of an average. */
+const SUM_DIGITS = 10;
+const AVERAGE_DIGITS = 4;
+
+const isDecimal = ({ type }: Operand) => type.id === "DECIMAL";
+const isExact = (operand: Operand) => isDecimal(operand) || isInteger(operand.type);
+const isNumber = (operand: Operand) => isExact(operand) || isFloat(operand.type);
+const has = (operands: readonly Operand[], id: string) => operands.some(({ type }) => type.id === id);
+const decimal = (digits: Digits) => scalarType("DECIMAL", decimalType(digits));
+
+/** Next to a decimal, an integer constant has only the digits that it needs. */
+function exact({ sql, type, integer }: Operand): Exact {
+  if (type.id === "DECIMAL") return { sql, ...decimalDigits(type) };
+  const own = integer === undefined ? undefined : String(integer).replace("-", "").length;
+  return { sql, precision: own ?? INTEGER_DIGITS[type.id] ?? BIGINT_DIGITS, scale: 0 };
+}
+
+function asDouble(operand: Operand): string {
+  if (operand.type.id === "VARCHAR") return textAsNumber(operand.sql, "double");
+  return isDecimal(operand) ? decimalAsDouble(exact(operand)) : `CAST(${operand.sql} AS DOUBLE)`;
+}
+
+/** In Spark, a FLOAT and any other number have the common type DOUBLE. In DuckDB, it is FLOAT. */
+function mixesFloat(operands: readonly Operand[]): boolean {
+  return has(operands, "FLOAT") && operands.some(isExact);
+}
+
+/** Returns the operands in a form for which DuckDB finds Spark's common type. */
+function ofCommonType(operands: readonly Operand[]): string[] {
+  const numbers = operands.filter(isNumber);
+  const hasText = has(operands, "VARCHAR") && numbers.length > 0;
+  if (hasText && numbers.every(({ type }) => isInteger(type)))
+    return operands.map(({ sql, type }) => (type.id === "VARCHAR" ? textAsNumber(sql, "bigint") : sql));
+  return hasText || mixesFloat(operands) ? operands.map(asDouble) : operands.map(({ sql }) => sql);
+}
+
+function arithmeticType(operator: ArithmeticOperator, left: Operand, right: Operand): SqlType {
+  const both = [left, right];
+  if (has(both, "UNKNOWN")) return UNKNOWN;
+  if (!both.every(isNumber)) {
+    const isDay = has(both, "DATE") && both.some(({ type }) => isInteger(type));
+    const [other] = both.filter((operand) => !isNumber(operand));
+    return isDay || both.some(isNumber) ? (other?.type ?? UNKNOWN) : scalarType("OTHER");
+  }
+  if (both.every(isExact) && both.some(isDecimal)) return decimal(resultDigits(operator, exact(left), exact(right)));
+  if (operator === "/" || has(both, "DOUBLE") || mixesFloat(both)) return DOUBLE;
+  const width = ({ type }: Operand) => INTEGER_DIGITS[type.id] ?? BIGINT_DIGITS;
+  return width(left) >= width(right) ? left.type : right.type;
+}
+
+function arithmetic(operator: ArithmeticOperator): TypedOperation {
+  const write = (left: Operand, right: Operand) => {
+    const both = [left, right];
+    const type = arithmeticType(operator, left, right);
+    if (operator === "-" && left.type.id === "DATE" && right.type.id === "DATE")
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        "a date minus a date is an interval in Spark. For the days, use datediff",
+      );
+    if (type.id === "DECIMAL") return decimalArithmetic(operator, exact(left), exact(right), decimalDigits(type));
+    const converts = type.id === "DOUBLE" && (mixesFloat(both) || both.some(isDecimal));
+    if (converts) return `(${asDouble(left)} ${operator} ${asDouble(right)})`;
+    if (operator === "/" && left.type.id !== "INTERVAL") return `(${asDouble(left)} / ${right.sql})`;
+    // DuckDB would give an integer constant the narrower type of the other operand.
+    const isWidened = isInteger(type) && both.some((operand) => /^(TINY|SMALL)INT$/.test(operand.type.id));
+    const [first, second] = both.map(({ sql }) => (isWidened ? `CAST(${sql} AS ${type.sql})` : sql));
+    return `(${first} ${operator} ${second})`;
+  };
+  return { write, resultType: (left, right) => arithmeticType(operator, left, right) };
+}
+
+function comparison(write: (...sql: string[]) => string): TypedOperation {
+  return { write: (...operands) => `(${write(...ofCommonType(operands))})`, isComparison: true };
+}
+
+const infix = (operator: string) => comparison((left, right) => `${left} ${operator} ${right}`);
+
+function choice(name: string): TypedOperation {
+  return { write: (...operands) => `${name}(${ofCommonType(operands).join(", ")})` };
+}
+
+/** The operands are conditions and values in turn, and then the value for all other rows. */
+function caseOf(...operands: Operand[]): string {
+  const isCondition = (index: number) => index % 2 === 0 && index < operands.length - 1;
+  const values = ofCommonType(operands.filter((_, index) => !isCondition(index)));
+  const branches = values.slice(0, -1).map((value, index) => `WHEN ${operands[2 * index]?.sql} THEN ${value}`);
+  return `(CASE ${branches.join(" ")} ELSE ${values.at(-1)} END)`;
+}
+
+/** The operand is the whole call, with its FILTER and OVER. The maximum has the type of the aggregated values. */
+function aggregate(write: (call: (name: string) => string, digits: Digits) => string): TypedOperation {
+  const renamed = (sql: string, name: string) => sql.replace(/^\w+/, name);
+  return {
+    write: ({ sql, type }) => (type.id === "DECIMAL" ? write((name) => renamed(sql, name), decimalDigits(type)) : sql),
+    typedBy: (sql) => renamed(sql, "max"),
+  };
+}
+
+function withMoreDigits({ precision, scale }: Digits, morePrecision: number, moreScale = 0): Digits {
+  return {
+    precision: Math.min(MAX_PRECISION, precision + morePrecision),
+    scale: Math.min(MAX_PRECISION, scale + moreScale),
+  };
+}
+
+function average(call: (name: string) => string, digits: Digits): string {
+  const sum = { sql: call("sum"), ...withMoreDigits(digits, SUM_DIGITS) };
+  const count = { sql: call("count"), precision: BIGINT_DIGITS, scale: 0 };
+  return decimalArithmetic("/", sum, count, withMoreDigits(digits, AVERAGE_DIGITS, AVERAGE_DIGITS));
+}
+
+function round(value: Operand, digits?: Operand): string {
+  const { sql, type } = value;
+  const isText = type.id === "VARCHAR";
+  if (!isFloat(type) && !isDecimal(value) && !isText) return `round(${sql}, ${digits?.sql ?? 0})`;
+  if (digits !== undefined && digits.integer === undefined)
+    throw new VolleyError("SQL_UNSUPPORTED", "round takes an integer constant as the number of places");
+  const places = Number(digits?.integer ?? 0);
+  if (type.id === "DOUBLE") return roundedDouble(sql, places);
+  if (!isDecimal(value)) return `CAST(${roundedDouble(asDouble(value), places)} AS ${isText ? "DOUBLE" : "FLOAT"})`;
+  const given = decimalDigits(type);
+  const scale = Math.max(0, Math.min(given.scale, places));
+  const precision = Math.min(MAX_PRECISION, Math.max(given.precision - given.scale + 1, 1 - places) + scale);
+  const rounded = places < 0 ? `round(CAST(${sql} AS DECIMAL(${MAX_PRECISION},${given.scale})), ${places})` : sql;
+  return `CAST(${rounded} AS ${decimalType({ precision, scale })})`;
+}
+
+function toDecimal(cast: string): TypedOperation {
+  const write = (value: Operand, precision: Operand, scale: Operand) => {
+    const digits = { precision: Number(precision.integer), scale: Number(scale.integer) };
+    if (!isFloat(value.type)) return `${cast}(${value.sql} AS ${decimalType(digits)})`;
+    return doubleAsDecimal(value.type.id === "FLOAT" ? asDouble(value) : value.sql, digits, cast);
+  };
+  return { write };
+}
+
+/** Spark's `ceil` and `floor` give a decimal for a decimal, and otherwise a BIGINT. */
+function whole(name: string): TypedOperation {
+  const write = (value: Operand) => {
+    if (isInteger(value.type)) return `CAST(${value.sql} AS BIGINT)`;
+    if (!isDecimal(value)) return `CAST(${name}(${value.sql}) AS BIGINT)`;
+    const { precision, scale } = exact(value);
+    return `CAST(${name}(${value.sql}) AS DECIMAL(${scale === 0 ? precision : precision - scale + 1},0))`;
+  };
+  return { write };
+}
+
+/** An operation on one value. `provisional` writes it while the type is unknown. */
+function unary(write: (sql: string, type: SqlType) => string, provisional: (sql: string) => string): TypedOperation {
+  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)) };
+}
+
+const plainText = (sql: string) => `CAST(${sql} AS VARCHAR)`;
+
+function wrongType(name: string, expected: string, { sql }: SqlType): VolleyError {
+  return new VolleyError("SQL_ANALYSIS", `${name} takes ${expected}, not a value of type ${sql}. Cast it first`);
+}
+
+function integralDivision(...operands: Operand[]): string {
+  const [left, right] = operands as [Operand, Operand];
+  const other = operands.find((operand) => !isExact(operand) && !/^(UNKNOWN|SQLNULL)$/.test(operand.type.id));
+  if (other !== undefined) throw wrongType("div", "integers and decimals", other.type);
+  if (operands.some(isDecimal)) return integralQuotient(exact(left), exact(right));
+  return `CAST(CAST(${left.sql} AS BIGINT) // ${right.sql} AS BIGINT)`;
+}
+
+function hex(sql: string, type: SqlType): string {
+  if (isInteger(type)) return `hex(CAST(${sql} AS BIGINT))`;
+  if (["VARCHAR", "BLOB", "SQLNULL"].includes(type.id)) return `hex(${sql})`;
+  throw wrongType("hex", "an integer, a string or bytes", type);
+}
+
+function sha2(value: Operand, { integer: bits }: Operand): string {
+  if (bits !== 256n && bits !== 0n)
+    throw new VolleyError("SQL_UNSUPPORTED", "sha2 supports only the constant 256 as length");
+  return `sha256(${value.type.id === "BLOB" ? value.sql : scalarText(value.sql, value.type)})`;
+}
+
+function concatenation(...operands: Operand[]): string {
+  const isNative =
+    has(operands, "UNKNOWN") || has(operands, "LIST") || operands.every(({ type }) => type.id === "BLOB");
+  const convert = ({ sql, type }: Operand) => (isNative || type.id === "VARCHAR" ? sql : scalarText(sql, type));
+  return `(${operands.map(convert).join(" || ")})`;
+}
+
+/** Spark casts the default of `lag` and `lead` to the type of the values, and so truncates where DuckDB rounds. */
+function fallback(value: Operand, { type }: Operand): string {
+  if (isInteger(type) && isNumber(value) && !isInteger(value.type)) return `trunc(${value.sql})`;
+  return type.id === "DECIMAL" && isFloat(value.type)
+    ? doubleAsDecimal(asDouble(value), decimalDigits(type), "CAST")
+    : value.sql;
+}
+
+/** The name is a string constant. In a list of structs, the result is the list of their fields. */
+function field({ sql, type }: Operand, name: Operand): string {
+  const extract = (struct: string) => `struct_extract(${struct}, ${name.sql})`;
+  if (type === UNKNOWN) return "NULL";
+  return type.id === "LIST" && childType(type).id === "STRUCT" ? eachItem(sql, extract) : extract(sql);
+}
+
+export const TYPED_OPERATIONS = {
+  "+": arithmetic("+"),
+  "-": arithmetic("-"),
+  "*": arithmetic("*"),
+  "/": arithmetic("/"),
+  "%": arithmetic("%"),
+  "//": { write: integralDivision },
+  "||": { write: concatenation },
+  try_divide: {
+    write: (left, right) => arithmetic("/").write(left, { ...right, sql: `nullif(${right.sql}, 0)` }),
+  },
+
+  "=": infix("="),
+  "<>": infix("<>"),
+  "<": infix("<"),
+  "<=": infix("<="),
+  ">": infix(">"),
+  ">=": infix(">="),
+  "IS DISTINCT FROM": infix("IS DISTINCT FROM"),
+  "IS NOT DISTINCT FROM": infix("IS NOT DISTINCT FROM"),
+  IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
+  BETWEEN: comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`),
+  CASE: { write: caseOf },
+  array: choice("list_value"),
+  coalesce: choice("coalesce"),
+  greatest: choice("greatest"),
+  least: choice("least"),
+
+  sum: aggregate((call, digits) => `CAST(${call("sum")} AS ${decimalType(withMoreDigits(digits, SUM_DIGITS))})`),
+  avg: aggregate(average),
+  round: { write: round },
+  ceil: whole("ceil"),
+  floor: whole("floor"),
+  to_decimal: toDecimal("CAST"),
+  try_to_decimal: toDecimal("TRY_CAST"),
+  decimal_to_double: { write: (value) => (isDecimal(value) ? asDouble(value) : value.sql) },
+  fallback: { write: fallback },
+
+  text: unary(scalarText, plainText),
+  texts: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
+  string: unary(castText, plainText),
+  json: unary(jsonText, plainText),
+  hex: unary(hex, plainText),
+  sha2: { write: sha2 },
+  field: { write: field },
+} satisfies Record<string, TypedOperation>;
+
+export type OperationName = keyof typeof TYPED_OPERATIONS;

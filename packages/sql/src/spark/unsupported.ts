@@ -1,0 +1,9 @@
+import { VolleyError } from "volley";
+
+/** The error for a construct of Spark's SQL whose answer Volley cannot give. */
+export function unsupported(construct: string): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    `${construct} is not in the supported subset of Spark's SQL. Write it in DuckDB's SQL, with session.sql or expr`,
+  );
+}
