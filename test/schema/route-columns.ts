@@ -91,10 +91,10 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     where: "SQL with a zod schema",
-    what: "A column has the usual type for its JavaScript values, such as TIMESTAMP for a `Date`, whatever `stored` says.",
+    what: "A column has the usual type for its JavaScript values, whatever `stored` says. A `Date` that is stored without a zone is a TIMESTAMP.",
     changes: "type",
     applies: (type, hop) =>
-      hop.hasSchema && (readsWithSql(hop) || writesWithSql(hop)) && /TINYINT|SMALLINT|\bU|FLOAT|DATE|ZONE/.test(type),
+      hop.hasSchema && (readsWithSql(hop) || writesWithSql(hop)) && /TINYINT|SMALLINT|\bU|FLOAT|DATE/.test(type),
   },
   {
     where: "UUID in Arrow and Delta Lake",

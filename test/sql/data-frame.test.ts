@@ -250,7 +250,7 @@ describe("values", () => {
     expect((await frame.schema()).map(({ type }) => type)).toEqual([
       "DOUBLE",
       "BIGINT",
-      "TIMESTAMP",
+      "TIMESTAMP WITH TIME ZONE",
       "BLOB",
       "STRUCT(list VARCHAR[])",
       "MAP(VARCHAR, BOOLEAN)",
@@ -429,7 +429,7 @@ describe("errors", () => {
   it("rejects invalid arguments and options at once", async () => {
     expect(() => orders.limit(-1)).toThrow(/limit/);
     expect(() => orders.where((() => true) as never)).toThrow(/takes a column/);
-    expect(() => orders.join(countries, "country", "outer" as never)).toThrow(/inner, left/);
+    expect(() => orders.join(countries, "country", "sideways" as never)).toThrow(/inner, left/);
     expect((await errorOf(f.SqlSession.create(vc, { timeZone: "Mars/Base" }))).code).toBe("INVALID_ARGUMENT");
     expect((await errorOf(f.SqlSession.create(vc, { shufflePartitions: 0 }))).code).toBe("INVALID_ARGUMENT");
   });

@@ -114,7 +114,6 @@ const NUMBERS: Expression[] = [
   ["x * 1e7", (c) => c.x.times(1e7)],
   ["x / 1e4"],
   ["x * 1e-20"],
-  ["cast(x * 1e10 as float)"],
   ["array(x * 1e7, sqrt(x))"],
   ["pmod(i, 4)", (c) => F.pmod(c.i, 4)],
   ["pmod(x, -2)"],

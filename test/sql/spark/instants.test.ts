@@ -36,7 +36,7 @@ const fromDates = () => session.createDataFrame(rows);
 const copies = (path: string) => {
   mkdirSync(path);
   copyFileSync(SPARK_FILE, join(path, "spark.parquet"));
-  return fromSpark().limit(0).write.parquet(path, { mode: "append" });
+  return fromSpark().where((c) => c.id!.lt(0)).write.parquet(path, { mode: "append" });
 };
 const SOURCES: Record<string, () => F.DataFrame<object> | Promise<F.DataFrame<object>>> = {
   "Spark's Parquet": fromSpark,
@@ -60,7 +60,7 @@ const SOURCES: Record<string, () => F.DataFrame<object> | Promise<F.DataFrame<ob
   "the Parquet of an RDD": () =>
     saved(
       "rdd",
-      (path) => vc.parallelize(rows, 1).saveAsParquet(path),
+      (path) => vc.parallelize(rows, 1).saveAsParquetFile(path),
       (path) => session.read.parquet(path),
     ),
   "a Delta table": () =>

@@ -112,6 +112,7 @@ it.each([
   "select cast(total as decimal(5, 2)) / (id - id) from orders where id div 0 = 1",
   "select id from orders where country = 0",
   "select cast(id as date) from orders",
+  "select cast(cast(total * 1e10 as float) as string) from orders",
   "select id from orders where year(max(country)) > 1",
 ])("reports the mistake in %s without generated SQL", async (text) => {
   const { message } = await errorOf(session.sparkSql(text).collect());

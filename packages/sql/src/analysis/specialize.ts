@@ -32,10 +32,14 @@ export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise
   const constants = await constantsOf(analyzer, bindParameters(query.parameters));
   const standIns = { constants, columnsOfTable: query.columnsOfTable };
   let sql = writer.write();
-  for (let round = 0; round <= 2 * writer.operationCount; round++) {
+  for (let round = 0; round <= 2 * writer.operationCount + 2; round++) {
     const probes = new Map<string, string>();
     const plan = await boundPlan(analyzer, writer.write(probes), standIns);
-    if (plan === undefined) break;
+    if (plan === undefined && writer.usesStandIns) break;
+    if (plan === undefined) {
+      writer.usesStandIns = true;
+      continue;
+    }
     const found = probedTypes(plan);
     // The binder has evaluated some constants, such as the argument of a table function, so they are not in the plan.
     for (const [name, probe] of probes) {
@@ -65,6 +69,8 @@ interface Call {
 }
 
 class QueryWriter {
+  /** Set once the probes have failed to bind. See `TypedOperation.mayNotBind`. */
+  usesStandIns = false;
   readonly #pieces: Pieces;
   readonly #parameters: ReadonlyMap<string, QueryParameter>;
   readonly #calls = new Map<Placeholder, Call>();
@@ -132,7 +138,8 @@ class QueryWriter {
     });
     const anyIsNull = (values: readonly string[]) => values.map((value) => `${value} IS NULL`).join(" OR ");
     if (operation.isComparison && own.length > 0) return { sql: `(${anyIsNull(own)})`, type: UNKNOWN };
-    const sql = operation.write(...operands);
+    const standsIn = this.usesStandIns && operation.mayNotBind && own.length > 0 && operands[0]?.type === UNKNOWN;
+    const sql = standsIn ? "NULL" : operation.write(...operands);
     const unused = own.filter((probe) => !sql.includes(probe));
     const type = operation.resultType?.(...operands) ?? UNKNOWN;
     return { sql: unused.length === 0 ? sql : `(CASE WHEN ${anyIsNull(unused)} THEN NULL ELSE ${sql} END)`, type };

@@ -220,7 +220,7 @@ export class SqlSession {
   ): DataFrame<RowOf<S>>;
   /**
    * Returns a DataFrame of objects, with types inferred from all rows of an array or from the first 1,000 of an RDD. A
-   * number is a DOUBLE, a bigint a BIGINT, and a Date a TIMESTAMP.
+   * number is a DOUBLE, a bigint a BIGINT, and a Date a TIMESTAMPTZ.
    */
   createDataFrame<T extends object>(rows: readonly T[] | RDD<T>): DataFrame<StoredAs<T>>;
   createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema): DataFrame<unknown> {

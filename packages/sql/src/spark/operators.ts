@@ -21,7 +21,7 @@ import {
   type Pieces,
   replaceCalls,
   SPARK_TEXT,
-  TYPED,
+  TYPED, typed,
   unquoted,
 } from "./placeholders.js";
 import type { OperationName } from "./typed-operations.js";
@@ -79,6 +79,7 @@ function writeCall(name: string, operands: readonly string[]): string {
   const [value = "", second = ""] = operands;
   if (name === "cast") return sparkCast(value, unquoted(second), { instead: "try_cast" });
   if (name === "try_cast") return sparkCast(value, unquoted(second), "null");
+  if (name === "field") return typed(name, value, second);
   if (name === "item") return itemAt(value, second);
   const entry: SparkFunction = SPARK_FUNCTIONS[name as SparkFunctionName];
   return entry.sql(...operands);
@@ -143,6 +144,7 @@ function readable(query: string): string {
     const name = unquoted(quoted);
     const [value, second = ""] = operands;
     if (name.endsWith("cast")) return `${name}(${value} as ${unquoted(second)})`;
+    if (name === "field") return `${value}.${unquoted(second)}`;
     return name === "item" ? `${value}[${second}]` : `${name}(${operands.join(", ")})`;
   };
   return replaceCalls(replaceCalls(query.slice("SELECT ".length), CALL, asWritten), TYPED, (_, first = "") => first);

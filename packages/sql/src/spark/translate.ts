@@ -173,7 +173,10 @@ class Translator {
       } else if (is(next, ".") && (field?.kind === "word" || field?.kind === "name")) {
         rest.splice(0, 2);
         if (rest[0]?.kind === "(") throw unsupported(`the qualified function ${field.text}`);
-        term = { sql: `${term.sql}.${this.#name(field, true)}` };
+        const name = this.#name(field, true);
+        // Only DuckDB's binder can tell a table from a struct in a path of names.
+        const isPath = !term.sql.endsWith(")");
+        term = { sql: isPath ? `${term.sql}.${name}` : deferredCall("field", [term.sql, stringLiteral(field.text)]) };
       } else return { ...term, isTable: /^(from|join)$/.test(previous?.keyword ?? "") };
     }
   }

@@ -40,6 +40,8 @@ export interface TypedOperation {
   readonly typedBy?: (sql: string) => string;
   /** Whether the result is a boolean, although DuckDB may not accept the operands as they are. */
   readonly isComparison?: boolean;
+  /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then stands in for the result. */
+  readonly mayNotBind?: boolean;
 }
 
 const DOUBLE = scalarType("DOUBLE");
@@ -248,7 +250,8 @@ function fallback(value: Operand, { type }: Operand): string {
 /** The name is a string constant. In a list of structs, the result is the list of their fields. */
 function field({ sql, type }: Operand, name: Operand): string {
   const extract = (struct: string) => `struct_extract(${struct}, ${name.sql})`;
-  if (type === UNKNOWN) return "NULL";
+  if (type.id === "SQLNULL") return "NULL";
+  if (type.id === "MAP") return `(${sql})[${name.sql}]`;
   return type.id === "LIST" && childType(type).id === "STRUCT" ? eachItem(sql, extract) : extract(sql);
 }
 
@@ -296,7 +299,7 @@ export const TYPED_OPERATIONS = {
   json: unary(jsonText, plainText),
   hex: unary(hex, plainText),
   sha2: { write: sha2 },
-  field: { write: field },
+  field: { write: field, mayNotBind: true },
 } satisfies Record<string, TypedOperation>;
 
 export type OperationName = keyof typeof TYPED_OPERATIONS;

@@ -10,13 +10,20 @@ import { eachItem, failure, once } from "./templates.js";
 /** Spark and DuckDB write nested values and intervals differently, so those fail. */
 export function scalarText(x: string, type: SqlType): string {
   const text = `CAST(${x} AS VARCHAR)`;
-  if (isFloat(type)) return floatingText(x);
+  if (type.id === "FLOAT") return once([x], floatText);
+  if (type.id === "DOUBLE") return floatingText(x);
   if (type.id === "TIMESTAMP_TZ") return `CAST(CAST(${x} AS TIMESTAMP) AS VARCHAR)`;
   if (type.id === "DECIMAL") return `regexp_replace(${text}, '^(-?)[.]', '\\10.')`;
   if (type.id === "BLOB") return `decode(${x})`;
   if (type.children.length === 0 && type.id !== "INTERVAL") return text;
   const kind = type.id === "INTERVAL" ? "an interval" : "a nested value";
   return failure(text, `is ${kind}, whose text would not be Spark's. For DuckDB's text, cast it in expr`, "VARCHAR");
+}
+
+/** For a large FLOAT, Spark's digits depend on the version of Java. */
+function floatText(x: string): string {
+  const problem = "is a FLOAT whose text would not be Spark's. Cast it to a double first";
+  return `CASE WHEN abs(${x}) >= 1e7 AND isfinite(${x}) THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "VARCHAR")} ELSE ${floatingText(x)} END`;
 }
 
 /** Returns the text of each element of a list, or a list with the text of a scalar. */
@@ -59,7 +66,7 @@ function quoted(text: string): string {
 function scalarJson(value: string, type: SqlType): string {
   const isoTime = (time: string) => `strftime(${time}, '%Y-%m-%dT%H:%M:%S.%g')`;
   if (isInteger(type) || ["BOOLEAN", "DECIMAL", "SQLNULL"].includes(type.id)) return scalarText(value, type);
-  if (isFloat(type)) return `regexp_replace(${floatingText(value)}, '^(NaN|-?Infinity)$', '"\\1"')`;
+  if (isFloat(type)) return `regexp_replace(${scalarText(value, type)}, '^(NaN|-?Infinity)$', '"\\1"')`;
   if (type.id === "VARCHAR" || type.id === "DATE") return quoted(`CAST(${value} AS VARCHAR)`);
   if (type.id === "BLOB") return quoted(`to_base64(${value})`);
   if (type.id === "TIMESTAMP") return quoted(isoTime(value));

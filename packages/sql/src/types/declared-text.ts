@@ -20,6 +20,7 @@ export function declaredText(sql: string, { name, type, declared }: Field, isJso
     if (!isJson && isFloat(scalar))
       return `CASE WHEN ${value} = trunc(${value}) THEN ${number} ELSE CAST(${value} AS VARCHAR) END`;
     if (!isJson) return value;
+    if (scalar.id === "TIMESTAMP_TZ") return isoInstant(value);
     if (isFloat(scalar)) {
       const word = `CASE WHEN isnan(${value}) THEN '"NaN"' WHEN ${value} > 0 THEN '"Infinity"' ELSE '"-Infinity"' END`;
       return `CASE WHEN NOT isfinite(${value}) THEN CAST(${word} AS JSON) WHEN ${value} = trunc(${value}) THEN CAST(${number} AS JSON) ELSE to_json(${value}) END`;
@@ -29,6 +30,13 @@ export function declaredText(sql: string, { name, type, declared }: Field, isJso
     const problem = `${INVALID_DATA_MARK}column "${name}" has NaN or an infinity inside a ${scalar.sql} value, which JSON lacks. Replace it with null`;
     return `CASE WHEN ${hasWord} THEN error(${quoteString(problem)}) ELSE ${value} END`;
   });
+}
+
+/** JSON readers recognize an instant in the form of `Date.toJSON`, but not in DuckDB's own. Microseconds are kept. */
+function isoInstant(value: string): string {
+  const text = `strftime(make_timestamp(epoch_us(${value})), '%Y-%m-%dT%H:%M:%S.%fZ')`;
+  const hasFourDigits = `${value} >= TIMESTAMPTZ '0001-01-01 00:00:00+00' AND ${value} < TIMESTAMPTZ '10000-01-01 00:00:00+00'`;
+  return `CASE WHEN ${hasFourDigits} THEN replace(${text}, '000Z', 'Z') ELSE CAST(${value} AS VARCHAR) END`;
 }
 
 /** Returns `sql`, which has text in place of the bytes of `type`, with those decoded. */
