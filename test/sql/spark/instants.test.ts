@@ -36,7 +36,9 @@ const fromDates = () => session.createDataFrame(rows);
 const copies = (path: string) => {
   mkdirSync(path);
   copyFileSync(SPARK_FILE, join(path, "spark.parquet"));
-  return fromSpark().where((c) => c.id!.lt(0)).write.parquet(path, { mode: "append" });
+  return fromSpark()
+    .where((c) => c.id!.lt(0))
+    .write.parquet(path, { mode: "append" });
 };
 const SOURCES: Record<string, () => F.DataFrame<object> | Promise<F.DataFrame<object>>> = {
   "Spark's Parquet": fromSpark,

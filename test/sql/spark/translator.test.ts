@@ -119,6 +119,14 @@ it.each([
   expect(message.split("\n  at ")[0]).not.toMatch(/__volley|typeof|CASE|CAST\(|NULLS FIRST|lambda|struct_pack/);
 });
 
+it("takes maps with the same entries for equal", async () => {
+  const maps = "select map('a', 1, 'b', 2) m union all select map('b', 2, 'a', 1)";
+  const parsed = `select from_json('{"b": 2, "a": 1}', 'map<string, int>')`;
+  expect(await session.sparkSql(`select count(distinct m) n from (${maps} union all ${parsed})`).first()).toEqual({
+    n: 1,
+  });
+});
+
 it("gives the operators of sparkExpr Spark's meaning, and leaves those of an interpolated expr as they are", async () => {
   const row = await orders
     .select((c) => ({

@@ -25,6 +25,8 @@ export interface TypedQuery {
 }
 
 const PROBE = `${GENERATED_PREFIX}type`;
+/** The types that follow from this are not final. */
+const STAND_IN = `NULL /* ${PROBE} */`;
 
 export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise<string> {
   if (!query.sql.includes(TYPED)) return query.sql;
@@ -34,7 +36,8 @@ export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise
   let sql = writer.write();
   for (let round = 0; round <= 2 * writer.operationCount + 2; round++) {
     const probes = new Map<string, string>();
-    const plan = await boundPlan(analyzer, writer.write(probes), standIns);
+    const text = writer.write(probes);
+    const plan = await boundPlan(analyzer, text, standIns);
     if (plan === undefined && writer.usesStandIns) break;
     if (plan === undefined) {
       writer.usesStandIns = true;
@@ -50,7 +53,7 @@ export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise
     if (!writer.learn(found)) continue;
     const previous = sql;
     sql = writer.write();
-    if (sql === previous) return sql;
+    if (sql === previous && !text.includes(STAND_IN)) return sql;
   }
   await query.bind(sql);
   throw new VolleyError(
@@ -139,7 +142,7 @@ class QueryWriter {
     const anyIsNull = (values: readonly string[]) => values.map((value) => `${value} IS NULL`).join(" OR ");
     if (operation.isComparison && own.length > 0) return { sql: `(${anyIsNull(own)})`, type: UNKNOWN };
     const standsIn = this.usesStandIns && operation.mayNotBind && own.length > 0 && operands[0]?.type === UNKNOWN;
-    const sql = standsIn ? "NULL" : operation.write(...operands);
+    const sql = standsIn ? STAND_IN : operation.write(...operands);
     const unused = own.filter((probe) => !sql.includes(probe));
     const type = operation.resultType?.(...operands) ?? UNKNOWN;
     return { sql: unused.length === 0 ? sql : `(CASE WHEN ${anyIsNull(unused)} THEN NULL ELSE ${sql} END)`, type };

@@ -132,7 +132,7 @@ export function sortArray<T extends readonly unknown[] | Missing>(column: Column
 }
 
 /**
- * Returns a map of keys and values, which are given in turn. A null or repeated key is `SQL_EXECUTION`.
+ * Returns a map of keys and values, which are given in turn. It is sorted by key. A null or repeated key is `SQL_EXECUTION`.
  *
  * @example createMap(lit("city"), c.city, lit("zip"), c.zip)
  */

@@ -27,7 +27,7 @@ import { parsingSteps, printingFormat } from "./date-patterns.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "./json.js";
 import { typed, unquoted } from "./placeholders.js";
 import { plainText, re2Replacement, toRe2 } from "./regex.js";
-import { choose, eachItem, once } from "./templates.js";
+import { choose, eachItem, once, sortedMap } from "./templates.js";
 import type { OperationName } from "./typed-operations.js";
 
 export interface SparkFunction {
@@ -289,8 +289,8 @@ function pmod(dividend: string, divisor: string): string {
 
 function mapOf(...operands: string[]): string {
   if (operands.length % 2 === 1) throw new VolleyError("INVALID_ARGUMENT", "a map needs a value after each key");
-  const [keys, values] = [0, 1].map((side) => typed("array", ...operands.filter((_, index) => index % 2 === side)));
-  return `map(${keys}, ${values})`;
+  const side = (first: number) => typed("array", ...operands.filter((_, index) => index % 2 === first));
+  return sortedMap(side(0), side(1));
 }
 
 const AVERAGE = native("avg", 1, 1, { kind: "aggregate", operation: "avg" });

@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { sparkCast, TRY_CAST } from "./casts.js";
 import { floatingText } from "./numbers.js";
-import { eachItem, failure, once } from "./templates.js";
+import { eachItem, failure, once, sortedMap } from "./templates.js";
 
 /** Converts a JSON value. */
 type Reader = (json: string) => string;
@@ -91,10 +91,8 @@ class SchemaParser {
     this.#expect(">");
     if (name === "struct") return inner;
     if (name === "array") return checked("'ARRAY'", name, (json) => eachItem(`json_extract(${json}, '$[*]')`, inner));
-    return checked(
-      "'OBJECT'",
-      name,
-      (json) => `map(json_keys(${json}), ${eachItem(`json_extract(${json}, '$.*')`, inner)})`,
+    return checked("'OBJECT'", name, (json) =>
+      sortedMap(`json_keys(${json})`, eachItem(`json_extract(${json}, '$.*')`, inner)),
     );
   }
 }

@@ -21,7 +21,8 @@ import {
   type Pieces,
   replaceCalls,
   SPARK_TEXT,
-  TYPED, typed,
+  TYPED,
+  typed,
   unquoted,
 } from "./placeholders.js";
 import type { OperationName } from "./typed-operations.js";

@@ -43,6 +43,11 @@ export function eachItem(list: string, write: (item: string) => string): string 
   return `list_transform(${list}, lambda ${variable}: ${insideLambda(() => write(variable))})`;
 }
 
+/** DuckDB compares maps entry by entry, so equal maps must have their keys in the same order. */
+export function sortedMap(keys: string, values: string): string {
+  return `map_from_entries(list_sort(map_entries(map(${keys}, ${values}))))`;
+}
+
 /** A typed operation is written after the lambdas around it, so its operands may already use their variables. */
 function freeVariable(operands: readonly string[]): string {
   const name = (level: number) => `${GENERATED_PREFIX}v${level}`;
