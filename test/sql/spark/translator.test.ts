@@ -69,7 +69,6 @@ it.each([
   ["select xs[i]", "a computed index"],
   ["select explode(a), (select 1), explode(b)", "a second generator"],
   ["select cast(xs as array<int>)", "a cast to array<int>"],
-  ["select col1 from values (1, 2)", "default name"],
   ["select interval '1-2' year to month", "YEAR TO"],
   ["select * from t sort by a", "SORT BY"],
   ["select first(a) ignore nulls", "IGNORE NULLS"],
@@ -93,6 +92,7 @@ it.each([
   ["select 1 from orders group by grouping sets ((id + total), (total + id))", "written in two ways"],
   ["select id from orders group by grouping sets ((1), (id, total))", "written in two ways"],
   ["select * from orders o, orders a join orders b using (id)", "USING or NATURAL"],
+  ["select * from orders a join orders b using (id) join orders c on a.id = c.id", "a later table"],
   ["select time '01:02:03 PM'", "PM"],
   ["select current_date() - date '2024-01-01'", "datediff"],
   ["select rank() over (partition by id order by monotonically_increasing_id()) from orders", "monotonically"],
@@ -117,6 +117,14 @@ it.each([
 ])("reports the mistake in %s without generated SQL", async (text) => {
   const { message } = await errorOf(session.sparkSql(text).collect());
   expect(message.split("\n  at ")[0]).not.toMatch(/__volley|typeof|CASE|CAST\(|NULLS FIRST|lambda|struct_pack/);
+});
+
+it("counts the columns of VALUES from 1", async () => {
+  expect(await session.sparkSql("select *, col1 first from values (1, 2)").first()).toEqual({
+    col1: 1,
+    col2: 2,
+    first: 1,
+  });
 });
 
 it("takes maps with the same entries for equal", async () => {

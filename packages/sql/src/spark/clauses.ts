@@ -49,6 +49,7 @@ export async function withSparkClauses(tree: QueryTree, context: ClauseContext):
     if (select.select_list.some(isWholeStar)) selectToKeys.set(select, await leadingKeys(select, context));
   }
   const replace = (node: object): object | undefined => {
+    if (isValuesList(node)) return withValueNames(rewriteChildren(node, replace));
     if (!isSelect(node)) return undefined;
     const select = withKeysFirst(rewriteChildren(node, replace), selectToKeys.get(node) ?? []);
     return withoutEmptyGroups(withAliasesInOrder(select, context.aggregates));
@@ -61,6 +62,18 @@ const isJoin = (table: TableTree): table is JoinTree => table.type === "JOIN";
 const matchesByName = (join: JoinTree) => join.ref_type === "NATURAL" || (join.using_columns?.length ?? 0) > 0;
 const isWholeStar = (item: ExpressionTree) => item.class === "STAR" && !item.relation_name;
 
+interface ValuesList {
+  readonly values: readonly (readonly unknown[])[];
+}
+
+const isValuesList = (node: object): node is ValuesList => "type" in node && node.type === "EXPRESSION_LIST";
+
+/** Spark counts the columns of VALUES from 1, and DuckDB from 0. */
+function withValueNames(list: ValuesList): object {
+  const names = (list.values[0] ?? []).map((_, index) => `col${index + 1}`);
+  return { ...list, expected_names: names };
+}
+
 /** Returns the tables and the joins of a FROM clause, without those inside its subqueries. */
 function partsOf(table: TableTree): TableTree[] {
   return isJoin(table) ? [table, ...partsOf(table.left), ...partsOf(table.right)] : [table];
@@ -70,6 +83,7 @@ function partsOf(table: TableTree): TableTree[] {
 async function leadingKeys(select: SelectTree, context: ClauseContext, from = select.from_table): Promise<string[]> {
   const { namesOf } = context;
   const keys: string[] = [];
+  const later: JoinTree[] = [];
   for (let join = from; isJoin(join); join = join.left) {
     if (partsOf(join.right).filter(isJoin).some(matchesByName))
       throw unsupported("* after a join with USING or NATURAL that is the right side of another join");
@@ -81,6 +95,14 @@ async function leadingKeys(select: SelectTree, context: ClauseContext, from = se
       const order = await leadingKeys(select, context, join.left);
       own = [...order, ...left].filter((name) => right.map(lower).includes(lower(name)));
     }
+    // Moving a key to the front would drop the column of that name in a table that is joined later.
+    for (const other of own.length === 0 ? [] : later) {
+      const shared = (other.using_columns ?? []).map(lower);
+      const names = (await namesOf?.(selectTree(STAR, other.right), select))?.map(lower);
+      if (own.map(lower).some((key) => !shared.includes(key) && (names?.includes(key) ?? true)))
+        throw unsupported("* with a key of USING or NATURAL that a later table also has");
+    }
+    if (join.ref_type !== "NATURAL" && !/^(SEMI|ANTI)$/.test(join.join_type)) later.push(join);
     keys.push(...own);
   }
   return keys.filter((key, index) => keys.map(lower).indexOf(lower(key)) === index);

@@ -78,8 +78,6 @@ class Translator {
   /** The number of generators in the current SELECT. */
   #generators = 0;
   #hasWindow = false;
-  /** What tells whether the text refers to a column of VALUES by its default name. */
-  readonly #seen = new Set<"values" | "column list" | "default name">();
 
   constructor(text: SparkText) {
     this.#text = text;
@@ -87,9 +85,6 @@ class Translator {
 
   run(): Translation {
     const pieces = this.#sequence(tokenize(this.#text.parts)).split(VALUE_MARK);
-    // Spark counts these columns from 1, and DuckDB from 0.
-    if (this.#seen.has("values") && this.#seen.has("default name") && !this.#seen.has("column list"))
-      throw unsupported("a column of VALUES by its default name, such as col1,");
     const used = pieces.flatMap((piece, index) => (index % 2 === 1 ? (this.#bound[Number(piece)] ?? []) : []));
     return {
       parts: pieces.filter((_, index) => index % 2 === 0),
@@ -158,7 +153,6 @@ class Translator {
       this.#generators = 0;
       this.#hasWindow = false;
     }
-    if (word === "values") this.#seen.add("values");
     rest.shift();
     return { sql: token.text, keyword: word };
   }
@@ -198,7 +192,6 @@ class Translator {
         is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with");
       if (!isNames || !(followsTable || startsCommonTable)) return this.#call(token, rest);
       rest.shift();
-      this.#seen.add("column list");
       return { sql: `${this.#name(token, true)}(${this.#sequence(next.children)})` };
     }
     if (token.kind === "value" || token.kind === "parameter") return { sql: this.#value(token) };
@@ -213,7 +206,6 @@ class Translator {
 
   #name({ kind, text }: Token, isQuoted: boolean): string {
     if (kind !== "word" && kind !== "name") throw unsupported("a value in place of a name");
-    if (/^col\d+$/i.test(text)) this.#seen.add("default name");
     return kind === "name" || isQuoted ? quoteName(text) : text;
   }
 
