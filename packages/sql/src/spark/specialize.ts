@@ -9,12 +9,12 @@
 import { VolleyError } from "volley";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { findAll } from "../logical/syntax-tree.js";
-import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "../spark/placeholders.js";
-import { type Operand, TYPED_OPERATIONS, type TypedOperation, UNKNOWN } from "../spark/typed-operations.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { isInteger, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 import { boundPlan, constantsOf, type StandIns } from "./bound-plan.js";
+import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
+import { type Operand, TYPED_OPERATIONS, type TypedOperation, UNKNOWN } from "./typed-operations.js";
 
 export interface TypedQuery {
   readonly sql: string;
