@@ -17,9 +17,9 @@ const { vc, directory } = await startFixture();
 type Draw = fc.Arbitrary<string>;
 
 /** Fills each `?` of one of the forms with an operand. */
-function forms(texts: readonly string[], ...operands: Draw[]): Draw {
+function forms(strings: readonly string[], ...operands: Draw[]): Draw {
   return fc
-    .tuple(fc.constantFrom(...texts), ...operands)
+    .tuple(fc.constantFrom(...strings), ...operands)
     .map(([text, ...values]) => values.reduce((filled, value) => filled.replace("?", value), text));
 }
 

@@ -165,7 +165,7 @@ function substring(text: string, start: string, ...size: string[]): string {
 }
 
 function concatWs(separator: string, ...values: string[]): string {
-  return `concat_ws(${separator}, ${values.map((value) => typed("texts", value)).join(", ")})`;
+  return `concat_ws(${separator}, ${values.map((value) => typed("strings", value)).join(", ")})`;
 }
 
 function split(value: string, regex: string, plain: string): string {
@@ -474,7 +474,7 @@ export const SPARK_FUNCTIONS = {
   listagg: entry(1, 2, (x) => `list(${x})`, {
     kind: "aggregate",
     finish: (list, separator = "''") =>
-      `list_aggregate(${typed("texts", list)}, 'string_agg', coalesce(${separator}, ''))`,
+      `list_aggregate(${typed("strings", list)}, 'string_agg', coalesce(${separator}, ''))`,
   }),
   max: aggregate("max"),
   mean: AVERAGE,

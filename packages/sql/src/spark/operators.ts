@@ -55,10 +55,10 @@ export async function withSparkExpressions(
 ): Promise<string> {
   if (!sql.includes(SPARK_TEXT)) return sql;
   const resolve = async (pieces: Pieces): Promise<string> => {
-    const texts: string[] = [];
+    const strings: string[] = [];
     for (const piece of pieces) {
       if (typeof piece === "string") {
-        texts.push(piece);
+        strings.push(piece);
         continue;
       }
       const operands: string[] = [];
@@ -69,9 +69,9 @@ export async function withSparkExpressions(
         (await printSparkQuery(await withSparkClauses(await analyzer.parse(text), analyzer.functions), analyzer));
       known.set(text, printed);
       const expression = printed.replace(/^SELECT | AS "?value"?$/g, "");
-      texts.push(`(${replaceCalls(expression, INTERPOLATED, (column) => `(${column})`)})`);
+      strings.push(`(${replaceCalls(expression, INTERPOLATED, (column) => `(${column})`)})`);
     }
-    return texts.join("");
+    return strings.join("");
   };
   return resolve(cutAtCalls(sql, SPARK_TEXT));
 }
@@ -131,8 +131,8 @@ async function withColumnNames(tree: QueryTree, analyzer: Analyzer): Promise<Que
   const isUnnamed = (item: ExpressionTree) => !item.alias && !/^(COLUMN_REF|STAR|CONSTANT|PARAMETER)$/.test(item.class);
   const items = findAll(tree, isSelect).flatMap(({ select_list }) => select_list.filter(isUnnamed));
   if (items.length === 0) return tree;
-  const texts = await analyzer.print(items.map((item) => selectTree(item)));
-  const itemToName = new Map<object, string>(items.map((item, index) => [item, readable(texts[index] ?? "")]));
+  const strings = await analyzer.print(items.map((item) => selectTree(item)));
+  const itemToName = new Map<object, string>(items.map((item, index) => [item, readable(strings[index] ?? "")]));
   const name = (node: object): object | undefined => {
     const alias = itemToName.get(node);
     return alias === undefined ? undefined : { ...rewriteChildren(node, name), alias };

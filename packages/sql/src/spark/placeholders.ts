@@ -1,5 +1,5 @@
 /**
- * Calls that stand in SQL text for an expression that cannot be written yet. They are valid syntax, so the text can be
+ * Calls that appear in SQL text in place of an expression that cannot be written yet. They are valid syntax, so the text can be
  * parsed, printed and merged with other text in the meantime, but none of them reaches DuckDB's binder.
  */
 

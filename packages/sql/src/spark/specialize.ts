@@ -108,11 +108,13 @@ class QueryWriter {
   #callOf(placeholder: Placeholder): Call {
     const known = this.#calls.get(placeholder);
     if (known !== undefined) return known;
-    const texts = placeholder.operands.map((pieces) => joinPieces(pieces, (inner) => `#${this.#callOf(inner).textId}`));
-    const text = texts.join().toLowerCase().replaceAll('"', "").replace(/\w+\./g, "");
+    const strings = placeholder.operands.map((pieces) =>
+      joinPieces(pieces, (inner) => `#${this.#callOf(inner).textId}`),
+    );
+    const text = strings.join().toLowerCase().replaceAll('"', "").replace(/\w+\./g, "");
     const textId = this.#textToId.get(text) ?? this.#textToId.size;
     this.#textToId.set(text, textId);
-    const name = unquoted(texts[0] ?? "");
+    const name = unquoted(strings[0] ?? "");
     if (!Object.hasOwn(TYPED_OPERATIONS, name))
       throw new VolleyError("SQL_UNSUPPORTED", "a query cannot call Volley's internal functions");
     const operation = TYPED_OPERATIONS[name as keyof typeof TYPED_OPERATIONS];

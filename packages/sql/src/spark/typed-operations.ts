@@ -40,7 +40,7 @@ export interface TypedOperation {
   readonly typedBy?: (sql: string) => string;
   /** Whether the result is a boolean, although DuckDB may not accept the operands as they are. */
   readonly isComparison?: boolean;
-  /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then stands in for the result. */
+  /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then replaces the result. */
   readonly mayNotBind?: boolean;
 }
 
@@ -294,7 +294,7 @@ export const TYPED_OPERATIONS = {
   fallback: { write: fallback },
 
   text: unary(scalarText, plainText),
-  texts: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
+  strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
   string: unary(castText, plainText),
   json: unary(jsonText, plainText),
   hex: unary(hex, plainText),
