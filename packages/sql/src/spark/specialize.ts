@@ -7,12 +7,12 @@
  */
 
 import { VolleyError } from "volley";
+import type { Analyzer } from "../analysis/analyzer.js";
+import { boundPlan, constantsOf, type StandIns } from "../analysis/bound-plan.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { findAll } from "../logical/syntax-tree.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { isInteger, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
-import type { Analyzer } from "./analyzer.js";
-import { boundPlan, constantsOf, type StandIns } from "./bound-plan.js";
 import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
 import { type Operand, TYPED_OPERATIONS, type TypedOperation, UNKNOWN } from "./typed-operations.js";
 
