@@ -236,6 +236,16 @@ describe("durable", () => {
     expect(readdirSync(path)).toHaveLength(2);
   });
 
+  it("recognizes a query of an RDD, although other slots plan it in another way", async () => {
+    const path = newPath();
+    for (const context of [vc, other]) {
+      const session = await SqlSession.create(context);
+      const ids = session.createDataFrame(context.range(0, 9).map((id) => ({ id })));
+      await (await ids.join(session.createDataFrame([{ id: 1 }]), "id").rdd()).durable(path);
+    }
+    expect(readdirSync(path)).toHaveLength(1);
+  });
+
   it("counts only the files of a table that a query reads", async () => {
     const [table, path] = [newPath(), newPath()];
     const session = await SqlSession.create(vc);

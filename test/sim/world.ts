@@ -326,7 +326,7 @@ export class World implements ProcessWorld {
   /** Breaks some of the first hosts, but not all. They stay broken when the other faults have ended. */
   #breakHosts(): void {
     const { faults, options } = this;
-    if (!faults.occurs("brokenHost", 2)) return;
+    if (options.executors < 2 || !faults.occurs("brokenHost", 2)) return;
     // Only one host fails without saying that it is at fault, because more could use up a task's attempts.
     const isSilent = faults.draw("brokenHost", 0, 1) === 0;
     const count = isSilent ? 1 : faults.draw("brokenHost", 1, options.executors - 1);

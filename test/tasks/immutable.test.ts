@@ -204,7 +204,9 @@ describe("rows that are graphs", () => {
     return node;
   }
 
-  /** V8 serializes an array that may have holes in another way. */
+  /** V8 serializes an array in another way if it thinks that it may have holes, which it does of every clone. */
+  const sizeOf = (value: unknown) => serialize(structuredClone(value)).length;
+
   function repeat(value: unknown, count: number): unknown[] {
     const values: unknown[] = [];
     while (values.length < count) values.push(value);
@@ -216,7 +218,7 @@ describe("rows that are graphs", () => {
     const source = readFileSync("scripts/setup.mjs", "utf8");
     const treeOf = () => structuredClone(parseSync("setup.mjs", source).program) as unknown as Syntax;
     const customer = { orders: [] as object[] };
-    for (let amount = 0; amount < 5000; amount++) customer.orders.push({ amount, customer });
+    customer.orders = Array.from({ length: 5000 }, (_, amount) => ({ amount, customer }));
     let chain: object = { end: true };
     for (let level = 0; level < 6; level++) chain = { next: repeat(chain, 20) };
     const square = repeat(repeat(0, 6000), 6000);
@@ -227,8 +229,8 @@ describe("rows that are graphs", () => {
         .map((value) => [1, value] as const)
         .cache();
       const [[, copy] = []] = await cached.collect();
-      expect(serialize(copy).length).toBeLessThan(1.1 * serialize(row).length);
-      expect(serialize(copy).length).toBeGreaterThan(0.9 * serialize(row).length);
+      expect(sizeOf(copy)).toBeLessThan(1.1 * sizeOf(row));
+      expect(sizeOf(copy)).toBeGreaterThan(0.9 * sizeOf(row));
       expect(vc.driver.cachedBlocks(cached.id)[0]?.bytes).toBeLessThan(4 * serialize(row).length + 4096);
     }
   });

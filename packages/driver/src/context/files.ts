@@ -55,7 +55,7 @@ export class Files implements FileServices {
       this.#parts,
       currentEnvironment(driver.config, this.#parts.closures.setups.ids).variables,
     );
-    fingerprint.add("function", String(site), fingerprint.hashOfValues([f], site));
+    fingerprint.add("function", String(site), fingerprint.hashOfValue(f, site));
     const source = (await fingerprint.finish()).hash.slice(0, 8);
     const directory = this.fileSystem.directory(path);
     // Executors get no access to the lock, or to other files that the user keeps in the directory.

@@ -31,7 +31,7 @@ export async function describeCode(root: RddNode, capture: JobCapture, parts: Fi
       const value = JSON.stringify([parents, settingsOf(node), [...values]]);
       fingerprint.add(`step ${index}`, `${node.site}, or a value that it uses,`, value);
     } else {
-      const value = JSON.stringify([parents, fingerprint.hashOfValues(query.definition, node.site)]);
+      const value = JSON.stringify([parents, fingerprint.hashOfValue(query.definition, node.site)]);
       fingerprint.add(`step ${index}`, `the query of ${node.site}, or one of its readers or functions,`, value);
     }
   }
@@ -68,7 +68,7 @@ function hashOfBindings(node: RddNode, capture: JobCapture, fingerprint: CodeFin
     if (isPartitionCount(node, value, index)) return "";
     const root = capture.rootOf(node, index);
     // A query may have read the node's rows while it was planned, so that this job does not.
-    if (root === undefined) return fingerprint.hashOfValues([value], node.site);
+    if (root === undefined) return fingerprint.hashOfValue(value, node.site);
     return fingerprint.hashOf(root.envelope.bytes, root.index, operatorOf(node).tuningFields);
   });
   return hashes.join();

@@ -79,12 +79,12 @@ export class CodeFingerprint implements HashContext {
     return hashOfRoot(this.#open(envelope), root, this, ignoredFields);
   }
 
-  /** Captures values now, as an action would, and returns their hash. */
-  hashOfValues(values: readonly unknown[], site: CallSite): string {
+  /** Captures a value now, as an action would, and returns its hash. */
+  hashOfValue(value: unknown, site: CallSite): string {
     try {
-      return this.hashOf(this.#parts.closures.serializeUnsent([values], site), 0);
+      return this.hashOf(this.#parts.closures.serializeUnsent([value], site), 0);
     } catch (error) {
-      // The job may not need these values, and reports the error if it does.
+      // The job may not need this value, and reports the error if it does.
       if (!VolleyError.is(error)) throw error;
       this.lostCode = `the values of ${site}`;
       return "";

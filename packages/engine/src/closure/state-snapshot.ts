@@ -115,8 +115,10 @@ function isNumeric(value: unknown): boolean {
   return typeof value === "number" || typeof value === "bigint";
 }
 
-/** Returns undefined for an object that is too large to list again. */
+/** Returns undefined for an object that is not watched, such as one that is too large to list again. */
 function contentsOf(object: object, isKnown = false): Contents | undefined {
+  // The driver has already warned of shared memory.
+  if (ArrayBuffer.isView(object) && types.isSharedArrayBuffer(object.buffer)) return undefined;
   if (types.isDataView(object)) return elementsOf(new Uint8Array(object.buffer));
   if (Array.isArray(object) || types.isTypedArray(object)) return elementsOf(object);
   if (types.isMap(object))
