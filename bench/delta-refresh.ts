@@ -58,14 +58,20 @@ async function cpuSecondsOf(work: () => Promise<unknown>): Promise<number> {
 
 /** Each of 100 shops has neighbouring ids. */
 async function measureDimension(rows: number) {
-  const [facts, shops, silver] = ["facts", "shops", "joined"].map((name) => join(directory, name)) as [string, string, string];
+  const [facts, shops, silver] = ["facts", "shops", "joined"].map((name) => join(directory, name)) as [
+    string,
+    string,
+    string,
+  ];
   await session
     .sql(`select range as id, range * 100 // ${rows} as shop, 'A' || hash(range) % 200 as item,
       timestamptz '2001-01-01' + to_seconds(range) as time from range(${rows})`)
     .write.delta(facts);
   const joined = session.sql`from ${session.read.delta(facts)} left join ${session.read.delta(shops)} using (shop)`;
   async function rename(renamed: number, full: boolean): Promise<number> {
-    await session.sql(`select range as shop, if(range < ${renamed}, 'new', 'old') as name from range(100)`).write.delta(shops, { mode: "overwrite" });
+    await session
+      .sql(`select range as shop, if(range < ${renamed}, 'new', 'old') as name from range(100)`)
+      .write.delta(shops, { mode: "overwrite" });
     return cpuSecondsOf(() => DeltaTable.forPath(session, silver).refresh(joined, { by: "id", full }));
   }
   await rename(0, true);
@@ -76,11 +82,17 @@ async function measureDimension(rows: number) {
   const { version } = await DeltaTable.forPath(session, facts).delete("id % 100000 = 0");
   const scan = async () => {
     for (const at of [version - 1, version])
-      await vc.deltaTable(facts, { version: at }).filter((row) => Object.values(row).every((value) => value !== null)).count();
+      await vc
+        .deltaTable(facts, { version: at })
+        .filter((row) => Object.values(row).every((value) => value !== null))
+        .count();
   };
   const follow = async () => {
     const changes = readStream(vc, deltaSource(facts, { changes: true, startingVersion: version }));
-    const query = await changes.writeStream({ sink: foreachBatch((rdd) => rdd.count()), trigger: { availableNow: true } });
+    const query = await changes.writeStream({
+      sink: foreachBatch((rdd) => rdd.count()),
+      trigger: { availableNow: true },
+    });
     await query.awaitTermination();
   };
   await scan();
@@ -98,7 +110,11 @@ try {
     { measure: "a new day / a rebuild", value: ratio(long.newDay, long.rebuild), target: 0.33 },
     { measure: "scattered corrections / a rebuild", value: ratio(long.scattered, long.rebuild), target: 1.5 },
     { measure: "a changed dimension row / a rebuild", value: ratio(joined.dimension, joined.rebuild), target: 0.33 },
-    { measure: "streaming a commit's changes / reading its files", value: ratio(joined.stream, joined.scan), target: 3 },
+    {
+      measure: "streaming a commit's changes / reading its files",
+      value: ratio(joined.stream, joined.scan),
+      target: 3,
+    },
   ]);
 } finally {
   await vc.stop();

@@ -61,6 +61,7 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
+export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 /** @internal */
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 /** @internal */
@@ -97,6 +98,7 @@ export { isOptimized } from "./optimizations.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 /** @internal */
 export { releaseRdd, retainRdd } from "./retain.js";
+/** @internal */
 export { copyOfValue, nodeOf } from "./services-of.js";
 /** @internal */
 export type { ShuffleSlice } from "./shuffle-blocks.js";

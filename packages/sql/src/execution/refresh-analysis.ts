@@ -52,7 +52,7 @@ export async function describeQuery(
   query: BoundQuery,
   { partitionBy, revision }: { readonly partitionBy: readonly string[]; readonly revision: string | undefined },
 ): Promise<QueryFacts> {
-  const { sql, tables, parameters } = query.parts();
+  const { sql, tables, parameters } = await query.parts();
   const deltas = [...tables.values()].flatMap(({ delta }) => delta ?? []);
   const inputs = [...new Map(deltas.map((input) => [input.snapshot, input])).values()];
   const tree = await analyzer.parse(sql);
@@ -108,7 +108,7 @@ interface RowExpression {
  * input that the plan does not scan has no entry.
  */
 export async function traceInputs(action: Action, query: BoundQuery, by: { index: number; type: string } | undefined) {
-  const { sql, tables } = query.parts();
+  const { sql, tables } = await query.parts();
   // Plans do not show the collation of a column, under which different strings are equal.
   const hasCollation = /\bcollate\b/i.test(withoutQuotedParts(sql));
   const snapshotOf = (scan: ScanNode) => tables.get(scan.table)?.delta?.snapshot as DeltaSnapshot;

@@ -35,7 +35,7 @@ const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
 
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
-  const { files, input } = await listFiles(format, paths, action);
+  const { files, input } = await listFiles(format, paths, action, source.options.includeHidden);
   if (files[0] !== undefined && !action.isDryRun) await format.warnOfSample?.(files[0], columns, action);
   return {
     columns,
@@ -111,7 +111,9 @@ async function scanIfValid(
   const fromDirectories = columns.filter(({ name }) => keys.includes(name));
   const stored = columns.filter((column) => !fromDirectories.includes(column));
   const isAsWritten = ({ name, type }: TableColumn) => {
-    const literals = type.id === "TIMESTAMP" ? undefined : directoryLiterals(files, name, fieldSchema(schema, name)!);
+    const literals = type.id.startsWith("TIMESTAMP")
+      ? undefined
+      : directoryLiterals(files, name, fieldSchema(schema, name)!);
     return files.every((file) => literals?.get(file) === partitionLiteral(file, name));
   };
   if (stored.length === 0 || !fromDirectories.every(isAsWritten)) return undefined;
