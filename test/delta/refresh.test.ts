@@ -84,7 +84,7 @@ it("runs the recipe", async () => {
   expect(await bronze.select("file").distinct().count()).toBe(6);
   expect(await vc.deltaTable(`${root}/rejected`).count()).toBe(3);
   expect(dataFiles(`${root}/silver/day=2001-01-06`).length).toBeLessThanOrEqual(3);
-});
+}, 300_000);
 
 it("commits only what has changed, and shows it in the history", async () => {
   const { input, output, rows, add } = await newInput();

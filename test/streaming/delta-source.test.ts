@@ -166,6 +166,7 @@ it.each([false, true])("sets a row aside that its schema rejects, with changes: 
   const [path, sink, badRecordSink] = [newPath(), memorySink<{ id: number }>(), memorySink<BadStreamRecord>()];
   await save(path, "select unnest([1, -2, 3]) as id");
   const source = deltaSource(path, { changes, schema: z.object({ id: z.int().positive() }) });
+  expect((await failureOf(read(source))).code).toBe("INVALID_DATA");
   await (await readStream(vc, source).writeStream({ sink, badRecordSink, trigger: AVAILABLE_NOW })).awaitTermination();
   expect(allRows(sink).map(({ id }) => id)).toEqual([1, 3]);
   expect(allRows(badRecordSink)).toMatchObject([{ topic: expect.stringContaining(path), offset: 1 }]);

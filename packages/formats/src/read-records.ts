@@ -226,7 +226,7 @@ export async function readDeltaBatch(
   options: DeltaBatchOptions,
 ): Promise<RDD<unknown>> {
   const { partitions, read, withRowType } = await planDeltaRead(call, range, options);
-  return withRowType(partitions.flatMap(readWithOption.bind(undefined, read, options.badRecords ?? "fail")));
+  return withRowType(partitions.mapPartitions(readWithOption.bind(undefined, read, options.badRecords ?? "fail")));
 }
 
 /** Like `readDeltaBatch`, but also returns the rows that the schema rejects. */
@@ -236,7 +236,7 @@ export async function readDeltaBatchOrBad(
   options: DeltaBatchOptions,
 ): Promise<CheckedRecords> {
   const { partitions, read, withRowType } = await planDeltaRead(call, range, options);
-  return { records: partitions.flatMap((readRowsOrBad<ChangedPartition>).bind(undefined, read)), withRowType };
+  return { records: partitions.mapPartitions(readWithBadRecords.bind(undefined, read)), withRowType };
 }
 
 async function planDeltaRead(call: DeltaCall, range: DeltaBatchRange, options: DeltaBatchOptions) {
@@ -269,8 +269,12 @@ async function planDeltaRead(call: DeltaCall, range: DeltaBatchRange, options: D
 
 type ReadDeltaPartition = (partition: ChangedPartition, badRecords: BadRecords) => Iterable<unknown>;
 
-function readWithOption(read: ReadDeltaPartition, option: BadRecordsOption, partition: ChangedPartition) {
-  return read(partition, new BadRecords(option));
+function* readWithOption(read: ReadDeltaPartition, option: BadRecordsOption, planned: Iterable<ChangedPartition>) {
+  for (const partition of planned) yield* read(partition, new BadRecords(option));
+}
+
+function* readWithBadRecords(read: ReadDeltaPartition, planned: Iterable<ChangedPartition>) {
+  for (const partition of planned) yield* readRowsOrBad(read, partition);
 }
 
 /** Implements `VolleyContext.icebergTable`. Call that instead. */
