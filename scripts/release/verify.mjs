@@ -68,7 +68,8 @@ function runSuite(name) {
 
 for (const name of positionals) requireSuite(name);
 for (const text of values["not-run"] ?? []) {
-  const [, name, reason] = /^([^=]+)=(.+)$/.exec(text) ?? fail("--not-run takes a suite, = and the reason.");
+  const [, name, reason] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (reason === undefined) fail("--not-run takes a suite, = and the reason.");
   requireSuite(name);
   save(name, { outcome: "not run", reason });
 }

@@ -20,7 +20,7 @@ const ENTRIES = { cluster, consensus, graph, mapreduce, ml, postgres, sql, strea
 
 /** These take any number of arguments. */
 const VARIADIC = new Set(
-  `coalesce concat countDistinct expr identifier isin partitionBy orderBy select drop describe dropDuplicates repartition
+  `coalesce createMap concat countDistinct expr identifier isin partitionBy orderBy select drop describe dropDuplicates repartition
   groupBy rollup cube union sql sparkSql sparkExpr concatWs greatest least array`.split(/\s+/),
 );
 

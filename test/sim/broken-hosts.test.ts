@@ -45,7 +45,7 @@ function run({ hosts, tasks, taskMs = 5_000, failure }: Cluster) {
   for (const [index, host] of hosts.entries())
     dispatch({ type: "executorRegistered", ...identity(index), slots: 1, host });
   const stage = { stageId: 0, parentShuffleIds: [], cachedBlocks: () => [], partitions: [...attempts.keys()] };
-  dispatch({ type: "jobSubmitted", job: { jobId: 0, stages: [stage] } });
+  dispatch({ type: "jobSubmitted", job: { jobId: 0, pool: "default", tags: [], stages: [stage] } });
   while (ended === undefined && now < 3_600_000) {
     now += TICK_MS;
     for (const event of killed.splice(0)) dispatch(event);

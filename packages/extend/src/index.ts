@@ -61,6 +61,7 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
+/** @internal */
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 /** @internal */
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
