@@ -308,7 +308,8 @@ errorSuite("data", FILE, (rejects) => {
     "a user's own error",
     {
       code: "USER_FUNCTION_FAILED",
-      says: /the function passed to map threw RangeError: no 7(.|\n)*record: 7/,
+      says: /the function passed to map threw RangeError: no 7/,
+      prints: /record: 7/,
       points: "place",
     },
     (vc) =>
@@ -341,7 +342,7 @@ errorSuite("data", FILE, (rejects) => {
   );
   rejects(
     "a rejection in mapAsync",
-    { code: "USER_FUNCTION_FAILED", says: /mapAsync threw Error: late(.|\n)*record: /, points: "place" },
+    { code: "USER_FUNCTION_FAILED", says: /mapAsync threw Error: late/, prints: /record: /, points: "place" },
     (vc) =>
       vc
         .range(0, 9)

@@ -3,6 +3,7 @@
  * one, and that nothing is lost.
  */
 
+import { inspect } from "node:util";
 import { afterEach, expect, it } from "vitest";
 import type { ErrorCode, VolleyContext } from "volley";
 import { VolleyError } from "volley";
@@ -16,6 +17,8 @@ export interface ExpectedError {
   readonly code: ErrorCode;
   /** The pattern that the message must match. */
   readonly says: RegExp;
+  /** The pattern that the printed report must match. */
+  readonly prints?: RegExp;
   /** Where the error refers to the test file: in its stack, in `details.place`, or nowhere (an environment failure). */
   readonly points?: "stack" | "place" | "nowhere";
 }
@@ -31,15 +34,16 @@ export async function errorOf(call: () => unknown): Promise<VolleyError> {
   throw new Error("expected an error, but the call succeeded");
 }
 
-export function checkError(error: VolleyError, { code, says, points = "stack" }: ExpectedError, file: string): void {
+export function checkError(error: VolleyError, { code, says, prints, points = "stack" }: ExpectedError, file: string): void {
   if (process.env["SHOW_ERRORS"] !== undefined) console.log(`${error.code}: ${error.message}`);
   expect({ code: error.code, message: error.message }).toEqual({ code, message: expect.stringMatching(says) });
+  if (prints !== undefined) expect(inspect(error)).toMatch(prints);
   const lines = error.message.split("\n");
   expect(lines.length).toBeLessThanOrEqual(LINES_MAX);
   for (const line of lines) expect(line.length).toBeLessThanOrEqual(LINE_WIDTH_MAX);
   if (points === "place") {
     expect(error.details.place?.file).toBe(file);
-    expect(error.message).toContain(`${file}:${error.details.place?.line}`);
+    expect(inspect(error)).toContain(`${file}:${error.details.place?.line}`);
   }
   if (points === "stack") expect(error.stack).toContain(file);
   // Volley's own stack frames are of no use to its users.

@@ -285,7 +285,7 @@ it.each(["textFile", "wholeTextFiles", "csvFile", "jsonFile"] as const)(
     });
     const error = await failureOf(checked.count());
     expect(error.code).toBe("USER_FUNCTION_FAILED");
-    expect(error.message).toContain(`input file: ${paths[2]}`);
+    expect(error.stack).toContain(`input file: ${paths[2]}`);
   },
 );
 

@@ -10,7 +10,7 @@ export function installClients(): string {
 
 /** Returns the `node_modules` with the packages of the page "Deploying". */
 export function installFrameworks(): string {
-  const next = ["next@16", "react@19", "react-dom@19", "mysql2@3", "sharp@0.35"];
+  const next = ["next@16", "react@19", "react-dom@19", "mysql2@3", "sharp@0.35", "decimal.js@10", "zod@4"];
   const nest = [
     "@nestjs/core@11",
     "@nestjs/common@11",

@@ -113,8 +113,9 @@ it.each([0, 1, 7, 30_000])("splits %i rows like parallelize", async (length) => 
       .glom()
       .map((part) => [part.length, part[0]?.id])
       .collect();
-  for (const slices of [undefined, 5])
-    expect(await sizes(vc.fromAsyncIterable(rows, slices))).toEqual(await sizes(vc.parallelize(rows, slices)));
+  expect(await sizes(vc.fromAsyncIterable(rows, 5))).toEqual(await sizes(vc.parallelize(rows, 5)));
+  const byDefault = Math.max(2, Math.min(length, 8));
+  expect(await sizes(vc.fromAsyncIterable(rows))).toEqual(await sizes(vc.parallelize(rows, byDefault)));
 });
 
 it("keeps a large source on disk, through a lost executor and a cleaner of temporary files", async () => {
@@ -126,7 +127,7 @@ it("keeps a large source on disk, through a lost executor and a cleaner of tempo
   });
   const ids = rows.map(({ id, bytes }) => (bytes[99_999] === id % 256 ? id : -1));
   expect(await ids.collect()).toEqual([...Array(1000).keys()]);
-  expect(await ids.getNumPartitions()).toBe(4);
+  expect(await ids.getNumPartitions()).toBe(8);
   const [file] = globSync("*/source-*", { cwd: localDir, absolute: true });
   expect(statSync(file!).size).toBeGreaterThan(80e6);
   rmSync(file!);

@@ -33,7 +33,7 @@ const TABS: Readonly<Record<string, (props: { app: Overview }) => ComponentChild
 
 /** The tab of a library appears once the application has used it. */
 function isShown(title: string, { computations }: Overview): boolean {
-  const tabOf = (library: string) => ({ sql: "SQL", streaming: "Streaming" })[library] ?? "Algorithms";
+  const tabOf = (library: string) => ({ sql: "SQL", streaming: "Streaming", rdd: "Jobs" })[library] ?? "Algorithms";
   return (
     !["SQL", "Streaming", "Algorithms"].includes(title) || computations.some(({ library }) => tabOf(library) === title)
   );

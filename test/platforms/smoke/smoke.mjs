@@ -113,7 +113,7 @@ describe("on one context", () => {
       const failing = rdd([1]).map((n) => n.missing.field);
       await assert.rejects(failing.collect(), ({ details, message }) => {
         assert.equal(details.place.file, THIS_FILE);
-        assert.match(message, /> +\d+ \| +const failing = /);
+        assert.match(details.codeFrame, /> +\d+ \| +const failing = /);
         assert.match(message, /during collect at smoke\.mjs:\d+/);
         return true;
       });

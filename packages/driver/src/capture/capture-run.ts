@@ -50,8 +50,11 @@ export class CaptureRun {
   readonly allowsPartial: boolean;
   /** Whether accessors defined by packages are replaced by their current values. */
   readonly evaluatesAccessors: boolean;
+  /** The changes to built-in objects that are sent although no function names them. */
+  readonly implicit: readonly Addition[];
 
-  constructor(options: CaptureOptions, parts: PartialCaptureMode = "none") {
+  constructor(options: CaptureOptions, parts: PartialCaptureMode = "none", implicit: readonly Addition[] = []) {
+    this.implicit = implicit;
     this.options = options;
     this.allowsPartial = parts !== "none";
     this.evaluatesAccessors = parts === "values";

@@ -36,6 +36,8 @@ import { builtinRef } from "./modules/module-refs.js";
 import { memberNames } from "./modules/module-values.js";
 import { checkNamedPackages, warnOfLostState, withPackages } from "./packages/package-state.js";
 import { linkAliasedViews } from "./values/aliased-views.js";
+import type { Addition } from "./values/builtin-additions.js";
+import { implicitChanges, warnOfUnsentChanges } from "./values/builtin-changes.js";
 import { integrityLevel, kindOf, ownProperties, specialOf } from "./values/data-nodes.js";
 import { foreignPath, globalPath, globalRoot } from "./values/globals.js";
 import { describeRebuiltObject } from "./values/node-objects.js";
@@ -67,13 +69,18 @@ export interface CapturedEnvelope {
  * names the variable, path and source location.
  */
 export function captureEnvelope(roots: readonly unknown[], options: CaptureOptions): CapturedEnvelope {
+  const implicit = implicitChanges(options);
   let firstError: VolleyError | undefined;
-  for (const parts of PARTIAL_CAPTURE_MODES) {
-    try {
-      return captureOnce(roots, options, parts);
-    } catch (error) {
-      if (!VolleyError.is(error)) throw error;
-      firstError ??= error;
+  // A change to a built-in that cannot be sent must not fail every job. It causes a warning instead.
+  for (const changes of implicit.length === 0 ? [implicit] : [implicit, []]) {
+    firstError = undefined;
+    for (const parts of PARTIAL_CAPTURE_MODES) {
+      try {
+        return captureOnce(roots, options, parts, changes);
+      } catch (error) {
+        if (!VolleyError.is(error)) throw error;
+        firstError ??= error;
+      }
     }
   }
   throw firstError;
@@ -84,10 +91,10 @@ const PARTIAL_CAPTURE_MODES: readonly PartialCaptureMode[] = ["none", "members",
 
 const beganAt = memoizePerCapture(() => performance.now());
 
-function captureOnce(roots: readonly unknown[], options: CaptureOptions, parts: PartialCaptureMode): CapturedEnvelope {
+function captureOnce(roots: readonly unknown[], options: CaptureOptions, parts: PartialCaptureMode, implicit: readonly Addition[]): CapturedEnvelope {
   const capture = (): CapturedEnvelope => {
     beganAt();
-    const run = new CaptureRun(options, parts);
+    const run = new CaptureRun(options, parts, implicit);
     try {
       return new Capture(run).capture(roots);
     } finally {
@@ -141,7 +148,8 @@ class Capture {
       order.flatMap(({ fn }) => fn ?? []),
       () => roots.map((_, index) => this.#run.options.describe(index).operator),
     );
-    warnOfLostState(order, this.#run.namedPackages.size > 0);
+    warnOfLostState(order, this.#run.namedPackages, this.#run.additions.get(globalThis));
+    warnOfUnsentChanges(this.#run, order);
     const classes = order.flatMap(({ fn }) => (fn !== undefined && isOwnClass(this.#run, fn) ? fn.fn : []));
     const bytes = writer.finish([...roots, ...classes], watchedVariables(graph, pools));
     return {

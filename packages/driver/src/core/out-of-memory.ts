@@ -8,7 +8,7 @@
 
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
-import { describeMemoryUse, siteOfLargeTable } from "@volley/engine/wire/memory-description.js";
+import { describeMemoryUse, MEMORY_REMEDY, siteOfLargeTable } from "@volley/engine/wire/memory-description.js";
 import type { Attempt } from "./attempt.js";
 import { withTaskDetails } from "./retry-policy.js";
 
@@ -42,7 +42,7 @@ export function outOfMemory(attempt: Attempt, detail: string, report: CrashRepor
   const slot = report?.slots.find(({ taskId }) => taskId === attempt.order.taskId);
   const where = attempt.isIsolated ? "alone in an executor" : "in an executor";
   const memoryDetails = report === undefined ? "" : `: ${describeMemoryUse(report, slot)}`;
-  const message = `the task ran out of memory ${where}, whose process ended (${detail})${memoryDetails}`;
+  const message = `the task ran out of memory ${where}, whose process ended (${detail})${memoryDetails}\n${MEMORY_REMEDY}`;
   const site = siteOfLargeTable(slot);
   const details = site === undefined ? {} : { site };
   return withTaskDetails({ code: "OUT_OF_MEMORY", message, details }, attempt.order, attempt.executor);

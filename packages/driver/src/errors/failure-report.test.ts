@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import { compileFunction } from "node:vm";
 import type { Failure, UserPlace } from "@volley/engine/lib/errors.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { failureReport } from "./failure-report.js";
-import { REPORT_LINES_MAX } from "./print-failure.js";
+import { REPORT_LINES_MAX, reportOf } from "./print-failure.js";
 
 let directory: string;
 let file: string;
@@ -45,7 +46,7 @@ const context = {
 describe("a failure report", () => {
   it("describes the error and its location, with a code frame", () => {
     const error = failureReport(failure(), context);
-    expect(error.message.replaceAll(directory, "")).toMatchInlineSnapshot(`
+    expect(reportOf(error).replaceAll(directory, "")).toMatchInlineSnapshot(`
       "the function passed to map threw RangeError: toFixed() digits argument must be between 0 and 100
         in stage 3 (map at words.ts:3), partition 2, attempt 4, executor 0
         during collect at words.ts:4
@@ -57,6 +58,17 @@ describe("a failure report", () => {
           4 |   .collect();"
     `);
     expect(error.details).toMatchObject({ operator: "map", place: { file, line: 3, column: 18 }, partition: 2 });
+  });
+
+  it("keeps the record, paths and source lines out of what a server would send", () => {
+    const failed = failure();
+    const details = { ...failed.details, record: "card 4111", inputFile: "/uploads/a.csv" };
+    const error = failureReport({ ...failed, details }, context);
+    for (const secret of ["card 4111", "/uploads", directory, "word.length"]) {
+      expect(`${error} ${JSON.stringify(error)}`).not.toContain(secret);
+      expect(inspect(error)).toContain(secret);
+    }
+    expect(error.details.codeFrame).toContain("> 3 |");
   });
 
   it("sets the user's error as the cause, preserving its class and nested causes", () => {
@@ -76,7 +88,7 @@ describe("a failure report", () => {
       ...context,
       mapLocation: (place) => ({ ...place, line: place.line + 100 }),
     });
-    expect(error.message).toContain("words.ts:103:18");
+    expect(error.stack).toContain("words.ts:103:18");
     expect((error.cause as Error).stack).toContain(`at ${file}:103:18`);
   });
 
@@ -89,10 +101,10 @@ describe("a failure report", () => {
     try {
       Object.assign(Error, { prepareStackTrace: undefined });
       process.setSourceMapsEnabled(false);
-      expect(failureReport(silent, { ...context, mapLocation }).message).toContain("words.ts:103:4");
+      expect(failureReport(silent, { ...context, mapLocation }).stack).toContain("words.ts:103:4");
       process.setSourceMapsEnabled(true);
-      expect(failureReport(silent, { ...context, mapLocation }).message).toContain("words.ts:3:4");
-      expect(failureReport(own, { ...context, mapLocation }).message).toContain("words.ts:103:18");
+      expect(failureReport(silent, { ...context, mapLocation }).stack).toContain("words.ts:3:4");
+      expect(failureReport(own, { ...context, mapLocation }).stack).toContain("words.ts:103:18");
     } finally {
       process.setSourceMapsEnabled(enabled);
       Object.assign(Error, { prepareStackTrace });
@@ -106,7 +118,7 @@ describe("a failure report", () => {
       { ...wild, details: { ...wild.details, record: "a\nb\n".repeat(1000) }, cause: image },
       context,
     );
-    expect(error.message.split("\n").length).toBeLessThanOrEqual(REPORT_LINES_MAX);
+    expect(reportOf(error).split("\n").length).toBeLessThanOrEqual(REPORT_LINES_MAX);
     expect(error.message.length).toBeLessThan(3000);
     expect((error.cause as Error).message).toBe(image.message);
   });

@@ -1,6 +1,7 @@
 /**
- * Turns a serialized failure into the error that an action rejects with. In at most REPORT_LINES_MAX lines, the message
- * states what failed, starting with the user's own error message, at which line of user code, and on which record.
+ * Turns a serialized failure into the error that an action rejects with. The message states what failed, starting with the
+ * user's own error message. A server may pass it on, so the path, the record and the source lines are only in the details,
+ * the stack and the printed report.
  */
 
 import {
@@ -14,13 +15,12 @@ import { type ErrorDetails, type Failure, type UserPlace, VolleyError } from "@v
 import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
 import { deserializeError } from "./deserialize-error.js";
-import { printConcisely, REPORT_LINES_MAX } from "./print-failure.js";
+import { printConcisely, reportOf, shorten } from "./print-failure.js";
 import { framesOf, isFrame } from "./stack-frames.js";
 
 /** Limits for the user's error message. The full message is available in `cause`. */
 const MESSAGE_LINES_MAX = 3;
 const MESSAGE_WIDTH_MAX = 400;
-const RECORD_WIDTH_MAX = 160;
 /** The maximum number of operators listed when it is unknown which one failed. */
 const SUSPECTS_MAX = 4;
 
@@ -46,9 +46,11 @@ export function failureReport(failure: Failure, context: ReportContext): VolleyE
   const site = failure.details.site === undefined ? only : context.stage?.site(failure.details.site);
   const mapLocation = context.mapLocation ?? ((place) => place);
   const place = locationOf(failure, site?.place, mapLocation);
+  const frame = place === undefined ? [] : codeFrame(place.file, place.line, place.column);
   const details: ErrorDetails = {
     ...failure.details,
     place,
+    codeFrame: frame.length === 0 ? undefined : frame.join("\n"),
     operator: failure.details.operator ?? site?.operator,
   };
   const cause =
@@ -62,7 +64,7 @@ export function failureReport(failure: Failure, context: ReportContext): VolleyE
     },
   );
   // Show the stack of the user's function. The driver frames that created this error are of no use to the user.
-  error.stack = [`VolleyError [${error.code}]: ${error.message}`, ...framesOf(cause)].join("\n");
+  error.stack = [`VolleyError [${error.code}]: ${reportOf(error)}`, ...framesOf(cause)].join("\n");
   printConcisely(error);
   return error;
 }
@@ -104,17 +106,9 @@ function messageOf(
   context: ReportContext,
   suspects: readonly { readonly operator: string; readonly place: UserPlace }[],
 ): string {
-  const { place } = details;
   const head = headOf(failure, details);
   const lines = [...truncateLines(head), ...where(details, context)];
   if (suspects.length > 0) lines.push(`  which ran ${listed(suspects)}`);
-  if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
-  if (details.record !== undefined)
-    lines.push(`  record: ${shorten(details.record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
-  if (details.inputFile !== undefined) lines.push(`  input file: ${details.inputFile}`);
-  const rest = REPORT_LINES_MAX - lines.length - 1;
-  const frame = place === undefined ? [] : codeFrame(place.file, place.line, place.column);
-  if (frame.length > 0 && frame.length <= rest) lines.push(...frame.map((line) => `  ${line}`));
   return lines.join("\n");
 }
 
@@ -153,10 +147,6 @@ function truncateLines(text: string): readonly string[] {
   if (lines.length > MESSAGE_LINES_MAX)
     kept[kept.length - 1] = `${kept[kept.length - 1]} ... (${lines.length - MESSAGE_LINES_MAX} more lines)`;
   return kept;
-}
-
-function shorten(text: string, width: number): string {
-  return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
 }
 
 /** Source-maps each frame, and drops the frames of the generated stage program, of Volley and of its Node callers. */

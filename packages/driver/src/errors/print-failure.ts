@@ -12,6 +12,7 @@ import { framesOf } from "./stack-frames.js";
 
 export const REPORT_LINES_MAX = 12;
 const NOTE_WIDTH_MAX = 200;
+const RECORD_WIDTH_MAX = 160;
 
 let isMonitoring = false;
 
@@ -34,9 +35,25 @@ function onUncaught(error: unknown): void {
   });
 }
 
+/** Returns the message of a task failure with what only its details have: the path, the record and the source lines. */
+export function reportOf({ message, details }: VolleyError): string {
+  const { place, record, inputFile, codeFrame } = details;
+  const lines = message.split("\n");
+  if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
+  if (record !== undefined) lines.push(`  record: ${shorten(record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
+  if (inputFile !== undefined) lines.push(`  input file: ${inputFile}`);
+  const frame = codeFrame?.split("\n") ?? [];
+  if (lines.length + frame.length < REPORT_LINES_MAX) lines.push(...frame.map((line) => `  ${line}`));
+  return stripTerminalEscapes(lines.join("\n"));
+}
+
+export function shorten(text: string, width: number): string {
+  return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
+}
+
 function formatFailure(this: VolleyError): string {
   const { place } = this.details;
-  const lines = `VolleyError [${this.code}]: ${this.message}`.split("\n");
+  const lines = `VolleyError [${this.code}]: ${reportOf(this)}`.split("\n");
   const report = withoutRepeatedSites(lines, place && ` at ${basename(place.file)}:${place.line}`);
   const notes = causeNotes(this).filter(
     (note) => place === undefined || !note.includes(`${place.file}:${place.line}:`),

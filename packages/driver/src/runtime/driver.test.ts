@@ -231,10 +231,10 @@ describe("jobs", () => {
     });
     const error: unknown = await driver.runJob(job(stage(1)), collecting().options).catch((caught: unknown) => caught);
     expect(VolleyError.is(error, "USER_FUNCTION_FAILED")).toBe(true);
-    const { message, cause } = error as VolleyError;
+    const { message, stack, cause } = error as VolleyError;
     expect(message).toContain("the function passed to map threw TypeError: bad row");
-    expect(message).toContain("/nowhere/user.js:3:4");
-    expect(message).toContain('record: {"a":1}');
+    expect(stack).toContain("/nowhere/user.js:3:4");
+    expect(stack).toContain('record: {"a":1}');
     expect(message.split("\n").length).toBeLessThanOrEqual(12);
     expect(cause).toBeInstanceOf(TypeError);
   });

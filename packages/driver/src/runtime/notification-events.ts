@@ -1,3 +1,4 @@
+import { reportOf } from "../errors/print-failure.js";
 import { fileNameOf } from "@volley/engine/lib/call-sites/call-site.js";
 import type { Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { CoreNotification } from "../core/events.js";
@@ -109,7 +110,8 @@ function jobEnd({ jobId, failure }: JobNotification, context: NotificationContex
   if (failure === undefined) return { kind: "jobEnd", jobId, outcome: "succeeded" };
   const { code, message } = failure;
   const outcome = code === "CANCELLED" ? "cancelled" : "failed";
-  return { kind: "jobEnd", jobId, outcome, code, message, report: context.errorOf(jobId, failure)?.message };
+  const error = context.errorOf(jobId, failure);
+  return { kind: "jobEnd", jobId, outcome, code, message, report: error && reportOf(error) };
 }
 
 function stageSubmitted({ stageId, run, tasks, jobIds }: StageNotification, context: NotificationContext): EventBody {

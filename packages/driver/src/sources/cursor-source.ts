@@ -22,6 +22,8 @@ const BLOCK_BYTES = 1 << 20;
 const PARTITION_BYTES_MAX = 32 << 20;
 /** Leaves room for partitions whose rows are larger than the average. */
 const PARTITION_BYTES = 28 << 20;
+/** With one partition per slot, all would end together, and neither progress nor a streamed result would show before. */
+const PARTITIONS_PER_SLOT = 4;
 
 type Rows = AsyncIterable<unknown> | Iterable<unknown>;
 export type RowSource = Rows | ((options: { readonly signal: AbortSignal }) => Rows | PromiseLike<Rows>);
@@ -220,8 +222,10 @@ function partitionsOf(
 ): Block[][] {
   const total = (key: "rows" | "bytes", of: readonly Block[]) => of.reduce((sum, block) => sum + block[key], 0);
   const { numSlices, defaultParallelism } = options;
-  const count = numSlices ?? Math.max(defaultParallelism, Math.ceil(total("bytes", blocks) / PARTITION_BYTES));
   const length = total("rows", blocks);
+  const forProgress = Math.min(length, PARTITIONS_PER_SLOT * defaultParallelism);
+  const forMemory = Math.ceil(total("bytes", blocks) / PARTITION_BYTES);
+  const count = numSlices ?? Math.max(defaultParallelism, forProgress, forMemory);
   const partitions = Array.from({ length: count }, (): Block[] => []);
   let partition = 0;
   let first = 0;

@@ -19,6 +19,7 @@ import type { NodeRecord, Slot, SpecialProperty } from "./envelope-reader.js";
 import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";
 import { compiledFactory, type Factory, recordRecipe } from "./factories.js";
 import { resolveGlobalPath } from "./global-paths.js";
+import { rememberImplicitMethod } from "./implicit-methods.js";
 import { ReusedCode } from "./reused-code.js";
 import type { DeserializeHost } from "./types.js";
 import { recordOrigin } from "./value-origins.js";
@@ -445,7 +446,10 @@ class Deserializer {
       if (key === "__proto__" || (record.hasPrototype && key in target)) define(target, key, value);
       else target[key] = value;
     }
-    for (const property of record.special) this.#defineSpecial(object, property);
+    for (const property of record.special) {
+      if (record.kind === NODE.global) rememberImplicitMethod(object, property.key);
+      this.#defineSpecial(object, property);
+    }
     for (const { classSlot, values: own } of record.privates) {
       this.#classes.get(this.resolve(classSlot) as object)?.setPrivate?.(object, this.#resolveAll(own));
     }

@@ -296,6 +296,8 @@ export interface ErrorDetails {
   readonly attempt?: number | undefined;
   /** The failing record, as a truncated string. */
   readonly record?: string | undefined;
+  /** The source lines around `place`, for a failed task. */
+  readonly codeFrame?: string | undefined;
   /** The file that the task was reading when a user function failed. */
   readonly inputFile?: string | undefined;
   /** For captures: the variable and the path to the value, e.g. `cfg.db.socket`. */
@@ -327,7 +329,7 @@ const BRAND = Symbol.for("volley.error");
 export class VolleyError extends Error {
   /** Identifies the error. Compare this instead of the message. */
   readonly code: ErrorCode;
-  /** The source location, task and record. Not enumerable, because the message already includes this information. */
+  /** The source location, task and record. Not enumerable, so that serializing the error does not reveal them. */
   declare readonly details: ErrorDetails;
 
   /** `cause` is the underlying error, and `details` describes where the error occurred. */

@@ -252,7 +252,7 @@ export abstract class Collecting<T> extends RddBase {
 
   /**
    * Returns an async iterator over the rows, in order. `for await (const row of rdd)` is equivalent. Each partition is
-   * computed by its own job. After the first, up to one per slot is computed ahead of the reader, as long as less than 64 MiB
+   * computed by its own job. From the start, up to one per slot is computed ahead of the reader, as long as less than 64 MiB
    * are waiting, and unless a call has `maxCalls` or `rateLimit`. Leaving the loop cancels those jobs. A failure is thrown
    * when the reader reaches its partition.
    *

@@ -5,6 +5,7 @@ import { type CallSite, optionsToCallSite } from "../lib/call-sites/call-site.js
 import type { RddNode } from "../lineage/node.js";
 import { collect } from "../operators/actions/collect.js";
 import type { CallParams } from "../operators/narrow/map-async.js";
+import { asComputation } from "./as-computation.js";
 import type { RddBase } from "./rdd-base.js";
 import type { ActionOptions, LineageServices } from "./rdd-context.js";
 
@@ -29,10 +30,18 @@ async function* blocksOf(
   const jobs: PartitionJob[] = [];
   let started = 0;
   let total = Number.POSITIVE_INFINITY;
+  /** `estimatedBytes` stands for the size of each result that is still being computed. */
+  const readAhead = (count: number, estimatedBytes: number) => {
+    const waitingBytes = () => jobs.reduce((sum, { bytes }) => sum + (bytes ?? estimatedBytes), 0);
+    const hasRoom = () => jobs.length < count && waitingBytes() < WAITING_BYTES_MAX;
+    while (readsAhead && !abandoned.aborted && started < total && hasRoom()) startNext();
+  };
   const startNext = () => {
     const partition = started++;
     const partitions = (numPartitions: number) => {
       total = numPartitions;
+      // The other slots get their jobs as soon as the first job has counted the partitions and has been submitted.
+      if (partition === 0) void Promise.resolve().then(() => readAhead(services.jobs.slotCount() - 1, 0));
       return partition < numPartitions ? [partition] : [];
     };
     const job: PartitionJob = {
@@ -50,9 +59,7 @@ async function* blocksOf(
     if (jobs.length === 0) startNext();
     const block = await jobs.shift()?.block;
     if (block === undefined || abandoned.aborted) return;
-    const waitingBytes = () => jobs.reduce((sum, { bytes }) => sum + (bytes ?? block.byteLength), 0);
-    const slots = readsAhead ? services.jobs.slotCount() : 0;
-    while (started < total && jobs.length < slots && waitingBytes() < WAITING_BYTES_MAX) startNext();
+    readAhead(services.jobs.slotCount(), block.byteLength);
     yield block;
   }
 }
@@ -78,7 +85,9 @@ export function iterate<T>(
   let waiting = 0;
   async function* rowByRow(): AsyncGenerator<T, void, undefined> {
     try {
-      for await (const block of blocksOf(rdd, site, options, controller.signal)) {
+      const blocks = blocksOf(rdd, site, options, controller.signal);
+      const info = { library: "rdd", name: site.operator, site, text: undefined };
+      for await (const block of asComputation(rdd.services.events, info, blocks)) {
         rows = rdd.services.jobs.decodeResult(
           block,
           (options && optionsToCallSite.get(options)) ?? site,

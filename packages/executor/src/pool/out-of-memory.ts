@@ -3,7 +3,7 @@
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
-import { describeMemoryUse, siteOfLargeTable } from "@volley/engine/wire/memory-description.js";
+import { describeMemoryUse, MEMORY_REMEDY, siteOfLargeTable } from "@volley/engine/wire/memory-description.js";
 import type { SlotThread } from "./slot-thread.js";
 
 /** A slot known to hold at least this fraction of the process's memory is assumed to be the cause. */
@@ -36,7 +36,7 @@ export function outOfMemory(what: string, report: CrashReport, slot: SlotState):
   const site = siteOfLargeTable(sample);
   return {
     code: "OUT_OF_MEMORY",
-    message: `${what}: ${describeMemoryUse(report, sample)}`,
+    message: `${what}: ${describeMemoryUse(report, sample)}\n${MEMORY_REMEDY}`,
     details: site === undefined ? {} : { site },
   };
 }

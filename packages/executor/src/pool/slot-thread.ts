@@ -39,7 +39,7 @@ export interface SlotOptions {
 }
 
 /** The messages that a SlotThread does not handle itself. */
-export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" }>;
+export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" | "childProcess" }>;
 
 export interface SlotEvents {
   message(slot: SlotThread, message: SlotMessage): void;
@@ -69,6 +69,8 @@ export class SlotThread {
   readonly #events: SlotEvents;
   readonly #stagesSent = new Set<number>();
   readonly #envelopesSent = new Set<number>();
+  /** The running processes that user code has started in this thread. */
+  readonly #childPids = new Set<number>();
   #run = 0;
   #seenSample = -1;
   #seenAt = 0;
@@ -232,6 +234,11 @@ export class SlotThread {
 
   #receive(message: FromSlot): void {
     if (message.type === "call") return this.#serve(message.call, message.request);
+    if (message.type === "childProcess") {
+      if (message.isRunning) this.#childPids.add(message.pid);
+      else this.#childPids.delete(message.pid);
+      return;
+    }
     if (message.type === "stillPending")
       return this.#onDrained?.(`still active: ${message.resources.join(", ") || "background work"}`);
     if (message.type === "exiting" || message.type === "lateError") this.#exitFailure ??= message.failure;
@@ -274,9 +281,18 @@ export class SlotThread {
     if (this.#ended) return;
     this.#ended = true;
     this.#replyPort.close();
+    for (const pid of this.#childPids) killProcess(pid);
     releaseExecutionMemory(this.#control, this.#memory);
     const silent = new VolleyError("SLOT_LOST", `a worker thread ended with status ${code}`);
     this.#onDrained?.(this.#exitFailure?.message);
     this.#events.gone(this, this.#exitFailure ?? failureOf(silent));
+  }
+}
+
+function killProcess(pid: number): void {
+  try {
+    process.kill(pid, "SIGKILL");
+  } catch {
+    // The process has ended by itself, or has changed its user and is out of reach.
   }
 }

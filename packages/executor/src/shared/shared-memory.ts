@@ -10,6 +10,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { MEMORY_REMEDY } from "@volley/engine/wire/memory-description.js";
 import { collectFull, collectYoung } from "./garbage-collector.js";
 import type { ProcessMemory } from "./process-memory.js";
 
@@ -57,7 +58,7 @@ export function allocateShared(length: number): Uint8Array {
   try {
     return new Uint8Array(new SharedArrayBuffer(length));
   } catch (cause) {
-    throw new VolleyError("OUT_OF_MEMORY", `a block of ${length} bytes cannot be allocated`, { cause });
+    throw new VolleyError("OUT_OF_MEMORY", `a block of ${length} bytes cannot be allocated. ${MEMORY_REMEDY}`, { cause });
   }
 }
 

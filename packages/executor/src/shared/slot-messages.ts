@@ -150,6 +150,8 @@ export type FromSlot =
   | { readonly type: "tainted"; readonly run: number; readonly what: string }
   /** The timeout of `exitWhenIdle` has passed, and these kinds of resources still keep the thread alive. */
   | { readonly type: "stillPending"; readonly resources: readonly string[] }
+  /** User code has started a process, or that process has ended. No reply is sent. */
+  | { readonly type: "childProcess"; readonly pid: number; readonly isRunning: boolean }
   /** An error that no task caught: the slot must be replaced. */
   | { readonly type: "lateError"; readonly failure: Failure }
   /** User code called process.exit; the thread ends right after this. */

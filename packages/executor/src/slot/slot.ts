@@ -7,6 +7,7 @@
  */
 
 import { parentPort, threadId, workerData } from "node:worker_threads";
+import { keepImplicitMethods, restoreImplicitMethods } from "@volley/engine/closure/implicit-methods.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { useHiddenClasses } from "@volley/engine/lib/values/hidden-class.js";
@@ -31,9 +32,11 @@ import {
 } from "../shared/slot-messages.js";
 import { ThreadVariables } from "../shared/task-environment.js";
 import { LocalOutputCache } from "../shuffle/local-output-cache.js";
+import { reportChildProcesses } from "./child-processes.js";
 import { createCodeHost } from "./code-host.js";
 import { forwardOutput, writeThrough } from "./console-output.js";
 import { watchIntrinsics } from "./intrinsics.js";
+import { OpenHandles } from "./open-handles.js";
 import { exitWhenIdle } from "./pending-work.js";
 import { RemoteCode } from "./remote-code.js";
 import type { SlotCancellation } from "./slot-cancellation.js";
@@ -48,6 +51,8 @@ const CHECK_AFTER_MS = 1;
 const FEW_TASKS = 4;
 /** A cancelled task that ignores its signal for this long has its completion listeners run before it is terminated. */
 const ABANDON_AFTER_MS = 250;
+/** Before a thread with leaked handles is replaced, writes that no task has awaited get this long to finish. */
+const DRAIN_MS = 250;
 
 export function startSlot(createStageRunner: CreateStageRunner): void {
   const port = parentPort;
@@ -59,6 +64,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   if (data.remoteRoot !== undefined) slot.forwardOutput();
   useHiddenClasses(true);
   watchExits(post, slot);
+  reportChildProcesses(post);
   port.on("message", (message: ToSlot) => {
     if (message.type !== "exitWhenIdle") return slot.receive(message);
     void releaseSlotResources((key, error) => console.error(`Disposing of the slot resource "${key}" failed:`, error));
@@ -79,6 +85,7 @@ class Slot {
   readonly #envelopes = new Map<number, Uint8Array>();
   readonly #variables: ThreadVariables;
   readonly #remoteCode: RemoteCode | undefined;
+  readonly #handles = new OpenHandles();
   #intrinsicsChange = watchIntrinsics();
   readonly #now = performance.now.bind(performance);
   readonly #setImmediate = setImmediate;
@@ -211,6 +218,7 @@ class Slot {
   }
 
   #checkIntrinsics(): void {
+    restoreImplicitMethods();
     this.#changed = this.#intrinsicsChange();
     this.#isChecked = true;
   }
@@ -256,6 +264,7 @@ class Slot {
         setups !== undefined && hasPendingSetups(setups)
           ? runSetups(setups, io, this.#codeHost).then(() => {
               // A polyfill that a setup has installed is meant to stay.
+              keepImplicitMethods();
               this.#intrinsicsChange = watchIntrinsics();
               return start();
             })
@@ -270,6 +279,7 @@ class Slot {
   /** Attributes an apparent internal error to user code if it has modified intrinsics, which Volley also relies on. */
   #attributeError(error: unknown): unknown {
     if (VolleyError.is(error) && error.code !== "INTERNAL") return error;
+    restoreImplicitMethods();
     const what = this.#intrinsicsChange();
     if (what === undefined) return error;
     return new VolleyError("SLOT_LOST", `the task failed after user code had changed ${what}`, { cause: error });
@@ -294,7 +304,15 @@ class Slot {
         runMs: 0,
       };
     }
-    this.#setImmediate(() => this.#reportOutcome(message, outcomeMessage));
+    this.#setImmediate(() => this.#checkHandles(message, outcomeMessage));
+  }
+
+  #checkHandles(message: RunTask, outcomeMessage: FromSlot): void {
+    const hasPiledUp = this.#handles.afterTask();
+    const reported = withWarning(outcomeMessage, this.#handles.warning);
+    this.#needsNewThread ||= hasPiledUp;
+    if (hasPiledUp) this.#setTimeout(() => this.#reportOutcome(message, reported), DRAIN_MS);
+    else this.#reportOutcome(message, reported);
   }
 
   /** Reports a task's outcome and starts the next task. */
@@ -348,6 +366,11 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
     warnings: io.warnings && [...io.warnings],
     keyTypes: io.keyTypes,
   };
+}
+
+function withWarning(message: FromSlot, warning: string | undefined): FromSlot {
+  if (warning === undefined || message.type !== "succeeded") return message;
+  return { ...message, outcome: { ...message.outcome, warnings: [...(message.outcome.warnings ?? []), warning] } };
 }
 
 function isBytes(output: MapOutput["bytes"]): output is Uint8Array {

@@ -289,7 +289,10 @@ class RunningQuery implements StreamingQuery {
     this.#failure = { error };
     const isAwaited = this.#awaitingTermination + this.#waiting.size > 0;
     if (!isAwaited) markUnhandled(this);
-    this.#log(isAwaited ? "info" : "error", `failed: ${error instanceof Error ? error.message : error}`);
+    // Only the stack of a task failure has its record and its source lines.
+    const isOfTask = VolleyError.is(error) && error.details.partition !== undefined;
+    const message = error instanceof Error ? error.message : error;
+    this.#log(isAwaited ? "info" : "error", `failed: ${isOfTask ? error.stack : message}`);
   }
 
   #log(level: "info" | "warn" | "error", message: string): void {

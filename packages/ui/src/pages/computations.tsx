@@ -47,7 +47,7 @@ export function StreamingPage({ app }: { app: Overview }) {
 }
 
 export function AlgorithmsPage({ app }: { app: Overview }) {
-  const all = app.computations.filter(({ library }) => library !== "sql" && library !== "streaming");
+  const all = app.computations.filter(({ library }) => !["sql", "streaming", "rdd"].includes(library));
   const rows = all.filter(({ parentId }) => !all.some(({ computationId }) => computationId === parentId));
   return (
     <ListPage

@@ -468,7 +468,7 @@ export class VolleyContext {
    *
    * The first action reads the source to its end before any task starts, even for `take(3)`. The driver keeps up to 16 MiB
    * of its rows in memory and the rest under `localDir`. Partitions are runs of consecutive rows: `numSlices` of them, or
-   * by default at least `defaultParallelism`, of at most 32 MiB each.
+   * by default four times `defaultParallelism` if there are enough rows, and more to keep each within 32 MiB.
    *
    * If the read fails or is cancelled, an iterable fails all later actions too. A function is called again by the next
    * action, and never after one complete read. Its `signal` is aborted when the last action that waits for it is cancelled.

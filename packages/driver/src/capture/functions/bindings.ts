@@ -63,8 +63,16 @@ function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCaptur
 
 /** Captures the built-in objects that the program has extended, along with the additions that the function uses. */
 function bindAdditions(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
-  for (const addition of [...additionsIn(capture.text, run.added), ...processMembers(capture)])
+  const implicit = run.implicit.length > 0 && !capture.isClass && isOutermost(node) ? run.implicit : [];
+  for (const addition of [...additionsIn(capture.text, run.added), ...implicit, ...processMembers(capture)])
     bindAddition(run, node, capture, addition);
+}
+
+/** Whether a function was reached other than through another function. */
+function isOutermost(node: GraphNode): boolean {
+  let holder = node.from;
+  while (holder !== undefined && holder.fn === undefined) holder = holder.from;
+  return holder === undefined;
 }
 
 function bindAddition(run: CaptureRun, node: GraphNode, capture: FunctionCapture, { holder, key }: Addition): void {
@@ -224,7 +232,7 @@ function valueToSerialize(
   const isKnown = isReferent(value) && typeof value !== "symbol" && run.options.known(value) !== undefined;
   const imported = found.isTop && !isKnown ? script?.imports.names.get(name) : undefined;
   if (imported !== undefined && script !== undefined) {
-    const specifier = nameOfModule(imported.specifier, script.url);
+    const specifier = nameOfModule(imported, script.url);
     const ref = specifier === undefined ? undefined : { specifier, file: script.url, path: imported.path };
     if (ref !== undefined && !imported.isModule) return run.addModuleReference(value, ref, node, step);
     if (typeof value === "object" && value !== null && !isInstance(value))

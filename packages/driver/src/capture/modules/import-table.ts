@@ -7,8 +7,13 @@ import type { AnyNode, IdentifierNode } from "@volley/engine/analysis/syntax.js"
 import { childrenOf, isFunctionNode, isNode } from "@volley/engine/analysis/syntax.js";
 import { type Program, parse } from "acorn";
 
-export interface ImportedName {
+export interface ModuleLoad {
   readonly specifier: string;
+  /** False for `require`, which may load another build of a package. */
+  readonly isImport: boolean;
+}
+
+export interface ImportedName extends ModuleLoad {
   /** Export and members: `["sep"]`; `[]` is the module itself (a namespace or `module.exports`). */
   readonly path: readonly string[];
   /** The name holds the module (or a wrapper around it), whose members are exports. */
@@ -57,7 +62,7 @@ function addViteImports(source: string, found: Map<string, ImportedName>): void 
   for (const match of source.matchAll(
     /const (__vite_ssr_import_\d+__) = await __vite_ssr_import__\(("(?:[^"\\]|\\.)*")/g,
   )) {
-    found.set(match[1]!, { specifier: JSON.parse(match[2]!) as string, path: [], isModule: true });
+    found.set(match[1]!, { specifier: JSON.parse(match[2]!) as string, isImport: true, path: [], isModule: true });
   }
 }
 
@@ -100,11 +105,11 @@ function addImport(statement: AnyNode, found: Map<string, ImportedName>): void {
   const specifier = (statement["source"] as AnyNode)["value"] as string;
   for (const item of statement["specifiers"] as AnyNode[]) {
     const { name } = item["local"] as IdentifierNode;
-    if (item.type === "ImportNamespaceSpecifier") found.set(name, { specifier, path: [], isModule: true });
-    else if (item.type === "ImportDefaultSpecifier") found.set(name, { specifier, path: ["default"], isModule: false });
+    if (item.type === "ImportNamespaceSpecifier") found.set(name, { specifier, isImport: true, path: [], isModule: true });
+    else if (item.type === "ImportDefaultSpecifier") found.set(name, { specifier, isImport: true, path: ["default"], isModule: false });
     else {
       const imported = item["imported"] as AnyNode;
-      found.set(name, { specifier, path: [String(imported["name"] ?? imported["value"])], isModule: false });
+      found.set(name, { specifier, isImport: true, path: [String(imported["name"] ?? imported["value"])], isModule: false });
     }
   }
 }
@@ -115,7 +120,7 @@ function addRequires(statement: AnyNode, found: Map<string, ImportedName>): void
     if (required === undefined) continue;
     const id = declarator["id"] as AnyNode;
     if (id.type === "Identifier")
-      found.set((id as IdentifierNode).name, { ...required, isModule: required.path.length === 0 });
+      found.set((id as IdentifierNode).name, { ...required, isImport: false, isModule: required.path.length === 0 });
     else if (id.type === "ObjectPattern") addPattern(id, required, found);
   }
 }
@@ -130,7 +135,7 @@ function addPattern(
     if (property.type !== "Property" || property["computed"] === true || value?.type !== "Identifier") continue;
     const key = property["key"] as AnyNode;
     const path = [...from.path, String(key["name"] ?? key["value"])];
-    found.set((value as IdentifierNode).name, { specifier: from.specifier, path, isModule: false });
+    found.set((value as IdentifierNode).name, { specifier: from.specifier, isImport: false, path, isModule: false });
   }
 }
 

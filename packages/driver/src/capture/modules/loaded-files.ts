@@ -19,6 +19,18 @@ export interface LiveScript {
   source(): string;
 }
 
+/** The files of the scripts that were live when they were last listed, in the order in which V8 compiled them. */
+let parsedFiles = new Set<string>();
+
+/** Returns the live scripts below a directory. They are listed again unless `loaded`, one of them, is known already. */
+export function parsedFilesIn(directory: string, loaded?: string): string[] {
+  if (loaded !== undefined && !parsedFiles.has(loaded)) {
+    forEachLiveScript(() => {});
+    parsedFiles.add(loaded);
+  }
+  return [...parsedFiles].filter((file) => file.startsWith(directory));
+}
+
 /** Visits the scripts that V8 still holds, which include every ES module. V8 hashes each source, so this is slow. */
 export function forEachLiveScript(visit: (script: LiveScript) => void): void {
   preservePreciseCoverage();
@@ -31,6 +43,7 @@ export function forEachLiveScript(visit: (script: LiveScript) => void): void {
   try {
     // The cache keeps the source of a script that is garbage collected before it is visited.
     postSync(session, "Debugger.enable", { maxScriptsCacheSize: 2 ** 30 });
+    parsedFiles = new Set(scripts.toSorted((a, b) => Number(a.scriptId) - Number(b.scriptId)).map(({ path }) => path));
     for (const script of scripts) visit(script);
   } finally {
     session.disconnect();

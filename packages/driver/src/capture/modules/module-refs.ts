@@ -5,12 +5,15 @@
  */
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { createRequire, isBuiltin, Module } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, sep } from "node:path";
-import { promisify } from "node:util";
+import { promisify, types } from "node:util";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { memoizePerCapture } from "../capture-memo.js";
 import { scriptPath } from "../inspector/scripts.js";
+import type { ModuleLoad } from "./import-table.js";
+import { parsedFilesIn } from "./loaded-files.js";
+import { compileModule, importedFile, requiredFile } from "./resolve-package.js";
 import { typeScriptLoader } from "./typescript-loader.js";
 
 export interface ModuleRef {
@@ -181,12 +184,18 @@ function entryOf(file: string, loaded: NodeJS.Module): string {
   return entry === loaded ? file : entry.filename;
 }
 
-/** Returns the main entry of a package, if it is an ES module. No import names it if `import()` has loaded the package. */
-function mainEsmEntry(root: string): string | undefined {
-  const manifest = nearestPackage(`${root}x`);
-  const target = conditionTarget(subpathOf(manifest?.["exports"], ".")) ?? manifest?.["main"];
-  const path = typeof target === "string" ? join(root, target) : "";
-  return existsSync(path) && isEsm(path) ? path : undefined;
+/** Returns the loaded ES modules of a file's package. Node compiles a module before its imports, so entries come first. */
+function modulesBeside(file: string): string[] {
+  return parsedFilesIn(packageRoot(file), file).filter(isEsm);
+}
+
+/** Finds a value in a package that no import declaration names, and records the entry file that exports it. */
+export function importedRef(value: object, url: string): ModuleRef | undefined {
+  const file = scriptPath(url);
+  const entry = isEsm(file) ? modulesBeside(file).find((one) => exportsOfFile(one)?.has(value)) : undefined;
+  if (entry === undefined) return undefined;
+  entries.add(entry);
+  return { ...(exportsOfFile(entry)?.get(value) as ModuleRef), file: entry };
 }
 
 /** Requiring an ES module that is already loaded does not run it again, and returns the same exports as `import`. */
@@ -203,19 +212,11 @@ function refsOfEsm(file: string): Map<object, ModuleRef> | undefined {
 /** Files of packages that the user's scripts import. */
 const entries = new Set<string>();
 
-/**
- * Records the loaded file that a top-level specifier in a user file resolves to. `isImported` is true for `import` and
- * false for `require`.
- */
-export function recordEntryFile(specifier: string, from: string, isImported: boolean): void {
-  const name = isBuiltin(specifier) ? undefined : resolvePackage(specifier, from);
-  if (name === undefined) return;
-  const required = isAbsolute(name) ? name : createRequire(from).resolve(name);
-  const imported = isImported ? (importOnly(specifier, from) ?? required) : required;
-  for (const file of [required, imported]) {
-    const path = existsSync(file) ? realpathSync(file) : "";
-    if (ownRequire.cache[path] !== undefined || (isImported && file === imported && isEsm(path))) entries.add(path);
-  }
+/** Records the loaded file that a top-level import or `require` in a user file resolves to. */
+export function recordEntryFile(load: ModuleLoad, from: string): void {
+  const file = isBuiltin(load.specifier) ? undefined : packageFile(load, from);
+  if (file === undefined) return;
+  if (ownRequire.cache[file] !== undefined || (isImported(load, from) && isEsm(file))) entries.add(file);
 }
 
 /** Returns the entry files of a package that the user's scripts import. */
@@ -246,10 +247,11 @@ export function loadedExports(specifier: string, from: string): object | undefin
   return (typeof exported === "object" || typeof exported === "function") && exported !== null ? exported : undefined;
 }
 
-/** Returns the file of a package that a specifier resolves to. Of several builds, it is the one that is loaded. */
+/** Returns a loaded build of what a specifier names, for reading its code. Tasks get the build of `requirableSpecifier`. */
 export function loadedFile(specifier: string, from: string): string | undefined {
-  const name = resolvePackage(specifier, from);
-  return name === undefined || isAbsolute(name) ? name : realpathSync(createRequire(from).resolve(name));
+  const required = packageFile({ specifier, isImport: false }, from);
+  if (required === undefined || ownRequire.cache[required] !== undefined) return required;
+  return packageFile({ specifier, isImport: true }, from);
 }
 
 /** Returns the exports of all loaded files of a package. */
@@ -268,7 +270,7 @@ function esmExports(file: string): Map<object, ModuleRef> {
   const refs = new Map<object, ModuleRef>();
   const namespace = namespaceOf(file) ?? {};
   // The package's entry point may finish initializing the file's exports.
-  const entry = entriesOf(packageRoot(file))[0] ?? mainEsmEntry(packageRoot(file)) ?? file;
+  const entry = entriesOf(packageRoot(file)).find(isEsm) ?? modulesBeside(file)[0] ?? file;
   for (const [name, member] of Object.entries(namespace)) {
     if (typeof member !== "object" && typeof member !== "function") continue;
     addExports(refs, member, { specifier: file, file: entry, path: [name] });
@@ -292,11 +294,7 @@ function namespaceOf(file: string): object | undefined {
  * loaded modules first.
  */
 function loadedNamespace(file: string): unknown {
-  if (typeScriptLoader() === "") return ownRequire(file);
-  const found = new Module(file) as NodeJS.Module & { _compile(source: string, file: string, format: string): void };
-  found.filename = file;
-  found._compile(readFileSync(file, "utf8"), file, "module");
-  return found.exports;
+  return typeScriptLoader() === "" ? ownRequire(file) : compileModule(file, readFileSync(file, "utf8"));
 }
 
 function isEsm(file: string): boolean {
@@ -341,15 +339,20 @@ function findPackage(start: string): Record<string, unknown> | undefined {
 const resolved = new Map<string, string | undefined>();
 
 /**
- * Returns the specifier that executors should require for an import in a user file, or undefined for the user's own
- * modules, which are serialized by value. An import-only package is identified by its file path.
+ * Returns what executors should require for a load in a user file, or undefined for the user's own modules, which are
+ * serialized by value. A build that `require` would not choose is identified by its path.
  */
-export function requirableSpecifier(specifier: string, fromUrl: string): string | undefined {
+export function requirableSpecifier(load: ModuleLoad, fromUrl: string): string | undefined {
+  const { specifier } = load;
   if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
   const from = scriptPath(fromUrl);
   if (from === "") return undefined;
-  const key = `${specifier}\n${dirname(from)}`;
-  if (!resolved.has(key)) resolved.set(key, resolvePackage(specifier, from));
+  const key = `${specifier}\n${isImported(load, from)}\n${dirname(from)}`;
+  if (!resolved.has(key)) {
+    const file = packageFile(load, from);
+    const needsPath = file === undefined || isPath(specifier) || isEsm(file) || file !== requiredFile(specifier, from);
+    resolved.set(key, needsPath ? file : specifier);
+  }
   return resolved.get(key);
 }
 
@@ -365,58 +368,28 @@ export function packageDirectory(specifier: string, from: string): string | unde
   if (isBuiltin(specifier) || specifier === "" || from === "") return undefined;
   const key = `${specifier}\n${dirname(from)}`;
   if (!directories.has(key)) {
-    const found = resolvePackage(specifier, from);
-    const file = found === undefined || isAbsolute(found) ? found : createRequire(from).resolve(found);
+    const file = packageFile({ specifier, isImport: false }, from);
     directories.set(key, file === undefined || !existsSync(file) ? undefined : packageRoot(realpathSync(file)));
   }
   return directories.get(key);
 }
 
-function resolvePackage(specifier: string, from: string): string | undefined {
-  if (specifier.startsWith("file:") || specifier.startsWith("/")) {
-    const path = vitePath(scriptPath(specifier), from, existsSync);
-    return isPackageFile(path) ? path : undefined;
-  }
+/** Returns the file that a load resolves to, if it belongs to a package. */
+function packageFile(load: ModuleLoad, from: string): string | undefined {
+  const { specifier } = load;
   if (specifier.startsWith(".")) return undefined;
-  try {
-    const required = createRequire(from).resolve(specifier);
-    if (!isPackageFile(required)) return undefined;
-    // Many packages ship CommonJS and ESM builds with distinct classes. Use the build that is loaded.
-    const imported = ownRequire.cache[required] === undefined ? importOnly(specifier, from) : undefined;
-    return imported !== undefined && existsSync(imported) && isEsm(imported) ? realpathSync(imported) : specifier;
-  } catch (error) {
-    if (!(error instanceof Error) || !("code" in error)) throw error;
-    return error.code === "ERR_PACKAGE_PATH_NOT_EXPORTED" ? importOnly(specifier, from) : undefined;
-  }
+  let file = isPath(specifier) ? vitePath(scriptPath(specifier), from, existsSync) : undefined;
+  if (isImported(load, from)) file ??= importedFile(specifier, from);
+  file ??= requiredFile(specifier, from);
+  return file !== undefined && isPackageFile(file) ? file : undefined;
 }
 
-/** Resolves the file that `import` loads for a package that cannot be required. */
-function importOnly(specifier: string, from: string): string | undefined {
-  const parts = specifier.split("/");
-  const name = parts.slice(0, specifier.startsWith("@") ? 2 : 1).join("/");
-  const subpath = `.${specifier.slice(name.length)}`;
-  for (let directory = dirname(from); ; directory = dirname(directory)) {
-    const root = join(directory, "node_modules", name);
-    if (existsSync(join(root, "package.json"))) {
-      const target = conditionTarget(subpathOf(nearestPackage(join(root, "package.json"))?.["exports"], subpath));
-      return target === undefined ? undefined : join(root, target);
-    }
-    if (directory === dirname(directory)) return undefined;
-  }
+function isPath(specifier: string): boolean {
+  return specifier.startsWith("file:") || specifier.startsWith("/");
 }
 
-function subpathOf(exports: unknown, subpath: string): unknown {
-  if (typeof exports !== "object" || exports === null) return subpath === "." ? exports : undefined;
-  const table = exports as Record<string, unknown>;
-  if (!Object.keys(table).some((key) => key.startsWith("."))) return subpath === "." ? table : undefined;
-  return table[subpath];
-}
-
-function conditionTarget(target: unknown): string | undefined {
-  let current = target;
-  while (typeof current === "object" && current !== null) {
-    const table = current as Record<string, unknown>;
-    current = table["node"] ?? table["import"] ?? table["default"];
-  }
-  return typeof current === "string" ? current : undefined;
+/** A loader may have compiled a file's import declarations to calls of `require`. */
+function isImported({ isImport }: ModuleLoad, from: string): boolean {
+  const required = ownRequire.cache[from];
+  return isImport && (required === undefined || types.isModuleNamespaceObject(required.exports));
 }

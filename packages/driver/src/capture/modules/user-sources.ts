@@ -63,12 +63,12 @@ export function isBundle(source: string): boolean {
   return source.length > WRITTEN_CHARS_MAX || BUNDLER_RUNTIME.test(source);
 }
 
-function isUserFile(path: string): boolean {
+export function isUserFile(path: string): boolean {
   return isAbsolute(path) && !isPackageFile(path) && !isVolleyFile(path);
 }
 
 /** Whether a file is one of Volley's bundles. */
-function isVolleyFile(path: string): boolean {
+export function isVolleyFile(path: string): boolean {
   return path.startsWith(ownDirectory);
 }
 

@@ -137,3 +137,9 @@ function asWritten(access: PackageAccess, program: ProgramConfiguration): Packag
   const index = program.accesses.filter((other) => other.source === access.source && isSame(other)).indexOf(access);
   return packageAccesses(sources.factsOf([file])).filter(isSame)[index] ?? access;
 }
+
+/** `reason` says why Volley cannot tell whether executors have the configuration. */
+export function unseenConfigurationWarning(root: string, reason: string): string {
+  const name = nameOfPackage(root);
+  return `tasks load a fresh copy of ${name}, without any configuration that the driver has given it, ${reason}. Configure it in \`await vc.setup(() => { ... })\`. If tasks need no configuration of it, add "${name}" to the option unconfiguredPackages`;
+}

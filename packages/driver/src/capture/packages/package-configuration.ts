@@ -92,6 +92,14 @@ export class ProgramConfiguration {
     return this.#shared.has(root);
   }
 
+  /** Whether the program may reach a package in a way that the analysis cannot follow. */
+  isHidden(root: string): boolean {
+    const name = `${nameOfPackage(root)}/`;
+    return this.files.some(({ hiddenLoads }) =>
+      hiddenLoads.some((prefix) => name.startsWith(prefix) || prefix.startsWith(name)),
+    );
+  }
+
   /** Returns the statements that may change a package. */
   of(target: string): readonly Configuration[] {
     const found = this.#rootToConfigurations.get(target) ?? [...this.#byUser(target), ...this.#byPackages(target)];
@@ -166,8 +174,7 @@ function recordEntries(facts: SourceFacts): void {
   recorded.add(facts);
   const { path, source } = facts.file;
   if (source.length > PARSED_MAX || !facts.loads.some((load) => load.isPackage)) return;
-  const isImported = facts.loads.some(({ kind }) => kind === "import");
-  for (const { specifier } of importTable(source).names.values()) recordEntryFile(specifier, path, isImported);
+  for (const load of importTable(source).names.values()) recordEntryFile(load, path);
 }
 
 /** Returns what a package's entry point, and the files that it imports, do with other packages while they load. */

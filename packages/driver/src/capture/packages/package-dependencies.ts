@@ -39,6 +39,13 @@ export function withDependencies(root: string): ReadonlySet<string> {
   return found;
 }
 
+/** Returns a package and its dependencies in the same npm scope, which are parts of one product. */
+export function familyOf(root: string): string[] {
+  const [scope = ""] = nameOfPackage(root).split("/");
+  if (!scope.startsWith("@")) return [root];
+  return [...withDependencies(root)].filter((one) => nameOfPackage(one).startsWith(`${scope}/`));
+}
+
 /** Whether a package has loaded a native addon, itself or through a dependency. */
 export function hasAddon(root: string): boolean {
   const addons = Object.keys(cache).flatMap((file) => (file.endsWith(".node") ? (cache[file] ?? []) : []));

@@ -13,12 +13,14 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { type Inspector, withInspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
+import type { ModuleLoad } from "../modules/import-table.js";
 import { requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
   entriesOf,
   entryRef,
   exportsOfFile,
+  importedRef,
   isPackageFile,
   nearestPackage,
   packageDirectory,
@@ -26,7 +28,7 @@ import {
   packageRoot,
   requirableSpecifier,
 } from "../modules/module-refs.js";
-import { isGlobalName } from "../values/globals.js";
+import { isVolleyPackage } from "../modules/user-sources.js";
 import { isNative } from "../values/unserializable.js";
 import {
   ConfigurationError,
@@ -34,11 +36,13 @@ import {
   FETCH_PACKAGE,
   lostConfigurations,
   lostStateWarning,
+  unseenConfigurationWarning,
 } from "./configuration-check.js";
+import { hasGlobalState, readsAddedGlobal } from "./global-state.js";
 import { isAddedByLoading } from "./loaded-additions.js";
 import { innerClassRef } from "./package-classes.js";
 import { programConfiguration } from "./package-configuration.js";
-import { nameOfPackage } from "./package-dependencies.js";
+import { familyOf, nameOfPackage } from "./package-dependencies.js";
 
 /** A package, identified by its directory, or one of its classes. */
 type PackageOrClass = string | Function;
@@ -100,10 +104,10 @@ function isByValue(what: PackageOrClass): boolean {
 }
 
 /** Returns the specifier to require for an import in a user file, or undefined if the module is serialized by value. */
-export function nameOfModule(specifier: string, fromUrl: string): string | undefined {
-  const name = requirableSpecifier(specifier, fromUrl);
+export function nameOfModule(load: ModuleLoad, fromUrl: string): string | undefined {
+  const name = requirableSpecifier(load, fromUrl);
   if (name === undefined || isBuiltin(name)) return name;
-  const root = packageDirectory(specifier, scriptPath(fromUrl));
+  const root = packageDirectory(load.specifier, scriptPath(fromUrl));
   return root !== undefined && isPackageByValue(root) ? undefined : name;
 }
 
@@ -164,7 +168,7 @@ export function checkForAdditions(
 export function namedClass(fn: Function, url: string): ModuleRef | undefined {
   if (!isPackageFile(url)) return undefined;
   programConfiguration(); // records the entry points of packages
-  const ref = packageRef(fn, url) ?? entryRef(fn);
+  const ref = packageRef(fn, url) ?? entryRef(fn) ?? importedRef(fn, url);
   return ref === undefined || isPackageByValue(packageRoot(ref.file)) ? undefined : ref;
 }
 
@@ -258,20 +262,37 @@ export function checkNamedPackages(
     }
     throw new RetryByValue(target);
   }
+  const imported = program.loadedBy((text) => loads && sources.some((source) => source.includes(text))).packages;
+  for (const root of new Set([...named, ...imported])) {
+    if (program.isHidden(root))
+      warnOfUnseen(root, "and Volley cannot see configuration through a bundler or a computed import()");
+  }
+}
+
+/** Whether the user has said how executors get a package's configuration. */
+function isCovered(root: string): boolean {
+  if (isExcused(root) || isVolleyPackage(root)) return true;
+  return [...(current?.setups?.packages ?? [])].some((one) => familyOf(one).includes(root));
+}
+
+function warnOfUnseen(root: string, reason: string): void {
+  if (!isCovered(root)) current?.warnOnce?.(root, () => unseenConfigurationWarning(root, reason));
 }
 
 /**
  * Warns if a task calls a function of a configured package that will lack the configuration. An error tracker then drops
  * its reports. That happens if the function comes from a dependency and is loaded by name, or if it is copied but the
- * package keeps its state in the global object. `nodes` are the values of the closure.
+ * package keeps its state in the global object. `nodes` are the values of the closure, and `sentGlobals` are the
+ * properties of the global object among them.
  */
 export function warnOfLostState(
   nodes: readonly { value: unknown; fn?: SentFunction | undefined }[],
-  hasNamed: boolean,
+  named: ReadonlySet<string>,
+  sentGlobals: ReadonlySet<string> | undefined,
 ): void {
   if (current?.isSetup === true) return;
-  const needsGlobalState = used.size > 0 && readsAddedGlobal(nodes);
-  if (!hasNamed && !needsGlobalState) return;
+  const needsGlobalState = used.size > 0 && readsAddedGlobal(nodes, sentGlobals);
+  if (named.size === 0 && !needsGlobalState) return;
   const functions = nodes.flatMap(({ value, fn }) =>
     typeof value === "function" && (fn === undefined || needsGlobalState) ? value : [],
   );
@@ -291,13 +312,9 @@ export function warnOfLostState(
       );
     if (call !== undefined) current?.warnOnce?.(root, () => lostStateWarning(fn, call));
   }
-}
-
-/** Whether a closure holds the global object in a variable, and names a property that the process has added to it. */
-function readsAddedGlobal(nodes: readonly { value: unknown; fn?: SentFunction | undefined }[]): boolean {
-  if (!nodes.some(({ value }) => value === globalThis)) return false;
-  const added = Object.keys(globalThis).filter((name) => !isGlobalName(name));
-  return nodes.some(({ fn }) => added.some((name) => fn?.text.includes(`.${name}`)));
+  for (const root of named) {
+    if (!isCovered(root) && hasGlobalState(root)) warnOfUnseen(root, "such as the state that it keeps in globalThis");
+  }
 }
 
 interface SentFunction {

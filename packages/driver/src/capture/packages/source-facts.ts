@@ -74,6 +74,7 @@ const WRAPPERS = new Set([
   "TSTypeAssertion",
 ]);
 const VITE_IMPORT = "__vite_ssr_import_";
+const VITE_DYNAMIC_IMPORT = "__vite_ssr_dynamic_import__";
 
 export class SourceFacts {
   readonly file: SourceFile;
@@ -83,6 +84,8 @@ export class SourceFacts {
   readonly callbacks: Call[] = [];
   readonly writes: WriteSite[] = [];
   readonly loads: LoadSite[] = [];
+  /** How the specifiers begin of the loads whose values cannot be followed. The empty string stands for any package. */
+  readonly hiddenLoads: string[] = [];
   /** Some call is passed a prototype, so any call may have returned a decorator: `type(Animal.prototype, "legs")`. */
   passesPrototype = false;
 
@@ -108,6 +111,7 @@ export class SourceFacts {
   ) {
     this.file = file;
     this.#isBundle = isBundle(file.source);
+    if (this.#isBundle) this.hiddenLoads.push("");
     this.#properties = properties;
     this.#isPackage = isPackage;
     for (const { type, variables } of analyzeScopes(program).scopes) {
@@ -142,6 +146,7 @@ export class SourceFacts {
       case "NewExpression":
         return this.#call(node, use);
       case "ImportExpression":
+        this.#findComputedLoad(node["source"] as AnyNode);
         return this.#load(node, node["source"] as AnyNode, "dynamic", isDropped(use));
       case "AwaitExpression":
         return this.#visit(node["argument"], use === "dropped" ? "awaited" : use);
@@ -158,6 +163,7 @@ export class SourceFacts {
         return listIn(node, "elements").flatMap((item) => indirect(this.#visit(item)));
       case "AssignmentExpression": {
         const values = this.#visit(node["right"]);
+        this.#findTableEntry(node);
         if (use === "dropped") this.#findDecorator(node["right"] as AnyNode);
         return this.#assign(node["left"], values, node);
       }
@@ -194,6 +200,17 @@ export class SourceFacts {
     } else {
       for (const child of childrenOf(node)) this.#visit(child);
     }
+  }
+
+  /** Finds an external package in a bundler's table of modules: `(module) => { module.exports = require("x"); }`. */
+  #findTableEntry(assignment: AnyNode): void {
+    if (this.#within === this.top || nameOf(assignment["left"]) !== "exports") return;
+    const load = this.loads.at(-1);
+    if (load?.start === (assignment["right"] as AnyNode).start) this.hiddenLoads.push(`${load.specifier}/`);
+  }
+
+  #findComputedLoad(source: AnyNode | undefined): void {
+    if (source !== undefined && literalKey(source) === undefined) this.hiddenLoads.push(prefixOf(source));
   }
 
   #site(node: AnyNode): Site {
@@ -355,6 +372,7 @@ export class SourceFacts {
     const first = list[0];
     // esbuild wraps functions to keep their names.
     if (nameOf(target).startsWith("__name")) return this.#visit(first);
+    if (target["name"] === "require" || target["name"] === VITE_DYNAMIC_IMPORT) this.#findComputedLoad(first);
     const kind = loadKind(node);
     if (kind !== undefined) return this.#load(node, first!, kind, isDropped(use) && list.length === 1);
     let self: Term[] = [];
@@ -494,13 +512,29 @@ function constantsOf(node: unknown, path: string): Constants {
   return listIn(node, "properties").flatMap((item) => constantsOf(item["value"], `${path}.${keyOf(item)}`));
 }
 
+/** Returns the constant beginning of a computed specifier. A path or URL that a call builds names a file, as "/" does. */
+function prefixOf(node: AnyNode): string {
+  if (node.type === "BinaryExpression") return prefixOf(node["left"] as AnyNode);
+  if (node.type === "TemplateLiteral") {
+    const head = (listIn(node, "quasis")[0]?.["value"] as { raw: string } | undefined)?.raw;
+    return head || prefixOf(listIn(node, "expressions")[0] ?? { ...node, type: "Literal" });
+  }
+  const made = node.type === "MemberExpression" ? (node["object"] as AnyNode) : node;
+  const isPath = made.type === "NewExpression" || (made.type === "CallExpression" && buildsPath(nameOf(calleeOf(made))));
+  return isPath ? "/" : String(literalKey(node) ?? "");
+}
+
+function buildsPath(name: string): boolean {
+  return name === "join" || name === "pathToFileURL";
+}
+
 /** Recognizes `require("x")`, also under a longer name or as `createRequire(file)("x")`, and the imports of Vite. */
 function loadKind(node: AnyNode): LoadSite["kind"] | undefined {
   if (node.type !== "CallExpression" || typeof listIn(node, "arguments")[0]?.["value"] !== "string") return undefined;
   const callee = calleeOf(node);
   const name = nameOf(callee.type === "CallExpression" ? calleeOf(callee) : callee);
   if (name === `${VITE_IMPORT}_`) return "import";
-  if (name === "__vite_ssr_dynamic_import__") return "dynamic";
+  if (name === VITE_DYNAMIC_IMPORT) return "dynamic";
   if (name === "createRequire") return callee.type === "CallExpression" ? "require" : undefined;
   return callee.type === "Identifier" && name.toLowerCase().includes("require") ? "require" : undefined;
 }

@@ -30,7 +30,7 @@ const CLASSES = [
   Promise,
   Error,
 ];
-const HOLDERS: readonly object[] = [
+export const HOLDERS: readonly object[] = [
   ...CLASSES.flatMap((builtin) => [builtin, builtin.prototype as object]),
   Object.getPrototypeOf(Uint8Array.prototype) as object,
   ...[Math, JSON, Reflect],

@@ -27,7 +27,16 @@ export function unserializableReason(value: object): CaptureProblem | undefined 
       hint: "Export the key, capture the bytes, and import them where they are used.",
     };
   }
+  if (isWasmPointer(value))
+    return { what: "an object that points into the memory of a WebAssembly module", hint: OPEN_ON_EXECUTOR };
   return unserializableClass(value);
+}
+
+/** Recognizes the wrappers that wasm-bindgen and Emscripten generate. Their only state is an address. */
+function isWasmPointer(value: object): boolean {
+  const own = (object: unknown, key: string): unknown => Object.getOwnPropertyDescriptor(object ?? {}, key)?.value;
+  if (typeof (own(value, "__wbg_ptr") ?? own(own(value, "$$"), "ptr")) === "number") return true;
+  return typeof own(value, "ptr") === "number" && ("__destroy_into_raw" in value || "__destroy__" in value);
 }
 
 /** Classes with one instance per process, and the global path of that instance. */

@@ -14,13 +14,13 @@ export function withCallSite(error: unknown, site: CallSite): unknown {
   const { place } = site;
   if (place.file === "") return error;
   const at = `${place.file}:${place.line}:${place.column}`;
-  const located = new VolleyError(error.code, `${error.message}\n  at ${at}`, {
+  // A task failure has its own printed form, which the copy keeps. Only that form has the path.
+  const printer = Object.getOwnPropertyDescriptor(error, INSPECT);
+  const located = new VolleyError(error.code, printer === undefined ? `${error.message}\n  at ${at}` : error.message, {
     ...(error.cause === undefined ? {} : { cause: error.cause }),
     details: { ...error.details, operator: error.details.operator ?? site.operator, place },
   });
   located.stack = `VolleyError [${located.code}]: ${located.message}\n    at ${site.operator} (${at})`;
-  // A task failure has its own printed form, which the copy keeps.
-  const printer = Object.getOwnPropertyDescriptor(error, INSPECT);
   if (printer !== undefined) Object.defineProperty(located, INSPECT, printer);
   return located;
 }

@@ -7,6 +7,10 @@ interface Resource {
 
 const resources = new Map<string, Resource>();
 
+export function hasSlotResources(): boolean {
+  return resources.size > 0;
+}
+
 /** Implements `TaskContext.resource`. */
 export function slotResource<T>(key: string, create: () => T, dispose?: (resource: Awaited<T>) => unknown): T {
   const existing = resources.get(key);
