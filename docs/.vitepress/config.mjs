@@ -26,6 +26,7 @@ const SECTIONS = {
     "nightly-job",
     "log-analysis",
     "calling-an-api",
+    "upload-in-a-server",
     "near-duplicates",
     "port-a-pyspark-job",
     "kafka-to-postgres",

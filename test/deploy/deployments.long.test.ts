@@ -2,7 +2,7 @@
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import type { AddressInfo } from "node:net";
@@ -81,12 +81,12 @@ function start(cwd: string, args: readonly string[], variables: Record<string, s
     child.kill();
     await ended;
   });
-  return { output, ended };
+  return { output, ended, temporary: env.TMPDIR };
 }
 
 async function startServer(cwd: string, entry: string, variables: Record<string, string>) {
   const PORT = String(await freePort());
-  const { output } = start(cwd, [entry], { ...variables, PORT, HOSTNAME: "127.0.0.1" });
+  const { output, temporary } = start(cwd, [entry], { ...variables, PORT, HOSTNAME: "127.0.0.1" });
   const request = (path: string, init?: RequestInit) => fetch(`http://127.0.0.1:${PORT}/${path}`, init);
   // Next.js may never answer a request that arrives while it starts.
   const probe = () => request("missing", { signal: AbortSignal.timeout(10_000) });
@@ -100,7 +100,7 @@ async function startServer(cwd: string, entry: string, variables: Record<string,
     expect(response.status, output.stderr).toBe(200);
     return text;
   };
-  return { get };
+  return { get, request, output, temporary };
 }
 
 function expectClearErrors(outcomes: string, advice: RegExp): void {
@@ -124,6 +124,46 @@ it("Next.js streams the rows of a cursor through an npm package, from its standa
   );
   expect(await get("report")).toBe('[{"n":10}]');
   expectClearErrors(await get("mistakes"), /serverExternalPackages/);
+});
+
+it("Next.js prices an upload as a plain loop does, and warns of configuration outside vc.setup", SLOW, async () => {
+  const project = await createProject("next");
+  await run(project, process.execPath, "node_modules/next/dist/bin/next", "build");
+  const { get, request, output, temporary } = await startServer(
+    await deploy(project, ".next/standalone"),
+    "server.js",
+    {},
+  );
+  const warnings = () => output.stderr.split("\n").filter((line) => line.includes("unconfiguredPackages"));
+  await get("prices/loop");
+  await vi.waitFor(() => expect(warnings()).toEqual([expect.stringMatching(/decimal\.js.*vc\.setup/)]));
+
+  const orders = Array.from({ length: 2500 }, (_, at) => ({
+    email: at % 7 === 3 ? "nobody" : `user${at}@example.com`,
+    price: `${2 + at}.345`,
+    quantity: String((at + 1) % 5),
+  }));
+  const rows = orders.map((order) => `${Object.values(order)}\n`).join("");
+  const upload = (text: string, init?: RequestInit) =>
+    request("prices", { method: "POST", body: `email,price,quantity\n${text}`, ...init });
+  const lines = (await (await upload(rows)).text())
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+  const expected = await (await request("prices/loop", { method: "POST", body: JSON.stringify(orders) })).json();
+  expect(lines[0], output.stderr).toEqual({ email: "user0@example.com", total: "2.34" });
+  expect(lines.filter((line) => !("progress" in line))).toEqual(expected);
+  expect(lines.flatMap(({ progress }) => progress ?? [])).toEqual([0.4, 0.8, 1]);
+
+  // The handler removes its upload when its loop has ended.
+  const uploads = () => readdirSync(temporary).filter((name) => name.startsWith("upload-"));
+  const client = new AbortController();
+  await (await upload(rows.repeat(80), { signal: client.signal })).body?.getReader().read();
+  expect(uploads()).toHaveLength(1);
+  client.abort();
+  await vi.waitFor(() => expect(uploads()).toEqual([]), { timeout: 30_000 });
+  expect(await (await upload('"unclosed')).text()).toBe('{"error":"INVALID_DATA"}\n');
+  expect(warnings()).toHaveLength(1);
 });
 
 it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () => {

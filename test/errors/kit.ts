@@ -34,7 +34,11 @@ export async function errorOf(call: () => unknown): Promise<VolleyError> {
   throw new Error("expected an error, but the call succeeded");
 }
 
-export function checkError(error: VolleyError, { code, says, prints, points = "stack" }: ExpectedError, file: string): void {
+export function checkError(
+  error: VolleyError,
+  { code, says, prints, points = "stack" }: ExpectedError,
+  file: string,
+): void {
   if (process.env["SHOW_ERRORS"] !== undefined) console.log(`${error.code}: ${error.message}`);
   expect({ code: error.code, message: error.message }).toEqual({ code, message: expect.stringMatching(says) });
   if (prints !== undefined) expect(inspect(error)).toMatch(prints);

@@ -22,7 +22,7 @@ export function installFrameworks(): string {
   const prisma = ["prisma@7", "@prisma/client@7", "@prisma/adapter-mariadb@7"];
   const volley = ["apache-arrow@21", "@duckdb/node-api@2.0.0-r.1"];
   return installNpm(
-    "frameworks",
+    "frameworks-2",
     ...next,
     ...nest,
     ...validation,

@@ -161,6 +161,22 @@ describe("a streamed result", () => {
     await vi.waitFor(() => expect(started).toHaveLength(jobs + 1));
   });
 
+  it("starts on every slot before the first partition has ended, as one computation", async () => {
+    const computationIds: unknown[] = [];
+    const listener = {
+      onJobStart: (job: { computationId?: number | undefined }) => void computationIds.push(job.computationId),
+    };
+    vc.addListener(listener);
+    onTestFinished(() => vc.removeListener(listener));
+    const rows = vc
+      .range(0, 4, 1, 4)
+      .mapAsync(() => new Promise<number>(() => {}))
+      .toLocalIterator();
+    const first = rows.next();
+    await vi.waitFor(() => expect(computationIds).toEqual([expect.any(Number), computationIds[0]]));
+    await Promise.all([rows.return(), first]);
+  });
+
   it("throws a failure when the reader reaches its partition", async () => {
     const seen: number[] = [];
     const rows = vc.range(0, 6, 1, 6).map((n) => (n === 3 ? JSON.parse("{") : n));

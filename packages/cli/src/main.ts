@@ -28,7 +28,9 @@ export async function main(args: readonly string[]): Promise<void> {
 function describeFailure(error: unknown): string {
   // A task failure prints its record and its source lines, which its message lacks.
   if (VolleyError.is(error) && error.details.partition !== undefined && inspect.custom in error)
-    return inspect(error).replace(/^VolleyError \[(\w+)\]/, "$1").replace(OWN_CALL_SITE, "");
+    return inspect(error)
+      .replace(/^VolleyError \[(\w+)\]/, "$1")
+      .replace(OWN_CALL_SITE, "");
   if (VolleyError.is(error)) return `${error.code}: ${error.message.replace(OWN_CALL_SITE, "")}`;
   return `INTERNAL: ${error instanceof Error ? error.stack : String(error)}`;
 }

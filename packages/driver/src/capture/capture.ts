@@ -31,6 +31,7 @@ import { shareVariables } from "./functions/variable-cells.js";
 import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
 import { withoutExceptionPauses } from "./inspector/exception-pauses.js";
+import { exportUsedBySetup } from "./modules/exported-objects.js";
 import { describeWholeModule } from "./modules/module-nodes.js";
 import { builtinRef } from "./modules/module-refs.js";
 import { memberNames } from "./modules/module-values.js";
@@ -91,7 +92,12 @@ const PARTIAL_CAPTURE_MODES: readonly PartialCaptureMode[] = ["none", "members",
 
 const beganAt = memoizePerCapture(() => performance.now());
 
-function captureOnce(roots: readonly unknown[], options: CaptureOptions, parts: PartialCaptureMode, implicit: readonly Addition[]): CapturedEnvelope {
+function captureOnce(
+  roots: readonly unknown[],
+  options: CaptureOptions,
+  parts: PartialCaptureMode,
+  implicit: readonly Addition[],
+): CapturedEnvelope {
   const capture = (): CapturedEnvelope => {
     beganAt();
     const run = new CaptureRun(options, parts, implicit);
@@ -246,6 +252,11 @@ class Capture {
   }
 
   #expandObject(node: GraphNode, value: object): void {
+    const exported = prototypeOwner(value) === undefined ? exportUsedBySetup(value, this.#run.options) : undefined;
+    if (exported !== undefined) {
+      this.#run.describeAsModule(node, exported);
+      return;
+    }
     if (types.isModuleNamespaceObject(value)) {
       this.#expandNamespace(node, value);
       return;

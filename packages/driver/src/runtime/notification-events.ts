@@ -1,7 +1,7 @@
-import { reportOf } from "../errors/print-failure.js";
 import { fileNameOf } from "@volley/engine/lib/call-sites/call-site.js";
 import type { Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { CoreNotification } from "../core/events.js";
+import { reportOf } from "../errors/print-failure.js";
 import type { EventBody } from "../observe/events.js";
 import type { PendingTaskOutput } from "./task-end.js";
 

@@ -58,7 +58,9 @@ export function allocateShared(length: number): Uint8Array {
   try {
     return new Uint8Array(new SharedArrayBuffer(length));
   } catch (cause) {
-    throw new VolleyError("OUT_OF_MEMORY", `a block of ${length} bytes cannot be allocated. ${MEMORY_REMEDY}`, { cause });
+    throw new VolleyError("OUT_OF_MEMORY", `a block of ${length} bytes cannot be allocated. ${MEMORY_REMEDY}`, {
+      cause,
+    });
   }
 }
 

@@ -105,11 +105,18 @@ function addImport(statement: AnyNode, found: Map<string, ImportedName>): void {
   const specifier = (statement["source"] as AnyNode)["value"] as string;
   for (const item of statement["specifiers"] as AnyNode[]) {
     const { name } = item["local"] as IdentifierNode;
-    if (item.type === "ImportNamespaceSpecifier") found.set(name, { specifier, isImport: true, path: [], isModule: true });
-    else if (item.type === "ImportDefaultSpecifier") found.set(name, { specifier, isImport: true, path: ["default"], isModule: false });
+    if (item.type === "ImportNamespaceSpecifier")
+      found.set(name, { specifier, isImport: true, path: [], isModule: true });
+    else if (item.type === "ImportDefaultSpecifier")
+      found.set(name, { specifier, isImport: true, path: ["default"], isModule: false });
     else {
       const imported = item["imported"] as AnyNode;
-      found.set(name, { specifier, isImport: true, path: [String(imported["name"] ?? imported["value"])], isModule: false });
+      found.set(name, {
+        specifier,
+        isImport: true,
+        path: [String(imported["name"] ?? imported["value"])],
+        isModule: false,
+      });
     }
   }
 }

@@ -8,6 +8,7 @@ import type { GraphNode, Step } from "../graph.js";
 import { isReferent } from "../graph.js";
 import { scriptPath } from "../inspector/scripts.js";
 import { capturePartially } from "../values/partial-objects.js";
+import { exportUsedBySetup } from "./exported-objects.js";
 import type { ModuleRef } from "./module-refs.js";
 import { isModuleValue, memberNames, readMember, usedMembers } from "./module-values.js";
 
@@ -19,7 +20,7 @@ const partial = new WeakMap<GraphNode, Map<string, unknown>>();
 const partialMembers = new WeakMap<GraphNode, Set<string>>();
 
 /**
- * Captures a module variable as an object with only the members that `uses` access. `ref` is set for a Node or package
+ * Captures a module variable as an object with only the members that `uses` access. `imported` is set for a Node or package
  * module, whose members are serialized by reference.
  */
 export function captureModule(
@@ -28,9 +29,10 @@ export function captureModule(
   name: string,
   value: object,
   uses: readonly NameUse[],
-  ref: ModuleRef | undefined,
+  imported: ModuleRef | undefined,
   step: Step = { kind: "variable", name },
 ): object {
+  const ref = imported ?? exportUsedBySetup(value, run.options);
   const members = usedMembers(uses, value);
   if (members === undefined && ref !== undefined) return run.addModuleReference(value, ref, from, step) as object;
   const node = run.graph.get(value) ?? moduleNode(run, value, from, step, ref);

@@ -171,7 +171,7 @@ function refsOfFile(file: string): Map<object, ModuleRef> | undefined {
  * Returns the entry file through which this module was loaded, because circular modules only initialize correctly in
  * that order. A package that the user does not import was loaded by another package, which may have configured it.
  */
-function entryOf(file: string, loaded: NodeJS.Module): string {
+export function entryOf(file: string, loaded: NodeJS.Module): string {
   const root = packageRoot(file);
   const within = [...entries].some((entry) => entry.startsWith(root)) ? root : "";
   let entry = loaded;
@@ -266,11 +266,15 @@ export function exportsOf(directory: string): Map<object, ModuleRef> {
   return found;
 }
 
+/** Returns the entry point through which an ES module was loaded, which may finish initializing the module's exports. */
+export function esmEntryOf(file: string): string {
+  return entriesOf(packageRoot(file)).find(isEsm) ?? modulesBeside(file)[0] ?? file;
+}
+
 function esmExports(file: string): Map<object, ModuleRef> {
   const refs = new Map<object, ModuleRef>();
   const namespace = namespaceOf(file) ?? {};
-  // The package's entry point may finish initializing the file's exports.
-  const entry = entriesOf(packageRoot(file)).find(isEsm) ?? modulesBeside(file)[0] ?? file;
+  const entry = esmEntryOf(file);
   for (const [name, member] of Object.entries(namespace)) {
     if (typeof member !== "object" && typeof member !== "function") continue;
     addExports(refs, member, { specifier: file, file: entry, path: [name] });
@@ -278,7 +282,7 @@ function esmExports(file: string): Map<object, ModuleRef> {
   return refs;
 }
 
-function namespaceOf(file: string): object | undefined {
+export function namespaceOf(file: string): object | undefined {
   try {
     return loadedNamespace(file) as object;
   } catch (error) {
@@ -297,7 +301,7 @@ function loadedNamespace(file: string): unknown {
   return typeScriptLoader() === "" ? ownRequire(file) : compileModule(file, readFileSync(file, "utf8"));
 }
 
-function isEsm(file: string): boolean {
+export function isEsm(file: string): boolean {
   if (file.endsWith(".mjs")) return true;
   return file.endsWith(".js") && nearestPackage(file)?.["type"] === "module";
 }

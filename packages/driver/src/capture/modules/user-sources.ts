@@ -35,7 +35,7 @@ export function userSources(mayHaveImported: boolean): readonly SourceFile[] {
   return all;
 }
 
-const scanLiveScripts = memoizePerCapture(() =>
+export const scanLiveScripts = memoizePerCapture(() =>
   forEachLiveScript(({ scriptId, path, source }) => {
     if (scannedScripts.has(scriptId) || !isUserFile(path)) return;
     scannedScripts.add(scriptId);

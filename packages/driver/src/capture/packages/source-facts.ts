@@ -520,7 +520,8 @@ function prefixOf(node: AnyNode): string {
     return head || prefixOf(listIn(node, "expressions")[0] ?? { ...node, type: "Literal" });
   }
   const made = node.type === "MemberExpression" ? (node["object"] as AnyNode) : node;
-  const isPath = made.type === "NewExpression" || (made.type === "CallExpression" && buildsPath(nameOf(calleeOf(made))));
+  const isPath =
+    made.type === "NewExpression" || (made.type === "CallExpression" && buildsPath(nameOf(calleeOf(made))));
   return isPath ? "/" : String(literalKey(node) ?? "");
 }
 

@@ -43,7 +43,8 @@ function changesOf({ setups, isSetup }: CaptureOptions, keysOf: (holder: object)
 function isStandard(method: Function, key: string | symbol): boolean {
   if (standard.has(method)) return true;
   const url = isNative(method) ? "node:" : withInspector((inspector) => urlOf({ inspector }, method));
-  if (!url.startsWith("node:") && (key === "toJSON" || isUserFile(scriptPath(url)) || scriptPath(url) === "")) return false;
+  if (!url.startsWith("node:") && (key === "toJSON" || isUserFile(scriptPath(url)) || scriptPath(url) === ""))
+    return false;
   standard.add(method);
   return true;
 }
@@ -56,7 +57,10 @@ export function implicitChanges(options: CaptureOptions): Addition[] {
 /** Warns of the changes that a closure may depend on, and that it does not carry. */
 export function warnOfUnsentChanges(run: CaptureRun, nodes: readonly GraphNode[]): void {
   const texts = nodes.flatMap(({ fn }) => (fn === undefined || fn.isClass ? [] : fn.text));
-  const runsCode = nodes.some(({ value, step }) => step.kind === "root" && typeof value === "function" && !isClass(value) && run.options.known(value) === undefined);
+  const runsCode = nodes.some(
+    ({ value, step }) =>
+      step.kind === "root" && typeof value === "function" && !isClass(value) && run.options.known(value) === undefined,
+  );
   if (texts.length === 0 && !runsCode) return;
   for (const { holder, key } of changesOf(run.options, Reflect.ownKeys)) {
     if (typeof key === "string" && run.additions.get(holder)?.has(key) === true) continue;
@@ -65,7 +69,8 @@ export function warnOfUnsentChanges(run: CaptureRun, nodes: readonly GraphNode[]
     const name = `${nameOf(holder)}${typeof key === "symbol" ? `[${key.description}]` : `.${key}`}`;
     run.options.warnOnce?.(
       name,
-      () => `the program has changed ${name} only on the driver. Make the change in \`await vc.setup(() => { ... })\`, so that tasks have it too`,
+      () =>
+        `the program has changed ${name} only on the driver. Make the change in \`await vc.setup(() => { ... })\`, so that tasks have it too`,
     );
   }
 }
