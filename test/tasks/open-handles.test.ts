@@ -11,7 +11,7 @@ import { temporaryDirectory } from "../kit/marker-files.ts";
 import { warningsOf } from "../kit/warnings.ts";
 
 async function startContext() {
-  const vc = await VolleyContext.create({ master: "local[1]", stopTimeoutMs: 0, maxTaskFailures: 1 });
+  const vc = await VolleyContext.create({ master: "local[1]", stopTimeoutMs: 0, maxTaskAttempts: 1 });
   onTestFinished(() => vc.stop());
   return { vc, warnings: warningsOf(vc) };
 }
