@@ -95,7 +95,7 @@ describe("an error", () => {
     });
     const error = await failureOf(rows.count());
     expect(error.details.place?.file).toBe(import.meta.filename);
-    expect(error.message).toContain("throw new Error(");
+    expect(error.details.codeFrame).toContain("throw new Error(");
     expect(inspect(error)).not.toContain(PRIVATE);
   });
 
@@ -104,7 +104,7 @@ describe("an error", () => {
       throw Object.assign(new Error("forged"), { stack: `Error: forged\n${row}` });
     });
     const error = await failureOf(rows.count());
-    expect(error.message).toContain(`${privateFile}:1:1`);
+    expect(inspect(error)).toContain(`${privateFile}:1:1`);
     expect(inspect(error)).not.toMatch(new RegExp(`${PRIVATE}|only-in-the-map`));
   });
 });

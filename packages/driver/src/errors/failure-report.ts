@@ -11,11 +11,12 @@ import {
   locationOfFrame,
   locationTextOf,
 } from "@volley/engine/lib/call-sites/call-site.js";
+import { shortLocation } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { type ErrorDetails, type Failure, type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
 import { deserializeError } from "./deserialize-error.js";
-import { printConcisely, reportOf, shorten } from "./print-failure.js";
+import { printConcisely, shorten, withDetails } from "./print-failure.js";
 import { framesOf, isFrame } from "./stack-frames.js";
 
 /** Limits for the user's error message. The full message is available in `cause`. */
@@ -64,7 +65,10 @@ export function failureReport(failure: Failure, context: ReportContext): VolleyE
     },
   );
   // Show the stack of the user's function. The driver frames that created this error are of no use to the user.
-  error.stack = [`VolleyError [${error.code}]: ${reportOf(error)}`, ...framesOf(cause)].join("\n");
+  error.stack = [
+    `VolleyError [${error.code}]: ${withDetails(error.message.split("\n"), details)}`,
+    ...framesOf(cause),
+  ].join("\n");
   printConcisely(error);
   return error;
 }
@@ -109,6 +113,7 @@ function messageOf(
   const head = headOf(failure, details);
   const lines = [...truncateLines(head), ...where(details, context)];
   if (suspects.length > 0) lines.push(`  which ran ${listed(suspects)}`);
+  if (details.place !== undefined) lines.push(shortLocation(details.place));
   return lines.join("\n");
 }
 

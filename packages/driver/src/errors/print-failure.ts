@@ -6,7 +6,8 @@
 import { basename } from "node:path";
 import { inspect } from "node:util";
 import { isMainThread } from "node:worker_threads";
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { shortLocation } from "@volley/engine/lib/call-sites/call-site-errors.js";
+import { type ErrorDetails, VolleyError } from "@volley/engine/lib/errors.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import { framesOf } from "./stack-frames.js";
 
@@ -35,10 +36,18 @@ function onUncaught(error: unknown): void {
   });
 }
 
-/** Returns the message of a task failure with what only its details have: the path, the record and the source lines. */
+/** Returns the message of a task failure with the full path in place of the file's name, the record and the source lines. */
 export function reportOf({ message, details }: VolleyError): string {
-  const { place, record, inputFile, codeFrame } = details;
-  const lines = message.split("\n");
+  const located = details.place && shortLocation(details.place);
+  return withDetails(
+    message.split("\n").filter((line) => line !== located),
+    details,
+  );
+}
+
+/** Appends what a message leaves out. */
+export function withDetails(message: readonly string[], { place, record, inputFile, codeFrame }: ErrorDetails): string {
+  const lines = [...message];
   if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
   if (record !== undefined) lines.push(`  record: ${shorten(record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
   if (inputFile !== undefined) lines.push(`  input file: ${inputFile}`);

@@ -94,6 +94,7 @@ export class ProgramConfiguration {
 
   /** Whether the program may reach a package in a way that the analysis cannot follow. */
   isHidden(root: string): boolean {
+    if (nameOfPackage(root) === TEST_RUNNER) return false;
     const name = `${nameOfPackage(root)}/`;
     return this.files.some(({ hiddenLoads }) =>
       hiddenLoads.some((prefix) => name.startsWith(prefix) || prefix.startsWith(name)),

@@ -1,8 +1,8 @@
 /** Attributes errors to the user's call site. */
 
-import { VolleyError } from "../errors.js";
+import { type UserPlace, VolleyError } from "../errors.js";
 import { INSPECT } from "../text/inspect-symbol.js";
-import type { CallSite } from "./call-site.js";
+import { type CallSite, fileNameOf } from "./call-site.js";
 
 /**
  * Returns a copy of the error with the call site in its message, details and stack. Errors that already have a
@@ -16,7 +16,8 @@ export function withCallSite(error: unknown, site: CallSite): unknown {
   const at = `${place.file}:${place.line}:${place.column}`;
   // A task failure has its own printed form, which the copy keeps. Only that form has the path.
   const printer = Object.getOwnPropertyDescriptor(error, INSPECT);
-  const located = new VolleyError(error.code, printer === undefined ? `${error.message}\n  at ${at}` : error.message, {
+  const line = printer === undefined ? `  at ${at}` : shortLocation(place);
+  const located = new VolleyError(error.code, `${error.message}\n${line}`, {
     ...(error.cause === undefined ? {} : { cause: error.cause }),
     details: { ...error.details, operator: error.details.operator ?? site.operator, place },
   });
@@ -32,4 +33,9 @@ export function checkedAt<T>(site: CallSite, check: () => T): T {
   } catch (error) {
     throw withCallSite(error, site);
   }
+}
+
+/** Returns the line of a task failure's message that names the user's line. A server may pass it on, so it has no directory. */
+export function shortLocation({ file, line, column }: UserPlace): string {
+  return `  at ${fileNameOf(file)}:${line}:${column}`;
 }
