@@ -136,7 +136,7 @@ errorSuite("misuse", FILE, (rejects, context) => {
   for (const place of [-1, 2, 0.5, Number.NaN, "0", undefined]) {
     rejects(
       `a partitioner that returns ${String(place)}${typeof place === "string" ? " as a string" : ""}`,
-      { code: "INVALID_PARTITIONER", says: /it must give an integer from 0 to 1/, points: "place" },
+      { code: "INVALID_PARTITIONER", says: /it must return an integer from 0 to 1/, points: "place" },
       (vc) => pairs(vc).partitionBy(new FixedPartitioner(place)).count(),
     );
   }

@@ -118,6 +118,8 @@ function messageOf(
 }
 
 function headOf(failure: Failure, details: ErrorDetails): string {
+  if (failure.code === "NOT_ITERABLE" && details.operator !== undefined)
+    return `${details.operator}: ${failure.message}`;
   if (failure.code !== "USER_FUNCTION_FAILED") return failure.message;
   const thrown = failure.cause === undefined ? failure.message : `${failure.cause.name}: ${failure.cause.message}`;
   return details.operator === undefined
