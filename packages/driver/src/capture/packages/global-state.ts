@@ -22,11 +22,11 @@ export function readsAddedGlobal(
   sent: ReadonlySet<string> | undefined,
 ): boolean {
   const holdsGlobal = nodes.some(({ value }) => value === globalThis);
-  const texts = nodes.flatMap(({ fn }) => fn?.text ?? []);
-  if (!holdsGlobal && !texts.some((text) => /\bglobal(?:This)?\b/.test(text))) return false;
+  const sources = nodes.flatMap(({ fn }) => fn?.text ?? []);
+  if (!holdsGlobal && !sources.some((text) => /\bglobal(?:This)?\b/.test(text))) return false;
   if (nodes.some(({ value }) => typeof value === "symbol" && isStateKey(value))) return true;
   const added = Object.keys(globalThis).filter((name) => !isGlobalName(name) && sent?.has(name) !== true);
-  return texts.some((text) => added.some((name) => text.includes(`.${name}`)));
+  return sources.some((text) => added.some((name) => text.includes(`.${name}`)));
 }
 
 function isStateKey(key: symbol): boolean {

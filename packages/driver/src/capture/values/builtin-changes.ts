@@ -56,16 +56,16 @@ export function implicitChanges(options: CaptureOptions): Addition[] {
 
 /** Warns of the changes that a closure may depend on, and that it does not carry. */
 export function warnOfUnsentChanges(run: CaptureRun, nodes: readonly GraphNode[]): void {
-  const texts = nodes.flatMap(({ fn }) => (fn === undefined || fn.isClass ? [] : fn.text));
+  const sources = nodes.flatMap(({ fn }) => (fn === undefined || fn.isClass ? [] : fn.text));
   const runsCode = nodes.some(
     ({ value, step }) =>
       step.kind === "root" && typeof value === "function" && !isClass(value) && run.options.known(value) === undefined,
   );
-  if (texts.length === 0 && !runsCode) return;
+  if (sources.length === 0 && !runsCode) return;
   for (const { holder, key } of changesOf(run.options, Reflect.ownKeys)) {
     if (typeof key === "string" && run.additions.get(holder)?.has(key) === true) continue;
     const isImplicit = typeof key === "symbol" ? Symbol.keyFor(key) === undefined : IMPLICIT_METHODS.includes(key);
-    if (!isImplicit && !texts.some((text) => text.includes(`.${String(key)}(`))) continue;
+    if (!isImplicit && !sources.some((text) => text.includes(`.${String(key)}(`))) continue;
     const name = `${nameOf(holder)}${typeof key === "symbol" ? `[${key.description}]` : `.${key}`}`;
     run.options.warnOnce?.(
       name,
