@@ -10,7 +10,7 @@ export function installClients(): string {
 
 /** Returns the `node_modules` with the packages of the page "Deploying". */
 export function installFrameworks(): string {
-  const next = ["next@16", "react@19", "react-dom@19", "mysql2@3", "sharp@0.35"];
+  const next = ["next@16", "react@19", "react-dom@19", "mysql2@3", "sharp@0.35", "decimal.js@10", "zod@4"];
   const nest = [
     "@nestjs/core@11",
     "@nestjs/common@11",
@@ -22,7 +22,7 @@ export function installFrameworks(): string {
   const prisma = ["prisma@7", "@prisma/client@7", "@prisma/adapter-mariadb@7"];
   const volley = ["apache-arrow@21", "@duckdb/node-api@2.0.0-r.1"];
   return installNpm(
-    "frameworks",
+    "frameworks-2",
     ...next,
     ...nest,
     ...validation,

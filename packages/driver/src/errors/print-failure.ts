@@ -6,12 +6,14 @@
 import { basename } from "node:path";
 import { inspect } from "node:util";
 import { isMainThread } from "node:worker_threads";
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { shortLocation } from "@volley/engine/lib/call-sites/call-site-errors.js";
+import { type ErrorDetails, VolleyError } from "@volley/engine/lib/errors.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import { framesOf } from "./stack-frames.js";
 
 export const REPORT_LINES_MAX = 12;
 const NOTE_WIDTH_MAX = 200;
+const RECORD_WIDTH_MAX = 160;
 
 let isMonitoring = false;
 
@@ -34,9 +36,33 @@ function onUncaught(error: unknown): void {
   });
 }
 
+/** Returns the message of a task failure with the full path in place of the file's name, the record and the source lines. */
+export function reportOf({ message, details }: VolleyError): string {
+  const located = details.place && shortLocation(details.place);
+  return withDetails(
+    message.split("\n").filter((line) => line !== located),
+    details,
+  );
+}
+
+/** Appends what a message leaves out. */
+export function withDetails(message: readonly string[], { place, record, inputFile, codeFrame }: ErrorDetails): string {
+  const lines = [...message];
+  if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
+  if (record !== undefined) lines.push(`  record: ${shorten(record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
+  if (inputFile !== undefined) lines.push(`  input file: ${inputFile}`);
+  const frame = codeFrame?.split("\n") ?? [];
+  if (lines.length + frame.length < REPORT_LINES_MAX) lines.push(...frame.map((line) => `  ${line}`));
+  return stripTerminalEscapes(lines.join("\n"));
+}
+
+export function shorten(text: string, width: number): string {
+  return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
+}
+
 function formatFailure(this: VolleyError): string {
   const { place } = this.details;
-  const lines = `VolleyError [${this.code}]: ${this.message}`.split("\n");
+  const lines = `VolleyError [${this.code}]: ${reportOf(this)}`.split("\n");
   const report = withoutRepeatedSites(lines, place && ` at ${basename(place.file)}:${place.line}`);
   const notes = causeNotes(this).filter(
     (note) => place === undefined || !note.includes(`${place.file}:${place.line}:`),

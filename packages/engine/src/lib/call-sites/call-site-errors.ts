@@ -1,8 +1,8 @@
 /** Attributes errors to the user's call site. */
 
-import { VolleyError } from "../errors.js";
+import { type UserPlace, VolleyError } from "../errors.js";
 import { INSPECT } from "../text/inspect-symbol.js";
-import type { CallSite } from "./call-site.js";
+import { type CallSite, fileNameOf } from "./call-site.js";
 
 /**
  * Returns a copy of the error with the call site in its message, details and stack. Errors that already have a
@@ -14,13 +14,14 @@ export function withCallSite(error: unknown, site: CallSite): unknown {
   const { place } = site;
   if (place.file === "") return error;
   const at = `${place.file}:${place.line}:${place.column}`;
-  const located = new VolleyError(error.code, `${error.message}\n  at ${at}`, {
+  // A task failure has its own printed form, which the copy keeps. Only that form has the path.
+  const printer = Object.getOwnPropertyDescriptor(error, INSPECT);
+  const line = printer === undefined ? `  at ${at}` : shortLocation(place);
+  const located = new VolleyError(error.code, `${error.message}\n${line}`, {
     ...(error.cause === undefined ? {} : { cause: error.cause }),
     details: { ...error.details, operator: error.details.operator ?? site.operator, place },
   });
   located.stack = `VolleyError [${located.code}]: ${located.message}\n    at ${site.operator} (${at})`;
-  // A task failure has its own printed form, which the copy keeps.
-  const printer = Object.getOwnPropertyDescriptor(error, INSPECT);
   if (printer !== undefined) Object.defineProperty(located, INSPECT, printer);
   return located;
 }
@@ -32,4 +33,9 @@ export function checkedAt<T>(site: CallSite, check: () => T): T {
   } catch (error) {
     throw withCallSite(error, site);
   }
+}
+
+/** Returns the line of a task failure's message that names the user's line. A server may pass it on, so it has no directory. */
+export function shortLocation({ file, line, column }: UserPlace): string {
+  return `  at ${fileNameOf(file)}:${line}:${column}`;
 }
