@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { tableFromArrays } from "apache-arrow";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type BadRecord, type RDD, VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
@@ -126,6 +126,46 @@ describe("durable", () => {
     };
     expect([await run(1, 10), await run(1, 10), await run(2, 10), await run(2, 20)]).toEqual([11, 11, 12, 22]);
     expect(readdirSync(path)).toHaveLength(3);
+  });
+
+  it("compares the values with which an earlier action has written a shuffle", async () => {
+    const path = newPath();
+    const run = async (writtenWith: number) => {
+      let factor = writtenWith;
+      const sums = vc
+        .range(0, 3)
+        .map((id): [number, number] => [0, id * factor])
+        .reduceByKey((a, b) => a + b);
+      await sums.count();
+      factor = 0;
+      return (await sums.durable(path)).values().sum();
+    };
+    expect([await run(1), await run(1), await run(100), readdirSync(path).length]).toEqual([3, 3, 300, 2]);
+  });
+
+  const Rates = z.object({ DURABLE_RATE_EUR: z.string() });
+  it.each<[string, (currency: string) => string | undefined, number]>([
+    ["builds its name", (currency) => process.env[`DURABLE_RATE_${currency}`], 2],
+    ["parses the environment", () => Rates.parse(process.env).DURABLE_RATE_EUR, 2],
+    ["has no trace of its name", (currency) => process.env[`durable_rate_${currency}`.toUpperCase()], 3],
+  ])("sees a changed variable in a function that %s", async (_, read, directories) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const path = newPath();
+    for (const [index, rate] of ["1", "1", "2"].entries()) {
+      vi.stubEnv("DURABLE_RATE_EUR", rate).stubEnv("DURABLE_OTHER", String(index));
+      expect(await (await vc.parallelize(["EUR"]).map(read).durable(path)).collect()).toEqual([rate]);
+    }
+    expect(readdirSync(path)).toHaveLength(directories);
+  });
+
+  it("warns that it stores the results of onError", async () => {
+    const warnings = warningsOf(vc);
+    const call = async (id: number) => (id === 1 ? Promise.reject(new Error("unavailable")) : id);
+    await vc
+      .range(0, 4, 1, 1)
+      .mapAsync(call, { onError: () => -1 })
+      .durable(newPath());
+    expect(warnings).toContainEqual(expect.stringContaining("durable stores the results of onError"));
   });
 
   it("reuses the rows of a cursor only with a revision", async () => {

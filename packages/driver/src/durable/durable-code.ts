@@ -56,7 +56,9 @@ function capturesOf(root: RddNode, capture: JobCapture): Map<RddNode, Set<JobCap
     if (scopes.has(scope)) continue;
     nodeToScopes.set(node, scopes.add(scope));
     nodeToCaptures.set(node, (nodeToCaptures.get(node) ?? new Set<JobCapture>()).add(scope.capture));
-    for (const input of node.inputs) steps.push([input, scope]);
+    // The map side of a shuffle keeps its first values, even if this action runs the side that reads it.
+    const inner = isExchange(node) ? (outer.originOf(node)?.capture.scopeOf(node) ?? scope) : scope;
+    for (const input of node.inputs) steps.push([input, inner]);
   }
   return nodeToCaptures;
 }

@@ -18,6 +18,7 @@ import type { AddedCode } from "../shared/added-code.js";
 import type { Closures } from "../shared/closures.js";
 import { type HashContext, hashOfRoot } from "./envelope-hash.js";
 import { describeLoadedCode } from "./loaded-code.js";
+import { ReadVariables } from "./read-variables.js";
 
 export interface FingerprintParts {
   readonly driver: Driver;
@@ -42,10 +43,6 @@ export interface Fingerprint {
   readonly parts: readonly CodePart[];
 }
 
-/** Code such as `process.env[name]` may read any variable whose name is among the program's strings. */
-const COMPUTED_VARIABLE = /\benv\s*(\?\.)?\[/;
-const QUOTED_WORD = /["'`](\w+)["'`]/g;
-
 export class CodeFingerprint implements HashContext {
   /** The accumulators that receive bad records, in an order that is the same in every run. */
   readonly badRecordIds = new Set<number>();
@@ -56,18 +53,14 @@ export class CodeFingerprint implements HashContext {
   readonly #bytesToReader = new Map<Uint8Array, EnvelopeReader>();
   readonly #broadcastToHash = new Map<number, string>();
   readonly #modules: ModuleReference[] = [];
-  readonly #namedVariables = new Set<string>();
-  readonly #environment: Readonly<Record<string, string | undefined>>;
-  /** The environment variables whose names are among the strings of the code. */
-  readonly #mentionedVariables = new Set<string>();
-  #computesVariables = false;
+  readonly #variables: ReadVariables;
   /** The start of `process.argv`, which only says where the program is. */
   readonly #locations = process.argv.slice(0, SOURCE_FILE.test(process.argv[1] ?? "") ? 2 : 1);
 
   /** `environment` has the variables that tasks see. */
   constructor(parts: FingerprintParts, environment: Readonly<Record<string, string | undefined>>) {
     this.#parts = parts;
-    this.#environment = environment;
+    this.#variables = new ReadVariables(environment);
   }
 
   add(key: string, name: string, value: string): void {
@@ -96,11 +89,10 @@ export class CodeFingerprint implements HashContext {
     const { closures, addedCode, volleyVersion } = this.#parts;
     for (const [index, id] of closures.setups.ids.entries())
       this.add(`setup ${index}`, `a function of vc.setup, or a value that it captures,`, this.broadcast(id));
-    const variables = [...this.#namedVariables, ...(this.#computesVariables ? this.#mentionedVariables : [])];
-    const shared = [...new Set(variables)].map((name): [string, string] => [
-      `the environment variable ${name}`,
-      JSON.stringify([this.#environment[name]]),
-    ]);
+    if (this.#variables.areUnknown) this.lostCode ??= "the environment variables whose names the code computes";
+    const shared = this.#variables
+      .values()
+      .map(([name, value]): [string, string] => [`the environment variable ${name}`, value]);
     shared.push(["the version of Volley", volleyVersion()], ...(await describeLoadedCode(this.#modules, addedCode)));
     // They come first, because a function that has captured a changed variable or package has changed too.
     this.#added.unshift(...shared.sort().map(([name, value]) => ({ key: name, name, value })));
@@ -118,16 +110,8 @@ export class CodeFingerprint implements HashContext {
     const { modules, variables } = referencesOf(bytes);
     // The file that imports a package is not itself loaded by executors.
     this.#modules.push(...modules.filter(({ specifier, from }) => scriptPath(specifier) !== from));
-    for (const name of variables) this.#namedVariables.add(name);
-    for (const { text } of reader.templates) {
-      this.#computesVariables ||= COMPUTED_VARIABLE.test(text);
-      for (const [, word = ""] of text.matchAll(QUOTED_WORD)) this.#noteString(word);
-    }
+    this.#variables.addCode(reader.templates, variables);
     return reader;
-  }
-
-  #noteString(text: string): void {
-    if (Object.hasOwn(this.#environment, text)) this.#mentionedVariables.add(text);
   }
 
   // --- HashContext ----------------------------------------------------------------------------------------------------
@@ -155,7 +139,7 @@ export class CodeFingerprint implements HashContext {
 
   portable(text: string): string {
     const { closures, addedCode } = this.#parts;
-    this.#noteString(text);
+    this.#variables.addString(text);
     if (this.#locations.includes(text)) return "";
     if (text.startsWith(SETUP_PREFIX))
       return text.replace(/\d+/, (id) => String(closures.setups.ids.indexOf(Number(id))));

@@ -1,9 +1,13 @@
 /**
  * The life of a stored result: the partitions of a cache, a shuffle, a checkpoint, the counts of an extra job, or the
- * placement by a partitioner. This table is the only place that decides when one is kept or freed. stored-results.ts sends
- * the events and performs the instructions.
+ * placement by a partitioner. While its RDD is reachable, only this table decides when it is kept or freed.
+ * stored-results.ts sends the events and performs the instructions. Once the garbage collector has found the RDD, the record
+ * is gone too, so `StoredResults.#onCollected` frees everything without the table. An executor may also evict a cached
+ * partition by itself, which changes no state here, because the partition can be computed again.
  *
- * In every state, a record ends when the garbage collector finds its RDD unreachable. All of its data is then freed.
+ * A *capture* is the values that one action has read. The capture that made a result is that result's *origin*. A *scope*
+ * tells the planner which capture to use at one place in a lineage. To free a partition, this side *drops* it, the scheduler
+ * *releases* it, and the executors *remove* it.
  *
  * After a change, run the scripts of the program fuzzer, and update the table in docs/internals/ARCHITECTURE.md.
  */

@@ -3,7 +3,7 @@
 import { dirname } from "node:path";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 
-/** Node's codes, and the C library's texts that native code such as DuckDB passes on. */
+/** Node's codes, and the C library's messages that native code such as DuckDB passes on. */
 const DISK_FAULT =
   /\b(ENOSPC|EDQUOT|EFBIG|EROFS|EIO)\b|No space left on device|Disk quota exceeded|File too large|Read-only file system/;
 

@@ -18,8 +18,9 @@ export class CallTallies implements JobListener {
     this.#warnings = warnings;
   }
 
-  onJobStart({ action, request: { node } }: ObservedJob): JobHooks {
-    const callTally = this.#actionToTally.get(action) ?? this.#takeInferenceTally(node) ?? this.#newTally();
+  onJobStart({ action, request: { node, site } }: ObservedJob): JobHooks {
+    const callTally =
+      this.#actionToTally.get(action) ?? this.#takeInferenceTally(node) ?? this.#newTally(site.operator === "durable");
     this.#actionToTally.set(action, callTally);
     if (node.kind === KEPT_CALLS_KIND) {
       this.#keptToTally.set(node, callTally);
@@ -32,8 +33,8 @@ export class CallTallies implements JobListener {
     this.#actionToTally.get(action)?.logFailures();
   }
 
-  #newTally(): CallTally {
-    return new CallTally((message) => this.#warnings.always(message));
+  #newTally(isDurable: boolean): CallTally {
+    return new CallTally((message) => this.#warnings.always(message), isDurable);
   }
 
   #takeInferenceTally(root: RddNode): CallTally | undefined {

@@ -5,14 +5,17 @@ const OPERATORS_MAX = 10_000;
 
 export class CallTally {
   readonly #warn: (message: string) => void;
+  readonly #isDurable: boolean;
   readonly #idToAttempts = new Map<number, number>();
   /** By operator and partition, so that a retried task replaces its count. */
   readonly #siteToFailures = new Map<string, Map<string, number>>();
   /** The rows that have failed at the start of each task, since a task of the operator last had its first success. */
   readonly #siteToSeries = new Map<string, { total: number; readonly taskToRows: Map<string, number> }>();
 
-  constructor(warn: (message: string) => void) {
+  /** With `isDurable`, the action stores its rows for later runs. */
+  constructor(warn: (message: string) => void, isDurable = false) {
     this.#warn = warn;
+    this.#isDurable = isDurable;
   }
 
   /** Counts an attempt, and returns whether it is within the budget. */
@@ -28,6 +31,10 @@ export class CallTally {
     if (!this.#siteToFailures.has(site) && this.#siteToFailures.size < OPERATORS_MAX) {
       this.#siteToFailures.set(site, new Map());
       this.#warn(`a call of ${site} failed, and onError replaces its result: ${error.replace(/\p{Cc}/gu, " ")}`);
+      if (this.#isDurable)
+        this.#warn(
+          `durable stores the results of onError like other rows, so a rerun does not repeat the failed calls of ${site}. To repeat only those, use the option memoize, and change the revision of durable`,
+        );
     }
     this.#siteToFailures.get(site)?.set(task, rows);
   }
