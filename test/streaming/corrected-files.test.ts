@@ -85,3 +85,18 @@ it.each<[string, (path: string) => Sink<unknown>, (path: string) => Promise<unkn
   expect(await read(output)).toEqual([1, 2]);
   expect(warnings).toEqual([expect.stringContaining("is read again")]);
 });
+
+it("warns that dropDuplicates will drop the correction of a row that the sink has refused", async () => {
+  const [{ input, deliver }, warnings] = [newPipeline(), warningsOf(context())];
+  deliver(1, 9);
+  const query = await readStream(context(), fileSource(input, { format: "json", schema }))
+    .dropDuplicates(({ id }) => id)
+    .writeStream({
+      sink: deltaSink(newDirectory(), { schema: z.object({ id: z.int32().max(5) }) }),
+      badRecordSink: deltaSink(newDirectory()),
+      checkpointLocation: newDirectory(),
+      trigger: AVAILABLE_NOW,
+    });
+  await query.awaitTermination();
+  expect(warnings).toContainEqual(expect.stringContaining("will drop their corrections"));
+});

@@ -71,6 +71,7 @@ export class QueryExecution {
   #batch: (BatchResult & { readonly startedAt: number }) | undefined;
   /** Whether a sink may have been called with the open batch. */
   #isSeen = false;
+  #hasWarnedOfKeys = false;
   readonly #inputChanges: InputChanges;
   #previousClockMs: number | undefined;
   /** The failures that `retry` has handled, and the sum of those and of the readers' own at the last poll. */
@@ -341,6 +342,16 @@ export class QueryExecution {
     return (await Promise.all(reads.map(([reader]) => reader.hasChanged?.()))).includes(true);
   }
 
+  #warnOfRememberedKeys(batchId: number): void {
+    const { stream, warn } = this.#parts;
+    if (this.#hasWarnedOfKeys || !stream.stateful.some(({ operator }) => operator.returnsInputRows)) return;
+    this.#hasWarnedOfKeys = true;
+    warn(
+      `has set aside rows of batch ${batchId} that its sink refused, but dropDuplicates has seen their keys, and so will drop ` +
+        "their corrections. Write those to the output yourself, and move the sink's checks into the schema of the source",
+    );
+  }
+
   async #write(batchId: number): Promise<QueryEvent> {
     const { context, settings, checkpoint, signal } = this.#parts;
     const batch = this.#batch!;
@@ -391,6 +402,7 @@ export class QueryExecution {
       numBadRecords += await this.#attempt(`counting the bad records of batch ${batchId}`, () =>
         records.count({ signal }),
       );
+    if (numBadRecords > batch.counts.numBadRecords) this.#warnOfRememberedKeys(batchId);
     this.#batch = { ...batch, counts: { ...batch.counts, numBadRecords } };
     const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadStreamRecord>();
     await write("badRecordSink", settings.badRecordSink, storable(records), { isForBadRecords: true });
