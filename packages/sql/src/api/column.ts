@@ -123,7 +123,7 @@ export class SortOrder {
     this.#direction = direction;
     this.#nulls = nulls;
     this.render = (builder) =>
-      `${key(builder)} ${direction} NULLS ${nulls ?? (direction === "ASC" ? "FIRST" : "LAST")}`;
+      `${typed("sort_key", key(builder))} ${direction} NULLS ${nulls ?? (direction === "ASC" ? "FIRST" : "LAST")}`;
   }
 
   /** Sorts in ascending order. */

@@ -21,6 +21,7 @@ import { printSparkQuery } from "../spark/operators.js";
 import { CALL, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
 import { mixedColumnIn } from "./mixed-columns.js";
+import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
 import { partDescriber, queriesIn } from "./query-parts.js";
 import type { FunctionDefinition } from "./user-function.js";
@@ -93,6 +94,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     const namesOf = async (part: QueryTree, select: SelectTree) =>
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);
     bound = await withSparkClauses(bound, { aggregates: analyzer.functions.aggregates, namesOf });
+    bound = await withNestedOrder(bound, describePart);
   }
   const body = await print(bound);
   const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);

@@ -9,6 +9,7 @@ export interface ExpressionTree {
   readonly arguments?: readonly { readonly expression: ExpressionTree }[];
   readonly distinct?: boolean;
   readonly order_bys?: { readonly orders: readonly OrderTree[] };
+  readonly orders?: readonly OrderTree[];
   readonly partitions?: readonly ExpressionTree[];
   readonly children?: readonly ExpressionTree[];
   readonly child?: ExpressionTree;

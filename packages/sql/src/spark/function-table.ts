@@ -44,7 +44,7 @@ export interface SparkFunction {
   /** Wraps the call after `FILTER` and `OVER` have been appended to it. It also receives the operands after the first. */
   readonly finish?: (call: string, ...others: string[]) => string;
   /** The typed operation around the finished call. */
-  readonly operation?: "sum" | "avg";
+  readonly operation?: "sum" | "avg" | "min_or_max";
   /** An aggregate is one call, which may have `DISTINCT`. A generator returns several rows. "call" is any other aggregate or window function. */
   readonly kind?: "aggregate" | "generator" | "call";
 }
@@ -304,7 +304,11 @@ const ROW_ID = "(row_number() OVER () - 1)";
  */
 export function overWindow(call: string, window: string): string {
   if (!window.includes(ROW_ID)) return `${call} OVER ${window}`;
-  if (/^\(order by (asc )?nulls first ?\)$/i.test(window.replace(`${ROW_ID} `, "")))
+  if (
+    /^\(order by (asc )?nulls first ?\)$/i.test(
+      window.replace(typed("sort_key", ROW_ID), ROW_ID).replace(`${ROW_ID} `, ""),
+    )
+  )
     return `${call.replace(/^(dense_)?rank\(/, "row_number(")} OVER (ROWS UNBOUNDED PRECEDING)`;
   throw new VolleyError(
     "SQL_UNSUPPORTED",
@@ -450,7 +454,7 @@ export const SPARK_FUNCTIONS = {
   map: entry(0, MANY, mapOf),
   size: entry(1, 1, (x) => integer(`cardinality(${x})`)),
   sort_array: entry(1, 2, (list, isAscending = "true") =>
-    isTrue(isAscending) ? `list_sort(${list}, 'ASC', 'NULLS FIRST')` : `list_sort(${list}, 'DESC', 'NULLS LAST')`,
+    typed(isTrue(isAscending) ? "sort_ascending" : "sort_descending", list),
   ),
 
   // JSON
@@ -476,11 +480,11 @@ export const SPARK_FUNCTIONS = {
     finish: (list, separator = "''") =>
       `list_aggregate(${typed("strings", list)}, 'string_agg', coalesce(${separator}, ''))`,
   }),
-  max: aggregate("max"),
+  max: native("max", 1, 1, { kind: "aggregate", operation: "min_or_max" }),
   mean: AVERAGE,
   // DuckDB's median of decimals has their scale, which may lose half a unit.
   median: entry(1, 1, (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
-  min: aggregate("min"),
+  min: native("min", 1, 1, { kind: "aggregate", operation: "min_or_max" }),
   // The exact percentile is within every accuracy.
   percentile_approx: entry(2, 3, (x, fraction) => `quantile_disc(${x}, ${fraction})`, { kind: "aggregate" }),
   stddev: aggregate("stddev"),

@@ -102,17 +102,30 @@ function asTypedOperation(node: object): object | undefined {
   if (!isExpression(node)) return undefined;
   const { function_name: name, alias } = node;
   if (name === INTERPOLATED) return node;
-  if (name === "sum" || name === "avg")
-    return typedCall(name, [{ ...rewriteChildren(node, asTypedOperation), alias: "" }], alias);
+  if (name === "sum" || name === "avg") return typedCall(name, [{ ...withTypedParts(node), alias: "" }], alias);
+  if (name === "min" || name === "max") return typedCall("min_or_max", [{ ...withTypedParts(node), alias: "" }], alias);
+  if (node.class === "WINDOW") return withTypedParts(node);
   const [operation, operands = []] = operationOf(node) ?? [];
   // A row has no type of its own: DuckDB compares its fields one by one.
-  if (operation === undefined || operands.some((operand) => operand?.function_name === "row")) return undefined;
+  const hasRow = operands.some((operand) => operand?.function_name === "row");
+  if (operation === undefined || (hasRow && !/^([<>]=?|BETWEEN)$/.test(operation))) return undefined;
   return typedCall(operation, rewrite(operands, asTypedOperation), alias);
 }
 
-function typedCall(name: OperationName, operands: readonly (ExpressionTree | undefined)[], alias = ""): object {
+/** Rewrites the operands of a call, and the sort keys of its window. */
+function withTypedParts(call: ExpressionTree): ExpressionTree {
+  const copy = rewriteChildren(call, asTypedOperation);
+  const orders = copy.orders?.map((key) => ({ ...key, expression: typedCall("sort_key", [key.expression]) }));
+  return orders === undefined ? copy : { ...copy, orders };
+}
+
+export function typedCall(
+  name: OperationName,
+  operands: readonly (ExpressionTree | undefined)[],
+  alias = "",
+): ExpressionTree {
   const constant = { class: "CONSTANT", type: "VALUE_CONSTANT", literal: { kind: "STRING", text: name } };
-  return {
+  const call = {
     class: "FUNCTION",
     type: "FUNCTION",
     alias,
@@ -124,6 +137,7 @@ function typedCall(name: OperationName, operands: readonly (ExpressionTree | und
     export_state: false,
     arguments: [constant, ...operands].map((expression) => ({ expression })),
   };
+  return call as ExpressionTree;
 }
 
 /** DuckDB names a column without an alias after its SQL, which is of no use if that is generated. */

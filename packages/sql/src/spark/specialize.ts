@@ -210,6 +210,7 @@ function typeOf({ id, type_info: info = {} }: PlanType): SqlType {
     child_types.map(({ first = "", second }) => ({ name: first, type: typeOf(second) }));
   if (id === "DECIMAL") return scalarType(id, `DECIMAL(${info.width},${info.scale ?? 0})`);
   if (id === "STRUCT") return structType(fields(info));
+  if (id === "TUPLE") return { ...structType(fields(info)), id };
   if (id === "MAP") {
     const [key, value] = fields(info.child_type?.type_info ?? {});
     return mapType(key?.type ?? UNKNOWN, value?.type ?? UNKNOWN);

@@ -19,6 +19,7 @@ import {
   resultDigits,
   roundedDouble,
 } from "./numbers.js";
+import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey } from "./ordering.js";
 import { eachItem } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -133,6 +134,20 @@ const infix = (operator: string) => comparison((left, right) => `${left} ${opera
 
 function choice(name: string): TypedOperation {
   return { write: (...operands) => `${name}(${ofCommonType(operands).join(", ")})` };
+}
+
+/** A comparison that depends on the order of the values. */
+function ordered({ write }: TypedOperation): TypedOperation {
+  const asKey = (operand: Operand) => ({ ...operand, sql: sortKey(operand.sql, operand.type) });
+  return { write: (...operands) => write(...operands.map(asKey)), isComparison: true };
+}
+
+function extreme(name: string): TypedOperation {
+  const write = (...operands: Operand[]) => {
+    const hasKeys = operands.some(({ type }) => isNested(type)) && !has(operands, "UNKNOWN");
+    return hasKeys ? nestedExtreme(name, operands) : choice(name).write(...operands);
+  };
+  return { write };
 }
 
 /** The operands are conditions and values in turn, and then the value for all other rows. */
@@ -269,19 +284,23 @@ export const TYPED_OPERATIONS = {
 
   "=": infix("="),
   "<>": infix("<>"),
-  "<": infix("<"),
-  "<=": infix("<="),
-  ">": infix(">"),
-  ">=": infix(">="),
+  "<": ordered(infix("<")),
+  "<=": ordered(infix("<=")),
+  ">": ordered(infix(">")),
+  ">=": ordered(infix(">=")),
   "IS DISTINCT FROM": infix("IS DISTINCT FROM"),
   "IS NOT DISTINCT FROM": infix("IS NOT DISTINCT FROM"),
   IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
-  BETWEEN: comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`),
+  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`)),
   CASE: { write: caseOf },
   array: choice("list_value"),
   coalesce: choice("coalesce"),
-  greatest: choice("greatest"),
-  least: choice("least"),
+  greatest: extreme("greatest"),
+  least: extreme("least"),
+  min_or_max: { write: ({ sql, type }) => extremeAggregate(sql, type), typedBy: (sql) => sql },
+  sort_key: { write: ({ sql, type }) => sortKey(sql, type) },
+  sort_ascending: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS FIRST'") },
+  sort_descending: { write: ({ sql, type }) => sortedList(sql, type, "'DESC', 'NULLS LAST'") },
 
   sum: aggregate((call, digits) => `CAST(${call("sum")} AS ${decimalType(withMoreDigits(digits, SUM_DIGITS))})`),
   avg: aggregate(average),

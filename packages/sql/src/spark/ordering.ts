@@ -1,0 +1,67 @@
+/**
+ * Spark's order of structs and lists. A null inside one is the least value in Spark, and the greatest in DuckDB.
+ * Operands and results are SQL text.
+ */
+
+import { quoteString, withoutQuotedText } from "../base/sql-text.js";
+import { childType, type SqlType } from "../types/sql-type.js";
+import { eachItem, once } from "./templates.js";
+
+export const isNested = ({ id }: SqlType) => id === "STRUCT" || id === "TUPLE" || id === "LIST";
+
+/** Returns a value that DuckDB orders as Spark orders `value`. It is null if `value` is. */
+export function sortKey(value: string, type: SqlType): string {
+  return isNested(type) ? once([value], (x) => keyOf(x, type)) : value;
+}
+
+/** Puts a flag before each part, which is false for a null. */
+function keyOf(x: string, type: SqlType): string {
+  if (!isNested(type)) return x;
+  const flagged = (part: string, partType: SqlType, index = 0) =>
+    `has${index} := ${part} IS NOT NULL, part${index} := ${keyOf(part, partType)}`;
+  if (type.id === "LIST") return eachItem(x, (item) => `struct_pack(${flagged(item, childType(type))})`);
+  const fields = type.children.map((field, index) =>
+    flagged(`struct_extract(${x}, ${field.name === "" ? index + 1 : quoteString(field.name)})`, field.type, index),
+  );
+  return fields.length === 0 ? x : `CASE WHEN ${x} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+}
+
+/** Returns a struct of the key and the value, or null for a null. `original` takes the value out again. */
+function keyed(value: string, type: SqlType): string {
+  return once(
+    [value],
+    (x) => `CASE WHEN ${x} IS NOT NULL THEN struct_pack(sort_key := ${keyOf(x, type)}, original := ${x}) END`,
+  );
+}
+
+const original = (pair: string) => `struct_extract(${pair}, 'original')`;
+
+/** Returns `greatest` or `least` of nested values. */
+export function nestedExtreme(name: string, values: readonly { sql: string; type: SqlType }[]): string {
+  return original(`${name}(${values.map(({ sql, type }) => keyed(sql, type)).join(", ")})`);
+}
+
+/** Rewrites a whole call of `min` or `max`, with its FILTER and OVER, for values of `type`. */
+export function extremeAggregate(call: string, type: SqlType): string {
+  if (!isNested(type)) return call;
+  const start = call.indexOf("(") + 1;
+  const end = closingBracket(call);
+  const value = call.slice(start, end).replace(/^\s*DISTINCT\b/i, "");
+  return original(`${call.slice(0, start)}${keyed(value.trim(), type)}${call.slice(end)}`);
+}
+
+/** Returns the position of the bracket that closes the first one. */
+function closingBracket(sql: string): number {
+  let depth = 0;
+  for (const { 0: bracket, index } of withoutQuotedText(sql).matchAll(/[()]/g)) {
+    depth += bracket === "(" ? 1 : -1;
+    if (depth === 0) return index;
+  }
+  return sql.length;
+}
+
+/** `order` is the operands of `list_sort` after the list. */
+export function sortedList(list: string, type: SqlType, order: string): string {
+  if (type.id !== "LIST" || !isNested(childType(type))) return `list_sort(${list}, ${order})`;
+  return eachItem(`list_sort(${eachItem(list, (item) => keyed(item, childType(type)))}, ${order})`, original);
+}
