@@ -43,7 +43,8 @@ const COMPARISONS: Readonly<Record<string, OperationName>> = {
 
 /** Returns the SQL of a translated query. It has typed operations, but no other placeholders. */
 export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Promise<string> {
-  const [sql = ""] = await analyzer.print([rewrite(await withColumnNames(tree, analyzer), asTypedOperation)]);
+  const framed = rewrite(await withColumnNames(tree, analyzer), withFrameOffsets);
+  const [sql = ""] = await analyzer.print([rewrite(framed, asTypedOperation)]);
   return replaceCalls(sql, CALL, (name, ...operands) => writeCall(unquoted(name), operands));
 }
 
@@ -74,6 +75,15 @@ export async function withSparkExpressions(
     return strings.join("");
   };
   return resolve(cutAtCalls(sql, SPARK_TEXT));
+}
+
+/** The offsets of a window's frame may be intervals, whose hours Spark counts differently. */
+function withFrameOffsets(node: object): object | undefined {
+  if (isExpression(node) && node.function_name === INTERPOLATED) return node;
+  if (!("start_expr" in node && "end_expr" in node)) return undefined;
+  const copy = rewriteChildren(node, withFrameOffsets);
+  const offset = (bound: unknown) => bound && typedCall("frame_offset", [bound as ExpressionTree]);
+  return { ...copy, start_expr: offset(copy.start_expr), end_expr: offset(copy.end_expr) };
 }
 
 function writeCall(name: string, operands: readonly string[]): string {

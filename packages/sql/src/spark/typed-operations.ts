@@ -4,8 +4,9 @@
  */
 
 import { VolleyError } from "volley";
-import { childType, decimalDigits, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
+import { childType, decimalDigits, INSTANT, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
 import { textAsNumber } from "./casts.js";
+import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
   type ArithmeticOperator,
   type Digits,
@@ -46,6 +47,8 @@ export interface TypedOperation {
 }
 
 const DOUBLE = scalarType("DOUBLE");
+/** A date plus whole days or months. It is a date in Spark, and a TIMESTAMP in DuckDB. */
+const MOVED_DATE = scalarType("MOVED_DATE");
 const INTEGER_DIGITS: Readonly<Record<string, number>> = {
   TINYINT: 3,
   SMALLINT: 5,
@@ -91,9 +94,26 @@ function ofCommonType(operands: readonly Operand[]): string[] {
   return hasText || mixesFloat(operands) ? operands.map(asDouble) : operands.map(({ sql }) => sql);
 }
 
+/** Returns the operands of a sum or a difference with an interval, with the interval last. */
+function movement(operator: ArithmeticOperator, left: Operand, right: Operand): [Operand, Operand] | undefined {
+  if (operator !== "+" && operator !== "-") return undefined;
+  if (right.type.id === "INTERVAL") return [left, right];
+  return operator === "+" && left.type.id === "INTERVAL" ? [right, left] : undefined;
+}
+
+const isDate = ({ type }: Operand) => type.id === "DATE" || type === MOVED_DATE;
+
+function movedType(time: Operand, interval: Operand): SqlType {
+  if (!isDate(time)) return time.type;
+  return hasTimeUnit(interval.sql) ? INSTANT : MOVED_DATE;
+}
+
 function arithmeticType(operator: ArithmeticOperator, left: Operand, right: Operand): SqlType {
   const both = [left, right];
   if (has(both, "UNKNOWN")) return UNKNOWN;
+  const moved = movement(operator, left, right);
+  if (moved !== undefined) return movedType(...moved);
+  if (both.every((operand) => operand.type.id === INSTANT.id)) return scalarType("INTERVAL");
   if (!both.every(isNumber)) {
     const isDay = has(both, "DATE") && both.some(({ type }) => isInteger(type));
     const [other] = both.filter((operand) => !isNumber(operand));
@@ -114,6 +134,9 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
         "SQL_UNSUPPORTED",
         "a date minus a date is an interval in Spark. For the days, use datediff",
       );
+    const [time, interval] = movement(operator, left, right) ?? [];
+    if (interval && time?.type.id === INSTANT.id) return movedInstant(time.sql, operator, interval.sql);
+    if (interval && time && isDate(time)) return movedDate(time.sql, operator, interval.sql);
     if (type.id === "DECIMAL") return decimalArithmetic(operator, exact(left), exact(right), decimalDigits(type));
     const converts = type.id === "DOUBLE" && (mixesFloat(both) || both.some(isDecimal));
     if (converts) return `(${asDouble(left)} ${operator} ${asDouble(right)})`;
@@ -311,6 +334,7 @@ export const TYPED_OPERATIONS = {
   try_to_decimal: toDecimal("TRY_CAST"),
   decimal_to_double: { write: (value) => (isDecimal(value) ? asDouble(value) : value.sql) },
   fallback: { write: fallback },
+  frame_offset: { write: ({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql) },
 
   text: unary(scalarText, plainText),
   strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
