@@ -4,6 +4,7 @@ import { VolleyError } from "volley";
 import type { ValueType } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName, quoteString } from "../base/sql-text.js";
+import { refuseFloatAndDecimal } from "../execution/float-keys.js";
 import { mixedColumn } from "../execution/mixed-columns.js";
 import {
   declaredIn,
@@ -156,6 +157,7 @@ export function ofSameKinds(method: string, combine: (left: Resolved, right: Res
       const conflict = mixedColumn(name, one, other);
       if (conflict !== undefined)
         throw new VolleyError("SQL_ANALYSIS", `${method}: ${conflict}. Cast one of them, or read both with one schema`);
+      if (!method.startsWith("union")) refuseFloatAndDecimal(method, { name, type: one }, other);
       return { name, type: one.id === "SQLNULL" ? other : one };
     });
     resultToColumns.set(result, structType(columns));

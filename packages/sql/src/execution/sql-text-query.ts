@@ -20,6 +20,7 @@ import { withSparkClauses } from "../spark/clauses.js";
 import { printSparkQuery } from "../spark/operators.js";
 import { CALL, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
+import { refuseFloatKeys } from "./float-keys.js";
 import { mixedColumnIn } from "./mixed-columns.js";
 import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
@@ -106,6 +107,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     const message = `${conflict}, so all of its values are compared and returned as text. Cast one of them`;
     postEvent(builder.action.context, { kind: "log", level: "warn", message });
   }
+  if (isSpark) await refuseFloatKeys(bound, describePart);
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };

@@ -25,7 +25,7 @@ export interface ClauseContext {
   readonly namesOf?: (query: QueryTree, select: SelectTree) => Promise<string[] | undefined>;
 }
 
-const STAR = { class: "STAR", type: "STAR", alias: "", columns: false };
+export const STAR = { class: "STAR", type: "STAR", alias: "", columns: false };
 const COUNT = {
   class: "FUNCTION",
   type: "FUNCTION",
@@ -58,8 +58,8 @@ export async function withSparkClauses(tree: QueryTree, context: ClauseContext):
 }
 
 const lower = (name: string) => name.toLowerCase();
-const isJoin = (table: TableTree): table is JoinTree => table.type === "JOIN";
-const matchesByName = (join: JoinTree) => join.ref_type === "NATURAL" || (join.using_columns?.length ?? 0) > 0;
+export const isJoin = (table: TableTree): table is JoinTree => table.type === "JOIN";
+export const matchesByName = (join: JoinTree) => join.ref_type === "NATURAL" || (join.using_columns?.length ?? 0) > 0;
 const isWholeStar = (item: ExpressionTree) => item.class === "STAR" && !item.relation_name;
 
 interface ValuesList {
@@ -75,7 +75,7 @@ function withValueNames(list: ValuesList): object {
 }
 
 /** Returns the tables and the joins of a FROM clause, without those inside its subqueries. */
-function partsOf(table: TableTree): TableTree[] {
+export function partsOf(table: TableTree): TableTree[] {
   return isJoin(table) ? [table, ...partsOf(table.left), ...partsOf(table.right)] : [table];
 }
 

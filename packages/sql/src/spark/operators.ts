@@ -108,8 +108,18 @@ function operationOf(node: ExpressionTree): [OperationName, (ExpressionTree | un
   return [operator, node.arguments.map(({ expression }) => expression)];
 }
 
+/** Gives the left side of `IN (subquery)` the type in which Spark compares. DuckDB must stay free to convert text and rows. */
+function withSearchedValue(node: ExpressionTree): object {
+  const { child } = node;
+  const isText = child?.literal?.kind === "STRING" || child?.class === "PARAMETER";
+  if (child === undefined || isText || child.function_name === "row") return node;
+  const values = { ...node, alias: "", subquery_type: "SCALAR", child: null, comparison_type: "INVALID" };
+  return { ...node, child: typedCall("searched", [child, values as object as ExpressionTree]) };
+}
+
 function asTypedOperation(node: object): object | undefined {
   if (!isExpression(node)) return undefined;
+  if (node.subquery_type === "ANY") return withSearchedValue(rewriteChildren(node, asTypedOperation));
   const { function_name: name, alias } = node;
   if (name === INTERPOLATED) return node;
   if (name === "sum" || name === "avg") return typedCall(name, [{ ...withTypedParts(node), alias: "" }], alias);

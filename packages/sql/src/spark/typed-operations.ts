@@ -305,6 +305,8 @@ export const TYPED_OPERATIONS = {
     write: (left, right) => arithmetic("/").write(left, { ...right, sql: `nullif(${right.sql}, 0)` }),
   },
 
+  /** The left side of IN. The second operand is the subquery, of which only the type is used. */
+  searched: { write: (value, found) => (mixesFloat([value, found]) ? asDouble(value) : value.sql) },
   "=": infix("="),
   "<>": infix("<>"),
   "<": ordered(infix("<")),
