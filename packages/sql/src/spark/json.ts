@@ -76,7 +76,8 @@ class SchemaParser {
         ({ name, read }) =>
           `${quoteName(name)} := ${read(`json_extract(${json}, ${quoteString(`$${member(name)}`)})`)}`,
       );
-      return `struct_pack(${items.join(", ")})`;
+      const names = fields.map(({ name }) => name);
+      return `CASE WHEN ${hasUniqueKeys(json, names)} THEN struct_pack(${items.join(", ")}) END`;
     });
   }
 
@@ -95,6 +96,14 @@ class SchemaParser {
       sortedMap(`json_keys(${json})`, eachItem(`json_extract(${json}, '$.*')`, inner)),
     );
   }
+}
+
+/** Of a repeated key, Spark reads the last value and DuckDB the first, so this fails instead of being false. */
+function hasUniqueKeys(json: string, names: readonly string[]): string {
+  const keys = `list_filter(json_keys(${json}), lambda __key: __key IN (${names.map(quoteString).join(", ")}))`;
+  const problem = "repeats a key of the schema of from_json. Parse it with JSON.parse in a udf";
+  return `CASE WHEN ${once([keys], (found) => `len(${found}) = list_unique(${found})`)} THEN TRUE
+    ELSE ${failure(`CAST(${json} AS VARCHAR)`, problem, "BOOLEAN")} END`;
 }
 
 function member(name: string): string {

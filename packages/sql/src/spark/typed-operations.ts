@@ -91,7 +91,17 @@ function ofCommonType(operands: readonly Operand[]): string[] {
   const hasText = has(operands, "VARCHAR") && numbers.length > 0;
   if (hasText && numbers.every(({ type }) => isInteger(type)))
     return operands.map(({ sql, type }) => (type.id === "VARCHAR" ? textAsNumber(sql, "bigint") : sql));
-  return hasText || mixesFloat(operands) ? operands.map(asDouble) : operands.map(({ sql }) => sql);
+  return hasText || mixesFloat(operands) ? operands.map(asDouble) : withFittingScale(operands);
+}
+
+/** If no decimal holds all digits of the decimals among the operands, Spark rounds their fractions. */
+function withFittingScale(operands: readonly Operand[]): string[] {
+  const digits = operands.filter(isDecimal).map(exact);
+  const scale = MAX_PRECISION - Math.max(0, ...digits.map((each) => each.precision - each.scale));
+  const type = decimalType({ precision: MAX_PRECISION, scale });
+  return operands.map((operand) =>
+    isDecimal(operand) && exact(operand).scale > scale ? `CAST(${operand.sql} AS ${type})` : operand.sql,
+  );
 }
 
 /** Returns the operands of a sum or a difference with an interval, with the interval last. */
