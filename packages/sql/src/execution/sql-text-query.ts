@@ -20,7 +20,9 @@ import { withSparkClauses } from "../spark/clauses.js";
 import { printSparkQuery } from "../spark/operators.js";
 import { CALL, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
+import { refuseFloatKeys } from "./float-keys.js";
 import { mixedColumnIn } from "./mixed-columns.js";
+import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
 import { partDescriber, queriesIn } from "./query-parts.js";
 import type { FunctionDefinition } from "./user-function.js";
@@ -93,6 +95,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     const namesOf = async (part: QueryTree, select: SelectTree) =>
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);
     bound = await withSparkClauses(bound, { aggregates: analyzer.functions.aggregates, namesOf });
+    bound = await withNestedOrder(bound, describePart);
   }
   const body = await print(bound);
   const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);
@@ -104,6 +107,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     const message = `${conflict}, so all of its values are compared and returned as text. Cast one of them`;
     postEvent(builder.action.context, { kind: "log", level: "warn", message });
   }
+  if (isSpark) await refuseFloatKeys(bound, describePart);
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };

@@ -43,7 +43,8 @@ const COMPARISONS: Readonly<Record<string, OperationName>> = {
 
 /** Returns the SQL of a translated query. It has typed operations, but no other placeholders. */
 export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Promise<string> {
-  const [sql = ""] = await analyzer.print([rewrite(await withColumnNames(tree, analyzer), asTypedOperation)]);
+  const framed = rewrite(await withColumnNames(tree, analyzer), withFrameOffsets);
+  const [sql = ""] = await analyzer.print([rewrite(framed, asTypedOperation)]);
   return replaceCalls(sql, CALL, (name, ...operands) => writeCall(unquoted(name), operands));
 }
 
@@ -76,6 +77,15 @@ export async function withSparkExpressions(
   return resolve(cutAtCalls(sql, SPARK_TEXT));
 }
 
+/** The offsets of a window's frame may be intervals, whose hours Spark counts differently. */
+function withFrameOffsets(node: object): object | undefined {
+  if (isExpression(node) && node.function_name === INTERPOLATED) return node;
+  if (!("start_expr" in node && "end_expr" in node)) return undefined;
+  const copy = rewriteChildren(node, withFrameOffsets);
+  const offset = (bound: unknown) => bound && typedCall("frame_offset", [bound as ExpressionTree]);
+  return { ...copy, start_expr: offset(copy.start_expr), end_expr: offset(copy.end_expr) };
+}
+
 function writeCall(name: string, operands: readonly string[]): string {
   const [value = "", second = ""] = operands;
   if (name === "cast") return sparkCast(value, unquoted(second), { instead: "try_cast" });
@@ -98,21 +108,44 @@ function operationOf(node: ExpressionTree): [OperationName, (ExpressionTree | un
   return [operator, node.arguments.map(({ expression }) => expression)];
 }
 
+/** Gives the left side of `IN (subquery)` the type in which Spark compares. DuckDB must stay free to convert text and rows. */
+function withSearchedValue(node: ExpressionTree): object {
+  const { child } = node;
+  const isText = child?.literal?.kind === "STRING" || child?.class === "PARAMETER";
+  if (child === undefined || isText || child.function_name === "row") return node;
+  const values = { ...node, alias: "", subquery_type: "SCALAR", child: null, comparison_type: "INVALID" };
+  return { ...node, child: typedCall("searched", [child, values as object as ExpressionTree]) };
+}
+
 function asTypedOperation(node: object): object | undefined {
   if (!isExpression(node)) return undefined;
+  if (node.subquery_type === "ANY") return withSearchedValue(rewriteChildren(node, asTypedOperation));
   const { function_name: name, alias } = node;
   if (name === INTERPOLATED) return node;
-  if (name === "sum" || name === "avg")
-    return typedCall(name, [{ ...rewriteChildren(node, asTypedOperation), alias: "" }], alias);
+  if (name === "sum" || name === "avg") return typedCall(name, [{ ...withTypedParts(node), alias: "" }], alias);
+  if (name === "min" || name === "max") return typedCall("min_or_max", [{ ...withTypedParts(node), alias: "" }], alias);
+  if (node.class === "WINDOW") return withTypedParts(node);
   const [operation, operands = []] = operationOf(node) ?? [];
   // A row has no type of its own: DuckDB compares its fields one by one.
-  if (operation === undefined || operands.some((operand) => operand?.function_name === "row")) return undefined;
+  const hasRow = operands.some((operand) => operand?.function_name === "row");
+  if (operation === undefined || (hasRow && !/^([<>]=?|BETWEEN)$/.test(operation))) return undefined;
   return typedCall(operation, rewrite(operands, asTypedOperation), alias);
 }
 
-function typedCall(name: OperationName, operands: readonly (ExpressionTree | undefined)[], alias = ""): object {
+/** Rewrites the operands of a call, and the sort keys of its window. */
+function withTypedParts(call: ExpressionTree): ExpressionTree {
+  const copy = rewriteChildren(call, asTypedOperation);
+  const orders = copy.orders?.map((key) => ({ ...key, expression: typedCall("sort_key", [key.expression]) }));
+  return orders === undefined ? copy : { ...copy, orders };
+}
+
+export function typedCall(
+  name: OperationName,
+  operands: readonly (ExpressionTree | undefined)[],
+  alias = "",
+): ExpressionTree {
   const constant = { class: "CONSTANT", type: "VALUE_CONSTANT", literal: { kind: "STRING", text: name } };
-  return {
+  const call = {
     class: "FUNCTION",
     type: "FUNCTION",
     alias,
@@ -124,6 +157,7 @@ function typedCall(name: OperationName, operands: readonly (ExpressionTree | und
     export_state: false,
     arguments: [constant, ...operands].map((expression) => ({ expression })),
   };
+  return call as ExpressionTree;
 }
 
 /** DuckDB names a column without an alias after its SQL, which is of no use if that is generated. */

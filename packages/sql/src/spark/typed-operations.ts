@@ -4,8 +4,9 @@
  */
 
 import { VolleyError } from "volley";
-import { childType, decimalDigits, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
+import { childType, decimalDigits, INSTANT, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
 import { textAsNumber } from "./casts.js";
+import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
   type ArithmeticOperator,
   type Digits,
@@ -19,6 +20,7 @@ import {
   resultDigits,
   roundedDouble,
 } from "./numbers.js";
+import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey } from "./ordering.js";
 import { eachItem } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -45,6 +47,8 @@ export interface TypedOperation {
 }
 
 const DOUBLE = scalarType("DOUBLE");
+/** A date plus whole days or months. It is a date in Spark, and a TIMESTAMP in DuckDB. */
+const MOVED_DATE = scalarType("MOVED_DATE");
 const INTEGER_DIGITS: Readonly<Record<string, number>> = {
   TINYINT: 3,
   SMALLINT: 5,
@@ -87,12 +91,39 @@ function ofCommonType(operands: readonly Operand[]): string[] {
   const hasText = has(operands, "VARCHAR") && numbers.length > 0;
   if (hasText && numbers.every(({ type }) => isInteger(type)))
     return operands.map(({ sql, type }) => (type.id === "VARCHAR" ? textAsNumber(sql, "bigint") : sql));
-  return hasText || mixesFloat(operands) ? operands.map(asDouble) : operands.map(({ sql }) => sql);
+  return hasText || mixesFloat(operands) ? operands.map(asDouble) : withFittingScale(operands);
+}
+
+/** If no decimal holds all digits of the decimals among the operands, Spark rounds their fractions. */
+function withFittingScale(operands: readonly Operand[]): string[] {
+  const digits = operands.filter(isDecimal).map(exact);
+  const scale = MAX_PRECISION - Math.max(0, ...digits.map((each) => each.precision - each.scale));
+  const type = decimalType({ precision: MAX_PRECISION, scale });
+  return operands.map((operand) =>
+    isDecimal(operand) && exact(operand).scale > scale ? `CAST(${operand.sql} AS ${type})` : operand.sql,
+  );
+}
+
+/** Returns the operands of a sum or a difference with an interval, with the interval last. */
+function movement(operator: ArithmeticOperator, left: Operand, right: Operand): [Operand, Operand] | undefined {
+  if (operator !== "+" && operator !== "-") return undefined;
+  if (right.type.id === "INTERVAL") return [left, right];
+  return operator === "+" && left.type.id === "INTERVAL" ? [right, left] : undefined;
+}
+
+const isDate = ({ type }: Operand) => type.id === "DATE" || type === MOVED_DATE;
+
+function movedType(time: Operand, interval: Operand): SqlType {
+  if (!isDate(time)) return time.type;
+  return hasTimeUnit(interval.sql) ? INSTANT : MOVED_DATE;
 }
 
 function arithmeticType(operator: ArithmeticOperator, left: Operand, right: Operand): SqlType {
   const both = [left, right];
   if (has(both, "UNKNOWN")) return UNKNOWN;
+  const moved = movement(operator, left, right);
+  if (moved !== undefined) return movedType(...moved);
+  if (both.every((operand) => operand.type.id === INSTANT.id)) return scalarType("INTERVAL");
   if (!both.every(isNumber)) {
     const isDay = has(both, "DATE") && both.some(({ type }) => isInteger(type));
     const [other] = both.filter((operand) => !isNumber(operand));
@@ -113,6 +144,9 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
         "SQL_UNSUPPORTED",
         "a date minus a date is an interval in Spark. For the days, use datediff",
       );
+    const [time, interval] = movement(operator, left, right) ?? [];
+    if (interval && time?.type.id === INSTANT.id) return movedInstant(time.sql, operator, interval.sql);
+    if (interval && time && isDate(time)) return movedDate(time.sql, operator, interval.sql);
     if (type.id === "DECIMAL") return decimalArithmetic(operator, exact(left), exact(right), decimalDigits(type));
     const converts = type.id === "DOUBLE" && (mixesFloat(both) || both.some(isDecimal));
     if (converts) return `(${asDouble(left)} ${operator} ${asDouble(right)})`;
@@ -133,6 +167,20 @@ const infix = (operator: string) => comparison((left, right) => `${left} ${opera
 
 function choice(name: string): TypedOperation {
   return { write: (...operands) => `${name}(${ofCommonType(operands).join(", ")})` };
+}
+
+/** A comparison that depends on the order of the values. */
+function ordered({ write }: TypedOperation): TypedOperation {
+  const asKey = (operand: Operand) => ({ ...operand, sql: sortKey(operand.sql, operand.type) });
+  return { write: (...operands) => write(...operands.map(asKey)), isComparison: true };
+}
+
+function extreme(name: string): TypedOperation {
+  const write = (...operands: Operand[]) => {
+    const hasKeys = operands.some(({ type }) => isNested(type)) && !has(operands, "UNKNOWN");
+    return hasKeys ? nestedExtreme(name, operands) : choice(name).write(...operands);
+  };
+  return { write };
 }
 
 /** The operands are conditions and values in turn, and then the value for all other rows. */
@@ -267,21 +315,27 @@ export const TYPED_OPERATIONS = {
     write: (left, right) => arithmetic("/").write(left, { ...right, sql: `nullif(${right.sql}, 0)` }),
   },
 
+  /** The left side of IN. The second operand is the subquery, of which only the type is used. */
+  searched: { write: (value, found) => (mixesFloat([value, found]) ? asDouble(value) : value.sql) },
   "=": infix("="),
   "<>": infix("<>"),
-  "<": infix("<"),
-  "<=": infix("<="),
-  ">": infix(">"),
-  ">=": infix(">="),
+  "<": ordered(infix("<")),
+  "<=": ordered(infix("<=")),
+  ">": ordered(infix(">")),
+  ">=": ordered(infix(">=")),
   "IS DISTINCT FROM": infix("IS DISTINCT FROM"),
   "IS NOT DISTINCT FROM": infix("IS NOT DISTINCT FROM"),
   IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
-  BETWEEN: comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`),
+  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`)),
   CASE: { write: caseOf },
   array: choice("list_value"),
   coalesce: choice("coalesce"),
-  greatest: choice("greatest"),
-  least: choice("least"),
+  greatest: extreme("greatest"),
+  least: extreme("least"),
+  min_or_max: { write: ({ sql, type }) => extremeAggregate(sql, type), typedBy: (sql) => sql },
+  sort_key: { write: ({ sql, type }) => sortKey(sql, type) },
+  sort_ascending: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS FIRST'") },
+  sort_descending: { write: ({ sql, type }) => sortedList(sql, type, "'DESC', 'NULLS LAST'") },
 
   sum: aggregate((call, digits) => `CAST(${call("sum")} AS ${decimalType(withMoreDigits(digits, SUM_DIGITS))})`),
   avg: aggregate(average),
@@ -292,6 +346,7 @@ export const TYPED_OPERATIONS = {
   try_to_decimal: toDecimal("TRY_CAST"),
   decimal_to_double: { write: (value) => (isDecimal(value) ? asDouble(value) : value.sql) },
   fallback: { write: fallback },
+  frame_offset: { write: ({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql) },
 
   text: unary(scalarText, plainText),
   strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
