@@ -143,7 +143,7 @@ describe("input that could be misread", () => {
     "does not skip a whole file that is one JSON value (%#)",
     async (text) => {
       const rows = vc.jsonFile(put(`whole-${text.length}.json`, text), { schema: Person, badRecords: "skip" });
-      await expect(rows.count()).rejects.toThrow("one value per line");
+      await expect(rows.count()).rejects.toThrow("the file is one JSON array or object");
     },
   );
 

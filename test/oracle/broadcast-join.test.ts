@@ -153,7 +153,7 @@ onEveryMaster("a broadcast join", (context) => {
     });
     await expect(total(failing).collect()).rejects.toMatchObject({
       code: "USER_FUNCTION_FAILED",
-      message: expect.stringContaining("[5, [45, 5]]"),
+      details: { record: "[5, [45, 5]]" },
     });
   });
 });
