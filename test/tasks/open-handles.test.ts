@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
+import pg from "pg";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { temporaryDirectory } from "../kit/marker-files.ts";
@@ -36,6 +37,41 @@ it("warns once of connections that tasks leave open, and does not let them pile 
   await vc.range(0, 24, 1, 24).foreachAsync(async () => void (await once(connect(port, "127.0.0.1"), "connect")));
   expect(warnings).toEqual([expect.stringMatching(/connections open.*vc\.setup/)]);
   expect(most).toBeLessThan(12);
+});
+
+it("refuses a captured pool whether or not the driver has used it, before a task sends anything", async () => {
+  const sockets = new Set<Socket>();
+  let queries = 0;
+  // This much of PostgreSQL's protocol accepts a client and answers its queries.
+  const ready = "Z\0\0\0\x05I";
+  const server = createServer((socket) => {
+    sockets.add(socket);
+    socket.on("close", () => sockets.delete(socket)).on("error", () => {});
+    socket.on("data", (bytes: Buffer) => {
+      if (bytes[0] === 0) socket.write(`R\0\0\0\x08\0\0\0\0${ready}`);
+      if (bytes.toString("latin1", 0, 1) !== "Q") return;
+      queries++;
+      socket.write(ready);
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const options = { host: "127.0.0.1", port: (server.address() as AddressInfo).port, user: "app" };
+  const { vc } = await startContext();
+  const query = (pool: pg.Pool) => vc.range(0, 4, 1, 4).foreachAsync(async () => void (await pool.query("select 1")));
+  const refusal = { code: "CLOSURE_CAPTURE", message: expect.stringMatching(/`pool.*vc\.setup/s) };
+
+  const captured = new pg.Pool(options);
+  await expect(query(captured)).rejects.toMatchObject(refusal);
+  await vi.waitFor(() => expect(sockets.size).toBe(0));
+  expect(queries).toBe(0);
+  await captured.query("select 1");
+  await expect(query(captured)).rejects.toMatchObject(refusal);
+  await captured.end();
+
+  const create = () => new pg.Pool(options);
+  await query(await vc.setup(create, (pool) => pool.end()));
+  expect(queries).toBe(5);
 });
 
 it("ends the child processes of a lost thread", async () => {

@@ -64,6 +64,14 @@ export class StateSnapshot {
     }
   }
 
+  /** Whether the objects of packages in the snapshot now lead to `target`. */
+  packagesHold(target: object): boolean {
+    const seen = new Set<object>();
+    const holders = this.#entries.filter(({ isOfPackage }) => isOfPackage).map(({ object }) => object);
+    new StateSnapshot(undefined, holders, seen);
+    return seen.has(target);
+  }
+
   /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
   findChange(isWritten: boolean): "program" | "package" | undefined {
     const ofPackages = new Set<Change>();

@@ -106,6 +106,7 @@ function prepareTask(
   watch: StateWatch,
   setPartitionId: (partition: number) => void,
 ): PreparedTask {
+  io.checkConnection = watch.checkConnection;
   const handles = new TaskHandles(io, watch.onBroadcast);
   const deserializeHost: DeserializeHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
   const classes = new TaskClasses((classId) => {

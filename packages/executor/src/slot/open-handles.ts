@@ -1,5 +1,5 @@
 /**
- * Notices connections, child processes and timers that tasks leave open, as each task's copy of a captured pool does. A pool
+ * Notices connections, child processes and timers that tasks leave open, as a client that is created in each task does. A pool
  * that lives in the slot also opens connections during tasks, but stops growing. So only repeated growth counts as a leak.
  */
 

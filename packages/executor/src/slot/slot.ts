@@ -32,6 +32,7 @@ import {
 } from "../shared/slot-messages.js";
 import { ThreadVariables } from "../shared/task-environment.js";
 import { LocalOutputCache } from "../shuffle/local-output-cache.js";
+import { refuseCapturedConnections } from "./captured-connections.js";
 import { reportChildProcesses } from "./child-processes.js";
 import { createCodeHost } from "./code-host.js";
 import { forwardOutput, writeThrough } from "./console-output.js";
@@ -65,6 +66,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   useHiddenClasses(true);
   watchExits(post, slot);
   reportChildProcesses(post);
+  refuseCapturedConnections((error) => abort(post, slot, error));
   port.on("message", (message: ToSlot) => {
     if (message.type !== "exitWhenIdle") return slot.receive(message);
     void releaseSlotResources((key, error) => console.error(`Disposing of the slot resource "${key}" failed:`, error));
@@ -377,12 +379,17 @@ function isBytes(output: MapOutput["bytes"]): output is Uint8Array {
   return output instanceof Uint8Array;
 }
 
+/** Has the main thread fail the running task and end this thread. */
+function abort(post: (message: FromSlot) => void, slot: Slot, error: VolleyError): void {
+  slot.giveUp();
+  post({ type: "lateError", failure: failureOf(error) });
+}
+
 /** Reports uncaught errors and user calls to process.exit to the main thread before the slot exits. */
 function watchExits(post: (message: FromSlot) => void, slot: Slot): void {
   const late = (error: unknown) => {
-    slot.giveUp();
     const message = `uncaught error: ${error instanceof Error ? error.message : String(error)}`;
-    post({ type: "lateError", failure: failureOf(new VolleyError("SLOT_LOST", message, { cause: error })) });
+    abort(post, slot, new VolleyError("SLOT_LOST", message, { cause: error }));
   };
   process.on("uncaughtException", late);
   process.on("unhandledRejection", late);

@@ -6,11 +6,15 @@
 import type { OnVariable } from "../../closure/deserialize.js";
 import type { WatchedVariable } from "../../closure/envelope-format.js";
 import { StateSnapshot } from "../../closure/state-snapshot.js";
+import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { Broadcast } from "../../lineage/broadcast.js";
 
 /** The values that a slot reads for one stage. Small captures are thus watched in many tasks, and large ones in the first. */
 const STAGE_VALUES_MAX = 4_000;
+
+/** Each check reads the watched values again, so a task that opens a connection for each row pays only for its first ones. */
+const CONNECTIONS_MAX = 32;
 
 const ADVICE: Readonly<Record<WatchedVariable["purpose"], string>> = {
   total: "For a count or a list, use longAccumulator or collectionAccumulator",
@@ -37,6 +41,7 @@ export class StateWatch {
   readonly #watches: Watch[] = [];
   readonly #seen = new Set<object>();
   readonly #broadcastIdToVariable = new Map<number, WatchedVariable>();
+  #connectionCount = 0;
 
   constructor(budget: WatchBudget) {
     this.#budget = budget;
@@ -58,6 +63,18 @@ export class StateWatch {
     const variable = this.#broadcastIdToVariable.get(id);
     if (variable === undefined || this.#budget.valuesLeft <= 0) return;
     this.#add({ variable, snapshot: new StateSnapshot(value, [], this.#seen), isBroadcast: true });
+  };
+
+  /** Call it when a socket has connected. A slot keeps its copy of a broadcast, so that may have connections. */
+  readonly checkConnection = (socket: object): VolleyError | undefined => {
+    this.#connectionCount++;
+    if (this.#connectionCount > CONNECTIONS_MAX) return undefined;
+    const holder = this.#watches.find(({ snapshot, isBroadcast }) => !isBroadcast && snapshot.packagesHold(socket));
+    if (holder === undefined) return undefined;
+    return new VolleyError(
+      "CLOSURE_CAPTURE",
+      `a function captures ${holder.variable.label}, which opens connections and cannot be sent to an executor: each task would have a copy with connections of its own. Create it in vc.setup(() => ...), or in vc.resource if the driver must not create it.`,
+    );
   };
 
   #add(watch: Watch): void {

@@ -181,6 +181,8 @@ export interface TaskIo {
   /** The messages that were passed to `warnOnce`. */
   warnings?: Set<string> | undefined;
   keyTypes?: KeyType[] | undefined;
+  /** Set by the task. Returns an error if a socket that has just connected belongs to its copy of a captured client. */
+  checkConnection?: ((socket: object) => VolleyError | undefined) | undefined;
 
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
