@@ -18,6 +18,8 @@ const PACKAGES = {
   "limits/index.js": "export const settings = { most: 1 }; export const most = () => settings.most;",
   "meter/index.js": `const key = Symbol.for("meter.api.1");
     exports.register = (sink) => { globalThis[key] = { sink }; }; exports.count = () => globalThis[key]?.sink() ?? "dropped";`,
+  "gauge/index.js": `const root = globalThis;
+    exports.Sdk = class { start(sink) { root.gaugeState = { sink }; } }; exports.count = () => root.gaugeState?.sink();`,
   "meter-sdk/index.js": `exports.Sdk = class { start() { require("meter").register(() => "counted"); } };`,
 };
 
@@ -94,6 +96,13 @@ it("warns of state in the global object, until vc.setup creates it in the slots"
   expect(run(`${sdk} const started = start(); await inTask(() => count());`).warnings).toEqual([about("meter")]);
   const { results } = run(`${sdk} await vc.setup(start); await inTask(() => count());`);
   expect(results).toEqual(["counted"]);
+});
+
+it("finds state in the global object under any name, but not in the program's own globals", () => {
+  const sdk = `import { count, Sdk } from "gauge"; globalThis.sink = { write() {} };`;
+  expect(run(`${sdk} await inTask(() => count() ?? 0);`).warnings).toEqual([]);
+  const started = `${sdk} const started = new Sdk().start(() => 1); await inTask(() => count() ?? 0);`;
+  expect(run(started).warnings).toEqual([about("gauge")]);
 });
 
 it("sends the methods that the language calls by itself, and warns of other changes to built-ins", () => {

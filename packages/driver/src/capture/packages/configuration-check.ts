@@ -119,10 +119,10 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   );
 }
 
-export function lostStateWarning(fn: Function, { root, access }: Configuration): string {
+export function lostStateWarning({ root, access }: Configuration): string {
   const name = nameOfPackage(root);
   const { path } = access.source;
-  return `a task calls \`${fn.name}\` of ${name}, which ${path} configures only on the driver. Write \`await vc.setup(() => import("./${basename(path)}"))\`. If the configuration does not matter to executors, add "${name}" to the option unconfiguredPackages`;
+  return `a task calls a function of ${name}, which ${path} configures only on the driver. Write \`await vc.setup(() => import("./${basename(path)}"))\`. If the configuration does not matter to executors, add "${name}" to the option unconfiguredPackages`;
 }
 
 /** Finds a statement in the file on disk, because a loader may have compiled the text that runs. */

@@ -9,50 +9,71 @@ import { parsedFilesIn, requiredFiles } from "../modules/loaded-files.js";
 import { isPackageFile, packageRoot } from "../modules/module-refs.js";
 import { isVolleyFile, readSourceFile } from "../modules/user-sources.js";
 import { isGlobalName } from "../values/globals.js";
+import { type ProgramConfiguration, programConfiguration } from "./package-configuration.js";
 import { familyOf, nameOfPackage } from "./package-dependencies.js";
 
 /** A registered client is near the top of the state. */
 const VALUES_MAX = 200;
 
-const rootToMentions = new Map<string, Map<string, string | undefined>>();
+const rootToMentions = new Map<string, Map<string | symbol, string | undefined>>();
 
-/** Whether a closure reaches the global object, and names a property that was added to it and is not in `sent`. */
-export function readsAddedGlobal(
-  nodes: readonly { value: unknown; fn?: { text: string } | undefined }[],
-  sent: ReadonlySet<string> | undefined,
-): boolean {
-  const holdsGlobal = nodes.some(({ value }) => value === globalThis);
-  const sources = nodes.flatMap(({ fn }) => fn?.text ?? []);
-  if (!holdsGlobal && !sources.some((text) => /\bglobal(?:This)?\b/.test(text))) return false;
-  if (nodes.some(({ value }) => typeof value === "symbol" && isStateKey(value))) return true;
-  const added = Object.keys(globalThis).filter((name) => !isGlobalName(name) && sent?.has(name) !== true);
-  return sources.some((text) => added.some((name) => text.includes(`.${name}`)));
+const programToOwnKeys = new WeakMap<ProgramConfiguration, Map<string, boolean>>();
+
+/** The keys of the objects that packages have put in the global object: neither Node has them, nor do the program's files. */
+const keysOfPackages = memoizePerCapture(() =>
+  Reflect.ownKeys(globalThis).filter((key) => {
+    if (typeof key === "string" && isGlobalName(key)) return false;
+    if (stateAt(key) === undefined) return false;
+    return typeof key === "symbol" ? Symbol.keyFor(key) !== undefined : !isOfProgram(key);
+  }),
+);
+
+function stateAt(key: string | symbol): object | undefined {
+  const state: unknown = Object.getOwnPropertyDescriptor(globalThis, key)?.value;
+  return typeof state === "object" && state !== null ? state : undefined;
 }
 
-function isStateKey(key: symbol): boolean {
-  return Symbol.keyFor(key) !== undefined && Object.hasOwn(globalThis, key);
+function isOfProgram(key: string): boolean {
+  const program = programConfiguration();
+  const keyToIsOwn = programToOwnKeys.get(program) ?? new Map<string, boolean>();
+  const isOwn = keyToIsOwn.get(key) ?? program.sources.some(({ source }) => source.includes(key));
+  programToOwnKeys.set(program, keyToIsOwn.set(key, isOwn));
+  return isOwn;
+}
+
+/** Whether a source has a key as a property or a string. The description of a symbol may have a computed end. */
+function names(source: string, key: string | symbol): boolean {
+  if (typeof key === "string") return new RegExp(`[."'\`]${key.replace(/\W/g, "\\$&")}(?![\\w$])`).test(source);
+  const starts = source.matchAll(/Symbol\.for\(\s*["'`]([^"'`$]+)/g);
+  const { description = "" } = key;
+  return source.includes(description) || [...starts].some(([, start = ""]) => description.startsWith(start));
+}
+
+/** Whether a closure uses a property that a package has added to the global object, and that is not in `sent`. */
+export function readsAddedGlobal(
+  nodes: readonly { value: unknown; fn?: { text: string } | undefined }[],
+  sent: ReadonlySet<string | symbol> | undefined,
+): boolean {
+  const keys = keysOfPackages().filter((key) => sent?.has(key) !== true);
+  return nodes.some(({ value, fn }) => keys.some((key) => value === key || (fn !== undefined && names(fn.text, key))));
 }
 
 /** Whether other code has registered something, such as a client, in a property of the global object that a package names. */
 export function hasGlobalState(root: string): boolean {
-  return Reflect.ownKeys(globalThis).some((key) => {
-    // Packages choose keys that cannot collide with variables. Some end with a computed version.
-    const name = typeof key === "symbol" ? Symbol.keyFor(key)?.replace(/\d+$/, "") : /^__.+/.exec(key)?.[0];
-    const state: unknown = Object.getOwnPropertyDescriptor(globalThis, key)?.value;
-    if (!name || typeof state !== "object" || state === null) return false;
-    const owner = packageThatNames(name, root);
-    return owner !== undefined && holdsForeignCode(state, owner);
+  return keysOfPackages().some((key) => {
+    const owner = packageThatNames(key, root);
+    return owner !== undefined && holdsForeignCode(stateAt(key) ?? {}, owner);
   });
 }
 
-function packageThatNames(name: string, root: string): string | undefined {
-  const nameToOwner = rootToMentions.get(root) ?? new Map<string, string | undefined>();
-  rootToMentions.set(root, nameToOwner);
-  if (!nameToOwner.has(name)) {
-    const owner = familyOf(root).find((one) => sourcesOf(one).some((source) => source.includes(name)));
-    nameToOwner.set(name, owner);
+function packageThatNames(key: string | symbol, root: string): string | undefined {
+  const keyToOwner = rootToMentions.get(root) ?? new Map<string | symbol, string | undefined>();
+  rootToMentions.set(root, keyToOwner);
+  if (!keyToOwner.has(key)) {
+    const owner = familyOf(root).find((one) => sourcesOf(one).some((source) => names(source, key)));
+    keyToOwner.set(key, owner);
   }
-  return nameToOwner.get(name);
+  return keyToOwner.get(key);
 }
 
 const sourcesByRoot = memoizePerCapture(() => new Map<string, string[]>());

@@ -10,16 +10,13 @@ import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { urlOf } from "../inspector/function-urls.js";
-import { type Inspector, withInspector } from "../inspector/inspector.js";
+import type { Inspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
 import type { ModuleLoad } from "../modules/import-table.js";
 import { requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
-  entriesOf,
   entryRef,
-  exportsOfFile,
   importedRef,
   isPackageFile,
   nearestPackage,
@@ -280,10 +277,9 @@ function warnOfUnseen(root: string, reason: string): void {
 }
 
 /**
- * Warns if a task calls a function of a configured package that will lack the configuration. An error tracker then drops
- * its reports. That happens if the function comes from a dependency and is loaded by name, or if it is copied but the
- * package keeps its state in the global object. `nodes` are the values of the closure, and `sentGlobals` are the
- * properties of the global object among them.
+ * Warns of configuration that a package keeps in the global object, which neither a fresh load nor a copy has. An error
+ * tracker then drops its reports. `nodes` are the values of the closure, and `sentGlobals` are the properties of the global
+ * object among them.
  */
 export function warnOfLostState(
   nodes: readonly { value: unknown; fn?: SentFunction | undefined }[],
@@ -291,29 +287,15 @@ export function warnOfLostState(
   sentGlobals: ReadonlySet<string> | undefined,
 ): void {
   if (current?.isSetup === true) return;
-  const needsGlobalState = used.size > 0 && readsAddedGlobal(nodes, sentGlobals);
-  if (named.size === 0 && !needsGlobalState) return;
-  const functions = nodes.flatMap(({ value, fn }) =>
-    typeof value === "function" && (fn === undefined || needsGlobalState) ? value : [],
-  );
-  const program = programConfiguration();
-  for (const root of program.imported) {
-    if (isAlwaysNamed(root) || isExcused(root)) continue;
-    const isForeign = (fn: Function) =>
-      !withInspector((inspector) => scriptPath(urlOf({ inspector }, fn))).startsWith(root);
-    const fn = functions.find(
-      (one) => entriesOf(root).some((entry) => exportsOfFile(entry)?.has(one)) && (needsGlobalState || isForeign(one)),
-    );
-    if (fn === undefined) continue;
-    const call = program
-      .of(root)
-      .find(
-        (one) => one.isDeliberate && one.root === root && one.access.kind === "call" && one.access.runs !== "either",
-      );
-    if (call !== undefined) current?.warnOnce?.(root, () => lostStateWarning(fn, call));
-  }
-  for (const root of named) {
-    if (!isCovered(root) && hasGlobalState(root)) warnOfUnseen(root, "such as the state that it keeps in globalThis");
+  const copied = used.size > 0 && readsAddedGlobal(nodes, sentGlobals) ? [...used] : [];
+  const lost = [...named].filter((root) => !isCovered(root) && hasGlobalState(root));
+  for (const root of [...lost, ...copied.filter((what) => typeof what === "string")]) {
+    const program = programConfiguration();
+    const product = [...program.imported].find((one) => familyOf(one).includes(root)) ?? root;
+    if (isCovered(product)) continue;
+    const call = program.of(product).find(({ isDeliberate, access }) => isDeliberate && access.kind === "call");
+    if (call !== undefined) current?.warnOnce?.(product, () => lostStateWarning(call));
+    else if (named.has(root)) warnOfUnseen(root, "such as the state that it keeps in globalThis");
   }
 }
 
