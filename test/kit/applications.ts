@@ -1,11 +1,18 @@
 /** The clients and frameworks of applications. They are installed apart from the project, on first use. */
 
-import { installNpm } from "./install.ts";
+import { installNpm, installNpmWithAddons } from "./install.ts";
 
 /** Returns the `node_modules` with the packages of the page "Other sources and sinks". */
 export function installClients(): string {
   const readers = ["exceljs@4", "fast-xml-parser@5", "fflate@0.8"];
-  return installNpm("clients", "mysql2@3", "mongodb@6", "better-sqlite3@12", "@types/better-sqlite3@7", ...readers);
+  return installNpmWithAddons(
+    "clients",
+    "mysql2@3",
+    "mongodb@6",
+    "better-sqlite3@12",
+    "@types/better-sqlite3@7",
+    ...readers,
+  );
 }
 
 /** Returns the `node_modules` with the packages of the page "Deploying". */

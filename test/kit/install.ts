@@ -44,6 +44,11 @@ export function installNpm(name: string, ...packages: string[]): string {
   return join(installOnce(name, script, ...packages), "node_modules");
 }
 
+/** Like `installNpm`, for packages whose addon is built for one version of Node's binary interface. */
+export function installNpmWithAddons(name: string, ...packages: string[]): string {
+  return installNpm(`${name}-abi${process.versions.modules}`, ...packages);
+}
+
 /** Installs artifacts from Maven, given as `group:name:version`, and returns their class path. */
 export function installMaven(name: string, ...artifacts: string[]): string {
   const dependencies = artifacts.map((artifact) =>
