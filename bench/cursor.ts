@@ -27,11 +27,15 @@ console.log(
   `cursor: ${((user + system) / ROWS).toFixed(1)} µs of CPU time per row, a peak of ${peakMiB.toFixed()} MiB`,
 );
 
-const costly = vc.range(0, 20_000, 1, 16).map((id) => {
+await vc.stop();
+
+const wide = await VolleyContext.create({ master: "local[4]" });
+const costly = wide.parallelize(Array.from({ length: 20_000 }, (_, id) => id)).map((id) => {
   let value = id;
   for (let step = 0; step < 20_000; step++) value = (Math.imul(value, 48_271) + step) >>> 1;
   return { id, value };
 });
+await costly.count();
 async function timeOf(run: () => Promise<unknown>): Promise<number> {
   const start = performance.now();
   await run();
@@ -44,5 +48,5 @@ for (let round = 0; round < 5; round++) {
   });
   ratios.push(streamed / (await timeOf(() => costly.collect())));
 }
-console.log(`a streamed result takes ${median(ratios).toFixed(2)} times the time of collect`);
-await vc.stop();
+console.log(`on four slots, a streamed result takes ${median(ratios).toFixed(2)} times the time of collect`);
+await wide.stop();

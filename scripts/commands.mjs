@@ -27,6 +27,7 @@ export const COMMANDS = {
     loop: withParts({
       programs: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop.ts"),
       cursor: command("a cursor of 1 GB, and a streamed result next to collect", "run bench/cursor.ts"),
+      "first-request": command("the stall of a server's event loop in its first job", "run bench/first-request.ts"),
     }),
     passes: command("the gain of each optimization", "run bench/passes.ts"),
     scaling: command("the RDD workloads with one and two slots, and at ten times the size", "run bench/scaling.ts"),
