@@ -157,11 +157,15 @@ it("Next.js prices an upload as a plain loop does, and warns of configuration ou
 
   // The handler removes its upload when its loop has ended.
   const uploads = () => readdirSync(temporary).filter((name) => name.startsWith("upload-"));
+  const jobs = async (): Promise<string[]> => JSON.parse(await get("prices/jobs"));
+  expect(await jobs()).not.toContain("cancelled");
   const client = new AbortController();
-  await (await upload(rows.repeat(80), { signal: client.signal })).body?.getReader().read();
+  await (await upload(rows.repeat(200), { signal: client.signal })).body?.getReader().read();
   expect(uploads()).toHaveLength(1);
   client.abort();
   await vi.waitFor(() => expect(uploads()).toEqual([]), { timeout: 30_000 });
+  expect(await jobs()).toContain("cancelled");
+  expect(await jobs()).not.toContain("running");
   expect(await (await upload('"unclosed')).text()).toBe('{"error":"INVALID_DATA"}\n');
   expect(warnings()).toHaveLength(1);
 });

@@ -142,8 +142,8 @@ export class VolleyContext {
   }
 
   /**
-   * The default `minPartitions` for small files: `defaultParallelism`, but at most 2. Larger inputs get one partition
-   * per 4 MiB, up to `defaultParallelism`.
+   * The default `minPartitions` for tiny files: `defaultParallelism`, but at most 2. Larger inputs get one partition
+   * per 16 KiB up to 8, and then one per 4 MiB up to `defaultParallelism`.
    *
    * @see Spark's SparkContext.defaultMinPartitions
    */

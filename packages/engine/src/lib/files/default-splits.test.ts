@@ -2,8 +2,11 @@ import { expect, it } from "vitest";
 import { defaultSplitCount } from "./default-splits.js";
 
 it.each([
-  { mib: 1, slots: 1, count: 1 },
-  { mib: 1, slots: 16, count: 2 },
+  { mib: 0.01, slots: 1, count: 1 },
+  { mib: 0.01, slots: 16, count: 2 },
+  { mib: 0.0625, slots: 2, count: 4 },
+  { mib: 1, slots: 1, count: 8 },
+  { mib: 1, slots: 16, count: 8 },
   { mib: 31, slots: 16, count: 8 },
   { mib: 200, slots: 16, count: 16 },
 ])("$mib MiB on $slots slots are split $count ways", ({ mib, slots, count }) => {

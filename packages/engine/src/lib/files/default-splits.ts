@@ -1,10 +1,16 @@
-/** Smaller splits would cost more in scheduling than they gain from running in parallel. */
+/** Below this size, a split for each of many slots would cost more in scheduling than it gains from running in parallel. */
 const SPLIT_BYTES_MIN = 4 << 20;
+/** Progress and streamed results advance a partition at a time. More would give a small input many tiny output files. */
+const PROGRESS_SPLITS = 8;
+/** A few hundred rows. */
+const PROGRESS_SPLIT_BYTES_MIN = 16 << 10;
 
 /**
  * Returns the `minPartitions` of a file source that was given none. Spark's default is at most 2, which leaves most
- * slots idle on a small input, so files of more than a few MiB get up to one partition per slot.
+ * slots idle on a small input and shows no progress. Only the tiniest inputs get that here.
  */
 export function defaultSplitCount(totalBytes: number, slots: number): number {
-  return Math.min(slots, Math.max(2, Math.ceil(totalBytes / SPLIT_BYTES_MIN)));
+  const forSlots = Math.min(slots, Math.max(2, Math.ceil(totalBytes / SPLIT_BYTES_MIN)));
+  const forProgress = Math.min(PROGRESS_SPLITS, Math.floor(totalBytes / PROGRESS_SPLIT_BYTES_MIN));
+  return Math.max(forSlots, forProgress);
 }
