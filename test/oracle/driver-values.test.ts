@@ -58,6 +58,37 @@ onEveryMaster(
       expect(shared.value).toBe(shared.value);
     });
 
+    it("a broadcast's instances with private fields belong to the driver's classes, and can be sent again", async () => {
+      class Money {
+        #cents: number;
+        constructor(cents: number) {
+          this.#cents = cents;
+        }
+        plus(other: unknown) {
+          return new Money(this.#cents + (other instanceof Money ? other.#cents : 0));
+        }
+        text() {
+          return String(this.#cents);
+        }
+      }
+      class Price extends Money {
+        #currency = "EUR";
+        override text() {
+          return `${super.text()} ${this.#currency}`;
+        }
+      }
+      const { money, price } = context().broadcast({ money: new Money(1), price: new Price(2) }).value;
+      const sum = money.plus(price);
+      expect([money, price, sum].map((one) => [one instanceof Money, one instanceof Price])).toEqual([
+        [true, false],
+        [true, true],
+        [true, false],
+      ]);
+      const texts = () => [price.text(), money.plus(price).text()];
+      expect(texts()).toEqual(["2 EUR", "3"]);
+      expect(await context().range(0, 1).map(texts).first()).toEqual(["2 EUR", "3"]);
+    });
+
     it("changing a model's labels does not change the model", async () => {
       const rows = context().parallelize([{ name: "b" }, { name: "b" }, { name: "a" }]);
       const model = await stringIndexer({ inputCol: "name", outputCol: "index" }).fit(rows);

@@ -13,6 +13,8 @@ import type { DeserializeHost } from "@volley/engine/closure/types.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type GraphNode, isSynthetic } from "./graph.js";
 import { scriptPath } from "./inspector/scripts.js";
+import { isClass } from "./packages/package-classes.js";
+import { linkToOriginal } from "./values/linked-prototypes.js";
 
 const COPIED_KINDS: ReadonlySet<NodeKind> = new Set([
   NODE.object,
@@ -68,16 +70,27 @@ export function driverCopier(
   // Only a rebuilt class can set the private fields of an instance, and only its own methods can then read them.
   const rebuilt = new Set<unknown>(descriptions.flatMap(({ privates = [] }) => privates.map(({ owner }) => owner)));
   const nodeToOriginal = new Map<number, unknown>();
+  const nodeToRebuiltClass = new Map<number, Function>();
   for (const [id, { kind, slots = [] }] of descriptions.entries()) {
     const { value } = nodes[id]!;
     const isPartOfClass = kind === NODE.prototypeOf || kind === NODE.member || kind === NODE.nested;
     const owner: unknown = kind === NODE.class ? Object.getPrototypeOf(value) : isPartOfClass && slots[0];
     if (rebuilt.has(owner)) rebuilt.add(value);
+    if (rebuilt.has(value) && isClass(value)) nodeToRebuiltClass.set(id, value);
     if (!COPIED_KINDS.has(kind) && !rebuilt.has(value) && !isSynthetic(value)) nodeToOriginal.set(id, value);
   }
-  return copy.bind(undefined, bytes, nodeToOriginal);
+  return copy.bind(undefined, bytes, nodeToOriginal, nodeToRebuiltClass);
 }
 
-function copy(bytes: Uint8Array, nodeToOriginal: ReadonlyMap<number, unknown>): unknown {
-  return openEnvelope(bytes).copyExcept(nodeToOriginal, HOST);
+function copy(
+  bytes: Uint8Array,
+  nodeToOriginal: ReadonlyMap<number, unknown>,
+  nodeToRebuiltClass: ReadonlyMap<number, Function>,
+): unknown {
+  const { root, valueOf } = openEnvelope(bytes).copyExcept(nodeToOriginal, HOST);
+  for (const [id, original] of nodeToRebuiltClass) {
+    const rebuilt = valueOf(id);
+    if (typeof rebuilt === "function") linkToOriginal(rebuilt, original);
+  }
+  return root;
 }

@@ -83,12 +83,18 @@ export class Envelope {
     };
   }
 
-  /** Returns a copy of the first root, in which the given nodes, and what only they refer to, are not copied. */
-  copyExcept(nodeToOriginal: ReadonlyMap<number, unknown>, host: DeserializeHost): unknown {
+  /**
+   * Returns a copy of the first root, in which the given nodes, and what only they refer to, are not copied. `valueOf`
+   * returns what a node has become.
+   */
+  copyExcept(
+    nodeToOriginal: ReadonlyMap<number, unknown>,
+    host: DeserializeHost,
+  ): { readonly root: unknown; readonly valueOf: (node: number) => unknown } {
     const run = new Deserializer(this.#reader, host, (index) => this.#factory(index, host));
     for (const [id, original] of nodeToOriginal) run.provide(id, original);
     run.deserialize(this.#reach([0], nodeToOriginal));
-    return run.resolve(this.#reader.roots[0]);
+    return { root: run.resolve(this.#reader.roots[0]), valueOf: (node) => run.valueOf(node) };
   }
 
   /** Returns the index of the root that is a copy of this class, or -1. */

@@ -6,6 +6,7 @@ import { types } from "node:util";
 import type { CaptureRun } from "../capture-run.js";
 import type { GraphNode } from "../graph.js";
 import { requestPackageByValue } from "../packages/package-state.js";
+import { originalPrototypeOf } from "../values/linked-prototypes.js";
 import { unserializableInstance } from "../values/unserializable.js";
 import type { FunctionCapturer } from "./function-nodes.js";
 
@@ -57,7 +58,7 @@ export class InstancePrivates {
 
   #classesWithPrivateMembers(value: object): { constructor: Function; names: readonly string[] }[] {
     const found: { constructor: Function; names: readonly string[] }[] = [];
-    let prototype = Object.getPrototypeOf(value) as object | null;
+    let prototype = originalPrototypeOf(value);
     while (
       prototype !== null &&
       prototype !== Object.prototype &&
