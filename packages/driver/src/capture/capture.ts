@@ -41,6 +41,7 @@ import type { Addition } from "./values/builtin-additions.js";
 import { implicitChanges, warnOfUnsentChanges } from "./values/builtin-changes.js";
 import { integrityLevel, kindOf, ownProperties, specialOf } from "./values/data-nodes.js";
 import { foreignPath, globalPath, globalRoot } from "./values/globals.js";
+import { originalPrototypeOf } from "./values/linked-prototypes.js";
 import { describeRebuiltObject } from "./values/node-objects.js";
 import { PlainSubgraphs } from "./values/plain-subgraphs.js";
 import { expandProxy } from "./values/proxies.js";
@@ -157,7 +158,8 @@ class Capture {
     warnOfLostState(order, this.#run.namedPackages, this.#run.additions.get(globalThis));
     warnOfUnsentChanges(this.#run, order);
     const classes = order.flatMap(({ fn }) => (fn !== undefined && isOwnClass(this.#run, fn) ? fn.fn : []));
-    const bytes = writer.finish([...roots, ...classes], watchedVariables(graph, pools));
+    const isBroadcast = roots.length === 1 && this.#run.options.describe(0).operator === "broadcast";
+    const bytes = writer.finish([...roots, ...classes], watchedVariables(this.#run, pools, isBroadcast));
     return {
       bytes,
       driverCopier: () => driverCopier(bytes, order, descriptions),
@@ -274,7 +276,7 @@ class Capture {
       this.#functions.expandPrototype(node, value, constructor);
       return;
     }
-    const prototype = Object.getPrototypeOf(value) as object | null;
+    const prototype = originalPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null) {
       if (describeRebuiltObject(this.#run, node, value)) return;
       const problem = unserializableReason(value);

@@ -9,10 +9,11 @@ import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js"
 import { isPackageFile } from "@volley/engine/closure/value-origins.js";
 import { isOwnFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
+import type { CaptureRun } from "./capture-run.js";
 import { PLACEHOLDER } from "./functions/factory-source.js";
 import type { Binding, FunctionCapture } from "./functions/function-capture.js";
 import { isOverwritten } from "./functions/overwritten-variables.js";
-import { isScratch } from "./functions/scratch-variables.js";
+import { isLazilyInitialized, isScratch } from "./functions/scratch-variables.js";
 import type { CaptureGraph, GraphNode } from "./graph.js";
 import { scriptPath } from "./inspector/scripts.js";
 import { mapPosition } from "./inspector/source-position.js";
@@ -24,21 +25,33 @@ const GENERATOR_NAME = /rand|rng|seed/i;
 /** The arithmetic of shift-register and congruential generators. */
 const GENERATOR_SOURCE = /Math\.imul|>>>|\^=|[*%] ?\d{5}/;
 
-interface Use {
+interface ProgramFunction {
   readonly node: GraphNode;
   readonly fn: FunctionCapture;
+}
+
+interface Use extends ProgramFunction {
   readonly binding: Binding;
 }
 
-/** Call it once the nodes are numbered. `pools` are the buffers of random bytes that each task refills. */
-export function watchedVariables(graph: CaptureGraph, pools: ReadonlySet<unknown>): WatchedVariable[] {
+/**
+ * Call it once the nodes are numbered. `pools` are the buffers of random bytes that each task refills. With `isBroadcast`,
+ * the functions of packages are watched even if no variable of the program leads to them.
+ */
+export function watchedVariables(
+  { graph, additions }: CaptureRun,
+  pools: ReadonlySet<unknown>,
+  isBroadcast: boolean,
+): WatchedVariable[] {
   const valueToUses = new Map<unknown, Use[]>();
   const valueToPackageNodes = new Map<unknown, Set<number>>();
+  const ofProgram: ProgramFunction[] = [];
   for (const node of graph.nodes()) {
     const { fn } = node;
     if (fn === undefined) continue;
     const bindings = fn.bindings.filter(({ value }) => graph.has(value));
     if (isOfProgram(fn)) {
+      ofProgram.push({ node, fn });
       for (const binding of bindings)
         valueToUses.set(binding.value, [
           ...(valueToUses.get(binding.value) ?? []).slice(0, VARIABLES_MAX),
@@ -46,6 +59,7 @@ export function watchedVariables(graph: CaptureGraph, pools: ReadonlySet<unknown
         ]);
     } else if (!bindings.some((binding) => pools.has(contentOf(binding, graph)))) {
       const holder = programValueOf(node);
+      if (holder === undefined && !isBroadcast) continue;
       const nodes = valueToPackageNodes.get(holder) ?? new Set();
       for (const { value } of bindings) {
         if (typeof value === "object") nodes.add(graph.numberOf(value as object));
@@ -53,10 +67,12 @@ export function watchedVariables(graph: CaptureGraph, pools: ReadonlySet<unknown
       valueToPackageNodes.set(holder, nodes);
     }
   }
+  const packageNodesOf = (value: unknown) => [...(valueToPackageNodes.get(value) ?? [])].slice(0, VARIABLES_MAX);
+  const isScratchSpace = scratchSpaceIn(valueToUses, graph);
   const watched: WatchedVariable[] = [];
   for (const [value, uses] of valueToUses) {
     if (watched.length === VARIABLES_MAX) break;
-    const packageNodes = [...(valueToPackageNodes.get(value) ?? [])].slice(0, VARIABLES_MAX);
+    const packageNodes = packageNodesOf(value);
     const content = contentOf(uses[0]!.binding, graph);
     const isStateless = typeof value === "function" && Object.keys(value).length === 0 && !uses.some(isWriter);
     if ((isStateless && packageNodes.length === 0) || isScratchSpace(uses, content)) continue;
@@ -69,14 +85,56 @@ export function watchedVariables(graph: CaptureGraph, pools: ReadonlySet<unknown
       node: isStateless ? undefined : graph.numberOf(value as object),
       packageNodes,
       isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
+      ...(isOnlyAssignedBy(isLazilyInitialized, uses) && { isLazy: true }),
     });
   }
-  return watched;
+  const unnamed = { ...UNNAMED, packageNodes: packageNodesOf(undefined) };
+  return [
+    ...watched,
+    ...(unnamed.packageNodes.length === 0 ? [] : [unnamed]),
+    ...watchedGlobals(ofProgram, additions.get(globalThis) ?? [], graph),
+    ...selfNamingFunctions(ofProgram, graph),
+  ].slice(0, VARIABLES_MAX);
+}
+
+/** A warning names the variable that holds the broadcast instead. */
+const UNNAMED: WatchedVariable = {
+  label: "",
+  place: "",
+  purpose: "total",
+  node: undefined,
+  packageNodes: [],
+  isWritten: false,
+};
+
+/** The program's own properties of the global object, which every task sets to the driver's values. */
+function watchedGlobals(
+  functions: readonly ProgramFunction[],
+  keys: Iterable<string>,
+  graph: CaptureGraph,
+): WatchedVariable[] {
+  return [...keys].flatMap((key) => {
+    const fn = functions.find(({ fn }) => fn.text.includes(key))?.fn;
+    if (fn === undefined) return [];
+    const place = placeAt(fn, fn.text.indexOf(key));
+    return { ...UNNAMED, label: `\`globalThis.${key}\``, place, node: graph.numberOf(globalThis), globalKey: key };
+  });
+}
+
+/** A function reaches its own properties through its name, which is not a captured variable. */
+function selfNamingFunctions(functions: readonly ProgramFunction[], graph: CaptureGraph): WatchedVariable[] {
+  return functions.flatMap(({ fn }) => {
+    const name = fn.analysis.parsed?.node.id?.name;
+    if (name === undefined || fn.text.indexOf(name) === fn.text.lastIndexOf(name)) return [];
+    return { ...UNNAMED, label: `\`${name}\``, place: placeAt(fn, 0), node: graph.numberOf(fn.fn) };
+  });
 }
 
 /** Whether a variable that one function assigns to needs a cell, because executors cannot look into a closure. */
 export function needsCell(fn: FunctionCapture, { name, value }: Binding): boolean {
-  if (fn.analysis.info.usesEval || typeof value === "function" || isScratch(fn.analysis, name)) return false;
+  if (fn.analysis.info.usesEval || typeof value === "function") return false;
+  const isUnset = value === undefined || value === null;
+  if (isScratch(fn.analysis, name)) return isUnset && isOfProgram(fn) && isLazilyInitialized(fn.analysis, name);
   if (!isOfProgram(fn) && typeof value !== "number" && typeof value !== "bigint") return false;
   return !isOverwritten(fn.analysis, name, value);
 }
@@ -110,11 +168,33 @@ function isWriter(use: Use): boolean {
   return nameUsesOf(use).some(writes);
 }
 
-function isScratchSpace(uses: readonly Use[], content: unknown): boolean {
-  const isLazy = ({ fn, binding }: Use) => isScratch(fn.analysis, binding.name);
+function isOnlyAssignedBy(isOfKind: typeof isScratch, uses: readonly Use[]): boolean {
   const writers = uses.filter(isWriter);
-  if (writers.length > 0 && writers.every((use) => isLazy(use) && !nameUsesOf(use).some(isMutation))) return true;
-  return uses.some(({ fn, binding }) => isOverwritten(fn.analysis, binding.name, content, uses.length > 1));
+  const isSuch = (use: Use) => isOfKind(use.fn.analysis, use.binding.name) && !nameUsesOf(use).some(isMutation);
+  return writers.length > 0 && writers.every(isSuch);
+}
+
+/** Returns a test for scratch space. What is overwritten through one view of some bytes is overwritten in the others too. */
+function scratchSpaceIn(valueToUses: ReadonlyMap<unknown, readonly Use[]>, graph: CaptureGraph) {
+  const views = [...valueToUses.values()].flatMap((uses) => {
+    const content = contentOf(uses[0]!.binding, graph);
+    return ArrayBuffer.isView(content) ? { uses, view: content } : [];
+  });
+  const isOverwrittenIn = (uses: readonly Use[], content: unknown, isAliased: boolean) =>
+    uses.some(({ fn, binding }) =>
+      isOverwritten(fn.analysis, binding.name, content, { isShared: uses.length > 1, isAliased }),
+    );
+  return (uses: readonly Use[], content: unknown): boolean => {
+    if (isOnlyAssignedBy(isScratch, uses)) return !isOnlyAssignedBy(isLazilyInitialized, uses);
+    if (!ArrayBuffer.isView(content)) return isOverwrittenIn(uses, content, false);
+    const aliases = views.filter(({ view }) => view === content || overlaps(view, content));
+    return aliases.some((alias) => isOverwrittenIn(alias.uses, alias.view, aliases.length > 1));
+  };
+}
+
+function overlaps(a: ArrayBufferView, b: ArrayBufferView): boolean {
+  const end = Math.min(a.byteOffset + a.byteLength, b.byteOffset + b.byteLength);
+  return a.buffer === b.buffer && Math.max(a.byteOffset, b.byteOffset) < end;
 }
 
 function labelOf({ node, binding }: Use): string {
@@ -123,9 +203,12 @@ function labelOf({ node, binding }: Use): string {
 }
 
 function placeOf(use: Use): string {
-  const { text, definedAt } = use.fn;
   const nameUses = nameUsesOf(use);
-  const lines = text.slice(0, (nameUses.find(writes) ?? nameUses[0])?.start ?? 0).split("\n");
+  return placeAt(use.fn, (nameUses.find(writes) ?? nameUses[0])?.start ?? 0);
+}
+
+function placeAt({ text, definedAt }: FunctionCapture, offset: number): string {
+  const lines = text.slice(0, offset).split("\n");
   const column = lines.at(-1)!.length + (lines.length === 1 ? definedAt.column : 0);
   return `${definedAt.file || "<anonymous>"}:${definedAt.line + lines.length}:${column + 1}`;
 }

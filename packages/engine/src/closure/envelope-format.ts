@@ -141,6 +141,10 @@ export interface WatchedVariable {
   readonly packageNodes: readonly number[];
   /** The program calls a method such as `add` on it, so any change in a package's object is meant to last. */
   readonly isWritten: boolean;
+  /** It is assigned on first use. That does not count as a change, but what then happens inside its value may. */
+  readonly isLazy?: true;
+  /** The variable is this property of the global object, which `node` is. */
+  readonly globalKey?: string;
 }
 
 /** The result of a class's factory. */

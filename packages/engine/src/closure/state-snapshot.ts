@@ -64,6 +64,11 @@ export class StateSnapshot {
     }
   }
 
+  /** The functions in the snapshot, nearest first. It does not see their variables. */
+  get functions(): Function[] {
+    return this.#entries.map(({ object }) => object).filter((object) => typeof object === "function");
+  }
+
   /** Whether the objects of packages in the snapshot now lead to `target`. */
   packagesHold(target: object): boolean {
     const seen = new Set<object>();
@@ -112,7 +117,9 @@ function changesOf(object: object, before: Contents): Change[] {
     const old = before.members.get(key);
     if (Object.is(old, value)) continue;
     const isNewEntry = now.size !== undefined || (!before.members.has(key) && Object.getPrototypeOf(object) === null);
-    if (old === undefined || old === null) changes.push(isNewEntry ? "other" : "fill");
+    // A function often remembers an object in a property, but a new number there is a counter.
+    if (typeof object === "function" && isNumeric(value)) changes.push("number");
+    else if (old === undefined || old === null) changes.push(isNewEntry ? "other" : "fill");
     else changes.push(isNumeric(old) && isNumeric(value) ? "number" : "other");
   }
   if (now.members.size < before.members.size) changes.push("other");

@@ -88,7 +88,7 @@ export function createStageRunner(
           compiledOf,
           envelopeOf,
           numberGathers,
-          new StateWatch(watchBudget),
+          new StateWatch(watchBudget, host),
           setPartitionId,
         ),
       ),

@@ -13,12 +13,18 @@ const RESETTING_METHOD = /^(?:clear|fill|reset|seed|setSeed|reseed)$/;
 const STORING_METHOD = /^(?:set|write)/;
 const BRANCHING_TYPES = new Set(["IfStatement", "ConditionalExpression", "LogicalExpression", "SwitchCase"]);
 
-/** `isShared` means that other functions use the variable too. */
+interface OtherUses {
+  /** Other functions use the variable too. */
+  readonly isShared?: boolean;
+  /** Another variable is a view of the same bytes. */
+  readonly isAliased?: boolean;
+}
+
 export function isOverwritten(
   { free, parsed }: FunctionAnalysis,
   name: string,
   value: unknown,
-  isShared = false,
+  { isShared = false, isAliased = false }: OtherUses = {},
 ): boolean {
   const [first, ...later] = [...(free?.names.get(name) ?? [])].sort((a, b) => a.start - b.start);
   if (parsed === undefined || first === undefined) return false;
@@ -36,7 +42,8 @@ export function isOverwritten(
   // `state = next(state)` reads first, and after `if (x) last = x` the variable may still hold an earlier value.
   const branch = path[path.findLastIndex(({ type }) => BRANCHING_TYPES.has(type)) + 1] as AnyNode;
   const isRead = ({ access, memberWritten }: NameUse) => access !== "write" && memberWritten !== true;
-  const isReadAfter = later.some(isRead) || isBitCast(value) || (isShared && callsOnlyAfter(write, branch));
+  const isReadElsewhere = isAliased || isBitCast(value);
+  const isReadAfter = later.some(isRead) || isReadElsewhere || (isShared && callsOnlyAfter(write, branch));
   return isReadAfter && later.every((use) => contains(branch, use) && !contains(write, use));
 }
 

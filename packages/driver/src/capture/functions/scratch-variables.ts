@@ -21,7 +21,7 @@ function isTemporary({ free }: FunctionAnalysis, name: string): boolean {
  * A lazily initialized variable, which each process fills itself: `template || (template = make())`, `cache ??=
  * make()`.
  */
-function isLazilyInitialized({ parsed }: FunctionAnalysis, name: string): boolean {
+export function isLazilyInitialized({ parsed }: FunctionAnalysis, name: string): boolean {
   if (parsed === undefined) return false;
   const fills = new Set<AnyNode>();
   const writes: AnyNode[] = [];

@@ -3,18 +3,26 @@
  * the driver, and a seeded generator repeats its numbers in every partition.
  */
 
-import type { OnVariable } from "../../closure/deserialize.js";
+import { Cell, type OnVariable } from "../../closure/deserialize.js";
 import type { WatchedVariable } from "../../closure/envelope-format.js";
 import { StateSnapshot } from "../../closure/state-snapshot.js";
+import { originOf } from "../../closure/value-origins.js";
 import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { Broadcast } from "../../lineage/broadcast.js";
+import type { CodeHost } from "../stage-runner.js";
+import type { BroadcastCopy } from "./task-handles.js";
 
 /** The values that a slot reads for one stage. Small captures are thus watched in many tasks, and large ones in the first. */
 const STAGE_VALUES_MAX = 4_000;
 
 /** Each check reads the watched values again, so a task that opens a connection for each row pays only for its first ones. */
 const CONNECTIONS_MAX = 32;
+
+/** Reading the variables of a closure takes about as long as reading this many values. */
+const CLOSURE_COST = 500;
+/** The functions of one value whose variables are read. A generator has one function, or a few that share its state. */
+const CLOSURES_MAX = 2;
 
 const ADVICE: Readonly<Record<WatchedVariable["purpose"], string>> = {
   total: "For a count or a list, use longAccumulator or collectionAccumulator",
@@ -32,18 +40,23 @@ export class WatchBudget {
 interface Watch {
   readonly variable: WatchedVariable;
   readonly snapshot: StateSnapshot;
-  readonly isBroadcast: boolean;
+  /** `created` is the value that the task has given to a lazy variable. */
+  readonly subject: "captured" | "broadcast" | "created";
+  /** Reads variables that no object holds into the stand-ins that the snapshot has for them. */
+  readonly refresh?: () => void;
 }
 
 /** Watches the variables of one task. */
 export class StateWatch {
   readonly #budget: WatchBudget;
+  readonly #host: Pick<CodeHost, "closureOf">;
   readonly #watches: Watch[] = [];
   readonly #seen = new Set<object>();
   readonly #broadcastIdToVariable = new Map<number, WatchedVariable>();
   #connectionCount = 0;
 
-  constructor(budget: WatchBudget) {
+  constructor(budget: WatchBudget, host: Pick<CodeHost, "closureOf">) {
+    this.#host = host;
     this.#budget = budget;
   }
 
@@ -51,25 +64,31 @@ export class StateWatch {
   readonly onVariable: OnVariable = (variable, valueOf) => {
     if (this.#budget.valuesLeft <= 0) return;
     const value = variable.node === undefined ? undefined : valueOf(variable.node);
-    const snapshot = new StateSnapshot(value, variable.packageNodes.map(valueOf), this.#seen);
-    this.#add({ variable, snapshot, isBroadcast: false });
-    for (const object of snapshot.shared) {
-      if (object instanceof Broadcast) this.#broadcastIdToVariable.set(object.id, variable);
+    const packageValues = variable.packageNodes.map(valueOf);
+    if (variable.globalKey !== undefined) {
+      this.#watchGlobal(variable, variable.globalKey);
+    } else if (variable.isLazy === true) {
+      this.#watchLazy(variable, value, packageValues);
+    } else {
+      this.#add({ variable, snapshot: new StateSnapshot(value, packageValues, this.#seen), subject: "captured" });
     }
   };
 
   /** Call it when the task first reads a broadcast. */
-  readonly onBroadcast = (id: number, value: unknown): void => {
+  readonly onBroadcast = (id: number, { value, variables, packageVariables }: BroadcastCopy): void => {
     const variable = this.#broadcastIdToVariable.get(id);
     if (variable === undefined || this.#budget.valuesLeft <= 0) return;
-    this.#add({ variable, snapshot: new StateSnapshot(value, [], this.#seen), isBroadcast: true });
+    const snapshot = new StateSnapshot([value, ...variables], packageVariables, this.#seen);
+    this.#add({ variable, snapshot, subject: "broadcast" });
   };
 
-  /** Call it when a socket has connected. A slot keeps its copy of a broadcast, so that may have connections. */
+  /** Call it when a socket has connected. A broadcast or a created value may belong to the slot, and have connections. */
   readonly checkConnection = (socket: object): VolleyError | undefined => {
     this.#connectionCount++;
     if (this.#connectionCount > CONNECTIONS_MAX) return undefined;
-    const holder = this.#watches.find(({ snapshot, isBroadcast }) => !isBroadcast && snapshot.packagesHold(socket));
+    const holder = this.#watches.find(
+      ({ snapshot, subject }) => subject === "captured" && snapshot.packagesHold(socket),
+    );
     if (holder === undefined) return undefined;
     return new VolleyError(
       "CLOSURE_CAPTURE",
@@ -77,7 +96,50 @@ export class StateWatch {
     );
   };
 
+  #watchGlobal(variable: WatchedVariable, key: string): void {
+    const cell = new Cell();
+    const refresh = () => {
+      cell.v = Object.getOwnPropertyDescriptor(globalThis, key)?.value;
+    };
+    refresh();
+    this.#add({ variable, snapshot: new StateSnapshot(cell, [], this.#seen), subject: "captured", refresh });
+  }
+
+  /** Such values are mostly caches, so they are judged like the objects of packages. */
+  #watchLazy(variable: WatchedVariable, value: unknown, packageValues: readonly unknown[]): void {
+    const content = value instanceof Cell ? value.v : value;
+    if (!(value instanceof Cell) || (content !== undefined && content !== null)) {
+      const snapshot = new StateSnapshot(undefined, [content, ...packageValues], this.#seen);
+      this.#add({ variable, snapshot, subject: "captured" });
+      return;
+    }
+    Object.defineProperty(value, "v", {
+      get: () => content,
+      set: (created: unknown) => {
+        Object.defineProperty(value, "v", { value: created, writable: true });
+        this.#watchCreated(variable, created);
+      },
+    });
+  }
+
+  #watchCreated(variable: WatchedVariable, created: unknown): void {
+    // A table of numbers is often filled after it has been assigned.
+    if (Array.isArray(created) || ArrayBuffer.isView(created)) return;
+    const own = new StateSnapshot(undefined, [created], new Set(this.#seen));
+    const closures = own.functions.filter((fn) => originOf(fn) === undefined).slice(0, CLOSURES_MAX);
+    const scopes = closures.map((fn) => ({ ...this.#host.closureOf?.(fn) }));
+    const refresh = () => {
+      for (const [index, scope] of scopes.entries()) Object.assign(scope, this.#host.closureOf?.(closures[index]!));
+    };
+    this.#budget.valuesLeft -= closures.length * CLOSURE_COST;
+    const snapshot = new StateSnapshot(undefined, [created, ...scopes], this.#seen);
+    this.#add({ variable, snapshot, subject: "created", refresh });
+  }
+
   #add(watch: Watch): void {
+    for (const object of watch.snapshot.shared) {
+      if (object instanceof Broadcast) this.#broadcastIdToVariable.set(object.id, watch.variable);
+    }
     this.#watches.push(watch);
     this.#budget.valuesLeft -= watch.snapshot.cost;
   }
@@ -85,6 +147,7 @@ export class StateWatch {
   /** Call it while the task is still the running one. */
   warnOfChanges(): void {
     for (const watch of this.#watches) {
+      watch.refresh?.();
       const changed = watch.snapshot.findChange(watch.variable.isWritten);
       if (changed !== undefined)
         warnOnce(warningOf(watch, changed === "package" ? "generator" : watch.variable.purpose));
@@ -93,9 +156,10 @@ export class StateWatch {
 }
 
 /** The driver maps the place at the end to the original source. */
-function warningOf({ variable: { label, place }, isBroadcast }: Watch, purpose: WatchedVariable["purpose"]): string {
-  const problem = isBroadcast
-    ? `the value of the broadcast ${label}, which only the later tasks of the same slot see, so results depend on where tasks run. Copy the value before you change it`
-    : `${label}, which is a copy: every task starts from the driver's value, and the driver does not see the change. ${ADVICE[purpose]}`;
+function warningOf({ variable: { label, place }, subject }: Watch, purpose: WatchedVariable["purpose"]): string {
+  const problem =
+    subject === "broadcast"
+      ? `the value of the broadcast ${label}, which only the later tasks of the same slot see, so results depend on where tasks run. Copy the value before you change it`
+      : `${label}, which is a copy: every task starts from the driver's value, and the driver does not see the change. ${ADVICE[purpose]}`;
   return `a task modifies ${problem} (${place})`;
 }

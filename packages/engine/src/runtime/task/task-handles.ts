@@ -14,18 +14,35 @@ interface AccumulatorLike {
   readonly isZero: boolean | (() => boolean);
 }
 
+/** A slot's copy of a broadcast, with the variables of the program's and of packages' functions in it. */
+export interface BroadcastCopy {
+  readonly value: unknown;
+  readonly variables: readonly unknown[];
+  readonly packageVariables: readonly unknown[];
+}
+
 /** The maximum number of deserialized broadcast values cached per slot. The executor holds the serialized bytes. */
 const BROADCASTS_MAX = 8;
-const broadcastValues = new Map<number, unknown>();
+const broadcastValues = new Map<number, BroadcastCopy>();
+
+function copyOfBroadcast(bytes: Uint8Array, host: DeserializeHost): BroadcastCopy {
+  const variables: unknown[] = [];
+  const packageVariables: unknown[] = [];
+  const [value] = openEnvelope(bytes).newCopy(host, ({ node, packageNodes, isLazy }, valueOf) => {
+    if (node !== undefined && isLazy !== true) variables.push(valueOf(node));
+    packageVariables.push(...packageNodes.map(valueOf));
+  })([0]);
+  return { value, variables, packageVariables };
+}
 
 export class TaskHandles {
   readonly #io: Pick<TaskIo, "readBlock">;
   readonly #accumulators = new Map<number, AccumulatorLike>();
 
-  readonly #onBroadcast: ((id: number, value: unknown) => void) | undefined;
+  readonly #onBroadcast: ((id: number, copy: BroadcastCopy) => void) | undefined;
 
   /** `onBroadcast` is called when a handle first returns its value. */
-  constructor(io: Pick<TaskIo, "readBlock">, onBroadcast?: (id: number, value: unknown) => void) {
+  constructor(io: Pick<TaskIo, "readBlock">, onBroadcast?: (id: number, copy: BroadcastCopy) => void) {
     this.#onBroadcast = onBroadcast;
     this.#io = io;
   }
@@ -46,15 +63,16 @@ export class TaskHandles {
   #broadcast(id: number, host: DeserializeHost): Broadcast<unknown> {
     let wasRead = false;
     return new Broadcast(id, () => {
-      if (!broadcastValues.has(id)) {
+      let copy = broadcastValues.get(id);
+      if (copy === undefined) {
         if (broadcastValues.size >= BROADCASTS_MAX)
           broadcastValues.delete(broadcastValues.keys().next().value as number);
-        const envelope = openEnvelope(this.#io.readBlock({ kind: "broadcast", broadcastId: id }));
-        broadcastValues.set(id, envelope.deserialize([0], host)[0]);
+        copy = copyOfBroadcast(this.#io.readBlock({ kind: "broadcast", broadcastId: id }), host);
+        broadcastValues.set(id, copy);
       }
-      if (!wasRead) this.#onBroadcast?.(id, broadcastValues.get(id));
+      if (!wasRead) this.#onBroadcast?.(id, copy);
       wasRead = true;
-      return broadcastValues.get(id);
+      return copy.value;
     });
   }
 
