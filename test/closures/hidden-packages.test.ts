@@ -18,6 +18,8 @@ const PACKAGES = {
   "limits/index.js": "export const settings = { most: 1 }; export const most = () => settings.most;",
   "meter/index.js": `const key = Symbol.for("meter.api.1");
     exports.register = (sink) => { globalThis[key] = { sink }; }; exports.count = () => globalThis[key]?.sink() ?? "dropped";`,
+  "trace/index.js": `function create() { return 7; }
+    exports.Trace = new Proxy(create, { get: () => undefined }); exports.tools = () => ({ create });`,
   "gauge/index.js": `const root = globalThis;
     exports.Sdk = class { start(sink) { root.gaugeState = { sink }; } }; exports.count = () => root.gaugeState?.sink();`,
   "meter-sdk/index.js": `exports.Sdk = class { start() { require("meter").register(() => "counted"); } };`,
@@ -103,6 +105,11 @@ it("finds state in the global object under any name, but not in the program's ow
   expect(run(`${sdk} await inTask(() => count() ?? 0);`).warnings).toEqual([]);
   const started = `${sdk} const started = new Sdk().start(() => 1); await inTask(() => count() ?? 0);`;
   expect(run(started).warnings).toEqual([about("gauge")]);
+});
+
+it("does not look for a package's function behind a proxy that hides it", () => {
+  const outcome = run(`import { tools } from "trace"; const { create } = tools(); await inTask(() => create());`);
+  expect(outcome).toEqual({ results: [7], warnings: [] });
 });
 
 it("sends the methods that the language calls by itself, and warns of other changes to built-ins", () => {

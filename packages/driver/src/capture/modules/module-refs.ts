@@ -100,6 +100,8 @@ function addExports(refs: Map<object, ModuleRef>, exported: unknown, base: Modul
       const isExportGetter = path.length === base.path.length && descriptor?.get !== undefined && base.file !== "";
       const isPromises = base.file === "" && path.length === 0 && key === "promises";
       const member: unknown = isExportGetter || isPromises ? tryRead(value, key) : descriptor?.value;
+      // Executors follow a path by reading it, and a proxy may then return something other than the property.
+      if (types.isProxy(value) && tryRead(value, key) !== member) continue;
       if (member !== undefined) pending.push({ value: member, path: [...path, key], owner: below });
     }
   }
