@@ -22,7 +22,7 @@ import { resolveGlobalPath } from "./global-paths.js";
 import { rememberImplicitMethod } from "./implicit-methods.js";
 import { ReusedCode } from "./reused-code.js";
 import type { DeserializeHost } from "./types.js";
-import { recordOrigin } from "./value-origins.js";
+import { isPackageFile, recordOrigin } from "./value-origins.js";
 import type { UnfinishedSchemas } from "./zod-schemas.js";
 import { finishSchema } from "./zod-schemas.js";
 
@@ -48,9 +48,18 @@ export class Envelope {
   readonly #reader: EnvelopeReader;
   readonly #factories: (Factory | undefined)[] = [];
   readonly #orders = new Map<string, Uint32Array>();
+  #hasWasmLoader: boolean | undefined;
 
   constructor(bytes: Uint8Array) {
     this.#reader = new EnvelopeReader(bytes);
+  }
+
+  /** Whether it has a copy of a package's function that instantiates WebAssembly. */
+  get hasWasmLoader(): boolean {
+    this.#hasWasmLoader ??= this.#reader.templates.some(
+      ({ file, text }) => isPackageFile(file) && /\bWebAssembly\.(?:Instance|instantiate)/.test(text),
+    );
+    return this.#hasWasmLoader;
   }
 
   get rootCount(): number {

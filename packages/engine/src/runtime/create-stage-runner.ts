@@ -4,6 +4,7 @@ import { type Envelope, openEnvelope } from "../closure/deserialize.js";
 import type { DeserializeHost } from "../closure/types.js";
 import { NumberGathers } from "../columnar/encode/number-copy-loops.js";
 import { assert } from "../lib/assert.js";
+import { warnOnce } from "../lib/task-warnings.js";
 import type { OpenPipeline } from "./modules/inputs.js";
 import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
@@ -86,13 +87,27 @@ export function createStageRunner(
           io,
           host,
           compiledOf,
-          envelopeOf,
+          (id) => isolated(envelopeOf(id), io),
           numberGathers,
           new StateWatch(watchBudget, host),
           setPartitionId,
         ),
       ),
   };
+}
+
+/**
+ * The JavaScript bindings of a WebAssembly module serve one instance per thread. Each copy of a loader creates another
+ * instance, after which the bindings read the wrong memory, also for the clients of `vc.setup`.
+ */
+function isolated(envelope: Envelope, io: TaskIo): Envelope {
+  if (envelope.hasWasmLoader) {
+    io.needsNewThread = true;
+    warnOnce(
+      "a function captures a client that loads WebAssembly, so each of its tasks needs a new thread. Create the client in `await vc.setup(() => ...)`",
+    );
+  }
+  return envelope;
 }
 
 function prepareTask(
