@@ -195,13 +195,14 @@ it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () 
     "src/main.ts",
   );
   // A Nest application is deployed with its node_modules. File tracers miss some of Express's dependencies.
-  const { get } = await startServer(await deploy(project, "."), "dist/main.js", { DATABASE_URL, SENTRY_DSN });
+  const { get, output } = await startServer(await deploy(project, "."), "dist/main.js", { DATABASE_URL, SENTRY_DSN });
 
   expect(await get("valid")).toBe("[1,2]");
   expectClearErrors(await get("mistakes"), /vc\.setup/);
   expect(await get("totals")).toBe("[19.99,5.01]");
   expect(await get("report")).toBe('[{"total":"25.00"}]');
-  expect(await get("errors")).toMatch(/@sentry\/node.*vc\.setup\(\(\) => import\("\.\/instrument\.js"\)\)/);
+  expect(await get("errors")).toBe("works");
+  expect(output.stderr).toMatch(/@sentry\/node.*vc\.setup\(\(\) => import\("\.\/instrument\.js"\)\)/);
   expect(reports).toContain('"value":"with setup"');
   const traced = new Set(reports.match(/(?<="transaction":")[^"]*/g));
   expect(traced).toContain("GET /valid");
