@@ -1,12 +1,13 @@
 /** The clients and frameworks of applications. They are installed apart from the project, on first use. */
 
-import { installNpm, installNpmWithAddons } from "./install.ts";
+import { installNpm, installNpmWithAddon } from "./install.ts";
 
 /** Returns the `node_modules` with the packages of the page "Other sources and sinks". */
 export function installClients(): string {
   const readers = ["exceljs@4", "fast-xml-parser@5", "fflate@0.8"];
-  return installNpmWithAddons(
+  return installNpmWithAddon(
     "clients",
+    "better-sqlite3",
     "mysql2@3",
     "mongodb@6",
     "better-sqlite3@12",

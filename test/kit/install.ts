@@ -10,6 +10,8 @@ import { join } from "node:path";
 
 export const INSTALL_TIMEOUT_MS = 10 * 60_000;
 
+const NPM_INSTALL = 'mkdir "$DIR"; npm install --silent --no-audit --no-fund --prefix "$DIR" "$@"';
+
 const TOOLS =
   process.env.VOLLEY_TEST_TOOLS ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "volley-test-tools");
 
@@ -40,13 +42,27 @@ export function installPython(name: string, ...packages: string[]): string {
 
 /** Installs packages from npm, apart from the project's own, and returns their `node_modules`. */
 export function installNpm(name: string, ...packages: string[]): string {
-  const script = 'mkdir "$DIR"; npm install --silent --no-audit --no-fund --prefix "$DIR" "$@"';
-  return join(installOnce(name, script, ...packages), "node_modules");
+  return join(installOnce(name, NPM_INSTALL, ...packages), "node_modules");
 }
 
-/** Like `installNpm`, for packages whose addon is built for one version of Node's binary interface. */
-export function installNpmWithAddons(name: string, ...packages: string[]): string {
-  return installNpm(`${name}-abi${process.versions.modules}`, ...packages);
+/**
+ * Like `installNpm`, and builds the addon of one package, because this project's `.npmrc` switches install scripts off. An
+ * addon fits one version of Node's binary interface. Compiling it without optimization saves minutes.
+ */
+export function installNpmWithAddon(name: string, addon: string, ...packages: string[]): string {
+  const script = `addon=$1; headers=$2; shift 2; ${NPM_INSTALL}
+    [ -z "$headers" ] || export npm_config_nodedir="$headers"
+    export npm_config_build_from_source=true
+    CFLAGS=-O0 CXXFLAGS=-O0 npm rebuild --ignore-scripts=false --prefix "$DIR" "$addon"`;
+  const installation = `${name}-abi${process.versions.modules}`;
+  return join(installOnce(installation, script, addon, directoryWithHeaders() ?? "", ...packages), "node_modules");
+}
+
+/** The running Node's own directory, which npm's package `node` keeps in a dependency. Without one, headers are downloaded. */
+function directoryWithHeaders(): string | undefined {
+  const prefix = join(process.execPath, "../..");
+  const candidates = [prefix, join(prefix, `node_modules/node-${process.platform}-${process.arch}`)];
+  return candidates.find((directory) => existsSync(join(directory, "include/node/node.h")));
 }
 
 /** Installs artifacts from Maven, given as `group:name:version`, and returns their class path. */

@@ -84,9 +84,9 @@ onEveryMaster(
         [true, true],
         [true, false],
       ]);
-      const texts = () => [price.text(), money.plus(price).text()];
-      expect(texts()).toEqual(["2 EUR", "3"]);
-      expect(await context().range(0, 1).map(texts).first()).toEqual(["2 EUR", "3"]);
+      const strings = () => [price.text(), money.plus(price).text()];
+      expect(strings()).toEqual(["2 EUR", "3"]);
+      expect(await context().range(0, 1).map(strings).first()).toEqual(["2 EUR", "3"]);
     });
 
     it("changing a model's labels does not change the model", async () => {
