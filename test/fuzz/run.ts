@@ -27,6 +27,8 @@ export interface BatchMessage {
 
 /** V8 keeps every script that it has compiled while the debugger is on, so workers are replaced regularly. */
 const BATCH_SEEDS = 1000;
+/** An interrupted run can go on from the last seed that it has printed. */
+const PROGRESS_SEEDS = 100;
 
 const option = (value: string | number) => ({ type: "string", default: String(value) }) as const;
 const { values } = parseArgs({
@@ -79,14 +81,17 @@ async function runBatches(): Promise<void> {
     const kill = () => child.kill();
     process.on("exit", kill);
     let checked = 0;
+    const printProgress = () =>
+      console.log(`seeds ${first} to ${first + checked - 1} done after ${process.uptime().toFixed()} s`);
     child.on("message", (message) => {
       checked++;
+      if (checked % PROGRESS_SEEDS === 0 && checked < count) printProgress();
       record(message as BatchMessage);
     });
     const [status] = await once(child, "close");
     process.off("exit", kill);
     if (status !== 0) record({ outcome: "crashed", report: `seed ${first + checked} crashed its worker`, applied: [] });
-    console.log(`seeds ${first} to ${first + checked - 1} done after ${process.uptime().toFixed()} s`);
+    printProgress();
   }
 }
 

@@ -168,9 +168,21 @@ class Script {
   /** Runs an action that fails for some rows, in a helper of its lineage or in a function of its own. */
   fail(): void {
     const choices = this.#choices;
-    const { name, isPlaced } = this.#pick();
+    const parent = this.#pick();
+    const { name, isPlaced } = parent;
     if (isPlaced) return this.act();
     choices.oneOf<unknown>(
+      // The failed action has written a cache or a shuffle with values that change afterwards.
+      () => {
+        const stored = choices.oneIn(2)
+          ? this.#add(`${name}.map((order) => next(order, order.amount + rate)).cache()`, parent)
+          : this.#add(`${name}.map((order) => [order.key, plain(order, order.amount + rate)]).${SUMS}.values()`, {
+              isOrdered: false,
+              hasUnion: false,
+            });
+        this.lines.push(`print(await outcome(${stored}.map((order) => breakAt(order.key)).count()));`, "rate++;");
+        this.act();
+      },
       () =>
         this.lines.push(
           "parse = (order) => breakAt(order.key) ?? order.amount + 500;",
