@@ -7,9 +7,11 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  renameSync,
   rmSync,
   statSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -191,6 +193,23 @@ describe("durable", () => {
     expect(await run()).toBe(2);
     appendFileSync(input, "c\n");
     expect([await run(), warnings]).toEqual([3, [expect.stringContaining(`${input} has changed`)]]);
+  });
+
+  it("tells a correction with the old size and modification time from a restored input", async () => {
+    const [input, path, calls] = [newPath(), newPath(), vc.longAccumulator()];
+    async function runWith(text: string) {
+      writeFileSync(`${input}.new`, text);
+      utimesSync(`${input}.new`, 1000, 1000);
+      renameSync(`${input}.new`, input);
+      const rows = vc.textFile(input, 1).map((line) => {
+        calls.add(1);
+        return line;
+      });
+      return [await (await rows.durable(path, { revision: "v1" })).collect(), calls.value];
+    }
+    expect(await runWith("a")).toEqual([["a"], 1]);
+    expect(await runWith("a")).toEqual([["a"], 1]);
+    expect(await runWith("b")).toEqual([["b"], 2]);
   });
 
   it("tells apart other rows, other splits and swapped inputs, even with the same revision", async () => {

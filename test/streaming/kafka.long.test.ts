@@ -20,6 +20,7 @@ import { backedUpQuery } from "./backed-up-query.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
 import { AVAILABLE_NOW, allRows, gate, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { loadReplacedFile } from "./replaced-file.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
@@ -111,6 +112,19 @@ it("writes a repeated batch once, partitions keys as Java does, and starts over 
 
   await (await messages.writeStream({ ...options, checkpointLocation: newDirectory() })).awaitTermination();
   expect(await broker.run("read", "by-volley", "read_committed")).toHaveLength(40);
+});
+
+it("kafkaSink loses no row of a file that is replaced while its batch is unfinished, and warns of repeated ones", async () => {
+  await broker.run("create", "deliveries");
+  const bootstrapServers = broker.address;
+  const warnings = warningsOf(context());
+  await loadReplacedFile(context(), newDirectory, kafkaSink({ bootstrapServers, topic: "deliveries", transactionalId: "deliveries" }));
+  const sink = memorySink<KafkaRecord>();
+  const source = kafkaSource({ bootstrapServers, subscribe: "deliveries", startingOffsets: "earliest" });
+  await (await readStream(context(), source).writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
+  // Each partition of a batch has its own transaction, and one that was empty takes the new rows before they are read again.
+  expect(new Set(allRows(sink).map(({ value }) => String(value)))).toEqual(new Set(["b", "c"]));
+  expect(warnings).toContainEqual(expect.stringMatching(/is read again.*repeated rows/));
 });
 
 it("writes a repeated batch once although it now has other partitions", async () => {

@@ -3,12 +3,12 @@
  * table and then rows, and the rows must see those changes. `STREAMING_SEEDS=7` or `1-2000` selects the programs.
  */
 
-import { rmSync } from "node:fs";
+import { rmSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
-import type { DataStream, Sink } from "volley/streaming";
-import { AVAILABLE_NOW, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { type DataStream, fileSource, readStream, type Sink } from "volley/streaming";
+import { AVAILABLE_NOW, addFile, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import {
   contentsAfter,
   DELAY_MS,
@@ -99,4 +99,41 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
   const expected = contentsAfter([ending.array(rows, others)], effect);
   expect(arrange(await target.read()), JSON.stringify(program)).toEqual(arrange(expected));
   rmSync(directory, { recursive: true });
+});
+
+it.each(seeds)("the file of the seed %i, which is replaced between crashes, is stored once", async (seed) => {
+  const [input, directory, random] = [newDirectory(), newDirectory(), Prng.fromParts(seed, 2)];
+  const history = [random.nextInt(4) === 0 ? "delta" : "files"];
+  const target = SINKS[history[0]!]!.open(context(), join(directory, "output"), "adds");
+  let key = "";
+  function replace(): void {
+    key = String(history.push("replace")).padStart(2);
+    addFile(input, "a.json", [JSON.stringify({ key, value: null })]);
+    utimesSync(join(input, "a.json"), 1, 1);
+  }
+  async function run(crash: "beforeSink" | "afterSink" | "none"): Promise<void> {
+    history.push(crash);
+    const sink: Sink<Output> = {
+      async addBatch(...batch) {
+        if (crash !== "beforeSink") await target.sink.addBatch(...batch);
+        if (crash !== "none") throw new Error("a planned crash");
+      },
+    };
+    const rows = readStream(context(), fileSource<Output>(input, { format: "json" }));
+    const checkpointLocation = join(directory, "checkpoint");
+    const query = await rows.writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
+    await query.awaitTermination().catch((error: Error) => {
+      if (!error.message.includes("a planned crash")) throw error;
+    });
+  }
+
+  for (let count = 1 + random.nextInt(3); count > 0; count--) {
+    if (key === "" || random.nextInt(4) > 0) replace();
+    await run(random.nextInt(2) === 0 ? "beforeSink" : "afterSink");
+  }
+  if (random.nextInt(2) === 0) replace();
+  for (const _ of [1, 2]) await run("none");
+  const keys = (await target.read()).map((row) => row.key);
+  expect(keys, String(history)).toContain(key);
+  expect(keys, String(history)).toEqual([...new Set(keys)]);
 });

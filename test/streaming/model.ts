@@ -335,6 +335,41 @@ export interface Log {
   correct?(): void;
 }
 
+/** Five large rows fit in a file of this size. */
+const FILE_BYTES = 8000;
+
+/** With `reusesNames`, each write replaces the earlier files by others with their names, sizes and modification times. */
+function fileLog(path: string, reusesNames: boolean): Log {
+  mkdirSync(path);
+  let count = 0;
+  let latest: [time: number, text: string][] = [];
+  function deliver(time: number, text: string): void {
+    // The order of the names is the opposite of that of the times.
+    const name = `${999 - time}.json`;
+    addFile(path, name, [reusesNames ? text.padEnd(FILE_BYTES) : text]);
+    utimesSync(join(path, name), time, time);
+  }
+  return {
+    write(rows) {
+      latest = [];
+      if (reusesNames) count = 0;
+      for (let at = 0; at < rows.length; at += 5)
+        latest.push([
+          ++count,
+          rows
+            .slice(at, at + 5)
+            .map(label)
+            .join("\n"),
+        ]);
+      for (const [time, text] of latest) deliver(time, text);
+    },
+    correct() {
+      for (const [time, text] of latest) deliver(time, ` ${text}`);
+    },
+    read: (context, limit) => readStream(context, fileSource<Row>(path, { format: "json", maxFilesPerTrigger: limit })),
+  };
+}
+
 export const LOGS: Record<string, (path: string, numPartitions: number) => Log> = {
   memory() {
     const source = memorySource<Row>();
@@ -351,33 +386,8 @@ export const LOGS: Record<string, (path: string, numPartitions: number) => Log> 
         }),
     };
   },
-  files(path) {
-    mkdirSync(path);
-    let count = 0;
-    let latest: [time: number, lines: string[]][] = [];
-    const deliver = (time: number, lines: readonly string[]) => {
-      // The order of the names is the opposite of that of the times.
-      const name = `${999 - time}.json`;
-      addFile(path, name, lines);
-      utimesSync(join(path, name), time, time);
-    };
-    return {
-      write(rows) {
-        latest = [];
-        for (let at = 0; at < rows.length; at += 5) latest.push([++count, rows.slice(at, at + 5).map(label)]);
-        for (const [time, lines] of latest) deliver(time, lines);
-      },
-      correct() {
-        for (const [time, lines] of latest)
-          deliver(
-            time,
-            lines.map((line) => `${line} `),
-          );
-      },
-      read: (context, limit) =>
-        readStream(context, fileSource<Row>(path, { format: "json", maxFilesPerTrigger: limit })),
-    };
-  },
+  files: (path) => fileLog(path, false),
+  replacedFiles: (path) => fileLog(path, true),
   delta(path) {
     const schema = z.object({ json: z.string() });
     const parsed = schema.transform(({ json }) => JSON.parse(json) as Row);

@@ -14,6 +14,7 @@ import {
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Postgres, startPostgres } from "../kit/postgres.ts";
 import { AVAILABLE_NOW, allRows, feed, sharedContext, temporaryDirectories } from "./kit.ts";
+import { loadReplacedFile } from "./replaced-file.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
@@ -109,4 +110,10 @@ it("tableOf ends the transaction of its load", async () => {
   await vi.waitFor(async () => expect(await database.sql(open)).toBe("0"), { timeout: 20_000 });
   await feed(query, ids, [99]);
   expect(allRows(sink)).toEqual([1, 99].map((id) => [id, { id }]));
+});
+
+it("postgresSink stores a file once that is replaced while its batch is unfinished", async () => {
+  await database.sql("CREATE TABLE deliveries (value text)");
+  await loadReplacedFile(context(), newDirectory, postgresSink({ url: database.url, table: "deliveries" }));
+  expect(await database.sql("SELECT value FROM deliveries ORDER BY value")).toBe("b\nc");
 });

@@ -80,6 +80,8 @@ export { partitionValuesOf } from "@volley/storage/listing/partition-directories
 /** @internal */
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
 /** @internal */
+export { FULLY_HASHED_BYTES, hashContents } from "@volley/storage/local/contents-hash.js";
+/** @internal */
 export { collectStep } from "./collect-step.js";
 /** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";

@@ -7,6 +7,7 @@ import { bindingsOf, operatorOf } from "@volley/engine/compiler/operator-registr
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
+import { hashContents } from "@volley/storage/local/contents-hash.js";
 import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
 import type { SourceStore } from "../sources/source-store.js";
 import { isSource, isStableSource, REGROUPING_KINDS } from "./durable-lineage.js";
@@ -22,7 +23,11 @@ interface InputParts {
 }
 
 /** Returns the name and the version of each input. They do not depend on the slots. Stable sources must be prepared. */
-export function describeInputs(nodes: readonly RddNode[], parts: InputParts): [name: string, version: string][] {
+export async function describeInputs(
+  nodes: readonly RddNode[],
+  parts: InputParts,
+): Promise<[name: string, version: string][]> {
+  const pathToSize = new Map<string, number>();
   const nameToVersions = new Map<string, Set<string>>();
   const add = (name: string, version: string) =>
     nameToVersions.set(name, (nameToVersions.get(name) ?? new Set<string>()).add(version));
@@ -38,8 +43,9 @@ export function describeInputs(nodes: readonly RddNode[], parts: InputParts): [n
     for (const object of objectsIn(splits)) {
       const { path, version, size, fileLength = size, deletionVector, positionDeletes, equalityDeletes } = object;
       // It matters which source reads a file, for example on which side of a join.
-      if (typeof path === "string" && typeof fileLength === "number")
-        add(path, hashOfData([index, version, fileLength, deletionVector, positionDeletes, equalityDeletes]));
+      if (typeof path !== "string" || typeof fileLength !== "number") continue;
+      add(path, hashOfData([index, version, fileLength, deletionVector, positionDeletes, equalityDeletes]));
+      if (typeof version === "string" && !path.includes("://")) pathToSize.set(path, fileLength);
     }
     // Each split of a table has the table's columns.
     const columns: unknown = isStableSource(node) ? Object(splits)[0]?.columns : undefined;
@@ -54,6 +60,8 @@ export function describeInputs(nodes: readonly RddNode[], parts: InputParts): [n
       }
     }
   }
+  // A corrected local file can have the size and the modification time of the earlier one.
+  for (const [path, size] of pathToSize) add(path, (await hashContents({ path, size })) ?? "");
   const inputs = Array.from(nameToVersions, ([name, versions]): [string, string] => [name, [...versions].join()]);
   return inputs.sort(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -174,7 +174,7 @@ class DurableRun {
     for (const node of isWhole ? nodes.filter(isStableSource) : [root])
       await runner.numPartitions({ ...this.#request, node });
     const { applicationId } = driver.config;
-    const inputs = describeInputs(nodes, { metadata, sources, classes: closures.classes, applicationId });
+    const inputs = await describeInputs(nodes, { metadata, sources, classes: closures.classes, applicationId });
     return isWhole ? { inputs } : { inputs, splits: describeSplits(nodes, metadata) };
   }
 

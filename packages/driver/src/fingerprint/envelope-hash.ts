@@ -10,8 +10,8 @@ import { type EnvelopeReader, type NodeRecord, NodeRef, type Slot } from "@volle
 import { NAME_HELPER, syntaxOf } from "../capture/functions/function-syntax.js";
 import { isPackageFile } from "../capture/modules/module-refs.js";
 
-/** These fields of listed files and directories are valid for one application. */
-export const VOLATILE_FIELDS: readonly string[] = ["signature", "credentialsId"];
+/** These fields of listed files and directories are valid for one application, or differ in a restored directory. */
+export const VOLATILE_FIELDS: readonly string[] = ["signature", "credentialsId", "inodeStamp"];
 
 /** The variables that say where a module is, and the one that only some loaders add. */
 const IGNORED_VARIABLES = ["__dirname", "__filename", NAME_HELPER];

@@ -29,7 +29,7 @@ let footerCacheBytes = 0;
 
 /** Returns the footer, with its length and the magic number. */
 async function readFooter(file: InputFile, read: ReadRange): Promise<Uint8Array> {
-  const key = JSON.stringify([file.url ?? file.path, file.size, file.version]);
+  const key = JSON.stringify([file.url ?? file.path, file.size, file.version, file.inodeStamp]);
   const cached = footers.get(key);
   if (cached !== undefined) return cached;
   const isTooShort = file.size < MAGIC.length + TRAILER_BYTES;

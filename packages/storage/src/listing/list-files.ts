@@ -281,7 +281,8 @@ async function inputFile(path: string, stat: FileStat | undefined, store: Listin
     throw new VolleyError("FILE_UNREADABLE", `cannot read ${path}: ${why}`, { details: { path } });
   }
   if (stat.isPublic !== true) await unreadable(path, store.checkReadable(path));
-  return { path, size: stat.size, version: stat.version, modifiedMs: stat.modifiedMs };
+  const { size, version, modifiedMs, inodeStamp } = stat;
+  return { path, size, version, modifiedMs, inodeStamp };
 }
 
 /** Converts a file system error from `step` to FILE_UNREADABLE. */

@@ -15,6 +15,8 @@ export interface FileStat {
   readonly version?: string | undefined;
   /** See `InputFile.modifiedMs`. */
   readonly modifiedMs?: number | undefined;
+  /** See `InputFile.inodeStamp`. */
+  readonly inodeStamp?: string | undefined;
   /** Whether the file is readable by everyone, in which case no access check is needed. */
   readonly isPublic?: boolean;
 }

@@ -53,6 +53,7 @@ export const localFileStore: FileStore = {
       size: kind === "file" ? found.size : 0,
       version: localVersion(found),
       modifiedMs: found.mtimeMs,
+      inodeStamp: `${found.ino}-${found.ctimeMs}`,
       isPublic,
     };
   },

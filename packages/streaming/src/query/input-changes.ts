@@ -1,7 +1,7 @@
 /**
- * Decides which version of a file counts as read, if it has changed since its batch was planned. The version that the tasks
- * have read is logged before the sink is called. A sink that has the batch already skips it, and the log is then put back,
- * so that the changed file is new.
+ * Decides which version of a file counts as read, if it has changed since its batch was planned. Before the sink is called,
+ * the log gets the version that the tasks have read, and keeps the one that the sink was offered earlier. The sink's answer
+ * decides between them. If the process dies before that answer, the next run still finds both.
  */
 
 import type { Offset } from "../core/log-records.js";
@@ -10,36 +10,39 @@ import type { ChangedInput, SourceReader } from "../sources/source.js";
 export class InputChanges {
   readonly #warn: (message: string) => void;
   #changes: readonly ChangedInput[] = [];
-  /** Whether the sink was called with the batch before the changes. */
-  #wasSeen = false;
-  /** The sink's first answer since the changes. A later one may be about the changed rows. */
-  #sinkHadBatch: boolean | undefined;
+  /** Logs the sink's first answer since the changes. A later one may be about the changed rows. */
+  #decision: Promise<unknown> | undefined;
 
   constructor(warn: (message: string) => void) {
     this.#warn = warn;
   }
 
-  async log(reads: readonly [reader: SourceReader<unknown>, end: Offset][], wasSeen: boolean): Promise<void> {
-    const changes = await Promise.all(reads.map(([reader, end]) => reader.logRead?.(end)));
+  /** `wasOffered` tells whether the sink may have been called with this batch before. */
+  async log(reads: readonly [reader: SourceReader<unknown>, end: Offset][], wasOffered: boolean): Promise<void> {
+    const changes = await Promise.all(reads.map(([reader, end]) => reader.logRead?.(end, wasOffered)));
     this.#changes = changes.filter((change) => change !== undefined);
-    this.#wasSeen = wasSeen;
-    this.#sinkHadBatch = undefined;
+    this.#decision = undefined;
   }
 
-  /** See `SinkContext.reportBatch`. */
+  /** See `SinkContext.reportBatch`. The answer is logged at once, because the process may die while the sink writes. */
   readonly reportBatch = (hasBatch: boolean): void => {
-    this.#sinkHadBatch ??= hasBatch;
+    if (this.#decision !== undefined) return;
+    if (hasBatch) this.#warnOfChanges("has received it, and is read again");
+    this.#decision = Promise.all(this.#changes.map((change) => change.keep(hasBatch ? "offered" : "read")));
+    // `settle` throws this error.
+    this.#decision.catch(() => undefined);
   };
 
   /** Called after the sink, even if it has failed. */
   async settle(): Promise<void> {
-    const changes = this.#changes;
+    if (this.#decision === undefined) this.#warnOfChanges("may have received it");
     this.#changes = [];
-    if (!this.#wasSeen || this.#sinkHadBatch === false) return;
-    for (const { paths, undo } of changes) {
-      if (this.#sinkHadBatch) await undo();
+    await this.#decision;
+  }
+
+  #warnOfChanges(history: string): void {
+    for (const { paths } of this.#changes) {
       const files = paths.length > 1 ? `${paths[0]}, like ${paths.length - 1} more,` : paths[0];
-      const history = this.#sinkHadBatch ? "has received it, and is read again" : "may have received it";
       this.#warn(
         `repeats an unfinished batch, whose file ${files} has changed since the sink ${history}. ` +
           "Check the output for missing or repeated rows of that file",

@@ -1,43 +1,57 @@
 /** Tells a new file from one that was read before under the same name. */
 
-import { createHash } from "node:crypto";
-import { type FileHandle, open } from "node:fs/promises";
-import type { InputFile } from "volley/extend";
+import { stat } from "node:fs/promises";
+import { FULLY_HASHED_BYTES, hashContents, type InputFile } from "volley/extend";
 
 /** What the log of a file source records about a file. */
 export interface ReadFile {
   readonly path: string;
-  /** Changes with every write. */
+  /** Has the modification time, which a writer can set. */
   readonly version: string;
+  /** See `InputFile.inodeStamp`. */
+  readonly inodeStamp?: string | undefined;
   /** The inode and the creation time of a local file, which stay the same when it is written in place. */
   readonly inode?: string | undefined;
   /** The size and a hash of the contents, which a copy of the file has too. */
   readonly contents?: string | undefined;
 }
 
-/** The driver hashes a larger file only in this many evenly spaced blocks, which include the first and the last. */
-const SAMPLED_BLOCKS = 16;
-const BLOCK_BYTES = 16 << 10;
 const OPEN_FILES_MAX = 32;
 
-export function versionOf({ version, modifiedMs }: InputFile): string {
+function versionOf({ version, modifiedMs }: InputFile): string {
   return `${version} ${modifiedMs}`;
 }
 
+/** Whether the listing alone shows that a file is the one that was read. */
+export function isUntouched(file: InputFile, read: ReadFile): boolean {
+  return read.version === versionOf(file) && read.inodeStamp === file.inodeStamp;
+}
+
+/** Whether a file is the same as before, except that its permissions may have changed, or that it was restored with its time. */
+export function isSameFile(current: ReadFile, read: ReadFile): boolean {
+  if (current.version !== read.version) return false;
+  if (read.contents === undefined || current.contents === undefined) return true;
+  return current.contents === read.contents && (current.inode === read.inode || !isSampled(read));
+}
+
+/** Whether the hash of the file leaves out some of its bytes. */
+export function isSampled(read: ReadFile): boolean {
+  return read.inode !== undefined && sizeOf(read) > FULLY_HASHED_BYTES;
+}
+
+function sizeOf({ contents = "" }: ReadFile): number {
+  return Number.parseInt(contents, 10);
+}
+
 export async function identify(file: InputFile): Promise<ReadFile> {
-  const { path, size } = file;
-  const read = { path, version: versionOf(file) };
+  const { path, size, inodeStamp } = file;
+  const read = { path, version: versionOf(file), inodeStamp };
   // An object in S3 can only be replaced, and its version is a hash of its contents.
   if (path.includes("://")) return { ...read, contents: `${size} ${file.version}` };
   // A local file that cannot be opened fails when it is read.
-  const handle = await open(path).catch(() => undefined);
-  if (handle === undefined) return read;
-  try {
-    const { ino, birthtimeNs } = await handle.stat({ bigint: true });
-    return { ...read, inode: `${ino} ${birthtimeNs}`, contents: `${size} ${await hashSample(handle, size)}` };
-  } finally {
-    await handle.close();
-  }
+  const [found, hash] = await Promise.all([stat(path, { bigint: true }).catch(() => undefined), hashContents(file)]);
+  if (found === undefined || hash === undefined) return read;
+  return { ...read, inode: `${found.ino} ${found.birthtimeNs}`, contents: `${size} ${hash}` };
 }
 
 export async function identifyAll(files: readonly InputFile[]): Promise<ReadFile[]> {
@@ -49,19 +63,7 @@ export async function identifyAll(files: readonly InputFile[]): Promise<ReadFile
 
 /** Whether a file is longer than the one that was read, and begins like it. Of a cloud object, only the size is compared. */
 export async function mayExtend(file: InputFile, read: ReadFile): Promise<boolean> {
-  const size = Number.parseInt(read.contents ?? "", 10);
+  const size = sizeOf(read);
   if (!(size < file.size)) return false;
   return file.path.includes("://") || (await identify({ ...file, size })).contents === read.contents;
-}
-
-async function hashSample(handle: FileHandle, size: number): Promise<string> {
-  const hash = createHash("sha256");
-  const block = Buffer.alloc(BLOCK_BYTES);
-  const step = Math.max(BLOCK_BYTES, (size - BLOCK_BYTES) / (SAMPLED_BLOCKS - 1));
-  for (let index = 0; index < SAMPLED_BLOCKS && index * step < size; index++) {
-    const position = Math.round(index * step);
-    const { bytesRead } = await handle.read(block, 0, Math.min(BLOCK_BYTES, size - position), position);
-    hash.update(block.subarray(0, bytesRead));
-  }
-  return hash.digest("base64url").slice(0, 22);
 }

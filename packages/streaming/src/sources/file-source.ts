@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   type FileFormat,
   type RDD,
@@ -14,7 +15,15 @@ import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
-import { identify, identifyAll, mayExtend, type ReadFile, versionOf } from "./file-identity.js";
+import {
+  identify,
+  identifyAll,
+  isSameFile,
+  isSampled,
+  isUntouched,
+  mayExtend,
+  type ReadFile,
+} from "./file-identity.js";
 import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
@@ -49,6 +58,8 @@ interface Settings {
 /** An entry of the source's log. An offset is the name of an entry. */
 interface FileEntry {
   readonly files: readonly ReadFile[];
+  /** The earlier versions of `files`, until the sink has told whether it has their rows. */
+  readonly offered?: readonly ReadFile[] | undefined;
   /** The `key=value` directories of each file, which depend on the path that was listed. Text files have none. */
   readonly partitionValues?: readonly InputFile["partitionValues"][];
   /** The files of earlier batches: the name of the previous entry, or those files if this entry compacts the log. */
@@ -167,16 +178,11 @@ class FileReader implements SourceReader<unknown> {
     const listing = this.#frozenListing ?? (await this.#listNew());
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     const unread: InputFile[] = [];
-    const copies: string[] = [];
+    const copies: ReadFile[] = [];
     for (const file of listing) {
       if (file.size > 0 && (await this.#isNew(file, copies))) unread.push(file);
     }
-    if (copies.length > 0) {
-      this.#query.warn(
-        `does not read ${copies[0]}${copies.length > 1 ? ` and ${copies.length - 1} more files` : ""} again. It was ` +
-          "replaced by a file with the same contents, as after a restore. To read it again, give it another name",
-      );
-    }
+    this.#warnOfCopies(copies);
     const files = unread.sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0)).slice(0, this.#settings.maxFiles);
     this.#hasMore = files.length < unread.length;
     if (files.length === 0) return start;
@@ -244,14 +250,21 @@ class FileReader implements SourceReader<unknown> {
     return changedFiles(await this.#listBatch(name, files, () => undefined), files).length > 0;
   }
 
-  async logRead(end: Offset): Promise<ChangedInput | undefined> {
+  async logRead(end: Offset, wasOffered: boolean): Promise<ChangedInput | undefined> {
     if (this.#lastRead === undefined || this.#lastRead.name !== end) return undefined;
     const { name, files } = this.#lastRead;
-    const planned = await this.#entry(name);
-    const paths = files.filter((file, at) => file.version !== planned.files[at]?.version).map(({ path }) => path);
+    const logged = await this.#entry(name);
+    const offered = wasOffered ? (logged.offered ?? logged.files) : files;
+    const paths = files.filter((file, at) => !isSameFile(file, offered[at] ?? file)).map(({ path }) => path);
+    const entry = { ...logged, files, offered: paths.length > 0 ? offered : undefined };
+    if (!isDeepStrictEqual([files, entry.offered], [logged.files, logged.offered]))
+      await this.#replaceEntry(name, entry);
     if (paths.length === 0) return undefined;
-    await this.#replaceEntry(name, { ...planned, files });
-    return { paths, undo: () => this.#replaceEntry(name, planned) };
+    return {
+      paths,
+      keep: (kept) =>
+        this.#replaceEntry(name, { ...entry, files: kept === "read" ? files : offered, offered: undefined }),
+    };
   }
 
   async #replaceEntry(name: string, entry: FileEntry): Promise<void> {
@@ -283,14 +296,16 @@ class FileReader implements SourceReader<unknown> {
     return listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
   }
 
-  /** Adds the path to `copies` if the file is a new copy of the one that was read. */
-  async #isNew(file: InputFile, copies: string[]): Promise<boolean> {
+  /** Adds the file that was read to `copies` if this is a new copy of it. */
+  async #isNew(file: InputFile, copies: ReadFile[]): Promise<boolean> {
     const read = this.#seen.get(file.path);
     if (read === undefined) return true;
-    if (read.version === versionOf(file)) return false;
+    if (isUntouched(file, read)) return false;
     const current = await identify(file);
     const isReplaced = read.inode === undefined || (current.inode ?? read.inode) !== read.inode;
-    if (isReplaced && (current.contents === undefined || current.contents !== read.contents)) {
+    const isSame = isSameFile(current, read);
+    const hasSameContents = isSame || (current.contents !== undefined && current.contents === read.contents);
+    if (isReplaced && !hasSameContents) {
       if (await mayExtend(file, read))
         this.#warnOfChange(
           file.path,
@@ -301,8 +316,9 @@ class FileReader implements SourceReader<unknown> {
     }
     // The next poll need not look at the file again.
     this.#seen.set(file.path, { ...read, ...current });
+    if (isSame) return false;
     if (isReplaced) {
-      copies.push(file.path);
+      copies.push(read);
       return false;
     }
     this.#warnOfChange(
@@ -311,6 +327,21 @@ class FileReader implements SourceReader<unknown> {
         "Write new rows to a file with a hidden name, and rename it when it is complete",
     );
     return false;
+  }
+
+  #warnOfCopies(copies: readonly ReadFile[]): void {
+    const sampled = copies.find(isSampled);
+    const example = sampled ?? copies[0];
+    if (example === undefined) return;
+    const others = copies.length > 1 ? ` and ${copies.length - 1} more files` : "";
+    const doubt =
+      sampled === undefined
+        ? ""
+        : " Only samples of so large a file are compared, so a correction can look like a copy.";
+    this.#query.warn(
+      `does not read ${example.path}${others} again. It was replaced by a file with the same contents, as after a ` +
+        `restore.${doubt} To read it again, give it another name`,
+    );
   }
 
   #warnOfChange(path: string, message: string): void {
@@ -387,10 +418,10 @@ class FileReader implements SourceReader<unknown> {
 
 /** Returns the listed files that have another version than the logged ones with their paths. */
 function changedFiles(listed: readonly (InputFile | undefined)[], logged: readonly ReadFile[]): InputFile[] {
-  const pathToVersion = new Map(logged.map(({ path, version }) => [path, version]));
+  const pathToLogged = new Map(logged.map((file) => [file.path, file]));
   return listed.flatMap((file) => {
-    const version = file && pathToVersion.get(file.path);
-    return file === undefined || version === undefined || version === versionOf(file) ? [] : file;
+    const read = file && pathToLogged.get(file.path);
+    return file === undefined || read === undefined || isUntouched(file, read) ? [] : file;
   });
 }
 

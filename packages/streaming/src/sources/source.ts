@@ -46,11 +46,11 @@ export interface SourceLog {
   readonly epoch: number;
 }
 
-/** The files of a batch that were changed after it had been planned. */
+/** The files of a batch that were changed after the sink may have received it. */
 export interface ChangedInput {
   readonly paths: readonly string[];
-  /** Logs the earlier files again, because the sink has their rows, and not those of the changed ones. */
-  undo(): Promise<void>;
+  /** Logs whose rows the sink has: those of the files that it was offered earlier, or those of the last read. */
+  keep(files: "offered" | "read"): Promise<void>;
 }
 
 /** One query's view of a source. Unless its files change, the same offsets result in the same rows in the same partitions. */
@@ -79,7 +79,7 @@ export interface SourceReader<T> {
   /** Whether the input of the last read has been changed since, so that another read would return other rows. */
   hasChanged?(): Promise<boolean>;
   /** Called before the sinks get the last read. It logs the input that was read, if that differs from the planned one. */
-  logRead?(end: Offset): Promise<ChangedInput | undefined>;
+  logRead?(end: Offset, wasOffered: boolean): Promise<ChangedInput | undefined>;
   /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */
   partitionsOf?(start: Offset, end: Offset): string[];
   /** With `hasOrderedPartitions`, how many offsets after `offset` the last poll found, for the partitions with any. */

@@ -19,6 +19,11 @@ export interface InputFile {
   readonly version?: string | undefined;
   /** The time of the last modification, in epoch milliseconds. Undefined if the storage does not report one. */
   readonly modifiedMs?: number | undefined;
+  /**
+   * @internal The inode and the change time of a local file, which no writer can set. If they differ, `hashContents` tells a
+   * correction from a copy or a change of permissions.
+   */
+  readonly inodeStamp?: string | undefined;
   /** The compression format that the extension names. A compressed file can only be read from its start. */
   readonly codec?: InputCodec | undefined;
   /** A reader sets this to have `readFile` convert the text from this encoding to UTF-8. The file is then not split. */
