@@ -139,22 +139,26 @@ export class BoundQuery {
     return this.#keep(rdd, partitions, columns);
   }
 
-  /** Like `#store`, for columns that are computed from `fragment.c0` and so on. */
-  store(computed: readonly (Field & { readonly sql: string })[]): Promise<Table> {
+  /**
+   * Like `#store`, for columns that are computed from `fragment.c0` and so on. With `mayBeWhole`, neither this query nor
+   * those of its result are distributed for that reason alone, which saves several jobs for each.
+   */
+  store(computed: readonly (Field & { readonly sql: string })[], { mayBeWhole = false } = {}): Promise<Table> {
     const items = computed.map(({ sql, type }, index) => `${encode(sql, type)} AS c${index}`);
     const columns = computed.map(({ name, type }) => ({ name, type }));
-    return this.run({ kind: "cache" }, items, NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) =>
-      this.#keep(rdd, partitions, columns),
+    return this.run({ kind: "cache" }, items, mayBeWhole ? undefined : NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) =>
+      this.#keep(rdd, partitions, columns, mayBeWhole && partitions === 1),
     );
   }
 
-  #keep(pieces: RDD<Piece>, partitions: number, columns: readonly TableColumn[]): Promise<Table> {
+  #keep(pieces: RDD<Piece>, partitions: number, columns: readonly TableColumn[], isWhole = false): Promise<Table> {
     const { action } = this.#builder;
     const name = action.site.operator;
     const { rdd } = action.site.attribute(() =>
       shuffleBlocks(mapBatchesAsync(pieces, keepInPartition, { name }), partitions, { name }),
     );
-    return measuredTable({ label: "shared", distributedFor: "it calls repartition", rdd, partitions, columns }, action);
+    const distributedFor = isWhole ? undefined : "it calls repartition";
+    return measuredTable({ label: "shared", distributedFor, rdd, partitions, columns }, action);
   }
 
   async save(settings: FileSettings, directory: string | URL, mode?: SaveMode, singleFile = false): Promise<void> {

@@ -211,7 +211,7 @@ async function refreshKeys(
     if (trace.obstacle !== undefined || trace.joins.length > 0) continue;
     const files = await filesToRead(action, input, keys, trace.keys);
     readsMost &&= 2 * files.length >= input.files.length;
-    restricted.set(input, rowsWithKeys(action, { ...input, files }, keys, [...trace.keys]));
+    restricted.set(input, await rowsWithKeys(action, { ...input, files }, keys, [...trace.keys]));
   }
   // JavaScript functions may cost much more than reading and writing.
   if (!facts.callsFunction && readsMost && isMostOf([snapshot], candidates)) return { reason: undefined };

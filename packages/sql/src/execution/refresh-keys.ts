@@ -25,6 +25,8 @@ import type { QueryNode } from "./query-builder.js";
 import type { InputTrace } from "./refresh-analysis.js";
 
 const SIGN = "_volley_sign";
+/** Statistics leave out NaN, and a nested value can hold a null. */
+const SKIPPABLE_TYPES = /^((TINY|SMALL|BIG)INT|INTEGER|DECIMAL|VARCHAR|DATE|TIMESTAMP.*)$/;
 
 export interface ChangedInput {
   readonly trace: InputTrace;
@@ -68,7 +70,7 @@ export async function storeChangedKeys(action: Action, inputs: readonly ChangedI
       const values = tableNode(action, async () => stored);
       for (const { snapshot, value, key } of join.facts) {
         const files = await filesToRead(action, snapshot, values, [value]);
-        parts.push({ rows: rowsWithKeys(action, { ...snapshot, files }, values, [value]), keys: [key] });
+        parts.push({ rows: await rowsWithKeys(action, { ...snapshot, files }, values, [value]), keys: [key] });
       }
     }
   }
@@ -93,7 +95,7 @@ async function storeKeys(action: Action, parts: readonly KeysOfRows[], type?: Sq
   });
   const node = queryNode(action, tables, () => `SELECT DISTINCT ${KEY} FROM (${selects.join(" UNION ALL ")})`);
   const query = await BoundQuery.of(node, action);
-  return query.store([{ name: KEY, type: type ?? query.columns[0]!.type, sql: "fragment.c0" }]);
+  return query.store([{ name: KEY, type: type ?? query.columns[0]!.type, sql: "fragment.c0" }], { mayBeWhole: true });
 }
 
 /** Returns the files that may have a row for which one of the expressions is among the keys. */
@@ -112,14 +114,27 @@ export async function filesToRead(
 }
 
 /** Returns the rows of some files for which one of the expressions is among the keys. */
-export function rowsWithKeys(action: Action, snapshot: DeltaSnapshot, keys: QueryNode, expressions: readonly string[]) {
+export async function rowsWithKeys(action: Action, snapshot: DeltaSnapshot, keys: QueryNode, expressions: readonly string[]) {
   const rows = tableNode(action, () => snapshotTable(snapshot, action));
+  const [only, other] = expressions;
+  if (only !== undefined && other === undefined && (await mayUseEquality(action, snapshot, keys, only))) {
+    const text = `SELECT ${ROWS}.* FROM ${ROWS} SEMI JOIN keys ON ${only} = keys.${KEY}`;
+    return queryNode(action, { [ROWS]: rows, keys }, () => text);
+  }
   // One join with a disjunction would compare every row with every key.
   const selects = expressions.map((key, index) => {
     const earlier = expressions.slice(0, index).map((other, at) => joinKeys("ANTI", other, `keys_${at}`));
     return `SELECT ${ROWS}.* FROM ${ROWS} ${earlier.join(" ")} ${joinKeys("SEMI", key)}`;
   });
   return queryNode(action, { [ROWS]: rows, keys }, () => selects.join(" UNION ALL "));
+}
+
+/** Only a join with `=` on a plain column lets a scan skip row groups, but it matches no null. */
+async function mayUseEquality(action: Action, { columns }: DeltaSnapshot, keys: QueryNode, expression: string) {
+  const column = columns.find(({ name }) => rowColumn(name) === expression);
+  if (column === undefined || !SKIPPABLE_TYPES.test(tableSqlType(column.type).id)) return false;
+  const nulls = queryNode(action, { keys }, () => `SELECT 1 FROM keys WHERE ${KEY} IS NULL LIMIT 1`);
+  return (await collect(action, nulls)).rows.length === 0;
 }
 
 /** Replaces the rows of the keys with those of `query`. `candidates` are the table's files that may have such rows. */
