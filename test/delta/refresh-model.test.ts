@@ -71,6 +71,12 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     await duckdb.run(mode === "append" ? `insert into ${name} ${rows}` : `create or replace table ${name} as ${rows}`);
     return session.sql(rows).write.delta(pathOf(name), { mode, partitionBy: layout });
   }
+  async function replaceColumn(name: Input, item: string) {
+    await duckdb.run(`create or replace table ${name} as select * replace (${item}) from ${name}`);
+    session.read.delta(pathOf(name)).createOrReplaceTempView("earlier");
+    return session.sql(`select * replace (${item}) from earlier`).write.delta(pathOf(name), { mode: "overwrite" });
+  }
+  const unread = /\btext\b|, \*/.test(inner) ? "text" : "text || 'x'";
   const CHANGES = {
     append: (name: Input) => save(name, "append", drawRows(3)),
     overwrite: (name: Input) => save(name, "overwrite", drawRows(6)),
@@ -84,9 +90,9 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
       await duckdb.run(`delete from ${name} where seq in (select seq from (${rows})); insert into ${name} ${rows}`);
       return tableOf(name).upsert(session.sql(rows), { key: "seq" });
     },
-    async rewrite(name: Input) {
-      return session.read.delta(pathOf(name)).write.delta(pathOf(name), { mode: "overwrite" });
-    },
+    /** It changes at most a column that the query does not read. */
+    rewrite: (name: Input) => replaceColumn(name, `${unread} as text`),
+    negateZeros: (name: Input) => replaceColumn(name, "if(f = 0, -f, f) as f"),
     optimize: (name: Input) => tableOf(name).optimize(),
     async restore(name: Input) {
       const version = random.nextInt(versions[name] + 1);
@@ -163,6 +169,10 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
       result.reason ?? result.mode,
     );
     steps.push("refresh");
+  }
+  if (random.nextInt(2) === 0) {
+    await change(pick(read), "rewrite");
+    expect(await refresh(), JSON.stringify({ sql, steps })).toMatchObject({ mode: "unchanged" });
   }
   if (obstacle !== undefined) expect(warnings.join("\n"), sql).toMatch(new RegExp(`through .*${obstacle}`));
 });

@@ -49,6 +49,31 @@ export const QUERIES: readonly (readonly [sql: string, traced: "" | "a" | "b" | 
     "a",
     "a join on other columns",
   ],
+  [
+    "select y.seq as key, b.s from a x left join a y on x.seq = y.seq and y.v > 2 left join b on coalesce(y.v, 0) = b.v",
+    "",
+  ],
+  ["select y.seq as key, b.s from a y right join a x on x.v = y.seq left join b on coalesce(y.v, 0) = b.v", ""],
+  ["select y.seq as key, b.s from a y full join a x on x.v = y.seq left join b on coalesce(y.v, 0) = b.v", ""],
+  ["select k as key, n, b.s from (select 1 as k, 2 as w, count(*) as n from a) t left join b on t.w = b.v", "a"],
+  [
+    `select x.seq as key, y.s from a x
+      left join (select b.id, z.s from b left join a z on b.v = z.id) y on x.v = y.id`,
+    "b",
+    "a join on other columns",
+  ],
+  [
+    `with d as materialized (from b) select a.seq as key, x.s, y.s as other from a
+      left join d x on a.v = x.id left join d y on a.id = y.id`,
+    "ab",
+  ],
+  [
+    `select t.id as key, b.s from (select id, rank() over (partition by id order by seq) as r from a) t
+      left join b on t.r = b.v`,
+    "a",
+    "a join on other columns",
+  ],
+  ["select seq as key, (select s from b where b.seq = a.v) as found from a", "a"],
   ["select s as key, v from a union all select s || '_1', v from b union all select 'x', 0", "ab"],
   ["select day as key, v from a union all select ts::date, v from a", "a"],
   ["select text::int as key, seq from a where regexp_full_match(text, '[0-9]+')", "a"],

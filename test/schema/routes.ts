@@ -10,6 +10,7 @@ import {
   fileSink,
   fileSource,
   memorySink,
+  memorySource,
   readStream,
   type Sink,
   type Source,
@@ -27,13 +28,20 @@ const SAVE_METHODS = {
 const idOf = (row: unknown) => String((row as { id: unknown }).id);
 
 /** The operators that return the rows of their input. All ids differ, so none of them drops a row. */
-export const STREAM_STEPS: Readonly<Record<string, (rows: DataStream<unknown>) => DataStream<unknown>>> = {
+export const STREAM_STEPS: Readonly<
+  Record<string, (rows: DataStream<unknown>, vc: VolleyContext) => DataStream<unknown>>
+> = {
   filter: (rows) => rows.filter(() => true),
   transform: (rows) => rows.transform((rdd) => rdd.filter(() => true)),
   withWatermark: (rows) => rows.withWatermark(() => 1000, "1 second"),
   dropDuplicates: (rows) => rows.dropDuplicates(idOf),
   withinWatermark: (rows) => rows.withWatermark(() => 1000, "1 second").dropDuplicatesWithinWatermark(idOf),
   union: (rows) => rows.union(rows.filter(() => false)),
+  unionWithEventTime(rows) {
+    const timed = rows.withWatermark(() => 1000, "1 second");
+    return timed.union(timed.filter(() => false));
+  },
+  unionWithIdleSource: (rows, vc) => rows.union(readStream(vc, memorySource())),
 };
 
 /** Calls a method by its name, because the types of the options depend on the format. */
@@ -57,7 +65,7 @@ export async function startRoutes(vc: VolleyContext) {
     format === "delta" ? deltaSink(path, options) : fileSink(path, { format, ...options } as { format: "csv" });
 
   async function runStream(source: Source<unknown>, sink: Sink<unknown>, hop?: Hop): Promise<void> {
-    const stream = (hop?.steps ?? []).reduce((rows, name) => STREAM_STEPS[name]!(rows), readStream(vc, source));
+    const stream = (hop?.steps ?? []).reduce((rows, name) => STREAM_STEPS[name]!(rows, vc), readStream(vc, source));
     const badRecordSink = hop?.hasBadRecordSink ? memorySink<BadStreamRecord>() : undefined;
     await (await stream.writeStream({ sink, badRecordSink, trigger: { availableNow: true } })).awaitTermination();
     const bad = badRecordSink?.batches.flatMap(({ rows }) => rows)[0];

@@ -118,7 +118,11 @@ it("kafkaSink loses no row of a file that is replaced while its batch is unfinis
   await broker.run("create", "deliveries");
   const bootstrapServers = broker.address;
   const warnings = warningsOf(context());
-  await loadReplacedFile(context(), newDirectory, kafkaSink({ bootstrapServers, topic: "deliveries", transactionalId: "deliveries" }));
+  await loadReplacedFile(
+    context(),
+    newDirectory,
+    kafkaSink({ bootstrapServers, topic: "deliveries", transactionalId: "deliveries" }),
+  );
   const sink = memorySink<KafkaRecord>();
   const source = kafkaSource({ bootstrapServers, subscribe: "deliveries", startingOffsets: "earliest" });
   await (await readStream(context(), source).writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
 import { type DataStream, fileSource, readStream, type Sink } from "volley/streaming";
+import { warningsOf } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import {
   contentsAfter,
@@ -105,34 +106,54 @@ it.each(seeds)("the file of the seed %i, which is replaced between crashes, is s
   const [input, directory, random] = [newDirectory(), newDirectory(), Prng.fromParts(seed, 2)];
   const history = [random.nextInt(4) === 0 ? "delta" : "files"];
   const target = SINKS[history[0]!]!.open(context(), join(directory, "output"), "adds");
+  const warnings = warningsOf(context());
   let key = "";
-  function replace(): void {
-    key = String(history.push("replace")).padStart(2);
+  let time = 1;
+  function deliver(change: "replace" | "restore"): void {
+    history.push(change);
+    if (change === "replace") {
+      key = String(history.length).padStart(2);
+      time += random.nextInt(2);
+    }
     addFile(input, "a.json", [JSON.stringify({ key, value: null })]);
-    utimesSync(join(input, "a.json"), 1, 1);
+    utimesSync(join(input, "a.json"), time, time);
   }
-  async function run(crash: "beforeSink" | "afterSink" | "none"): Promise<void> {
+  async function run(crash: "beforeSink" | "afterSink" | "retried" | "none"): Promise<void> {
     history.push(crash);
+    let refusedKey: string | undefined;
     const sink: Sink<Output> = {
-      async addBatch(...batch) {
-        if (crash !== "beforeSink") await target.sink.addBatch(...batch);
-        if (crash !== "none") throw new Error("a planned crash");
+      async addBatch(rdd, ...rest) {
+        if (crash === "retried") {
+          refusedKey ??= key;
+          if ((await rdd.collect())[0]?.key === refusedKey) throw new Error("a refused row");
+        }
+        if (crash !== "beforeSink") await target.sink.addBatch(rdd, ...rest);
+        if (crash.endsWith("Sink")) throw new Error("a planned crash");
       },
     };
+    const correct = () => {
+      deliver("replace");
+      return true;
+    };
+    const retry = crash === "retried" ? { attempts: 2, minDelayMs: 1, when: correct } : undefined;
     const rows = readStream(context(), fileSource<Output>(input, { format: "json" }));
     const checkpointLocation = join(directory, "checkpoint");
-    const query = await rows.writeStream({ sink, checkpointLocation, trigger: AVAILABLE_NOW });
+    const query = await rows.writeStream({ sink, retry, checkpointLocation, trigger: AVAILABLE_NOW });
     await query.awaitTermination().catch((error: Error) => {
       if (!error.message.includes("a planned crash")) throw error;
     });
   }
 
-  for (let count = 1 + random.nextInt(3); count > 0; count--) {
-    if (key === "" || random.nextInt(4) > 0) replace();
-    await run(random.nextInt(2) === 0 ? "beforeSink" : "afterSink");
+  const crashes = ["beforeSink", "beforeSink", "afterSink", "afterSink", "afterSink", "retried"] as const;
+  for (let count = 2 + random.nextInt(2); count > 0; count--) {
+    deliver(key === "" || random.nextInt(4) > 0 ? "replace" : "restore");
+    await run(crashes[random.nextInt(crashes.length)]!);
   }
-  if (random.nextInt(2) === 0) replace();
-  for (const _ of [1, 2]) await run("none");
+  if (random.nextInt(3) === 0) deliver("replace");
+  await run("none");
+  deliver("restore");
+  await run("none");
+  expect(warnings.join("\n"), String(history)).not.toContain("does not read");
   const keys = (await target.read()).map((row) => row.key);
   expect(keys, String(history)).toContain(key);
   expect(keys, String(history)).toEqual([...new Set(keys)]);

@@ -146,8 +146,11 @@ export class BoundQuery {
   store(computed: readonly (Field & { readonly sql: string })[], { mayBeWhole = false } = {}): Promise<Table> {
     const items = computed.map(({ sql, type }, index) => `${encode(sql, type)} AS c${index}`);
     const columns = computed.map(({ name, type }) => ({ name, type }));
-    return this.run({ kind: "cache" }, items, mayBeWhole ? undefined : NEEDS_PARTITIONS, (rdd: RDD<Piece>, partitions) =>
-      this.#keep(rdd, partitions, columns, mayBeWhole && partitions === 1),
+    return this.run(
+      { kind: "cache" },
+      items,
+      mayBeWhole ? undefined : NEEDS_PARTITIONS,
+      (rdd: RDD<Piece>, partitions) => this.#keep(rdd, partitions, columns, mayBeWhole && partitions === 1),
     );
   }
 

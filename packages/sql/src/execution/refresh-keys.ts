@@ -114,7 +114,12 @@ export async function filesToRead(
 }
 
 /** Returns the rows of some files for which one of the expressions is among the keys. */
-export async function rowsWithKeys(action: Action, snapshot: DeltaSnapshot, keys: QueryNode, expressions: readonly string[]) {
+export async function rowsWithKeys(
+  action: Action,
+  snapshot: DeltaSnapshot,
+  keys: QueryNode,
+  expressions: readonly string[],
+) {
   const rows = tableNode(action, () => snapshotTable(snapshot, action));
   const [only, other] = expressions;
   if (only !== undefined && other === undefined && (await mayUseEquality(action, snapshot, keys, only))) {
