@@ -1,6 +1,7 @@
 /**
  * After every refresh, the table has the rows that plain DuckDB computes from scratch, and the refresh reports the cheapest
- * mode that the query allows. `REFRESH_SEEDS=7` or `1-300` selects the histories.
+ * mode that the query allows. `deltaSource` finds the same changes in the inputs as DuckDB.
+ * `REFRESH_SEEDS=7` or `1-300` selects the histories.
  */
 
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { Prng } from "@volley/engine/lib/math/prng.js";
 import { afterAll, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";
+import { type DeltaChange, deltaSource, memorySink, readStream } from "volley/streaming";
 import { startFixture } from "../formats/kit.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { QUERIES, WRAPPERS } from "./refresh-queries.ts";
@@ -28,6 +30,26 @@ const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + ind
 const INPUTS = ["a", "b"] as const;
 type Input = (typeof INPUTS)[number];
 const asText = (from: string) => `select coalesce(columns(*)::varchar, 'null') from ${from}`;
+
+/** Returns the version, the type and the `seq` of each change after the first commit. */
+async function streamedChanges(path: string): Promise<string[]> {
+  const sink = memorySink<{ seq: number } & DeltaChange>();
+  const changes = readStream(vc, deltaSource<{ seq: number }>(path, { changes: true, startingVersion: 1 }));
+  await (await changes.writeStream({ sink, trigger: { availableNow: true } })).awaitTermination();
+  const rows = sink.batches.flatMap((batch) => batch.rows);
+  return rows.map((row) => `${row._commit_version} ${row._change_type} ${row.seq}`).sort();
+}
+
+/** Like `streamedChanges`, from DuckDB's copies of each version. */
+async function changesOf(name: Input, latest: number): Promise<string[]> {
+  const selects = [];
+  for (let version = 1; version <= latest; version++) {
+    const [before, after] = [asText(`${name}_${version - 1}`), asText(`${name}_${version}`)];
+    selects.push(`select '${version} insert ' || #1 from (${after} except all ${before})`);
+    selects.push(`select '${version} delete ' || #1 from (${before} except all ${after})`);
+  }
+  return (await duckdb.runAndReadAll(selects.join(" union all "))).getRows().map(String).sort();
+}
 
 it.each(seeds)("the history of the seed %i has the rows of a full computation", async (seed) => {
   const random = Prng.fromParts(seed, 0);
@@ -174,5 +196,7 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     await change(pick(read), "rewrite");
     expect(await refresh(), JSON.stringify({ sql, steps })).toMatchObject({ mode: "unchanged" });
   }
+  const followed = pick(read);
+  expect(await streamedChanges(pathOf(followed)), String(steps)).toEqual(await changesOf(followed, versions[followed]));
   if (obstacle !== undefined) expect(warnings.join("\n"), sql).toMatch(new RegExp(`through .*${obstacle}`));
 });

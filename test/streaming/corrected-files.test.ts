@@ -165,7 +165,7 @@ it.each(["stream", "table"])("joins the corrected file of the %s once", async (s
 it("reads the correction once for a sink that foreachBatch calls", async () => {
   const [{ deliver, load }, table, warnings] = [newPipeline(), newDirectory(), warningsOf(context())];
   const inner = deltaSink(table, { schema }) as Sink<unknown>;
-  const sink = foreachBatch((rows, batchId, query) => inner.addBatch(rows, batchId, query));
+  const sink = foreachBatch((rows, batchId) => inner.addBatch(rows, batchId));
   deliver(1, "two");
   await expect(load({ sink })).rejects.toThrow();
   deliver(1, 2);
