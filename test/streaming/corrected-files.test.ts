@@ -162,16 +162,15 @@ it.each(["stream", "table"])("joins the corrected file of the %s once", async (s
   expect(await idsOf(output)).toEqual([32, 34]);
 });
 
-it("reads the correction once for a sink that foreachBatch calls", async () => {
+it("gives foreachBatch the correction once after a restart, and warns that it may have stored the earlier rows", async () => {
   const [{ deliver, load }, table, warnings] = [newPipeline(), newDirectory(), warningsOf(context())];
-  const inner = deltaSink(table, { schema }) as Sink<unknown>;
-  const sink = foreachBatch((rows, batchId) => inner.addBatch(rows, batchId));
+  const sink = foreachBatch((rows) => rows.map((row) => schema.parse(row)).saveAsDeltaTable(table, { mode: "append" }));
   deliver(1, "two");
-  await expect(load({ sink })).rejects.toThrow();
+  await expect(load({ sink })).rejects.toThrow("expected number");
   deliver(1, 2);
   for (const _ of [1, 2]) await load({ sink });
   expect(await idsOf(table)).toEqual([1, 2]);
-  expect(warnings).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining("may have received it")]);
 });
 
 it("warns that dropDuplicates will drop the correction of a row that the sink has refused", async () => {
