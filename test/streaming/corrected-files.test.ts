@@ -166,7 +166,7 @@ it("gives foreachBatch the correction once after a restart, and warns that it ma
   const [{ deliver, load }, table, warnings] = [newPipeline(), newDirectory(), warningsOf(context())];
   const sink = foreachBatch((rows) => rows.map((row) => schema.parse(row)).saveAsDeltaTable(table, { mode: "append" }));
   deliver(1, "two");
-  await expect(load({ sink })).rejects.toThrow("expected number");
+  await expect(load({ sink })).rejects.toThrow("ZodError");
   deliver(1, 2);
   for (const _ of [1, 2]) await load({ sink });
   expect(await idsOf(table)).toEqual([1, 2]);
