@@ -3,12 +3,13 @@
  * table and then rows, and the rows must see those changes. `STREAMING_SEEDS=7` or `1-2000` selects the programs.
  */
 
-import { rmSync } from "node:fs";
+import { rmSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect, it } from "vitest";
-import type { DataStream, Sink } from "volley/streaming";
-import { AVAILABLE_NOW, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
+import { type DataStream, fileSource, readStream, type Sink } from "volley/streaming";
+import { warningsOf } from "../kit/warnings.ts";
+import { AVAILABLE_NOW, addFile, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import {
   contentsAfter,
   DELAY_MS,
@@ -99,4 +100,61 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
   const expected = contentsAfter([ending.array(rows, others)], effect);
   expect(arrange(await target.read()), JSON.stringify(program)).toEqual(arrange(expected));
   rmSync(directory, { recursive: true });
+});
+
+it.each(seeds)("the file of the seed %i, which is replaced between crashes, is stored once", async (seed) => {
+  const [input, directory, random] = [newDirectory(), newDirectory(), Prng.fromParts(seed, 2)];
+  const history = [random.nextInt(4) === 0 ? "delta" : "files"];
+  const target = SINKS[history[0]!]!.open(context(), join(directory, "output"), "adds");
+  const warnings = warningsOf(context());
+  let key = "";
+  let time = 1;
+  function deliver(change: "replace" | "restore"): void {
+    history.push(change);
+    if (change === "replace") {
+      key = String(history.length).padStart(2);
+      time += random.nextInt(2);
+    }
+    addFile(input, "a.json", [JSON.stringify({ key, value: null })]);
+    utimesSync(join(input, "a.json"), time, time);
+  }
+  async function run(crash: "beforeSink" | "afterSink" | "retried" | "none"): Promise<void> {
+    history.push(crash);
+    let refusedKey: string | undefined;
+    const sink: Sink<Output> = {
+      async addBatch(rdd, ...rest) {
+        if (crash === "retried") {
+          refusedKey ??= key;
+          if ((await rdd.collect())[0]?.key === refusedKey) throw new Error("a refused row");
+        }
+        if (crash !== "beforeSink") await target.sink.addBatch(rdd, ...rest);
+        if (crash.endsWith("Sink")) throw new Error("a planned crash");
+      },
+    };
+    const correct = () => {
+      deliver("replace");
+      return true;
+    };
+    const retry = crash === "retried" ? { attempts: 2, minDelayMs: 1, when: correct } : undefined;
+    const rows = readStream(context(), fileSource<Output>(input, { format: "json" }));
+    const checkpointLocation = join(directory, "checkpoint");
+    const query = await rows.writeStream({ sink, retry, checkpointLocation, trigger: AVAILABLE_NOW });
+    await query.awaitTermination().catch((error: Error) => {
+      if (!error.message.includes("a planned crash")) throw error;
+    });
+  }
+
+  const crashes = ["beforeSink", "beforeSink", "afterSink", "afterSink", "afterSink", "retried"] as const;
+  for (let count = 2 + random.nextInt(2); count > 0; count--) {
+    deliver(key === "" || random.nextInt(4) > 0 ? "replace" : "restore");
+    await run(crashes[random.nextInt(crashes.length)]!);
+  }
+  if (random.nextInt(3) === 0) deliver("replace");
+  await run("none");
+  deliver("restore");
+  await run("none");
+  expect(warnings.join("\n"), String(history)).not.toContain("does not read");
+  const keys = (await target.read()).map((row) => row.key);
+  expect(keys, String(history)).toContain(key);
+  expect(keys, String(history)).toEqual([...new Set(keys)]);
 });
