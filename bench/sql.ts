@@ -1,108 +1,203 @@
 /**
- * npm run bench sql -- [--scale=1] [--spark] [--shuffle] [--runs=3]
+ * npm run bench sql -- [--scale=1] [--tpcds] [--queries=1,3] [--runs=3] [--data=directory] [--memory=2048] [--kill]
+ *   [--local] [--spark]
  *
- * Measures the CPU time, in all processes, of the 22 TPC-H queries over Parquet files: as one DuckDB query on
- * `local[2]`, distributed on `local-cluster[2,1,2048]`, in DuckDB alone with two threads, and with `--spark` in Spark's
- * `local[2]`, after a pass that warms it up. Each figure is the median of `--runs` passes. `--shuffle` turns broadcast
- * joins off. Needs Python, and Java 17 for Spark.
+ * Runs the 22 queries of TPC-H, or the 99 of TPC-DS, over Parquet files, with default options on two executors of one
+ * slot, and in DuckDB alone with two threads. Prints for each query the CPU time of all processes and the wall time, as
+ * the median of `--runs`, and the bytes shuffled, the jobs and the tasks. Fails if an answer differs from DuckDB's.
+ *
+ * `--data` keeps the generated files for the next call. `--memory` is that of an executor, in MiB. `--kill` kills an
+ * executor in the middle of each query. `--local` adds the time as one DuckDB query on `local[2]`, and `--spark` that of
+ * Spark's `local[2]`, after a pass that warms it up. Needs Python, and Java 17 for Spark.
  */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
+import { isDeepStrictEqual, parseArgs } from "node:util";
 import { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
 import { installPython } from "../test/kit/install.ts";
-import { openDuckDb } from "../test/sql/oracle.ts";
-import { generateTpch, TPCH_QUERIES, TPCH_TABLES } from "../test/sql/tpch.ts";
+import { pidsOf } from "../test/kit/local-cluster.ts";
+import { actualRows, comparable, expectedRows, openDuckDb, type Rows } from "../test/sql/oracle.ts";
+import { generateTpcds } from "../test/sql/tpcds-tables.ts";
+import { generateTpch, TPCH_QUERIES } from "../test/sql/tpch.ts";
 import { median } from "./kit/median.ts";
 import { usageOfTree } from "./kit/process-tree.ts";
 
 const { values } = parseArgs({
   options: {
     scale: { type: "string", default: "1" },
+    tpcds: { type: "boolean" },
+    queries: { type: "string" },
     runs: { type: "string", default: "3" },
+    data: { type: "string" },
+    memory: { type: "string", default: "2048" },
+    kill: { type: "boolean" },
+    local: { type: "boolean" },
     spark: { type: "boolean" },
-    shuffle: { type: "boolean" },
   },
 });
-const directory = mkdtempSync(join(tmpdir(), "volley-tpch-"));
-const pathOf = (table: string) => join(directory, `${table}.parquet`);
+const directory = values.data ?? mkdtempSync(join(tmpdir(), "volley-tpc-"));
 
-/** Returns the CPU seconds that a process and its descendants use for each query. */
-async function measurePass(pid: number, run: (sql: string) => Promise<unknown>): Promise<number[]> {
-  const seconds: number[] = [];
-  for (const sql of TPCH_QUERIES) {
+/** DuckDB's default. */
+const ROWS_PER_GROUP = 122_880;
+
+/** In seconds. */
+interface Times {
+  readonly cpu: number;
+  readonly wall: number;
+}
+
+/** Generates the tables unless an earlier call has, and returns the queries. */
+function prepare(): readonly string[] {
+  const path = join(directory, `${values.tpcds ? "tpcds" : "tpch"}-${values.scale}.json`);
+  if (existsSync(path)) return JSON.parse(readFileSync(path, "utf8"));
+  mkdirSync(directory, { recursive: true });
+  if (readdirSync(directory).length > 0) throw new Error(`${directory} has other files. Pass an empty directory`);
+  let queries = TPCH_QUERIES;
+  if (values.tpcds) queries = generateTpcds(directory, Number(values.scale), ROWS_PER_GROUP);
+  else generateTpch(directory, Number(values.scale));
+  writeFileSync(path, JSON.stringify(queries));
+  return queries;
+}
+
+function tablePaths(): string[] {
+  return readdirSync(directory).flatMap((name) => (name.endsWith(".parquet") ? join(directory, name) : []));
+}
+
+/** Returns the median times of a process and its descendants, and the last result. */
+async function measure<T>(pid: number, run: () => Promise<T>): Promise<Times & { readonly result: T }> {
+  const cpu: number[] = [];
+  const wall: number[] = [];
+  for (;;) {
     const before = usageOfTree(pid).cpuSeconds;
-    await run(sql);
-    seconds.push(usageOfTree(pid).cpuSeconds - before);
+    const startedAt = performance.now();
+    const result = await run();
+    wall.push((performance.now() - startedAt) / 1000);
+    cpu.push(usageOfTree(pid).cpuSeconds - before);
+    if (cpu.length >= Number(values.runs)) return { cpu: median(cpu), wall: median(wall), result };
   }
-  return seconds;
 }
 
-async function measure(pid: number, run: (sql: string) => Promise<unknown>): Promise<number[]> {
-  const passes: number[][] = [];
-  while (passes.length < Number(values.runs)) passes.push(await measurePass(pid, run));
-  return TPCH_QUERIES.map((_, index) => median(passes.map((seconds) => seconds[index]!)));
-}
-
-async function measureDuckDb(): Promise<number[]> {
-  const duckDb = await openDuckDb({ threads: 2, optimize: true });
-  for (const table of TPCH_TABLES) await duckDb.run(`CREATE VIEW ${table} AS FROM '${pathOf(table)}'`);
-  return measure(process.pid, async (sql) => (await duckDb.runAndReadAll(sql)).getRowObjectsJS());
-}
-
-async function measureVolley(master: string): Promise<number[]> {
-  await using vc = await VolleyContext.create({ master, progress: false });
-  const session = await SqlSession.create(vc, values.shuffle ? { autoBroadcastJoinThreshold: -1 } : {});
-  for (const table of TPCH_TABLES) session.read.parquet(pathOf(table)).createOrReplaceTempView(table);
+async function openSession(vc: VolleyContext): Promise<SqlSession> {
+  const session = await SqlSession.create(vc);
+  for (const path of tablePaths()) session.read.parquet(path).createOrReplaceTempView(basename(path, ".parquet"));
   // Starts the executors and their kernels.
   await session.range(0, 10).repartition(2).count();
-  return await measure(process.pid, (sql) => session.sql(sql).collect());
+  return session;
 }
 
-async function measureSpark(): Promise<number[]> {
+/** Returns a function that runs a query and counts its work. It kills an executor after `killAfter` tasks. */
+function countingRunner(vc: VolleyContext, session: SqlSession) {
+  let counts = { bytes: 0, jobs: 0, tasks: 0 };
+  let killAfter: number | undefined;
+  vc.addListener({
+    onJobStart() {
+      counts.jobs++;
+    },
+    onTaskEnd({ metrics }) {
+      counts.tasks++;
+      counts.bytes += metrics["shuffleBytesWritten"] ?? 0;
+      if (counts.tasks === killAfter) process.kill(pidsOf(vc)[0]!, "SIGKILL");
+    },
+  });
+  return async (sql: string, tasks?: number) => {
+    counts = { bytes: 0, jobs: 0, tasks: 0 };
+    killAfter = tasks;
+    const rows = await actualRows(session, sql);
+    return { rows, ...counts };
+  };
+}
+
+async function measureSpark(queries: readonly string[]): Promise<number[]> {
   const python = join(installPython("pyspark", "pyspark==4.3.0", "numpy", "scikit-learn"), "python");
   const script = fileURLToPath(new URL("peers/sql.py", import.meta.url));
-  const spark = spawn(python, [script, ...TPCH_TABLES.map(pathOf)], { stdio: ["pipe", "pipe", "inherit"] });
+  const spark = spawn(python, [script, ...tablePaths()], { stdio: ["pipe", "pipe", "inherit"] });
   const replies = createInterface(spark.stdout)[Symbol.asyncIterator]();
   const run = async (sql: string) => {
     spark.stdin.write(`${JSON.stringify(sql)}\n`);
     if ((await replies.next()).value !== "done") throw new Error(`Spark failed to run ${sql}`);
   };
-  await measurePass(spark.pid as number, run);
-  const seconds = await measure(spark.pid as number, run);
+  for (const sql of queries) await run(sql);
+  const seconds: number[] = [];
+  for (const sql of queries) seconds.push((await measure(spark.pid as number, () => run(sql))).cpu);
   spark.stdin.end();
   await once(spark, "exit");
   return seconds;
 }
 
+async function measureLocal(queries: readonly string[]): Promise<number[]> {
+  await using vc = await VolleyContext.create({ master: "local[2]", progress: false });
+  const session = await openSession(vc);
+  const seconds: number[] = [];
+  for (const sql of queries) seconds.push((await measure(process.pid, () => actualRows(session, sql))).cpu);
+  return seconds;
+}
+
+/** Some queries leave the order of ties open. */
+function areEqual(actual: Rows, expected: Rows): boolean {
+  return isDeepStrictEqual(comparable(actual, false), comparable(expected, false));
+}
+
+/** Returns the figures of each query. DuckDB and Volley take turns, so that a slow minute of the machine affects both. */
+async function measureDistributed(queries: ReadonlyMap<number, string>): Promise<Record<string, number>[]> {
+  const duckDb = await openDuckDb({ threads: 2, optimize: true });
+  for (const path of tablePaths()) await duckDb.run(`CREATE VIEW ${basename(path, ".parquet")} AS FROM '${path}'`);
+  await using vc = await VolleyContext.create({ master: `local-cluster[2,1,${values.memory}]`, progress: false });
+  const run = countingRunner(vc, await openSession(vc));
+  const figures: Record<string, number>[] = [];
+  for (const [number, sql] of queries) {
+    const alone = await measure(process.pid, () => expectedRows(duckDb, sql));
+    const { cpu, wall, result } = await measure(process.pid, () => run(sql));
+    const { bytes, jobs, tasks } = result;
+    const answers = values.kill ? [result, await run(sql, Math.ceil(tasks / 2))] : [result];
+    if (!answers.every(({ rows }) => areEqual(rows, alone.result))) {
+      console.error(`The answer of query ${number} differs from DuckDB's.`);
+      process.exitCode = 1;
+    }
+    figures.push({
+      "DuckDB CPU": alone.cpu,
+      CPU: cpu,
+      "DuckDB wall": alone.wall,
+      wall,
+      "MiB shuffled": bytes / 2 ** 20,
+      jobs,
+      tasks,
+    });
+  }
+  return figures;
+}
+
+function printTable(numbers: readonly number[], figures: readonly Record<string, number>[]): void {
+  const names = Object.keys(figures[0] ?? {});
+  const totals = names.map((name) => [name, figures.reduce((sum, row) => sum + row[name]!, 0)] as const);
+  const printRow = (cells: readonly unknown[]) => console.log(`| ${cells.join(" | ")} |`);
+  console.log(`${values.tpcds ? "TPC-DS" : "TPC-H"} at scale ${values.scale}. Times are in seconds.\n`);
+  const header = ["Query", "CPU over DuckDB's", ...names];
+  printRow(header);
+  printRow(header.map(() => "---"));
+  for (const [index, row] of [...figures, Object.fromEntries(totals)].entries()) {
+    const cells = [row["CPU"]! / row["DuckDB CPU"]!, ...Object.values(row)];
+    printRow([numbers[index] ?? "all", ...cells.map((value) => Number(value.toFixed(2)))]);
+  }
+}
+
 try {
-  generateTpch(directory, Number(values.scale));
-  const withSum = (seconds: number[]) => [...seconds, seconds.reduce((sum, value) => sum + value, 0)];
-  const duckDb = withSum(await measureDuckDb());
-  const local = withSum(await measureVolley("local[2]"));
-  const volley = withSum(await measureVolley("local-cluster[2,1,2048]"));
-  const spark = values.spark ? withSum(await measureSpark()) : undefined;
-  const round = (value: number) => Number(value.toFixed(2));
-  const columns = (name: string, own: number, other: number | undefined) =>
-    other === undefined ? {} : { [name]: round(other), [`distributed / ${name}`]: round(own / other) };
-  console.log(`CPU seconds of TPC-H at scale ${values.scale}`);
-  console.table(
-    volley.map((own, index) => ({
-      query: index < TPCH_QUERIES.length ? index + 1 : "sum",
-      "local[2]": round(local[index]!),
-      "local[2] / DuckDB": round(local[index]! / duckDb[index]!),
-      distributed: round(own),
-      ...columns("DuckDB", own, duckDb[index]),
-      ...columns("Spark", own, spark?.[index]),
-    })),
-  );
+  const all = prepare();
+  const numbers = values.queries?.split(",").map(Number) ?? all.map((_, index) => index + 1);
+  const queries = new Map(numbers.map((number) => [number, all[number - 1]!]));
+  const figures = await measureDistributed(queries);
+  const addColumn = (name: string, seconds: readonly number[]) => {
+    for (const [index, row] of figures.entries()) row[name] = seconds[index]!;
+  };
+  if (values.local) addColumn("local[2] CPU", await measureLocal([...queries.values()]));
+  if (values.spark) addColumn("Spark CPU", await measureSpark([...queries.values()]));
+  printTable(numbers, figures);
 } finally {
-  rmSync(directory, { recursive: true, force: true });
+  if (values.data === undefined) rmSync(directory, { recursive: true, force: true });
 }

@@ -59,7 +59,7 @@ export const COMMANDS = {
       "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
     }),
     sql: withParts({
-      tpch: command("TPC-H next to DuckDB", "run bench/sql.ts"),
+      tpch: command("TPC-H or TPC-DS next to DuckDB", "run bench/sql.ts"),
       "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
       "spark-functions": command("typed SQL functions against DuckDB's", "run bench/spark-functions.ts"),
     }),
