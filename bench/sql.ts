@@ -22,7 +22,6 @@ import { isDeepStrictEqual, parseArgs } from "node:util";
 import { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
 import { installPython } from "../test/kit/install.ts";
-import { pidsOf } from "../test/kit/local-cluster.ts";
 import { actualRows, comparable, expectedRows, openDuckDb, type Rows } from "../test/sql/oracle.ts";
 import { generateTpcds } from "../test/sql/tpcds-tables.ts";
 import { generateTpch, TPCH_QUERIES } from "../test/sql/tpch.ts";
@@ -103,7 +102,7 @@ function countingRunner(vc: VolleyContext, session: SqlSession) {
     onTaskEnd({ metrics }) {
       counts.tasks++;
       counts.bytes += metrics["shuffleBytesWritten"] ?? 0;
-      if (counts.tasks === killAfter) process.kill(pidsOf(vc)[0]!, "SIGKILL");
+      if (counts.tasks === killAfter) process.kill(vc.driver.executors()[0]!.pid, "SIGKILL");
     },
   });
   return async (sql: string, tasks?: number) => {
