@@ -53,7 +53,10 @@ const ISOLATED_UNITS = [
   "packages/executor/src/shared/collect-in-steps.test.ts",
 ];
 /** These tests use internal modules together with a context, so `volley` must resolve to the same sources. */
-const INTERNAL = ["test/{closures,corpus,fuzz,golden,network,sim,stage-compiler}/**/*.test.ts"];
+const INTERNAL = [
+  "test/{closures,corpus,fuzz,golden,network,sim,stage-compiler}/**/*.test.ts",
+  "test/sql/drawn-sizes.test.ts",
+];
 
 // Node itself gets these conditions, so "module" would select builds that only a bundler can load.
 const conditions = ["volley-source", "node", "development|production"];

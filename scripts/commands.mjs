@@ -137,7 +137,7 @@ export const COMMANDS = {
     ),
     sql: command(
       "Compares 1,000 random queries on `volley/sql` with plain DuckDB. To repeat one: `SQL_SEEDS=7 npm test -- test/sql/random-queries`.",
-      "vitest run test/sql/random-queries",
+      "vitest run test/sql/random-queries test/sql/drawn-sizes",
       { SQL_SEEDS: "1-1000" },
     ),
     routes: command(

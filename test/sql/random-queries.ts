@@ -31,10 +31,34 @@ const WINDOWS = [
   "count(*) OVER (PARTITION BY k, s) + dense_rank() OVER (PARTITION BY s ORDER BY k DESC)",
 ];
 
+function chooser(seed: number) {
+  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 300 });
+  return <T>(choices: readonly T[]): T => choices[(numbers.pop() as number) % choices.length] as T;
+}
+
+/** Returns one join between filtered or grouped tables. Consecutive seeds have different types of join. */
+export function randomJoin(seed: number): { sql: string; isOrdered: boolean } {
+  const choose = chooser(seed);
+  const side = (table: string) =>
+    choose([
+      `(SELECT k, v, s FROM ${table})`,
+      `(SELECT k, v, s FROM ${table} WHERE ${choose(FILTERS)})`,
+      `(SELECT k, sum(v) AS v, min(s) AS s FROM ${table} GROUP BY k)`,
+    ]);
+  const [left, right] = choose([
+    [side("a"), side("b")],
+    [side("b"), side("a")],
+  ]);
+  const type = [...JOINS, "SEMI", "ANTI"][seed % (JOINS.length + 2)];
+  const joined = `${left} x ${type} JOIN ${right} y ON ${choose(CONDITIONS.slice(0, -1))}`;
+  const isOrdered = choose([true, false, false]);
+  const items = isOrdered ? "x.k, count(*), sum(x.v)" : "*";
+  return { sql: `SELECT ${items} FROM ${joined}${isOrdered ? " GROUP BY 1 ORDER BY 1" : ""}`, isOrdered };
+}
+
 /** A query is reproducible from its seed. */
 export function randomQuery(seed: number): { sql: string; isOrdered: boolean } {
-  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 300 });
-  const choose = <T>(choices: readonly T[]): T => choices[(numbers.pop() as number) % choices.length] as T;
+  const choose = chooser(seed);
 
   function query(depth: number): string {
     if (depth === 0) return `SELECT k, v, s FROM ${choose(["a", "a", "a", "b", "b", "b", "c", "e"])}`;

@@ -1,8 +1,9 @@
 /** Queries that DuckDB runs on several threads, over sort keys with nulls, against DuckDB without its optimizer. */
 
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { SqlSession } from "volley/sql";
-import { startFixture } from "./fixture.ts";
+import { errorOf, startFixture } from "./fixture.ts";
 import { actualRows, expectedRows } from "./oracle.ts";
 import { createLargeOrders } from "./tables.ts";
 
@@ -24,4 +25,15 @@ it.each([
   const expected = await expectedRows(duckDb, sql);
   // A wrong answer depends on how the threads meet.
   for (const session of [...sessions, ...sessions]) expect(await actualRows(session, sql)).toEqual(expected);
+});
+
+it("rejects an old date in Spark's legacy calendar in a part of a file, whose footer the driver has read", async () => {
+  const file = join(directory, "legacy.parquet");
+  const rows = "SELECT if(i = 9000, DATE '1000-01-06', DATE '2000-01-01') AS day FROM range(10000) t(i)";
+  await duckDb.run(
+    `COPY (${rows}) TO '${file}' (ROW_GROUP_SIZE 2048, KV_METADATA {'org.apache.spark.legacyDateTime': ''})`,
+  );
+  const session = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 100 });
+  expect(await session.read.parquet(file).explain()).not.toContain("(1 task)");
+  expect((await errorOf(session.read.parquet(file).collect())).code).toBe("FILE_UNSUPPORTED");
 });

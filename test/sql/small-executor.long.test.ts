@@ -44,3 +44,26 @@ it.each([
   expect(pids).toEqual([pid, pid]);
   expect(await session.range(0, 3).count()).toBe(3);
 });
+
+it("shuffles the joins whose broadcasts turn out too large for a slot", async () => {
+  const forced = await SqlSession.create(vc, { distribute: "always", autoBroadcastJoinThreshold: 2 ** 40 });
+  const plans: string[] = [];
+  vc.addListener({ onEvent: (event) => void (event.kind === "queryPlan" && plans.push(event.plan)) });
+  const rows = 200_000;
+  forced.range(0, rows).repartition(8).createOrReplaceTempView("keys");
+  forced
+    .range(0, 2 * rows)
+    .repartition(2)
+    .createOrReplaceTempView("facts");
+  // DuckDB can spill one hash table, but needs some memory for each of several.
+  const shifts = [0, 1, 2, 3];
+  const sums = shifts.map((shift) => `sum(length(t${shift}.text || facts.id % 10)) AS s${shift}`);
+  const joins = shifts.map(
+    (shift) => `LEFT JOIN (SELECT id, repeat(md5((id + ${shift})::VARCHAR), 2) AS text FROM keys) t${shift}
+      ON t${shift}.id = facts.id + ${shift}`,
+  );
+  const row = await forced.sql(`SELECT ${sums.join(", ")} FROM facts ${joins.join(" ")}`).first();
+  expect(Object.values(row)).toEqual(shifts.map((shift) => (rows - shift) * 65));
+  expect(plans[0]).toContain("BroadcastJoin");
+  expect(plans.at(-1)).not.toContain("BroadcastJoin");
+});

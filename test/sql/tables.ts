@@ -46,18 +46,20 @@ export async function createLargeOrders(directory: string, duckDb: DuckDBConnect
 /** With these options, every file is a split of its own. */
 export const SMALL_SPLITS = { distribute: "always", maxPartitionBytes: 1, shufflePartitions: 3 } as const;
 
-/** Writes the tables, and creates their views in DuckDB and in the sessions. */
+/** Writes the tables, and creates their views in DuckDB and in the sessions. If `isSkewed`, half of `a` has one key. */
 export async function createTables(
   directory: string,
   duckDb: DuckDBConnection,
   sessions: readonly SqlSession[],
+  { isSkewed = false } = {},
 ): Promise<void> {
   for (const [name, { files, rows, columns }] of Object.entries(TABLES)) {
     const path = join(directory, name);
     mkdirSync(path);
     for (let file = 0; file < files; file++) {
       const range = `range(${(rows / files) * file}, ${(rows / files) * (file + 1)}) t(i)`;
-      await duckDb.run(`COPY (SELECT ${columns} FROM ${range}) TO '${path}/${file}.parquet'`);
+      const items = isSkewed && name === "a" ? "* REPLACE (if(id % 2 = 0, 4, k) AS k)" : "*";
+      await duckDb.run(`COPY (SELECT ${items} FROM (SELECT ${columns} FROM ${range})) TO '${path}/${file}.parquet'`);
     }
     await duckDb.run(`CREATE VIEW ${name} AS FROM '${path}/*.parquet'`);
     for (const session of sessions) session.read.parquet(path).createOrReplaceTempView(name);

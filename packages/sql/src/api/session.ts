@@ -31,13 +31,16 @@ export interface SqlOptions {
    * where it can. With "always", every query is cut into stages. `explain()` says which applies.
    */
   readonly distribute?: "auto" | "always" | undefined;
-  /** The largest size of a split of the input files, in bytes. The default is 128 MiB. */
+  /**
+   * The largest size of a split of the input files, in bytes. By default, a split has 128 MiB of the columns that a query
+   * reads, and covers at most 1 GiB of the files.
+   */
   readonly maxPartitionBytes?: number | undefined;
   /** The number of partitions after a shuffle. By default it depends on the size, and is at least the number of slots. */
   readonly shufflePartitions?: number | undefined;
   /**
-   * A side of a join is broadcast if its measured size is at most this many bytes. The default is 16 MiB. With -1, a side
-   * is broadcast only if the join cannot be shuffled.
+   * A side of a join is broadcast if its measured size is at most this many bytes. With -1, a side is broadcast only if
+   * the join cannot be shuffled. By default, a side is broadcast if that costs less than a shuffle and fits in memory.
    */
   readonly autoBroadcastJoinThreshold?: number | undefined;
   /** The IANA time zone of TIMESTAMPTZ operations. The default is "UTC". */
@@ -327,13 +330,14 @@ function settingsOf(options: SqlOptions): SessionSettings {
   ]);
   const {
     distribute = "auto",
-    maxPartitionBytes = 128 * 2 ** 20,
-    autoBroadcastJoinThreshold = 16 * 2 ** 20,
+    maxPartitionBytes,
+    autoBroadcastJoinThreshold,
     shufflePartitions,
     timeZone = "UTC",
   } = options;
-  requireInteger(maxPartitionBytes, "SqlSession.create", "maxPartitionBytes", 1);
-  requireInteger(autoBroadcastJoinThreshold, "SqlSession.create", "autoBroadcastJoinThreshold", -1);
+  if (maxPartitionBytes !== undefined) requireInteger(maxPartitionBytes, "SqlSession.create", "maxPartitionBytes", 1);
+  if (autoBroadcastJoinThreshold !== undefined)
+    requireInteger(autoBroadcastJoinThreshold, "SqlSession.create", "autoBroadcastJoinThreshold", -1);
   if (shufflePartitions !== undefined) requireInteger(shufflePartitions, "SqlSession.create", "shufflePartitions", 1);
   if (typeof timeZone !== "string") throw invalidArgument("SqlSession.create", "a string as timeZone", timeZone);
   if (distribute !== "auto" && distribute !== "always")

@@ -30,6 +30,7 @@ import { chooseDistribution, type Distribution, describeDistribution } from "./d
 import { QueryBuilder, type QueryNode } from "./query-builder.js";
 import { describeStored, exactCast, isSameName, savedColumns, savedKeys } from "./saved-columns.js";
 import { StageRunner } from "./stage-runner.js";
+import { LARGE_TASKS, MEDIUM_TASKS, SMALL_TASKS, type TaskSize } from "./task-size.js";
 
 const NEEDS_PARTITIONS = "its result is read partition by partition";
 const OUT_OF_MEMORY = "one DuckDB query ran out of memory";
@@ -78,7 +79,7 @@ export class BoundQuery {
 
   async explain(): Promise<string> {
     const distribution = this.#distribution(undefined);
-    return this.#explain(distribution, (await this.#runner(distribution)).plan());
+    return this.#explain(distribution, (await this.#runner(distribution, this.#taskSize(undefined))).plan());
   }
 
   /** Returns the same query with decimals as text, and otherwise the default values, whatever a zod schema has declared. */
@@ -208,13 +209,17 @@ export class BoundQuery {
     return chooseDistribution(this.#builder.action, this.#builder.reasonToDistribute() ?? reason);
   }
 
-  async #runner(distribution: Distribution): Promise<StageRunner> {
+  #taskSize(reason: string | undefined): TaskSize {
+    return reason === NEEDS_PARTITIONS || this.callsFunctions ? MEDIUM_TASKS : LARGE_TASKS;
+  }
+
+  async #runner(distribution: Distribution, size: TaskSize): Promise<StageRunner> {
     const builder = this.#builder;
     const width = this.columns.length;
     const query = await ("slots" in distribution
       ? builder.compileWhole(this.#sql, width, distribution.slots)
-      : builder.compile(this.#sql, width));
-    return new StageRunner(query, builder.action);
+      : builder.compile(this.#sql, width, size.mayEnlargeSplits));
+    return new StageRunner(query, builder.action, size.broadcastShare);
   }
 
   #explain(distribution: Distribution, root: Relation): string {
@@ -248,14 +253,38 @@ export class BoundQuery {
     select: string[] | ((value: string, column: Field) => string),
     reason: string | undefined,
     use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
+    size = this.#taskSize(reason),
   ): Promise<R> {
     const distribution = this.#distribution(reason);
-    const runner = await this.#runner(distribution);
+    const runner = await this.#runner(distribution, size);
     runner.gathersResult = output.kind === "files" && output.singleFile === true;
     if (reason === undefined || reason === OUT_OF_MEMORY)
       runner.groupsResultBy = partitionColumnsOf(output).map((key) =>
         this.columns.findIndex(({ name }) => isSameName(name, key)),
       );
+    const items =
+      typeof select === "function"
+        ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)
+        : select;
+    try {
+      return await this.#runPlan(runner, distribution, { items, output }, use);
+    } catch (error) {
+      // Partitions bound the memory of the operators that DuckDB cannot spill.
+      if (VolleyError.is(error, MUST_DISTRIBUTE)) return this.run(output, select, OUT_OF_MEMORY, use);
+      if (!VolleyError.is(error, "OUT_OF_MEMORY") || !runner.hasLargeTasks) throw error;
+      const { context, site } = this.#builder.action;
+      const message = `The query of ${site} ran out of memory, and runs again with smaller splits and without large broadcasts`;
+      postEvent(context, { kind: "log", level: "warn", message });
+      return this.run(output, select, reason, use, SMALL_TASKS);
+    }
+  }
+
+  async #runPlan<T, R>(
+    runner: StageRunner,
+    distribution: Distribution,
+    { items, output }: { readonly items: readonly string[]; readonly output: Output },
+    use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
+  ): Promise<R> {
     const id = String(nextQueryId++);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
     const { context, site } = this.#builder.action;
@@ -267,20 +296,10 @@ export class BoundQuery {
         site: String(site),
       }),
     );
-    const items =
-      typeof select === "function"
-        ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)
-        : select;
     const rdd = runner.toRdd<T>(result.fragments, items, output);
     declareListings(rdd, this.#builder.listings(), this.#builder.definitionOf(this.#sql));
-    try {
-      const value = await this.#builder.action.site.attribute(() => use(rdd, taskCount(result)));
-      if (runner.metricsOf() !== undefined) post(result);
-      return value;
-    } catch (error) {
-      // Partitions bound the memory of the operators that DuckDB cannot spill.
-      if (!VolleyError.is(error, MUST_DISTRIBUTE)) throw error;
-      return this.run(output, select, OUT_OF_MEMORY, use);
-    }
+    const value = await site.attribute(() => use(rdd, taskCount(result)));
+    if (runner.metricsOf() !== undefined) post(result);
+    return value;
   }
 }

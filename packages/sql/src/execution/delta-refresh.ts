@@ -18,7 +18,7 @@ import {
   unpackFiles,
   wasRefreshed,
 } from "volley/formats";
-import { totalBytes } from "../sources/file-table.js";
+import { totalBytes } from "../sources/split-size.js";
 import type { Action } from "../sources/table.js";
 import { deltaFieldsOf, tableSqlType } from "../types/delta-types.js";
 import { BoundQuery } from "./bound-query.js";

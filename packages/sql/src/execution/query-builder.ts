@@ -282,11 +282,11 @@ export class QueryBuilder {
   }
 
   /** Returns the logical plan of a query that `describe` has accepted, and prepares its scans. */
-  async logicalPlan(sql: string, width: number): Promise<LogicalPlan> {
+  async logicalPlan(sql: string, width: number, mayEnlargeSplits = false): Promise<LogicalPlan> {
     const plan = await this.optimizedPlan(sql, width);
     for (const [node, request] of scanRequests(plan)) {
       const table = this.#tables.get(node.table)!;
-      const { source, ...scan } = await table.scan(request);
+      const { source, ...scan } = await table.scan(request, mayEnlargeSplits);
       const replaced = node.bindings.flatMap(({ name, index }) => {
         const { type } = table.columns[index]!;
         return containsVariant(type) ? `${encode(name, type)} AS ${name}` : [];
@@ -301,8 +301,8 @@ export class QueryBuilder {
     return this.#optimize(await this.#executable(sql), width);
   }
 
-  async compile(sql: string, width: number): Promise<CompiledQuery> {
-    const plan = await this.logicalPlan(sql, width);
+  async compile(sql: string, width: number, mayEnlargeSplits: boolean): Promise<CompiledQuery> {
+    const plan = await this.logicalPlan(sql, width, mayEnlargeSplits);
     return { plan, scans: this.#scans, functions: await this.#declareFunctions() };
   }
 

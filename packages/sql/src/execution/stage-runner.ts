@@ -31,6 +31,7 @@ import {
   taskCount,
 } from "../planner/physical.js";
 import { planQuery } from "../planner/plan-query.js";
+import { broadcastMemory } from "../planner/rules/broadcast-cost.js";
 import { type Action, piecesInput, type StoredColumn, type TableScan, type TaskInput } from "../sources/table.js";
 import { reportSlotMemory } from "../task/kernel.js";
 import { type Output, PARTITION_COLUMN } from "../task/outputs.js";
@@ -67,12 +68,17 @@ const SAMPLE_OUTPUT: Output = {
   bigints: false,
 };
 
-/** DuckDB's memory limit in the slots of a context. It takes a job to find out, which only a large shuffle needs. */
+/** DuckDB's memory limit in the slots of a context. It takes a job to find out, which only a large exchange needs. */
 const contextToSlotMemory = new WeakMap<VolleyContext, number>();
+
+function hasLargeBroadcast(result: Relation): boolean {
+  return [...stagesOf(result), result].some((stage) => broadcastMemory(stage) > MIN_BYTES_PER_PARTITION);
+}
 
 export class StageRunner {
   readonly #query: CompiledQuery;
   readonly #action: Action;
+  readonly #broadcastShare: number;
   readonly #measurements = new Map<string, Measurement>();
   readonly #withoutState = new Set<string>();
   readonly #results = new Map<string, StageResult>();
@@ -85,7 +91,8 @@ export class StageRunner {
   /** The positions of the columns by which the result is written to directories, or -1 for one that it lacks. */
   groupsResultBy: readonly number[] = [];
 
-  constructor(query: CompiledQuery, action: Action) {
+  constructor(query: CompiledQuery, action: Action, broadcastShare: number) {
+    this.#broadcastShare = broadcastShare;
     this.#query = query;
     this.#action = action;
     this.#slotMemory = contextToSlotMemory.get(action.context);
@@ -93,6 +100,14 @@ export class StageRunner {
 
   get logicalPlan(): LogicalPlan {
     return this.#query.plan;
+  }
+
+  /** Whether a plan with smaller tasks could need less memory than the current one. */
+  get hasLargeTasks(): boolean {
+    const sources = [...this.#query.scans.values()].map(({ source }) => source);
+    return (
+      sources.some((source) => source.kind === "partitions" && source.hasLargeSplits) || hasLargeBroadcast(this.plan())
+    );
   }
 
   /** Returns the plan for the measurements so far. */
@@ -106,7 +121,13 @@ export class StageRunner {
     const { settings, context } = this.#action;
     const splitsSkew = isOptimized(context, "skewJoin");
     return {
-      settings: { ...settings, slots: context.defaultParallelism, slotMemory: this.#slotMemory, splitsSkew },
+      settings: {
+        ...settings,
+        slots: context.defaultParallelism,
+        slotMemory: this.#slotMemory,
+        broadcastShare: this.#broadcastShare,
+        splitsSkew,
+      },
       sources: new Map([...this.#query.scans].map(([id, { source }]) => [id, source])),
       measurements: this.#measurements,
       withoutState: this.#withoutState,
@@ -146,7 +167,7 @@ export class StageRunner {
     try {
       for (;;) {
         const result = this.plan();
-        if (this.#slotMemory === undefined && this.#hasLargeShuffle(result)) {
+        if (this.#slotMemory === undefined && (this.#hasLargeShuffle(result) || hasLargeBroadcast(result))) {
           this.#slotMemory = await this.#askSlotMemory(controller.signal);
           continue;
         }
@@ -262,7 +283,7 @@ export class StageRunner {
     } catch (error) {
       if (stage.states === undefined || stage.states.calls.length === 0 || !VolleyError.is(error, "SQL_UNSUPPORTED"))
         throw error;
-      // An example is the sum of BIGNUM. The next plan aggregates the rows themselves, and no longer has this stage.
+      // The next plan aggregates the rows themselves, and no longer has this stage.
       for (const { column } of stage.states.calls) this.#withoutState.add(column);
       return;
     }

@@ -2,9 +2,12 @@ import type { LogicalNode } from "../logical/nodes.js";
 import type { Measurement, Relation, ScanSource, Stage } from "./physical.js";
 
 export interface PlannerSettings {
-  /** In bytes, or -1 to broadcast only where a join cannot be shuffled. */
-  readonly autoBroadcastJoinThreshold: number;
-  readonly maxPartitionBytes: number;
+  /** In bytes, or -1 to broadcast only where a join cannot be shuffled. Without it, the cost decides. */
+  readonly autoBroadcastJoinThreshold: number | undefined;
+  /** The share of `slotMemory` that the hash tables of the broadcasts in one task may take. */
+  readonly broadcastShare: number;
+  /** Set if the user has limited the bytes of a split. */
+  readonly maxPartitionBytes: number | undefined;
   readonly shufflePartitions: number | undefined;
   /** The number of tasks that can run at the same time. */
   readonly slots: number;
@@ -34,7 +37,7 @@ const MAX_BYTES_PER_PARTITION = 64 * 2 ** 20;
 /** Partitions up to this size fit every slot that DuckDB can run in. */
 export const MIN_BYTES_PER_PARTITION = 2 * 2 ** 20;
 /** A hash table, with the buffers for reading and writing Parquet, takes several times the size of its plain values. */
-const MEMORY_PER_BYTE = 8;
+export const MEMORY_PER_BYTE = 8;
 /** Rows are shuffled a second time only if their partitions exceed the intended size by this factor. */
 const OVERSIZE_TOLERANCE = 2;
 const MAX_SHUFFLE_PARTITIONS = 2000;
@@ -42,6 +45,11 @@ const MAX_SHUFFLE_PARTITIONS = 2000;
 /** Returns the measured size of a stage's output, or the estimate if it has not finished. */
 export function sizeOf(stage: Stage, context: PlannerInput): number {
   return context.measurements.get(stage.id)?.bytes ?? stage.estimatedBytes;
+}
+
+/** Returns `bytes`, or the user's limit on a partition if that is lower. */
+export function withinPartitionLimit(bytes: number, { settings }: PlannerInput): number {
+  return Math.min(bytes, settings.maxPartitionBytes ?? bytes);
 }
 
 export function shufflePartitionsFor(bytes: number, { settings }: PlannerInput): number {

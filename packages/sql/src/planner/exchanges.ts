@@ -2,7 +2,13 @@
 
 import { createHash } from "node:crypto";
 import type { ColumnBinding } from "../logical/nodes.js";
-import { needsMorePartitions, type PlannerInput, shufflePartitionsFor, sizeOf } from "./context.js";
+import {
+  needsMorePartitions,
+  type PlannerInput,
+  shufflePartitionsFor,
+  sizeOf,
+  withinPartitionLimit,
+} from "./context.js";
 import {
   type AggregateStates,
   dependenciesOf,
@@ -10,13 +16,19 @@ import {
   type Relation,
   type Stage,
   type StageOutput,
+  type TableShare,
   taskCount,
 } from "./physical.js";
-import { isGroupedBy, isHashedBy, isSingle, wrap } from "./relations.js";
+import { inOneTask, isGroupedBy, isHashedBy, isSingle, wrap } from "./relations.js";
 import { splitSkewed } from "./skew.js";
 
+/** Up to this size, evaluating an input again in every task is faster than running a stage to gather or broadcast it. */
+export const REPEATABLE_BYTES = 2 ** 20;
+/** Each block of a stage is a file for the task that reads it, however small it is. */
+const REPEATABLE_BLOCKS = 64;
+
 export function createStage(relation: Relation, output: StageOutput, states?: AggregateStates): Stage {
-  const { fragments, columns, estimatedBytes } = relation;
+  const { fragments, columns, estimatedBytes, table } = relation;
   const definition = fragments.map(({ sql, tasks, firstPartition, inputs }) => [
     sql,
     tasks,
@@ -28,7 +40,7 @@ export function createStage(relation: Relation, output: StageOutput, states?: Ag
     .update(JSON.stringify([definition, sources, output]))
     .digest("hex")
     .slice(0, 16);
-  return { id, fragments, columns, output, states, estimatedBytes, dependencies: dependenciesOf(relation) };
+  return { id, fragments, columns, output, states, estimatedBytes, table, dependencies: dependenciesOf(relation) };
 }
 
 /** Returns a stage that keeps the partitions of the relation as they are. */
@@ -68,25 +80,40 @@ export function hashStage(
 interface ReadOptions {
   /** Reads all partitions in one task, in order. */
   readonly all?: boolean;
+  /** See `Input.tableBytes`. */
+  readonly tableBytes?: number;
   readonly hashedBy?: Relation["hashedBy"];
   /** Reads some columns under new names. The reader then needs a `name` of its own. */
   readonly renamed?: { readonly name: string; readonly bindings: readonly ColumnBinding[] };
 }
 
 export function readStage(stage: Stage, context: PlannerInput, options: ReadOptions = {}): Relation {
-  const { all = false, hashedBy, renamed } = options;
+  const { all = false, tableBytes, hashedBy, renamed } = options;
   const name = renamed?.name ?? `${all ? "all" : "stage"}_${stage.id}`;
   const bindings = renamed?.bindings ?? stage.columns.map((column, index) => ({ name: column, index }));
-  const inputs = [{ kind: "exchange", name, stage, bindings, all } as const];
+  const inputs = [{ kind: "exchange", name, stage, bindings, all, tableBytes } as const];
   return {
     fragments: [{ sql: `SELECT * FROM ${name}`, inputs, tasks: all ? 1 : partitionCount(stage), steps: [] }],
     columns: bindings.map((binding) => binding.name),
     hashedBy,
     hasSpreadRows: hasSpreadRows(stage, context),
     estimatedBytes: (sizeOf(stage, context) * Math.max(1, bindings.length)) / Math.max(1, stage.columns.length),
-    repeatable: false,
+    table: measuredShare(stage, context),
+    repeatable: isCheapToRead(stage, context),
     measuredStages: [],
   };
+}
+
+function measuredShare({ id, table }: Stage, { measurements }: PlannerInput): TableShare | undefined {
+  const rows = measurements.get(id)?.rows;
+  if (table === undefined || rows === undefined) return table;
+  return { rows: table.rows, share: Math.min(1, rows / Math.max(1, table.rows)) };
+}
+
+function isCheapToRead(stage: Stage, context: PlannerInput): boolean {
+  const bytes = context.measurements.get(stage.id)?.bytes;
+  const blocks = taskCount(stage) * (stage.output.kind === "shuffle" ? stage.output.count : 1);
+  return bytes !== undefined && bytes <= withinPartitionLimit(REPEATABLE_BYTES, context) && blocks <= REPEATABLE_BLOCKS;
 }
 
 /** Until the stage has finished, the plan above it is provisional, and assumes that there are none. */
@@ -97,7 +124,8 @@ function hasSpreadRows({ id, output }: Stage, { measurements }: PlannerInput): b
 
 /** Brings all rows into one task, in the order of their partitions. */
 export function gather(relation: Relation, context: PlannerInput): Relation {
-  return isSingle(relation) ? relation : readStage(gatherStage(relation), context, { all: true });
+  if (isSingle(relation)) return relation;
+  return relation.repeatable ? inOneTask(relation) : readStage(gatherStage(relation), context, { all: true });
 }
 
 /** Gathers the input of an operator that cannot be distributed, and says so in `explain()`. */

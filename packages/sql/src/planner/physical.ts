@@ -11,6 +11,8 @@ interface InputBase {
   readonly bindings: readonly ColumnBinding[];
   /** Whether every task reads all partitions. Otherwise task i reads partition i. */
   readonly all: boolean;
+  /** For a broadcast that was chosen by its size, the memory of its hash table. */
+  readonly tableBytes?: number | undefined;
 }
 
 export interface ScanInput extends InputBase {
@@ -45,6 +47,13 @@ export interface Fragment {
   readonly steps: readonly string[];
 }
 
+export interface TableShare {
+  /** The rows of the whole table. */
+  readonly rows: number;
+  /** The part of them that is left, from 0 to 1. */
+  readonly share: number;
+}
+
 /** Rows that have not been exchanged yet. Rules add operators to a relation until it has to become a stage. */
 export interface Relation {
   /** More than one after `UNION ALL`. The partitions of the relation are the tasks of all fragments, in order. */
@@ -58,7 +67,12 @@ export interface Relation {
   /** Whether `hashedBy` does not hold for the rows with a null key. Only the inputs of a join can have such rows. */
   readonly hasSpreadRows?: boolean | undefined;
   readonly estimatedBytes: number;
-  /** Whether the relation only filters and projects a table, and returns the same rows whenever it is evaluated. */
+  /** Set if the rows are some of those of one table, to which joins may have added columns. */
+  readonly table?: TableShare | undefined;
+  /**
+   * Whether a task can cheaply evaluate the whole relation over all partitions of its inputs, and gets the same rows
+   * each time. Such a relation has one fragment, and needs no stage of its own to be gathered or broadcast.
+   */
   readonly repeatable: boolean;
   /** The stages whose measurements were used to plan the relation. */
   readonly measuredStages: readonly Stage[];
@@ -105,6 +119,7 @@ export interface Stage {
   readonly output: StageOutput;
   readonly states: AggregateStates | undefined;
   readonly estimatedBytes: number;
+  readonly table: TableShare | undefined;
   /** The stages that must finish first: the inputs, and the stages whose measurements may still change this one. */
   readonly dependencies: readonly Stage[];
 }
@@ -149,7 +164,10 @@ type ScanOrigin =
       readonly label: string;
       readonly count: number;
       readonly bytes: number;
+      readonly rows?: number;
       readonly cheap: boolean;
+      /** Whether a split covers more of the files than by default, because the scan reads only some of their columns. */
+      readonly hasLargeSplits?: boolean;
     }
   /** The result of `DataFrame.repartition`. `keys` are positions in the plan's outputs. */
   | {

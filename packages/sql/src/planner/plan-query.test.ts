@@ -28,8 +28,9 @@ const TABLES = {
   tiny: { count: 1, bytes: 1000 },
 };
 const SETTINGS = {
-  autoBroadcastJoinThreshold: 16 * MIB,
-  maxPartitionBytes: 128 * MIB,
+  autoBroadcastJoinThreshold: undefined,
+  broadcastShare: 1 / 2,
+  maxPartitionBytes: undefined,
   shufflePartitions: undefined,
   slots: 4,
 };
@@ -37,14 +38,20 @@ const SETTINGS = {
 type Plan = (measurements?: ReadonlyMap<string, Measurement>, settings?: Partial<PlannerSettings>) => Relation;
 
 /** Returns a function that plans the query for given measurements. Each table has the integer columns k, v and w. */
-function planner(query: string): Promise<Plan> {
+function planner(query: string, tables: Record<string, { count: number; bytes: number }> = TABLES): Promise<Plan> {
   return Analyzer.using("UTC", async (analyzer) => {
     const columns = ["k", "v", "w"].map((name) => ({ name, type: scalarType("INTEGER") }));
     const sourceOfTable = new Map<number, ScanSource>();
     const views = [];
-    for (const [name, size] of Object.entries(TABLES)) {
+    for (const [name, size] of Object.entries(tables)) {
       const id = await analyzer.declareTable(columns, size.bytes / 12);
-      sourceOfTable.set(id, { kind: "partitions", label: name, cheap: name === "tiny", ...size });
+      sourceOfTable.set(id, {
+        kind: "partitions",
+        label: name,
+        cheap: name === "tiny",
+        rows: size.bytes / 12,
+        ...size,
+      });
       views.push({ name, sql: `FROM ${TABLE_FUNCTION}(${id})` });
     }
     const sql = withTables(views, query);
@@ -92,19 +99,77 @@ it("plans each kind of operator as in the golden file", async () => {
   await expect(sections.join("\n")).toMatchFileSnapshot("plans.golden.txt");
 });
 
+it("plans joins of a terabyte on 200 slots as in the golden file", async () => {
+  const tables = {
+    events: { count: 8000, bytes: 2 ** 40 },
+    // Many small files, so that each task has little to shuffle.
+    logs: { count: 8000, bytes: 10_000 * MIB },
+    users: { count: 200, bytes: 20_000 * MIB },
+    products: { count: 25, bytes: 100 * MIB },
+    shops: { count: 2, bytes: 8 * MIB },
+  };
+  const queries = [
+    "select logs.v, products.v from logs join products using (k)",
+    "select logs.v, shops.v from logs join shops using (k)",
+    "select events.v, shops.v from events join shops using (k)",
+    "select events.v, products.v from events join products using (k)",
+    "select events.v, users.v from events join users using (k)",
+    "select events.v, products.v, products.w from events join products using (k) where products.v = 1",
+    "select shops.v from shops where not exists (from events where events.k = shops.k and events.v > shops.v)",
+    "select v, count(*) from events group by v order by 2 desc limit 10",
+  ];
+  const settings = { slots: 200, slotMemory: 1600 * MIB };
+  const sections = [];
+  for (const query of queries)
+    sections.push(`-- ${query}\n${explainPlan((await planner(query, tables))(undefined, settings))}\n`);
+  await expect(sections.join("\n")).toMatchFileSnapshot("large-plans.golden.txt");
+});
+
+it("finishes a small aggregate in the task that sorts it, but not one that a later operator may need to be spread", async () => {
+  const stagesAfter = async (query: string, bytes: number) => {
+    const plan = await planner(query);
+    const result = plan(new Map([[runnable(plan())[0]!.id, { bytes }]]));
+    return [...stagesOf(result), result].map(taskCount);
+  };
+  const sorted = "select k, sum(v) from big group by k order by 2";
+  expect(await stagesAfter(sorted, 1000)).toEqual([8, 1]);
+  expect(await stagesAfter(sorted, 5 * MIB)).toEqual([8, 4, 1]);
+  expect(await stagesAfter("select k, sum(v) + random() from big group by k order by 2", 1000)).toEqual([8, 4, 1]);
+  expect(await stagesAfter("select k, sum(v) from big group by k", 1000)).toEqual([8, 4]);
+});
+
 describe("a join is chosen by the measured size of the smaller side", () => {
-  const strategyAfter = (plan: Plan, bytes: number) => {
-    const [first, ...others] = runnable(plan());
+  const strategyAfter = (plan: Plan, bytes: number, settings: Partial<PlannerSettings> = {}) => {
+    const [first, ...others] = runnable(plan(undefined, settings));
     expect(others).toEqual([]);
-    return /\w+Join/.exec(explainPlan(plan(new Map([[(first as Stage).id, { bytes }]]))))?.[0];
+    return /\w+Join/.exec(explainPlan(plan(new Map([[(first as Stage).id, { bytes }]]), settings)))?.[0];
   };
 
-  it("shuffles a side that turns out larger than its estimate", async () => {
+  it("shuffles a side whose copies for all tasks turn out to cost more than a shuffle", async () => {
     const plan = await planner("select big.v, small.v from big join small using (k)");
-    expect([strategyAfter(plan, 16 * MIB), strategyAfter(plan, 16 * MIB + 1)]).toEqual([
+    expect([strategyAfter(plan, 40 * MIB), strategyAfter(plan, 100 * MIB)]).toEqual(["BroadcastJoin", "ShuffleJoin"]);
+  });
+
+  it("keeps to a threshold that the user has set", async () => {
+    const plan = await planner("select big.v, small.v from big join small using (k)");
+    const settings = { autoBroadcastJoinThreshold: 150 * MIB, slotMemory: MIB };
+    expect([150 * MIB, 150 * MIB + 1].map((bytes) => strategyAfter(plan, bytes, settings))).toEqual([
       "BroadcastJoin",
       "ShuffleJoin",
     ]);
+  });
+
+  it("shuffles a side whose hash table does not fit in its share of a slot's memory", async () => {
+    const plan = await planner("select big.v, small.v from big join small using (k)");
+    const strategies = [200 * MIB, 100 * MIB].map((slotMemory) => strategyAfter(plan, 30 * MIB, { slotMemory }));
+    expect(strategies).toEqual(["BroadcastJoin", "ShuffleJoin"]);
+  });
+
+  it("adds up the hash tables that one task holds", async () => {
+    const plan = await planner("select a.w, b.w from big join small a on big.k = a.k join small b on big.v = b.v");
+    const joins = (slotMemory: number) => explainPlan(plan(undefined, { slotMemory })).match(/\w+Join/g);
+    expect(joins(100 * MIB)).toEqual(["BroadcastJoin", "BroadcastJoin"]);
+    expect(joins(60 * MIB)).toEqual(["BroadcastJoin", "ShuffleJoin"]);
   });
 
   it("broadcasts a side that turns out smaller than its estimate", async () => {

@@ -36,6 +36,14 @@ export function wrap(
   return { ...relation, repeatable: false, ...changes, fragments };
 }
 
+/** Returns the estimates for a relation of which only a share of the rows is left. */
+export function reducedSize(
+  { estimatedBytes, table }: Relation,
+  share: number,
+): Pick<Relation, "estimatedBytes" | "table"> {
+  return { estimatedBytes: estimatedBytes * share, table: table && { rows: table.rows, share: table.share * share } };
+}
+
 /** Combines fragments whose tasks correspond. A fragment that only reads whole inputs fits any number of tasks. */
 export function combine(fragments: readonly Fragment[], step: string | undefined, sql: string): Fragment {
   const inputs = new Map(fragments.flatMap((fragment) => fragment.inputs).map((input) => [input.name, input]));
@@ -52,12 +60,23 @@ export function onlyFragment(relation: Relation): Fragment {
   return relation.fragments[0]!;
 }
 
+/** Returns a `repeatable` relation as one task, which reads all partitions of its inputs. */
+export function inOneTask(relation: Relation): Relation {
+  const fragment = onlyFragment(relation);
+  const inputs = fragment.inputs.map((input) => ({ ...input, all: true }));
+  return { ...relation, fragments: [{ ...fragment, inputs, tasks: 1 }], hashedBy: undefined };
+}
+
 /** Plans a subplan and renames its outputs, by position, to `names`. */
 export function planAs({ node, outputs }: LogicalPlan, names: readonly string[], context: PlanContext): Relation {
   const input = context.plan(node);
   const items = selectList(outputs.map((output, index) => `${output} AS ${names[index]}`));
   const hashedBy = input.hashedBy?.map((equal) => names.filter((_, index) => equal.includes(outputs[index]!)));
-  return wrap(input, undefined, (from) => `SELECT ${items} FROM ${from}`, { columns: names, hashedBy });
+  return wrap(input, undefined, (from) => `SELECT ${items} FROM ${from}`, {
+    columns: names,
+    hashedBy,
+    repeatable: input.repeatable,
+  });
 }
 
 /** Returns `c0`, `c1` and so on: names for the outputs of a subplan that is read by position. */

@@ -7,7 +7,7 @@
  */
 
 import type { ShuffleSlice } from "volley/extend";
-import type { PlannerInput } from "./context.js";
+import { type PlannerInput, withinPartitionLimit } from "./context.js";
 import type { ExchangeInput, Measurement, Relation } from "./physical.js";
 
 /** A partition is skewed if it has this many times the bytes of an average one. */
@@ -44,11 +44,11 @@ export function slicesOf(
   measurement: Measurement | undefined,
   partition: number,
   meanBytes: number,
-  { settings }: PlannerInput,
+  context: PlannerInput,
 ): ShuffleSlice[] {
   const bytes = measurement?.partitionBytes?.[partition] ?? 0;
-  const limit = Math.max(SKEW_FACTOR * meanBytes, Math.min(SKEWED_BYTES_MIN, settings.maxPartitionBytes));
-  if (settings.splitsSkew !== true || bytes <= limit) return [{ partition }];
+  const limit = Math.max(SKEW_FACTOR * meanBytes, withinPartitionLimit(SKEWED_BYTES_MIN, context));
+  if (context.settings.splitsSkew !== true || bytes <= limit) return [{ partition }];
   const weights = rowsByMapTask(measurement!, partition);
   const target = weights.reduce((sum, rows) => sum + rows, 0) / Math.ceil(bytes / meanBytes);
   const slices: ShuffleSlice[] = [];
@@ -69,7 +69,7 @@ export function slicesOf(
 export function readSlices(relation: Relation, slices: readonly ShuffleSlice[], step?: string): Relation {
   const inputs = [{ ...storedInput(relation)!, slices }];
   const fragment = { ...relation.fragments[0]!, inputs, tasks: slices.length, steps: step === undefined ? [] : [step] };
-  return { ...relation, fragments: [fragment], hashedBy: undefined };
+  return { ...relation, fragments: [fragment], hashedBy: undefined, repeatable: false };
 }
 
 /** Splits the skewed partitions of a shuffle whose reader does not need equal keys to be in one task. */

@@ -13,6 +13,8 @@ export interface FileDescription {
   readonly mayBeLegacy?: boolean | undefined;
   /** The uncompressed bytes per row of each column, if the format records them. */
   readonly bytesPerValue?: ReadonlyMap<string, number>;
+  /** Each column's share of the bytes of the first file, if the format can read one column without the others. */
+  readonly columnShares?: ReadonlyMap<string, number> | undefined;
 }
 
 /** The parts of reading files that depend on their format. */

@@ -11,10 +11,9 @@ import type { FileScanSpec, SelectedColumn, Split, SplitPart } from "../task/fil
 import type { TableColumn } from "../types/sql-type.js";
 import type { FileDescription, FileFormat } from "./file-format.js";
 import { inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
+import { enlargedSplitBytes, MIN_SPLIT_BYTES, splitBytes, totalBytes } from "./split-size.js";
 import { type Action, bytesOfColumns, emptyQuery, type Table, type TableScan } from "./table.js";
 
-/** Smaller inputs are not cut just to use more slots. */
-const MIN_SPLIT_BYTES = 4 * 2 ** 20;
 /** A split has at most about this many files, however small they are. */
 const FILES_PER_SPLIT = 200;
 const FIXED_VALUE_BYTES = 8;
@@ -36,7 +35,7 @@ export interface Listing {
   readonly skip?: ((files: readonly InputFile[], request: ScanRequest) => Promise<readonly InputFile[]>) | undefined;
   /** Makes the files that a scan has not skipped readable, if they are not yet. */
   readonly open?: ((files: readonly InputFile[]) => Promise<readonly InputFile[]>) | undefined;
-  /** The splits of all files. Cutting CSV files takes a job. */
+  /** The splits of all files, if they are given, or if the files are text. Cutting CSV files takes a job. */
   splits?: readonly Split[];
 }
 
@@ -94,7 +93,8 @@ export class FileSource {
       columns: listing.columns,
       label: withoutSecrets(this.#paths.join(", ")),
       estimatedRows: totalBytes(listing.files) / listing.description.bytesPerRow,
-      scan: async (request) => this.#scan(listing, await open(await filesOf(request)), request, action),
+      scan: async (request, mayEnlargeSplits = false) =>
+        this.#scan(listing, await open(await filesOf(request)), { ...request, mayEnlargeSplits }, action),
       whole: reasonToDistribute(listing) ?? {
         needsRequests:
           listing.partitionColumns.length > 0 ||
@@ -131,18 +131,28 @@ export class FileSource {
     return { description, partitionColumns, columns: [...new Set([...first, ...partitionColumns])] };
   }
 
-  async #scan(listing: Listing, files: readonly InputFile[], request: ScanRequest, action: Action): Promise<TableScan> {
+  async #scan(
+    listing: Listing,
+    files: readonly InputFile[],
+    request: ScanRequest & { readonly mayEnlargeSplits: boolean },
+    action: Action,
+  ): Promise<TableScan> {
     const { conditions, rowLimit } = request;
-    const isReusable = files.length === listing.files.length && rowLimit === undefined;
-    const splits =
-      (isReusable && listing.splits) || (await splitInput(this.#format, files, listing.description, rowLimit, action));
-    if (isReusable && !action.isDryRun) listing.splits = splits;
+    const { description } = listing;
     const selected = selectColumns(listing, request.bindings).map((item) => {
-      const isNarrowed = listing.description.layout.format === "parquet" && item.column.notNull !== true;
+      const isNarrowed = description.layout.format === "parquet" && item.column.notNull !== true;
       return isNarrowed ? { ...item, fields: request.fields.get(item.alias) } : item;
     });
+    const stored = selected.flatMap(({ column, isStored }) => (isStored ? [column.name] : []));
+    const enlarged = request.mayEnlargeSplits ? enlargedSplitBytes(files, stored, description, action) : undefined;
+    const isReusable = files.length === listing.files.length && rowLimit === undefined;
+    const splits =
+      (isReusable && listing.splits) ||
+      (await splitInput(this.#format, files, description, rowLimit, action, enlarged));
+    if (isReusable && !action.isDryRun && description.columnShares === undefined) listing.splits = splits;
     const range = allOf(conditions.map((condition) => condition.range));
-    return this.#tableScan(listing, files, splits, { selected, range, rowLimit }, action);
+    const scan = this.#tableScan(listing, files, splits, { selected, range, rowLimit }, action);
+    return { ...scan, source: { ...scan.source, hasLargeSplits: enlarged !== undefined } };
   }
 
   /** DuckDB itself skips the columns and the row groups that the query does not need. */
@@ -171,7 +181,7 @@ export class FileSource {
     splits: readonly Split[],
     spec: Pick<FileScanSpec, "selected"> & Partial<FileScanSpec>,
     action: Action,
-  ): TableScan {
+  ) {
     const { selected } = spec;
     const source = scanSource({
       format: this.#format,
@@ -184,8 +194,9 @@ export class FileSource {
     });
     const rowBytes = selected.reduce((sum, { column }) => sum + plainBytes(column, description), 0);
     const bindings = selected.map(({ alias, column }) => ({ name: alias, index: columns.indexOf(column) }));
+    const rows = totalBytes(files) / description.bytesPerRow;
     return {
-      source: { ...source, bytes: (totalBytes(files) / description.bytesPerRow) * Math.max(1, rowBytes) },
+      source: { ...source, rows, bytes: rows * Math.max(1, rowBytes) },
       input: {
         rdd: action.context.parallelize(splits, splits.length),
         empty: emptyQuery(columns, bindings),
@@ -197,7 +208,7 @@ export class FileSource {
           ...spec,
         },
       },
-    };
+    } satisfies TableScan;
   }
 }
 
@@ -207,8 +218,8 @@ export async function splitInput(
   description: FileDescription,
   rowLimit: number | undefined,
   action: Action,
+  bytes = splitBytes(files, action),
 ): Promise<Split[]> {
-  const bytes = splitBytes(files, action);
   if (totalBytes(files) <= Math.min(bytes, MIN_SPLIT_BYTES)) return [{ parts: files.map(wholeFile) }];
   // A task stops reading at the limit, whereas cutting reads every footer, or all of a CSV file.
   const isLimited = rowLimit !== undefined && rowLimit * description.bytesPerRow <= Math.max(bytes, MIN_SPLIT_BYTES);
@@ -282,12 +293,6 @@ export async function listFiles(
   return { files, input };
 }
 
-/** Returns the size of the splits of these files. */
-export function splitBytes(files: readonly InputFile[], { context, settings }: Action): number {
-  const perSlot = Math.ceil(totalBytes(files) / context.defaultParallelism);
-  return Math.min(settings.maxPartitionBytes, Math.max(MIN_SPLIT_BYTES, perSlot));
-}
-
 interface FileScan {
   readonly format: FileFormat;
   readonly paths: readonly (string | URL)[];
@@ -312,8 +317,4 @@ export function scanSource({ format, paths, listed, files, columns, selected, co
     bytes: bytesOfColumns(total, selected, columns),
     cheap: total <= MIN_SPLIT_BYTES && files.length <= 1,
   } as const;
-}
-
-export function totalBytes(files: readonly InputFile[]): number {
-  return files.reduce((sum, { size }) => sum + size, 0);
 }

@@ -3,6 +3,7 @@
 import { fileSystem, type InputFile } from "volley/extend";
 import { fileList, quoteName } from "../base/sql-text.js";
 import type { SplitPart } from "../task/file-scan.js";
+import { type SparkMetadata, sparkMetadataOf } from "../task/legacy-calendar.js";
 import { stageFooter } from "../task/parquet-file.js";
 import { int96Query, withInt96Instants } from "../types/parquet-instants.js";
 import type { Field } from "../types/sql-type.js";
@@ -20,10 +21,11 @@ export const PARQUET: FileFormat = {
       const columns = await storedColumns(copy, inspector);
       const [row] = await inspector.query(`SELECT num_rows FROM parquet_file_metadata(${copy})`);
       const rows = Number(row?.[0]);
-      const sizes = await inspector.query(
-        `SELECT split_part(path_in_schema, ', ', 1), sum(total_uncompressed_size) / ${Math.max(1, rows)}
+      const sizes = (await inspector.query(
+        `SELECT split_part(path_in_schema, ', ', 1), sum(total_uncompressed_size) / ${Math.max(1, rows)},
+           sum(total_compressed_size) / ${file.size}
          FROM parquet_metadata(${copy}) GROUP BY 1`,
-      );
+      )) as [column: string, bytesPerValue: number, share: number][];
       const legacySigns = await inspector.query(
         `SELECT 1 FROM parquet_kv_metadata(${copy}) WHERE key::VARCHAR LIKE 'org.apache.spark.%' UNION ALL
          SELECT 1 FROM parquet_schema(${copy}) WHERE repetition_type = 'REPEATED' AND regexp_matches(name, '^array$|_tuple$')`,
@@ -34,7 +36,8 @@ export const PARQUET: FileFormat = {
         columns,
         bytesPerRow,
         mayBeLegacy: legacySigns.length > 0,
-        bytesPerValue: new Map(sizes as [string, number][]),
+        bytesPerValue: new Map(sizes.map(([column, bytes]) => [column, bytes])),
+        columnShares: new Map(sizes.map(([column, , share]) => [column, share])),
       };
     });
   },
@@ -49,9 +52,7 @@ export const PARQUET: FileFormat = {
     const parts: SplitPart[] = [];
     for (const file of files) {
       const isCut = file.size > bytes && hasRowNumbers && file.isSequential !== true;
-      const runs = isCut
-        ? await inspect(action.settings.timeZone, (inspector) => cutFile(file, bytes, inspector, action))
-        : [];
+      const runs = isCut ? cutFile(file, await footerOf(file, action), bytes) : [];
       parts.push(...(runs.length > 1 ? runs : [{ file, start: 0, length: file.size }]));
     }
     return parts;
@@ -98,11 +99,32 @@ async function copyFooter(file: InputFile, inspector: Inspector, { context }: Ac
   return fileList([path]);
 }
 
-async function cutFile(file: InputFile, bytes: number, inspector: Inspector, action: Action): Promise<SplitPart[]> {
-  const groups = (await inspector.query(
-    `SELECT any_value(row_group_num_rows)::DOUBLE, sum(total_compressed_size)::DOUBLE
-     FROM parquet_metadata(${await copyFooter(file, inspector, action)}) GROUP BY row_group_id ORDER BY row_group_id`,
-  )) as [rows: number, bytes: number][];
+/** What cutting a file, and the tasks that read its parts, need of its footer. */
+interface Footer {
+  readonly groups: readonly (readonly [rows: number, bytes: number])[];
+  readonly sparkMetadata: SparkMetadata;
+}
+
+/** Queries of different columns cut a file differently. A listing keeps its objects until a file changes. */
+const fileToFooter = new WeakMap<InputFile, Footer>();
+
+async function footerOf(file: InputFile, action: Action): Promise<Footer> {
+  const footer =
+    fileToFooter.get(file) ??
+    (await inspect(action.settings.timeZone, async (inspector) => {
+      const copy = await copyFooter(file, inspector, action);
+      const groups = (await inspector.query(
+        `SELECT any_value(row_group_num_rows)::DOUBLE, sum(total_compressed_size)::DOUBLE
+         FROM parquet_metadata(${copy}) GROUP BY row_group_id ORDER BY row_group_id`,
+      )) as [number, number][];
+      const [sparkMetadata = []] = (await sparkMetadataOf(copy, inspector.query)).values();
+      return { groups, sparkMetadata };
+    }));
+  fileToFooter.set(file, footer);
+  return footer;
+}
+
+function cutFile(file: InputFile, { groups, sparkMetadata }: Footer, bytes: number): SplitPart[] {
   // Runs of equal size, so that the last one is not a small remainder.
   const total = groups.reduce((sum, group) => sum + group[1], 0);
   const target = total / Math.ceil(total / bytes);
@@ -117,7 +139,7 @@ async function cutFile(file: InputFile, bytes: number, inspector: Inspector, act
     end += size;
     const next = groups[index + 1];
     if (next !== undefined && end + next[1] / 2 < target * (parts.length + 1)) continue;
-    parts.push({ file, start, length: end - start, run: { first, end: index + 1, firstRow, endRow } });
+    parts.push({ file, start, length: end - start, run: { first, end: index + 1, firstRow, endRow }, sparkMetadata });
     first = index + 1;
     firstRow = endRow;
     start = end;

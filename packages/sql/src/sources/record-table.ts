@@ -18,8 +18,9 @@ import { scalarType, type TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
 import { checkedSplits } from "./checked-splits.js";
 import type { FileFormat } from "./file-format.js";
-import { listFiles, scanSource, splitBytes, splitInput, totalBytes } from "./file-table.js";
+import { listFiles, scanSource, splitInput } from "./file-table.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
+import { splitBytes, totalBytes } from "./split-size.js";
 import { type Action, emptyQuery, piecesInput, type Table, type TableScan } from "./table.js";
 
 export interface RecordSource extends ZodColumns {

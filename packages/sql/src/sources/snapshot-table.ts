@@ -51,11 +51,14 @@ export async function scanSnapshot(
   const files = "blocks" in all ? sampleOf(all) : all;
   const columns = snapshot.columns.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
   const partitionColumns = columns.filter(({ name }) => snapshot.partitionColumns.includes(name));
-  const { bytesPerRow = ASSUMED_BYTES_PER_ROW, mayBeLegacy } =
-    files.length === 0 ? {} : await PARQUET.describe(await open(files.slice(0, 1)), undefined, action);
+  const {
+    bytesPerRow = ASSUMED_BYTES_PER_ROW,
+    mayBeLegacy,
+    columnShares,
+  } = files.length === 0 ? {} : await PARQUET.describe(await open(files.slice(0, 1)), undefined, action);
   const layout = { format: "parquet", table: { fields: snapshot.columns, deletedRows: snapshot.deletedRows } } as const;
   const stored = columns.filter((column) => !partitionColumns.includes(column));
-  const description = { layout, columns: stored, bytesPerRow, mayBeLegacy };
+  const description = { layout, columns: stored, bytesPerRow, mayBeLegacy, columnShares };
 
   const requests: ScanRequest[] = [];
   const skip: Listing["skip"] = async (some, request) => {
@@ -82,7 +85,7 @@ export async function scanSnapshot(
     plain = {
       columns,
       estimatedRows: Math.max(plain.estimatedRows, all.bytes / bytesPerRow),
-      scan: async (request) => (await tableFor([request])).scan(request),
+      scan: async (request, mayEnlargeSplits) => (await tableFor([request])).scan(request, mayEnlargeSplits),
       whole: typeof plain.whole === "string" ? plain.whole : { needsRequests: true, scan },
     };
   }

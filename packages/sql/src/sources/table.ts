@@ -14,7 +14,8 @@ import { decode } from "../types/exchange-encoding.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
 
-export interface SessionSettings extends Omit<PlannerSettings, "slots" | "slotMemory" | "splitsSkew"> {
+export interface SessionSettings
+  extends Omit<PlannerSettings, "slots" | "slotMemory" | "broadcastShare" | "splitsSkew"> {
   readonly timeZone: string;
   readonly distribute: "auto" | "always";
 }
@@ -51,7 +52,8 @@ export interface Table {
   readonly origin?: RDD<unknown>;
   /** What else decides the rows of the table's files, such as the options of its reader. */
   readonly definition?: unknown;
-  scan(request: ScanRequest): Promise<TableScan>;
+  /** With `mayEnlargeSplits`, a split of files counts only the bytes of the columns that the request reads. */
+  scan(request: ScanRequest, mayEnlargeSplits?: boolean): Promise<TableScan>;
   /** How one task reads all of the table, or else the reason for which a query of it is distributed. */
   readonly whole: WholeTable | string;
   /** Returns the listings of the files that the rows come from, once the scans have been planned. */

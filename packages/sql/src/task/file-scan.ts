@@ -11,7 +11,7 @@ import { countedQuery } from "./counted-files.js";
 import type { Quoting } from "./csv-scanner.js";
 import type { FileView, TableLayout } from "./data-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
-import { rejectLegacyDates } from "./legacy-calendar.js";
+import { rejectLegacyDates, type SparkMetadata } from "./legacy-calendar.js";
 import { rejectLegacyLists } from "./legacy-lists.js";
 import type { RowGroupRun } from "./row-groups.js";
 import { partitionLiteral, partitionValue, scanQuery } from "./scan-query.js";
@@ -74,6 +74,8 @@ export interface FileScanSpec {
 export interface SplitPart extends FileRange {
   /** The part of a Parquet file, unless it is read whole. */
   readonly run?: RowGroupRun;
+  /** Set if the driver has read the footer of the Parquet file. */
+  readonly sparkMetadata?: SparkMetadata;
   /** The numbers in a Parquet file of the rows to leave out. */
   readonly skippedRows?: readonly number[];
 }

@@ -5,6 +5,7 @@ import { fileList, quoteName } from "../base/sql-text.js";
 import type { SqlType } from "../types/sql-type.js";
 import type { SelectedColumn, StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
+import type { RunQuery } from "./parquet-file.js";
 
 /** The Parquet types from which DuckDB reads these types in Spark's files and Delta tables. */
 const PARQUET_TYPES = [
@@ -13,6 +14,21 @@ const PARQUET_TYPES = [
   ["TIMESTAMP_TZ", "INT64"],
   ["TIMESTAMP_TZ", "INT96"],
 ] as const;
+
+/** The entries of a footer that tell in which calendar Spark has written the file. */
+export type SparkMetadata = readonly (readonly [key: string, value: string])[];
+
+/** Returns the metadata by path, for those of the files that have any. `files` is an argument of a table function. */
+export async function sparkMetadataOf(files: string, query: RunQuery): Promise<Map<string, SparkMetadata>> {
+  const entries = (await query(
+    `SELECT file_name, key::VARCHAR AS name, coalesce(value::VARCHAR, '') FROM parquet_kv_metadata(${files})
+     WHERE name = 'org.apache.spark.version' OR name LIKE 'org.apache.spark.legacy%'`,
+  )) as [path: string, key: string, value: string][];
+  const pathToMetadata = new Map<string, SparkMetadata>();
+  for (const [path, key, value] of entries)
+    pathToMetadata.set(path, [...(pathToMetadata.get(path) ?? []), [key, value]]);
+  return pathToMetadata;
+}
 
 /** Throws FILE_UNSUPPORTED. Only the files whose footer announces that calendar are scanned. */
 export async function rejectLegacyDates(
@@ -28,16 +44,12 @@ export async function rejectLegacyDates(
   );
   if (checks.length === 0) return;
   const query = async (sql: string) => (await connection.run(sql)).getRows();
-  const pathToMetadata = new Map<unknown, Map<string, string>>();
-  const entries = await query(
-    `SELECT file_name, key::VARCHAR AS name, value::VARCHAR FROM parquet_kv_metadata(${fileList(files.map(({ localPath }) => localPath))})
-     WHERE name = 'org.apache.spark.version' OR name LIKE 'org.apache.spark.legacy%'`,
-  );
-  for (const [path, key, value] of entries)
-    pathToMetadata.set(path, (pathToMetadata.get(path) ?? new Map()).set(key, value ?? ""));
+  const unread = files.flatMap(({ localPath, part }) => (part.sparkMetadata === undefined ? [localPath] : []));
+  const pathToMetadata = unread.length === 0 ? undefined : await sparkMetadataOf(fileList(unread), query);
   for (const file of files) {
+    const metadata = new Map(file.part.sparkMetadata ?? pathToMetadata?.get(file.localPath));
     for (const { name, type, earliest } of checks) {
-      const limit = legacyCalendarLimit(pathToMetadata.get(file.localPath) ?? new Map(), type);
+      const limit = legacyCalendarLimit(metadata, type);
       if (limit === undefined) continue;
       const old = await query(`SELECT 1 FROM (${file.query}) WHERE epoch_ms(${earliest}) < ${limit.getTime()} LIMIT 1`);
       if (old.length > 0) throw legacyCalendarError(file.part.file.path, name, limit);

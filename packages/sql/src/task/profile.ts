@@ -104,6 +104,8 @@ const withoutQuery = (path: string) => path.replace(/^(https?:[^?]*)\?.*/s, "$1"
 async function rowsOf(scan: OperatorJson, files: readonly StagedFile[], connection: KernelConnection): Promise<number> {
   const { rows_scanned: passed = 0, row_groups_scanned: groups = 0, extra_info: details = {} } = scan;
   if (groups === 0 || !Object.keys(details).some((name) => name.endsWith("Filters"))) return passed;
+  const run = files.length === 1 ? files[0]?.part.run : undefined;
+  if (run !== undefined) return Math.round((groups * (run.endRow - run.firstRow)) / (run.end - run.first));
   // Each file that the scan has opened has at least one row group, so the cost is bounded by that of the scan.
   const paths = fileList(files.slice(0, groups).map(({ localPath }) => localPath));
   const result = await connection.run(

@@ -2,7 +2,7 @@
 
 import { statSync } from "node:fs";
 import { type CollectionAccumulator, VolleyError } from "volley";
-import { addTaskMetrics, type Batch, type QueryOperator } from "volley/extend";
+import { addTaskMetrics, type Batch, localPathOf, type QueryOperator } from "volley/extend";
 import { executionError, FAULTY_OPTIMIZERS } from "../base/duckdb.js";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
@@ -106,6 +106,7 @@ export async function runFragment(
   for (;;) {
     const scans: StagedFile[][] = [];
     try {
+      if (canCacheFooters(received, connection)) await connection.configure({ parquet_metadata_cache: "true" });
       const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv, hasQuotedNulls });
       return await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
     } catch (error) {
@@ -211,9 +212,6 @@ async function run(
 
   const files = scans.flat();
   const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);
-  // Copies and exchanges are read once, so caching their footers would only take memory.
-  if (copies.length < files.length && canCacheFooters(files, connection))
-    await connection.configure({ parquet_metadata_cache: "true" });
   // Late materialization also fails with an internal error on a filter on a field of a struct.
   const hasNested = spec.inputs.some(
     ({ reader }) => reader.kind === "files" && reader.selected.some(({ column }) => column.type.children.length > 0),
@@ -245,15 +243,26 @@ async function run(
   });
 }
 
-/** DuckDB compares modification times in whole seconds, so it could keep the old footer of a rewritten file. */
-function canCacheFooters(files: readonly StagedFile[], { kernel: { pathToVersion } }: KernelConnection): boolean {
-  return files.every(({ localPath, part }) => {
-    if (localPath !== part.file.path) return true;
-    const { ino, size, mtimeMs, ctimeMs } = statSync(localPath);
-    const version = `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
-    if (!pathToVersion.has(localPath) && pathToVersion.size < MAX_CACHED_FOOTERS) pathToVersion.set(localPath, version);
-    return pathToVersion.get(localPath) === version;
-  });
+/**
+ * Copies and exchanges are read once, so caching only their footers would just take memory. DuckDB compares modification
+ * times in whole seconds, so it could keep the old footer of a rewritten file.
+ */
+function canCacheFooters({ parts }: Received, { kernel: { pathToVersion } }: KernelConnection): boolean {
+  const localPaths = [...parts].flatMap(([{ reader }, own]) =>
+    reader.kind === "files" && reader.layout.format === "parquet"
+      ? own.flatMap(({ file }) => localPathOf(file) ?? [])
+      : [],
+  );
+  return (
+    localPaths.length > 0 &&
+    localPaths.every((localPath) => {
+      const { ino, size, mtimeMs, ctimeMs } = statSync(localPath);
+      const version = `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+      if (!pathToVersion.has(localPath) && pathToVersion.size < MAX_CACHED_FOOTERS)
+        pathToVersion.set(localPath, version);
+      return pathToVersion.get(localPath) === version;
+    })
+  );
 }
 
 /** A whole query that runs out of memory is not retried, because the driver distributes it instead. */

@@ -11,13 +11,19 @@ import { aliased, isGroupedBy, isSingle, onlyFragment, wrap } from "../relations
 const SELF_COMBINING = new Set(["min", "max", "bool_and", "bool_or", "bit_and", "bit_or", "bit_xor"]);
 
 /**
+ * The functions whose partial results are added up. They have states too, but DuckDB does not optimize a call that
+ * exports one: it would not turn the count of a column without nulls into a count of rows, nor drop checks for overflow.
+ */
+const ADDITIVE = new Set(["sum", "count", "count_star"]);
+
+/**
  * The functions with a small state that can be combined. This is an allow-list because DuckDB also accepts
  * `EXPORT_STATE` for calls such as `count(DISTINCT x)`, whose states combine to a wrong result. `last` is missing
  * because combining its states keeps the value of the first partition. The state of `median`, `list` or `string_agg`
  * holds all values, so it is no smaller than the rows, and cannot spill.
  */
 const WITH_SMALL_STATE = new Set(
-  `count count_star count_if countif sum avg mean first arbitrary any_value stddev stddev_samp stddev_pop variance
+  `count_if countif avg mean first arbitrary any_value stddev stddev_samp stddev_pop variance
   var_samp var_pop corr covar_pop covar_samp sem skewness kurtosis kurtosis_pop product favg fsum kahan_sum sumkahan
   decimal_average sum_no_overflow arg_min arg_max argmin argmax min_by max_by arg_min_null arg_max_null arg_min_nulls_last
   arg_max_nulls_last approx_count_distinct approx_quantile approx_top_k regr_avgx regr_avgy regr_count regr_intercept
@@ -41,7 +47,17 @@ export function planAggregate(node: AggregateNode, context: PlanContext): Relati
 function isCombinable(call: AggregateCall): boolean {
   if (call.modified) return false;
   // `min(x, n)` and `max(x, n)` return lists.
-  return WITH_SMALL_STATE.has(call.function) || (SELF_COMBINING.has(call.function) && call.arguments.length === 1);
+  if (SELF_COMBINING.has(call.function)) return call.arguments.length === 1;
+  return ADDITIVE.has(call.function) || WITH_SMALL_STATE.has(call.function);
+}
+
+/** Returns the expression that combines the partial results of a call. */
+function combined({ function: name, name: column }: AggregateCall): string {
+  const partials = `states.${column}`;
+  if (WITH_SMALL_STATE.has(name)) return `finalize(combine_aggr(${partials}))`;
+  if (name === "sum" || !ADDITIVE.has(name)) return `${name}(${partials})`;
+  // A grouping set without keys has a row even if there are no partial counts.
+  return `CAST(coalesce(sum(${partials}), 0) AS BIGINT)`;
 }
 
 function aggregateInTwoPhases(
@@ -59,20 +75,17 @@ function aggregateInTwoPhases(
     input,
     `PartialAggregate ${describe(node)}`,
     (from) => `SELECT ${selectList([...keys, ...exported])} FROM ${from} GROUP BY ${keys.join(", ") || "()"}`,
-    { columns: [...keys, ...namesOf(calls)], estimatedBytes: estimate(node, input) },
+    { columns: [...keys, ...namesOf(calls)], estimatedBytes: estimate(node, input), table: undefined },
   );
   const states = statesOf(calls.filter(hasState), input);
   const exchanged =
     sharedKeys.length === 0
       ? readStage(gatherStage(partial, states), context, { all: true })
       : shuffleToFit([{ relation: partial, keys: sharedKeys }], context, { states })[0]!;
-  const finalized = calls.map((call) => {
-    const partials = `states.${call.name}`;
-    return `${hasState(call) ? `finalize(combine_aggr(${partials}))` : `${call.function}(${partials})`} AS ${call.name}`;
-  });
+  const finalized = calls.map((call) => `${combined(call)} AS ${call.name}`);
   const items = selectList([...keys, ...finalized, ...aliased(node.groupings)]);
   const query = (from: string) => `SELECT ${items} FROM ${from} AS states GROUP BY ${groupByClause(node)}`;
-  return wrap(exchanged, "FinalAggregate", query, { columns: columnsOf(node) });
+  return wrap(exchanged, "FinalAggregate", query, { columns: columnsOf(node), repeatable: exchanged.repeatable });
 }
 
 function statesOf(calls: readonly AggregateCall[], input: Relation): AggregateStates {
@@ -98,6 +111,7 @@ function aggregate(node: AggregateNode, input: Relation): Relation {
       equal.filter((name) => node.sets?.every((set) => set.includes(name)) ?? true),
     ),
     estimatedBytes: estimate(node, input),
+    table: undefined,
   });
 }
 

@@ -13,6 +13,7 @@ export function planDistinct(node: DistinctNode, context: PlanContext): Relation
       relation,
       `Distinct on ${keys}`,
       (from) => `SELECT DISTINCT ON (${keys}) * FROM ${from}${orderByClause(node.order)}`,
+      { table: undefined },
     );
   const local = distinct(context.plan(node.input));
   return isGroupedBy(local, node.keys) ? local : distinct(groupBy(local, node.keys, context));

@@ -4,7 +4,7 @@ import { selectList } from "../../base/sql-text.js";
 import { MARKER } from "../../logical/builder.js";
 import type { JoinNode, JoinType } from "../../logical/nodes.js";
 import type { Fragment, Relation } from "../physical.js";
-import { combine } from "../relations.js";
+import { combine, reducedSize } from "../relations.js";
 
 export type Side = "left" | "right";
 
@@ -32,20 +32,38 @@ export function keyEqualities(node: JoinNode): string[] {
   return node.keys.map(({ left, right, nullSafe }) => `${left} ${nullSafe ? "IS NOT DISTINCT FROM" : "="} ${right}`);
 }
 
-/** Joins corresponding partitions, or each partition with the whole of the side that is `broadcast`. */
-export function joinRelations(node: JoinNode, inputs: Sides, strategy: string, broadcast?: Side): Relation {
+/**
+ * Estimates what is left of `large` without the rows that have no match in `small`. For a foreign key, that is the share
+ * of its table that `small` has kept. The root allows for keys that are used unevenly, such as the days of a calendar.
+ */
+export function keptByMatching(large: Relation, small: Relation): Relation {
+  return { ...large, ...reducedSize(large, Math.sqrt(small.table?.share ?? 1)) };
+}
+
+export interface JoinStrategy {
+  readonly name: "Join" | "BroadcastJoin" | "ShuffleJoin";
+  /** The side of which each task has all rows. */
+  readonly broadcast?: Side;
+  /** Says in `explain()` why the strategy was chosen. */
+  readonly reason?: string | undefined;
+}
+
+/** Joins corresponding partitions, or each partition with the whole of the side that is broadcast. */
+export function joinRelations(node: JoinNode, inputs: Sides, { name, broadcast, reason }: JoinStrategy): Relation {
   const sides = { left: withValidHash(node, inputs.left), right: withValidHash(node, inputs.right) };
   const { left, right } = sides;
   const conditions = [...keyEqualities(node), ...node.conditions.map(({ sql }) => sql)];
   const condition = conditions.map((sql) => `(${sql})`).join(" AND ") || "TRUE";
-  const items = selectList(node.columns.map((name) => (name === node.marker ? `${MARKER} AS ${name}` : name)));
+  const items = selectList(node.columns.map((column) => (column === node.marker ? `${MARKER} AS ${column}` : column)));
   const keyword = `${node.asOf ? "ASOF " : ""}${KEYWORDS[node.type]}`;
-  const join = (first: Fragment, second: Fragment) =>
-    combine(
+  const join = (first: Fragment, second: Fragment) => {
+    const fragment = combine(
       [first, second],
-      `${strategy} ${node.type} on ${condition}`,
+      `${name} ${node.type} on ${condition}`,
       `SELECT ${items} FROM (${first.sql}) AS l ${keyword} (${second.sql}) AS r ON ${condition}`,
     );
+    return reason === undefined ? fragment : { ...fragment, steps: [...fragment.steps, reason] };
+  };
   const streamed = broadcast === undefined ? undefined : sides[opposite(broadcast)];
   const inputColumns = Math.max(1, streamed?.columns.length ?? left.columns.length + right.columns.length);
   const inputBytes = streamed?.estimatedBytes ?? left.estimatedBytes + right.estimatedBytes;
@@ -55,6 +73,7 @@ export function joinRelations(node: JoinNode, inputs: Sides, strategy: string, b
     columns: node.columns,
     hashedBy: streamed === undefined ? hashedAfterJoin(node, sides) : streamed.hashedBy,
     estimatedBytes: (inputBytes * Math.max(1, node.columns.length)) / inputColumns,
+    table: (streamed ?? sides[opposite(node.buildSide)]).table,
     repeatable: false,
     measuredStages: [...new Set([...left.measuredStages, ...right.measuredStages])],
   };

@@ -7,35 +7,46 @@
 
 import type { ShuffleSlice } from "volley/extend";
 import type { JoinKey, JoinNode, LogicalNode } from "../../logical/nodes.js";
-import { needsMorePartitions, type PlanContext, shufflePartitionsFor, sizeOf } from "../context.js";
+import { needsMorePartitions, type PlanContext, shufflePartitionsFor } from "../context.js";
 import {
   afterStages,
   fallbackStep,
   gather,
   gatherStage,
   hashStage,
+  REPEATABLE_BYTES,
   readStage,
   shuffleToFit,
   store,
 } from "../exchanges.js";
 import { dependenciesOf, type Relation, type Stage, taskCount } from "../physical.js";
-import { combine, isHashedBy, isSingle, onlyFragment, wrap } from "../relations.js";
+import { inOneTask, isHashedBy, isSingle, wrap } from "../relations.js";
 import { readSlices, shuffleMeasurement, slicesOf, storedInput } from "../skew.js";
-import { joinRelations, keyEqualities, opposite, type Side, type Sides } from "./join-operator.js";
+import {
+  describeSizes,
+  estimatedSize,
+  paysToBroadcast,
+  type Receiver,
+  sizeOfStage,
+  tableBytes,
+} from "./broadcast-cost.js";
+import { dropUnmatched } from "./drop-unmatched.js";
+import { joinRelations, keptByMatching, opposite, type Side, type Sides } from "./join-operator.js";
 import { withKeyFilters } from "./key-filters.js";
 
-/** Up to this size, scanning a table again in every task is faster than running a stage to broadcast it. */
-const RESCAN_BYTES = 2 ** 20;
-
-/** A side is measured only if its estimate is within this factor of the broadcast threshold. */
+/** The second side is measured only if it would be broadcast at this fraction of its estimate. */
 const ESTIMATE_TOLERANCE = 8;
+/** A side that is estimated at up to this size is computed without waiting for the estimate of the other side. */
+const SMALL_SIDE_BYTES = 16 * 2 ** 20;
+/** A join is repeated in every task only if it cannot have more rows than this. */
+const REPEATABLE_JOIN_ROWS = 100_000;
 
 export function planJoin(node: JoinNode, context: PlanContext): Relation {
   const sides = { left: context.plan(node.left), right: context.plan(node.right) };
   if (isSingle(sides.left) && isSingle(sides.right)) return joinInOneTask(node, sides);
   if (!canShuffle(node)) return joinWithoutShuffle(node, sides, context);
-  if (areCoPartitioned(node, sides)) return joinRelations(node, sides, "Join");
-  if (context.settings.autoBroadcastJoinThreshold < 0) return shuffleJoin(node, sides, context);
+  if (areCoPartitioned(node, sides)) return joinRelations(node, sides, { name: "Join" });
+  if (context.settings.autoBroadcastJoinThreshold === -1) return shuffleJoin(node, sides, context);
   return joinBySize(node, sides, node.buildSide, context);
 }
 
@@ -44,12 +55,23 @@ function joinInOneTask(node: JoinNode, sides: Sides): Relation {
   const small = sides[node.buildSide];
   const other = opposite(node.buildSide);
   const dropsUnmatched = node.type === "inner" || node.type === "semi";
-  const isWorthIt = small.estimatedBytes <= RESCAN_BYTES && sides[other].estimatedBytes > RESCAN_BYTES;
+  const isWorthIt = small.estimatedBytes <= REPEATABLE_BYTES && sides[other].estimatedBytes > REPEATABLE_BYTES;
   const large =
     dropsUnmatched && isWorthIt && isStable(node[node.buildSide])
       ? withKeyFilters(node, other, sides[other], small)
       : sides[other];
-  return joinRelations(node, { ...sides, [other]: large }, "Join");
+  const joined = joinRelations(node, { ...sides, [other]: large }, { name: "Join" });
+  if (!isRepeatableJoin(node, sides)) return joined;
+  const table = dropsUnmatched ? keptByMatching(sides[other], small).table : undefined;
+  return { ...joined, table, repeatable: true };
+}
+
+/** Whether the join combines two tiny tables, such as countries and continents. */
+function isRepeatableJoin(node: JoinNode, { left, right }: Sides): boolean {
+  const areTables = isStable(node.left) && isStable(node.right) && left.repeatable && right.repeatable;
+  const maxRows = (left.table?.rows ?? Number.POSITIVE_INFINITY) * (right.table?.rows ?? Number.POSITIVE_INFINITY);
+  const hasOneResult = !node.asOf && !node.conditions.some(({ volatile }) => volatile);
+  return areTables && maxRows <= REPEATABLE_JOIN_ROWS && hasOneResult;
 }
 
 /** Whether an operator only filters and projects a table or a constant, with the same result each time. */
@@ -76,87 +98,79 @@ function joinWithoutShuffle(node: JoinNode, sides: Sides, context: PlanContext):
   const side = [node.buildSide, opposite(node.buildSide)].find((candidate) => canBroadcast(node, candidate));
   if (side === undefined) {
     const gathered = { left: gather(sides.left, context), right: gather(sides.right, context) };
-    const joined = joinRelations(node, gathered, "Join");
+    const joined = joinRelations(node, gathered, { name: "Join" });
     return wrap(joined, fallbackStep(`a ${node.type} join without an equality`), (from) => `SELECT * FROM ${from}`);
   }
-  const whole = rescanned(sides[side], RESCAN_BYTES) ?? readStage(gatherStage(sides[side]), context, { all: true });
+  const whole = repeated(sides[side], REPEATABLE_BYTES) ?? readStage(gatherStage(sides[side]), context, { all: true });
   return broadcastJoin(node, sides, side, whole);
 }
 
 function joinBySize(node: JoinNode, sides: Sides, side: Side, context: PlanContext): Relation {
-  const threshold = context.settings.autoBroadcastJoinThreshold;
   const other = opposite(side);
-  const tiny = canBroadcast(node, side) ? rescanned(sides[side], Math.min(threshold, RESCAN_BYTES)) : undefined;
-  if (tiny !== undefined) return broadcastJoin(node, sides, side, tiny);
-
-  const measured = measure(node, sides, side, context);
-  const next = { ...sides, [side]: measured.relation, [other]: afterStages(sides[other], [measured.stage]) };
-  const bytes = sizeOf(measured.stage, context);
-  const whole = readStage(measured.stage, context, { all: true });
-  if (bytes <= threshold && canBroadcast(node, side)) return broadcastJoin(node, next, side, whole);
-
-  const otherMayBeSmall = sides[other].estimatedBytes <= threshold * (bytes > threshold ? ESTIMATE_TOLERANCE : 1);
-  if (side === node.buildSide && canBroadcast(node, other) && otherMayBeSmall) {
-    return joinBySize(node, next, other, context);
+  const maxRepeated = Math.min(context.settings.autoBroadcastJoinThreshold ?? REPEATABLE_BYTES, REPEATABLE_BYTES);
+  const tiny = canBroadcast(node, side) ? repeated(sides[side], maxRepeated) : undefined;
+  if (tiny !== undefined) {
+    const reason = describeSizes(estimatedSize(tiny.estimatedBytes), side, sides[other]);
+    return broadcastJoin(node, sides, side, tiny, reason);
   }
-  if (bytes > threshold || node.type === "full") return shuffleJoin(node, next, context);
-  return shuffleJoin(
-    node,
-    { ...next, [other]: dropUnmatched(node, withKeyFilters(node, other, next[other], whole), whole) },
-    context,
-  );
+
+  const { stage, relation } = measure(node, sides, side, context);
+  const next = { ...sides, [side]: relation, [other]: afterStages(sides[other], [stage]) };
+  const size = sizeOfStage(stage, context);
+  const reason = describeSizes(size, side, sides[other]);
+  const large = receiver(node, next, other);
+  if (canBroadcast(node, side) && paysToBroadcast(size, large, context)) {
+    const whole = readStage(stage, context, { all: true, tableBytes: tableBytes(size) });
+    return broadcastJoin(node, next, side, whole, reason);
+  }
+
+  const reduced = large.isPartitioned ? next[other] : dropUnmatched(node, other, next[other], stage, context);
+  const hoped = estimatedSize(next[other].estimatedBytes / (reduced === next[other] ? ESTIMATE_TOLERANCE : 1));
+  const otherMayBeSmall = canBroadcast(node, other) && paysToBroadcast(hoped, receiver(node, next, side), context);
+  if (side === node.buildSide && otherMayBeSmall) return joinBySize(node, next, other, context);
+  return shuffleJoin(node, { ...next, [other]: reduced }, context, reason);
+}
+
+function receiver(node: JoinNode, sides: Sides, side: Side): Receiver {
+  return { relation: sides[side], isPartitioned: partitionKeys(node, sides[side], side) !== undefined };
 }
 
 /** Ends a side in a stage. A side that is likely to be shuffled is partitioned at once, so that it is written once. */
 function measure(node: JoinNode, sides: Sides, side: Side, context: PlanContext): { stage: Stage; relation: Relation } {
-  const relation = sides[side];
-  const mayBeSmall = relation.estimatedBytes <= context.settings.autoBroadcastJoinThreshold;
-  if ((mayBeSmall && canBroadcast(node, side)) || partitionKeys(node, relation, side) !== undefined) {
+  const { estimatedBytes, hashedBy } = sides[side];
+  const stored = (relation: Relation) => {
     const stage = store(relation);
-    return { stage, relation: readStage(stage, context, { hashedBy: relation.hashedBy }) };
-  }
+    return { stage, relation: readStage(stage, context, { hashedBy }) };
+  };
+  const smallBytes = context.settings.autoBroadcastJoinThreshold ?? SMALL_SIDE_BYTES;
+  if (canBroadcast(node, side) && estimatedBytes <= smallBytes) return stored(sides[side]);
+  if (partitionKeys(node, sides[side], side) !== undefined) return stored(sides[side]);
+
+  // The rest depends on the estimate of the other side, and a stage must not change once it has started.
+  const relation = afterStages(sides[side], dependenciesOf(sides[opposite(side)]));
+  const large = receiver(node, sides, opposite(side));
+  if (canBroadcast(node, side) && paysToBroadcast(estimatedSize(estimatedBytes), large, context))
+    return stored(relation);
   const { keys, count } = choosePartitioning(node, sides, context);
   const columns = keys.map((key) => key[side]);
-  const stage = hashStage(afterStages(relation, dependenciesOf(sides[opposite(side)])), columns, count, {
-    spreadIfNull: spreadKeys(node, side, context),
-  });
+  const stage = hashStage(relation, columns, count, { spreadIfNull: spreadKeys(node, side, context) });
   return { stage, relation: readStage(stage, context, { hashedBy: columns.map((column) => [column]) }) };
 }
 
-/** Returns a relation that every task evaluates in full, if the side is a table of at most `maxBytes`. */
-function rescanned(relation: Relation, maxBytes: number): Relation | undefined {
-  if (!relation.repeatable || !isSingle(relation) || relation.estimatedBytes > maxBytes) return undefined;
-  const fragment = onlyFragment(relation);
-  return {
-    ...relation,
-    fragments: [{ ...fragment, inputs: fragment.inputs.map((input) => ({ ...input, all: true })) }],
-  };
+/** Returns a relation that every task evaluates in full, if the side is repeatable and has at most `maxBytes`. */
+function repeated(relation: Relation, maxBytes: number): Relation | undefined {
+  return relation.repeatable && relation.estimatedBytes <= maxBytes ? inOneTask(relation) : undefined;
 }
 
-function broadcastJoin(node: JoinNode, sides: Sides, side: Side, whole: Relation): Relation {
+function broadcastJoin(node: JoinNode, sides: Sides, side: Side, whole: Relation, reason?: string): Relation {
   const other = opposite(side);
   const dropsUnmatched = node.type === "inner" || node.type === "semi";
-  const large = dropsUnmatched ? withKeyFilters(node, other, sides[other], whole) : sides[other];
-  return joinRelations(node, { ...sides, [side]: whole, [other]: large }, "BroadcastJoin", side);
+  const large = dropsUnmatched ? keptByMatching(withKeyFilters(node, other, sides[other], whole), whole) : sides[other];
+  const strategy = { name: "BroadcastJoin", broadcast: side, reason } as const;
+  return joinRelations(node, { ...sides, [side]: whole, [other]: large }, strategy);
 }
 
-/** Drops the rows whose keys are not in the small side, before they are shuffled. */
-function dropUnmatched(node: JoinNode, large: Relation, small: Relation): Relation {
-  const keys = onlyFragment(small);
-  const condition = keyEqualities(node)
-    .map((sql) => `(${sql})`)
-    .join(" AND ");
-  const fragments = large.fragments.map((fragment) =>
-    combine(
-      [fragment, keys],
-      `DropUnmatched on ${condition}`,
-      `SELECT * FROM (${fragment.sql}) AS l SEMI JOIN (${keys.sql}) AS r ON ${condition}`,
-    ),
-  );
-  return { ...large, fragments, repeatable: false };
-}
-
-function shuffleJoin(node: JoinNode, sides: Sides, context: PlanContext): Relation {
+function shuffleJoin(node: JoinNode, sides: Sides, context: PlanContext, reason?: string): Relation {
   const { keys, count } = choosePartitioning(node, sides, context);
   const inputs = (["left", "right"] as const).map((side) => ({
     relation: sides[side],
@@ -164,7 +178,7 @@ function shuffleJoin(node: JoinNode, sides: Sides, context: PlanContext): Relati
     spreadIfNull: spreadKeys(node, side, context),
   }));
   const [left, right] = shuffleToFit(inputs, context, { count }) as [Relation, Relation];
-  return joinRelations(node, splitSkewedPartitions(node, { left, right }, context), "ShuffleJoin");
+  return joinRelations(node, splitSkewedPartitions(node, { left, right }, context), { name: "ShuffleJoin", reason });
 }
 
 /** Returns the columns in which a null means that the row has no match. */

@@ -4,7 +4,7 @@ import type { LimitNode } from "../../logical/nodes.js";
 import type { PlanContext } from "../context.js";
 import { gather, gatherForFallback, gatherStage, readStage } from "../exchanges.js";
 import { type Fragment, type Relation, taskCount } from "../physical.js";
-import { combine, isSingle, onlyFragment, orderByClause, wrap } from "../relations.js";
+import { combine, inOneTask, isSingle, onlyFragment, orderByClause, wrap } from "../relations.js";
 
 const ASSUMED_BYTES_PER_VALUE = 16;
 /** The factor by which each batch multiplies the number of partitions read, as in `RDD.take`. */
@@ -17,7 +17,7 @@ export function planLimit(node: LimitNode, context: PlanContext): Relation {
     const clauses = `${orderByClause(order)} ${clause}`;
     const step = `${order.length === 0 ? "Limit" : "TopK"}${clauses}`;
     const estimatedBytes = Math.min(relation.estimatedBytes, rows * relation.columns.length * ASSUMED_BYTES_PER_VALUE);
-    return wrap(relation, step, (from) => `SELECT * FROM ${from}${clauses}`, { estimatedBytes });
+    return wrap(relation, step, (from) => `SELECT * FROM ${from}${clauses}`, { estimatedBytes, table: undefined });
   };
 
   if (limit === undefined) {
@@ -26,6 +26,7 @@ export function planLimit(node: LimitNode, context: PlanContext): Relation {
   }
   const clause = `LIMIT ${limit} OFFSET ${offset}`;
   if (isSingle(input)) return apply(input, clause, limit);
+  if (input.repeatable) return apply(inOneTask(input), clause, limit);
   const limited = apply(input, `LIMIT ${limit + offset}`, limit + offset);
   return apply(
     order.length === 0 ? gatherFirst(limited, limit + offset, context) : gather(limited, context),

@@ -4,16 +4,18 @@ import { selectList } from "../../base/sql-text.js";
 import { columnsOf, type FilterNode, type ProjectNode } from "../../logical/nodes.js";
 import type { PlanContext } from "../context.js";
 import type { Relation } from "../physical.js";
-import { aliased, wrap } from "../relations.js";
+import { aliased, reducedSize, wrap } from "../relations.js";
 
-/** The assumed share of rows that pass a filter. */
+/** The assumed share of rows that pass a condition. Conditions are seldom independent, so only a few count. */
 const SELECTIVITY = 0.5;
+const MAX_COUNTED_CONDITIONS = 2;
 
 export function planFilter(node: FilterNode, context: PlanContext): Relation {
   const input = context.plan(node.input);
   const condition = node.conditions.map(({ sql }) => `(${sql})`).join(" AND ");
+  const share = SELECTIVITY ** Math.min(node.conditions.length, MAX_COUNTED_CONDITIONS);
   return wrap(input, `Filter ${condition}`, (from) => `SELECT * FROM ${from} WHERE ${condition}`, {
-    estimatedBytes: input.estimatedBytes * SELECTIVITY,
+    ...reducedSize(input, share),
     repeatable: input.repeatable && !node.conditions.some(({ volatile }) => volatile),
   });
 }

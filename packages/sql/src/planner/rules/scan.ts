@@ -8,7 +8,11 @@ import { planAs, positionalNames, wrap } from "../relations.js";
 
 export function planScan(node: ScanNode, context: PlanContext): Relation {
   const source = context.sources.get(node.id) as ScanSource;
-  const relation = source.kind === "repartition" ? planRepartition(node, source, context) : planSplits(node, source);
+  // The user has asked for the tasks of a repartition, so they are never merged.
+  const relation =
+    source.kind === "repartition"
+      ? { ...planRepartition(node, source, context), repeatable: false }
+      : planSplits(node, source);
   const { replaced = [] } = source;
   if (replaced.length === 0) return relation;
   return wrap(relation, undefined, (from) => `SELECT * REPLACE (${replaced.join(", ")}) FROM ${from}`, {
@@ -24,7 +28,8 @@ function planSplits(node: ScanNode, source: ScanSource & { kind: "partitions" })
     columns: namesOf(bindings),
     hashedBy: undefined,
     estimatedBytes: source.bytes,
-    repeatable: source.cheap,
+    table: source.rows === undefined ? undefined : { rows: source.rows, share: 1 },
+    repeatable: source.cheap && source.count === 1,
     measuredStages: [],
   };
 }

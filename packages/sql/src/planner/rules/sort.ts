@@ -1,10 +1,10 @@
 /** Sorts a small input in one task. A large one is first partitioned into ranges, whose bounds come from a sample. */
 
 import type { SortNode } from "../../logical/nodes.js";
-import { type PlanContext, shufflePartitionsFor, sizeOf } from "../context.js";
+import { type PlanContext, shufflePartitionsFor, sizeOf, withinPartitionLimit } from "../context.js";
 import { afterStages, createStage, readStage, store } from "../exchanges.js";
 import { type KeySample, type Relation, taskCount } from "../physical.js";
-import { isSingle, orderByClause, wrap } from "../relations.js";
+import { inOneTask, isSingle, orderByClause, wrap } from "../relations.js";
 
 const MAX_GATHERED_BYTES = 16 * 2 ** 20;
 const SAMPLES_PER_RANGE = 60;
@@ -15,10 +15,11 @@ export function planSort(node: SortNode, context: PlanContext): Relation {
   const clause = orderByClause(node.order);
   const sort = (relation: Relation) => wrap(relation, `Sort${clause}`, (from) => `SELECT * FROM ${from}${clause}`);
   if (isSingle(input)) return sort(input);
+  if (input.repeatable) return sort(inOneTask(input));
 
   const stage = store(input);
   const bytes = sizeOf(stage, context);
-  const isSmall = bytes <= Math.min(MAX_GATHERED_BYTES, context.settings.maxPartitionBytes);
+  const isSmall = bytes <= withinPartitionLimit(MAX_GATHERED_BYTES, context);
   if (isSmall) return sort(readStage(stage, context, { all: true }));
   return sort(partitionByRange(node, readStage(stage, context), shufflePartitionsFor(bytes, context), context));
 }
