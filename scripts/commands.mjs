@@ -60,7 +60,7 @@ export const COMMANDS = {
       "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
     }),
     sql: withParts({
-      tpch: command("TPC-H next to DuckDB", "run bench/sql.ts"),
+      tpch: command("TPC-H or TPC-DS next to DuckDB", "run bench/sql.ts"),
       "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
       "spark-functions": command("typed SQL functions against DuckDB's", "run bench/spark-functions.ts"),
     }),
@@ -138,7 +138,7 @@ export const COMMANDS = {
     ),
     sql: command(
       "Compares 1,000 random queries on `volley/sql` with plain DuckDB. To repeat one: `SQL_SEEDS=7 npm test -- test/sql/random-queries`.",
-      "vitest run test/sql/random-queries",
+      "vitest run test/sql/random-queries test/sql/drawn-sizes",
       { SQL_SEEDS: "1-1000" },
     ),
     routes: command(
