@@ -165,6 +165,16 @@ class Script {
     this.change();
   }
 
+  /** Draws the random rows of a cache twice, with `unpersist` in between. */
+  replicate(): void {
+    const parent = this.#pick();
+    if (parent.isPlaced) return this.act();
+    const noisy = "map((order) => Object.assign(plain(order, order.amount), { noise: Math.random() }))";
+    const name = this.#add(`${parent.name}.${noisy}.cache()`, parent);
+    const draw = `print(countNew(await ${name}.map((order) => order.noise).collect()));`;
+    this.lines.push(draw, `await ${name}.unpersist();`, `cache(${name});`, draw);
+  }
+
   /** Runs an action that fails for some rows, in a helper of its lineage or in a function of its own. */
   fail(): void {
     const choices = this.#choices;
@@ -250,6 +260,7 @@ export const script: Generator = (choices) => {
         "disturb",
         "source",
         "retire",
+        "replicate",
         "fail",
       )
     ](),
