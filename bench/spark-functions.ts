@@ -13,6 +13,8 @@ import { FIGURE_HEADINGS, figureRow } from "./kit/figure.ts";
 
 interface Row {
   x: number;
+  price: number;
+  rate: number;
   digits: string;
   words: string;
   day: string;
@@ -22,6 +24,11 @@ interface Row {
 type Compute = (c: F.Columns<Row>) => F.Column;
 
 const PAIRS: Record<string, [typed: Compute, nearest: F.Column]> = {
+  "exact rounding of a double": [(c) => F.round(c.x, 2), F.expr`round(x, 2)`],
+  "cast of a double to a decimal": [(c) => c.x.cast("decimal(18, 2)"), F.expr`x::decimal(18, 2)`],
+  "exact rounding of a decimal": [(c) => F.round(c.rate, 2), F.expr`round(rate, 2)`],
+  "division of decimals": [(c) => c.price.div(c.rate), F.expr`price / rate`],
+  "division of a decimal by an integer": [(c) => c.price.div(3), F.expr`price / 3`],
   "cast of a double to int": [(c) => c.x.cast("int"), F.expr`x::int`],
   "cast of text to int": [(c) => c.digits.cast("int"), F.expr`digits::int`],
   "cast of text to timestamp": [(c) => c.time.cast("timestamp"), F.expr`time::timestamptz`],
@@ -38,6 +45,7 @@ await using vc = await VolleyContext.create({ master: "local[1]", progress: fals
 const session = await F.SqlSession.create(vc);
 try {
   await session.sql`select i / 7 as x, i::varchar as digits, concat(i, ',a,', i % 97) as words,
+      (i % 1000000 * 0.01)::decimal(10, 2) as price, (1 + i % 9973 * 0.0001)::decimal(8, 4) as rate,
       strftime(t, '%d/%m/%Y') as day, t::varchar as time, t::timestamptz as instant
     from (select i, make_timestamp(i * 997000000) as t from range(${Math.ceil(Number(options.scale) * 1e6)}) r(i))`.write.parquet(
     join(directory, "rows"),

@@ -33,6 +33,17 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     ["select id % 2 v from t group by id % 2 order by max(id / 2) desc, id % 2", [1, 0]],
     ["select distinct id % 2 v from t order by id % 2", [0, 1]],
     ["select (select max(b.id) from t b where b.id < a.id) v from t a order by a.id", [null, 1, 2]],
+    [
+      "select (select b.id from t b where b.id <= a.id order by array(b.p) limit 1) v from t a order by a.id",
+      [1, 2, 2],
+    ],
+    [
+      "select v from t a, lateral (select id v, array(p) k from t where id <= a.id order by k limit 1) order by v",
+      [1, 2, 2],
+    ],
+    ["select listagg(string(id), '') within group (order by struct(p, id)) v from t", ["231"]],
+    ["select listagg(string(id), '') within group (order by array(p) desc) v from t", ["132"]],
+    ["select percentile_approx(string(p * 2), 1.0) v from t", [198]],
     ["select rank() over (order by array(p)) v from t order by id", [3, 1, 2]],
   ])("%s", async (text, expected) => {
     expect((await session.sparkSql(text).collect()).map(({ v }) => v)).toEqual(expected);
@@ -44,6 +55,12 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       await expect(session.sparkSql(text).collect()).rejects.toMatchObject({ code: "SQL_UNSUPPORTED" });
     },
   );
+
+  it("has no percentile of nested values, like Spark", async () => {
+    await expect(session.sparkSql("select percentile_approx(array(p), 0.5) from t").collect()).rejects.toThrow(
+      "takes a number",
+    );
+  });
 
   it("orders the values of typed functions", async () => {
     const pairs = prices.select((c) => ({ s: F.struct({ p: c.p, id: c.id }) }));

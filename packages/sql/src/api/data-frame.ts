@@ -176,7 +176,7 @@ export class DataFrame<T = Row> {
     return this.#derive("unnest", (input, builder) => sql.unnest(input, name, builder), null);
   }
 
-  /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly, and leaves the others as they are. */
+  /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly. Warns of numeric columns that cannot. */
   fillna(value: FillValue, options?: SubsetOptions<ColumnName<T>>): DataFrame<T>;
   /**
    * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
@@ -335,7 +335,8 @@ export class DataFrame<T = Row> {
   /** Keeps one arbitrary row for each combination of the named columns, or of all columns. */
   dropDuplicates(...names: ColumnName<T>[]): DataFrame<T> {
     requireNames(names, "dropDuplicates");
-    return this.#derive("dropDuplicates", (input) => {
+    return this.#derive("dropDuplicates", async (rows, builder) => {
+      const input = await sql.withComparableKeys(rows, names.length === 0 ? rows.names : names, builder);
       const keys = sql.itemsOf(input, names).map(([, value]) => value);
       const on = keys.length === 0 ? "" : `ON (${keys.join(", ")}) `;
       return { ...input, sql: `SELECT DISTINCT ${on}* FROM (${input.sql})` };
@@ -861,7 +862,8 @@ export class DataFrame<T = Row> {
       const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));
       if (pivoted !== undefined && grouping !== "")
         throw new VolleyError("INVALID_ARGUMENT", `pivot follows groupBy, not ${method}`);
-      const build: Build = async (input, builder) => {
+      const build: Build = async (rows, builder) => {
+        const input = await sql.withComparableKeys(rows, names, builder);
         await checkUnused(`(${input.sql})`, builder);
         const items = sql.renderItems(columns, input, builder);
         if (pivoted === undefined) return sql.aggregate(input, names, grouping, items);

@@ -51,8 +51,14 @@ export async function fillMissing(
     const value = isFillValue(values) ? values : byPosition!.get(index);
     if (value === undefined || !positions.includes(index)) return item;
     if (!canHold(type, value)) {
-      if (byPosition === undefined) return item;
-      throw cannotHold("fillna", name, type, value);
+      if (byPosition !== undefined) throw cannotHold("fillna", name, type, value);
+      const isNumeric = isInteger(type) || type.id === "DECIMAL";
+      if (isNumeric && (typeof value === "number" || typeof value === "bigint"))
+        builder.warn(
+          `fillna skips the ${type.sql} column "${name}", which cannot hold the value exactly. Spark would cast the ` +
+            "value. Fill that column by its name, or pass a subset without it",
+        );
+      return item;
     }
     const fill = constantOf(value, type, builder);
     return [name, `coalesce(${withoutNan(sql, type)}, ${fill})`, declared && { ...declared, isOptional: false }];

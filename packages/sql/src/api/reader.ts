@@ -38,6 +38,7 @@ const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
 
 const BOOLEAN: OptionRule = [(value) => typeof value === "boolean", "true or false"];
 const EMPTY_VALUE: OptionRule = [(value) => value === "" || value === null, '"" or null'];
+const INFER_AS: OptionRule = [(value) => value === "duckdb" || value === "spark", '"duckdb" or "spark"'];
 const STRPTIME: OptionRule = [
   (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
   'a strptime format such as "%m/%d/%Y"',
@@ -68,6 +69,11 @@ export interface TextOptions extends PathOptions {
 export interface JsonOptions extends TextOptions {
   /** Whether a value may span lines. The elements of a file's array are then its rows, and files are not split. */
   readonly multiLine?: boolean | undefined;
+  /**
+   * Whose columns to infer without a schema. With "spark", dates and times stay text, and fields are sorted by name. The
+   * default is as "duckdb", with a warning if Spark's SQL text reads the result, or a timestamp or a struct becomes text.
+   */
+  readonly inferAs?: "duckdb" | "spark" | undefined;
 }
 
 /** The dialect of CSV files. */
@@ -182,11 +188,12 @@ export class DataFrameReader {
   json<T>(paths: Paths, options: JsonOptions & ZodReadOptions<T>): DataFrame<T>;
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
   json<const S extends Schema>(paths: Paths, options: JsonOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
-  /** Reads one JSON object per line, and infers the types as DuckDB does. The type argument is not checked. */
+  /** Reads one JSON object per line, and infers the types as `inferAs` says. The type argument is not checked. */
   json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: undefined }): DataFrame<T>;
   json(paths: Paths, options?: JsonOptions & SchemaOptions): DataFrame<unknown> {
-    if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
-    return this.#read(jsonFormat(options?.multiLine === true), paths, options ?? {});
+    const own = { ...TEXT_ROUTE.own, ...(!isZodSchema(options?.schema) && { inferAs: INFER_AS }) };
+    if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", { ...TEXT_ROUTE, own });
+    return this.#read(jsonFormat(options?.multiLine === true, options?.inferAs), paths, options ?? {});
   }
 
   /**

@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import type { ValueType } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName, quoteString } from "../base/sql-text.js";
-import { refuseFloatAndDecimal } from "../execution/float-keys.js";
+import { refuseRoundingToFloat } from "../execution/float-keys.js";
 import { mixedColumn } from "../execution/mixed-columns.js";
 import {
   declaredIn,
@@ -14,8 +14,10 @@ import {
   wrongSeparatorHint,
 } from "../execution/query-builder.js";
 import type { Table } from "../sources/table.js";
+import { containsMap, withSortedMaps } from "../spark/ordering.js";
 import { typed } from "../spark/placeholders.js";
-import { type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
+import { isRoundedToFloat } from "../types/changed-values.js";
+import { type Field, fieldType, type SqlType, scalarType, structType } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import { invalidArgument } from "./arguments.js";
 import type { Column } from "./column.js";
@@ -109,7 +111,7 @@ export function join(left: Resolved, right: Resolved, on: readonly string[] | st
       table,
     );
   const keyItems = keyPairs.map(({ name, first, second }): Item => {
-    const value = how === "full" ? `coalesce(${first}, ${second})` : how === "right" ? second : first;
+    const value = how === "full" ? typed("coalesce", first, second) : how === "right" ? second : first;
     return [name, value, declaredIn(how === "right" ? right : left, name)];
   });
   if (how === "semi" || how === "anti") return selectFrom([...keyItems, ...others(left, '"left".')], from);
@@ -142,7 +144,10 @@ export function setOperation(left: Resolved, operator: string, right: Resolved):
 /** For the results of set operations, a side's type of each column. Binding every link of a chain would take quadratic time. */
 const resultToColumns = new WeakMap<Resolved, SqlType>();
 
-/** Adds a check to a set operation. DuckDB would turn numbers and dates into text if the other side has text. */
+/**
+ * Adds a check to a set operation. DuckDB would turn numbers and dates into text if the other side has text, and round
+ * numbers if it has a FLOAT. Those become doubles, as in Spark.
+ */
 export function ofSameKinds(method: string, combine: (left: Resolved, right: Resolved) => Resolved) {
   return async (left: Resolved, right: Resolved, builder: QueryBuilder): Promise<Resolved> => {
     const result = combine(left, right);
@@ -152,17 +157,51 @@ export function ofSameKinds(method: string, combine: (left: Resolved, right: Res
         (await builder.describe(side.sql)).map(({ type }, index) => ({ name: side.names[index] ?? "", type })),
       );
     const sides = [await columnsOf(left), await columnsOf(right)];
+    const widened: string[] = [];
     const columns = result.names.map((name) => {
       const [one, other = one] = sides.flatMap((side) => fieldType(side, [name]) ?? []) as [SqlType, SqlType?];
       const conflict = mixedColumn(name, one, other);
       if (conflict !== undefined)
         throw new VolleyError("SQL_ANALYSIS", `${method}: ${conflict}. Cast one of them, or read both with one schema`);
-      if (!method.startsWith("union")) refuseFloatAndDecimal(method, { name, type: one }, other);
-      return { name, type: one.id === "SQLNULL" ? other : one };
+      if (one.children.length === 0 && isRoundedToFloat(one, other)) {
+        widened.push(name);
+        return { name, type: scalarType("DOUBLE") };
+      }
+      refuseRoundingToFloat(method, { name, type: one }, other);
+      const isNarrower = one.id === "SQLNULL" || /^U?(TINY|SMALL)INT$/.test(one.id);
+      return { name, type: isNarrower && other.id !== "SQLNULL" ? other : one };
     });
-    resultToColumns.set(result, structType(columns));
-    return result;
+    const query = widened.length === 0 ? result : combine(withDoubles(left, widened), withDoubles(right, widened));
+    resultToColumns.set(query, structType(columns));
+    return query;
   };
+}
+
+function withDoubles(input: Resolved, names: readonly string[]): Resolved {
+  const items = itemsOf(input).map((item): Item => {
+    const [name, sql] = item;
+    return names.some((other) => sameName(other, name))
+      ? [name, `CAST(${typed("decimal_to_double", sql)} AS DOUBLE)`]
+      : item;
+  });
+  return selectFrom(items, `(${input.sql})`);
+}
+
+/** Sorts the entries of the maps in the columns `keys`, so that equal maps are one key. */
+export async function withComparableKeys(
+  input: Resolved,
+  keys: readonly string[],
+  builder: QueryBuilder,
+): Promise<Resolved> {
+  if (!builder.hasStoredMaps) return input;
+  const columns = await builder.describe(input.sql);
+  const positions = keys.map((key) => positionOf(key, input));
+  const items = itemsOf(input).map(([name, sql, declared], index): Item => {
+    const { type } = columns[index] as Field;
+    return [name, positions.includes(index) ? withSortedMaps(sql, type) : sql, declared];
+  });
+  const hasMaps = positions.some((index) => containsMap((columns[index] as Field).type));
+  return hasMaps ? selectFrom(items, `(${input.sql})`) : input;
 }
 
 /** Appends the rows of the right side. A column that a side lacks is null there. */

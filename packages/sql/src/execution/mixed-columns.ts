@@ -21,7 +21,7 @@ function isTextAndNumber(_: string, ...types: SqlType[]): string | undefined {
 
 /**
  * Describes the first such column in a query. A side that does not bind on its own, because it is
- * correlated or recursive, is left out.
+ * recursive, is left out.
  */
 export async function mixedColumnIn(
   tree: QueryTree,

@@ -16,19 +16,26 @@ import {
 import { typedCall } from "../spark/operators.js";
 import { isNested } from "../spark/ordering.js";
 import type { Field } from "../types/sql-type.js";
-import { type DescribePart, queriesIn } from "./query-parts.js";
+import { type DescribePart, queriesIn, unknownTypes } from "./query-parts.js";
 
 type Describe = (query: QueryTree) => Promise<Field[] | undefined>;
 
-/** A query that does not bind on its own, because it is correlated, is left as it is. */
-export async function withNestedOrder(tree: QueryTree, describePart: DescribePart): Promise<QueryTree> {
+/** `bind` throws the error of the whole query, which is the usual reason why a part does not bind. */
+export async function withNestedOrder(
+  tree: QueryTree,
+  describePart: DescribePart,
+  bind: () => Promise<unknown>,
+): Promise<QueryTree> {
   const keyToValue = new Map<object, ExpressionTree>();
   for (const { query, scopes } of queriesIn(tree)) {
     const keys = query.modifiers.flatMap(({ orders = [] }) => orders.map(({ expression }) => expression));
     if (keys.length === 0) continue;
     const describe: Describe = (part) => describePart({ ...part, modifiers: [] }, scopes);
     const columns = await describe(query);
-    if (columns === undefined) continue;
+    if (columns === undefined) {
+      await bind();
+      throw unknownTypes("ORDER BY");
+    }
     for (const key of keys) {
       const value = await nestedValue(key, query, columns, describe);
       if (value !== undefined) keyToValue.set(key, value);

@@ -13,8 +13,11 @@ import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
+import { inferenceWarning } from "../sources/spark-json-types.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import { withSparkExpressions } from "../spark/operators.js";
+import { containsMap } from "../spark/ordering.js";
+import { SPARK_TEXT } from "../spark/placeholders.js";
 import { specialize } from "../spark/specialize.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -96,6 +99,7 @@ export class QueryBuilder {
   /** The results of `#executable`, by the text with placeholders. */
   readonly #executables = new Map<string, string>();
   readonly #sparkExpressions = new Map<string, string>();
+  readonly #warnings = new Set<string>();
   #readsCache = false;
   #reused: Reuse | undefined;
   /** The queries that are computed once for all of their uses, by name. Each may read the earlier ones. */
@@ -219,6 +223,30 @@ export class QueryBuilder {
     const types = [...columns, ...this.#parameters.values()].map(({ type }) => type.sql);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
     return ![this.withShared(query), ...types, ...named].some((text) => /\bu?(hugeint|int128)\b/i.test(text));
+  }
+
+  /** Whether a map may come from a table, a parameter or a function. Only those of Spark's functions are sorted by key. */
+  get hasStoredMaps(): boolean {
+    const columns = [...this.#tables.values()].flatMap((table) => table.columns);
+    const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
+    const isTyped = [...columns, ...this.#parameters.values()].some(({ type }) => containsMap(type));
+    return isTyped || named.some((name) => /\bmap\b/i.test(name));
+  }
+
+  /** For a query that is to have Spark's meaning, warns of the tables whose columns Spark would infer differently. */
+  warnOfInference(query: string): void {
+    const sql = this.withShared(query);
+    for (const [id, table] of this.#tables) {
+      const message = inferenceWarning(table.columns);
+      if (message !== undefined && sql.includes(tableQuery(id, table))) this.warn(message);
+    }
+  }
+
+  /** Logs a warning, once for this query. */
+  warn(message: string): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    postEvent(this.action.context, { kind: "log", level: "warn", message });
   }
 
   /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
@@ -385,7 +413,11 @@ export class QueryBuilder {
       parameters: this.#usedIn(typed),
       columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
       bind: (text) => this.#bind(text),
+      onText: (type) => {
+        if (/TIMESTAMP|STRUCT/.test(type.sql)) this.warnOfInference(typed);
+      },
     });
+    if (query.includes(SPARK_TEXT)) this.warnOfInference(typed);
     this.#executables.set(query, sql);
     return sql;
   }
@@ -443,8 +475,7 @@ export class QueryBuilder {
   #optimize(sql: string, width: number): Promise<LogicalPlan> {
     const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
     const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
-    const warn = (message: string) => postEvent(this.action.context, { kind: "log", level: "warn", message });
-    return optimize(this.action.analyzer, { ...query, warn });
+    return optimize(this.action.analyzer, { ...query, warn: (message) => this.warn(message) });
   }
 
   #parametersOf(sql: string): Parameters {

@@ -1,15 +1,30 @@
-/** Binds a part of a query on its own, with the common tables that it can read. */
+/** Binds a part of a query on its own, with the common tables and the outer rows that it can read. */
 
-import { withTables } from "../base/sql-text.js";
-import type { CommonTableTree, QueryTree, SelectTree } from "../logical/syntax-tree.js";
+import { VolleyError } from "volley";
+import { GENERATED_PREFIX, withTables } from "../base/sql-text.js";
+import {
+  type CommonTableTree,
+  isSelect,
+  isTable,
+  type JoinTree,
+  type QueryTree,
+  type SelectTree,
+  type TableTree,
+} from "../logical/syntax-tree.js";
+import { isJoin } from "../spark/clauses.js";
 import type { Field } from "../types/sql-type.js";
 import type { QueryBuilder } from "./query-builder.js";
 
-/** The common tables that a query can read. Each list is that of one WITH clause, from the outermost one. */
-type Scopes = readonly (readonly CommonTableTree[])[];
+/** The common tables of one WITH clause, or the rows that a correlated subquery can refer to. */
+type Scope = { readonly commonTables: readonly CommonTableTree[] } | { readonly rows: TableTree };
 
-/** Returns the columns of a part, or undefined if it does not bind on its own, because it is correlated or recursive. */
+/** What a query can read, from the outermost scope. */
+type Scopes = readonly Scope[];
+
+/** Returns the columns of a part, or undefined if it does not bind on its own, as a recursive one does not. */
 export type DescribePart = (part: QueryTree, scopes: Scopes) => Promise<Field[] | undefined>;
+
+const PART = `${GENERATED_PREFIX}part`;
 
 /** `print` returns the SQL of a tree. */
 export function partDescriber(
@@ -17,24 +32,54 @@ export function partDescriber(
   builder: QueryBuilder,
   print: (tree: QueryTree) => Promise<string>,
 ): DescribePart {
-  return async (part, scopes) => {
-    const wrapper = (await builder.action.analyzer.parse("SELECT * FROM (SELECT 1)")) as SelectTree;
-    const wrap = (node: QueryTree, map: readonly CommonTableTree[]): QueryTree => ({
-      ...wrapper,
-      cte_map: { map },
-      from_table: { ...wrapper.from_table, subquery: { ...wrapper.from_table.subquery, node } },
-    });
+  const describe: DescribePart = async (part, scopes) => {
+    const text = `SELECT ${PART}.* FROM outer_rows CROSS JOIN (SELECT 1) AS ${PART}`;
+    const wrapper = (await builder.action.analyzer.parse(text)) as SelectTree;
+    const join = wrapper.from_table as JoinTree;
+    const wrap = (node: QueryTree, scope: Scope): QueryTree => {
+      const right = { ...join.right, subquery: { ...join.right.subquery, node } };
+      if ("commonTables" in scope) return { ...wrapper, cte_map: { map: scope.commonTables }, from_table: right };
+      const lateral: JoinTree = { ...join, left: scope.rows, right };
+      return { ...wrapper, from_table: lateral };
+    };
     return builder.describeIfValid(withTables(views, await print(scopes.reduceRight(wrap, part))));
+  };
+  return async (part, scopes) => {
+    // Most parts are not correlated, and bind faster without the outer rows.
+    const uncorrelated = scopes.filter((scope) => "commonTables" in scope);
+    const columns = await describe(part, uncorrelated);
+    return columns === undefined && uncorrelated.length < scopes.length ? describe(part, scopes) : columns;
   };
 }
 
-/** Yields every query of a tree, with the common tables that its parts can read. */
+/** The error for a clause whose meaning in Spark depends on types that `DescribePart` cannot find. */
+export function unknownTypes(clause: string): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    `the types in ${clause} of a subquery cannot be determined. Compute the outer values that it uses in an earlier query`,
+  );
+}
+
+/** Yields every query of a tree, with what its parts can read. */
 export function* queriesIn(tree: unknown, outer: Scopes = []): Generator<{ query: QueryTree; scopes: Scopes }> {
   if (typeof tree !== "object" || tree === null) return;
   const { cte_map: commonTables, ...parts } = tree as Partial<QueryTree>;
   const own = commonTables?.map ?? [];
-  for (const [index, { value }] of own.entries()) yield* queriesIn(value, [...outer, own.slice(0, index)]);
-  const scopes = own.length === 0 ? outer : [...outer, own];
+  for (const [index, { value }] of own.entries())
+    yield* queriesIn(value, [...outer, { commonTables: own.slice(0, index) }]);
+  const scopes = own.length === 0 ? outer : [...outer, { commonTables: own }];
   if (commonTables !== undefined) yield { query: tree as QueryTree, scopes };
-  for (const part of Object.values(parts)) yield* queriesIn(part, scopes);
+  for (const part of Object.values(parts)) {
+    const rows = rowsSeenBy(part, tree);
+    yield* queriesIn(part, rows === undefined || rows.type === "EMPTY" ? scopes : [...scopes, { rows }]);
+  }
+}
+
+/** Returns the table whose columns the subqueries in one part of a SELECT or of a join can use. */
+function rowsSeenBy(part: unknown, parent: object): TableTree | undefined {
+  if (isSelect(parent)) return part === parent.from_table ? undefined : parent.from_table;
+  if (!isTable(parent) || !isJoin(parent) || part === parent.left) return undefined;
+  if (part === parent.right) return parent.left;
+  const pairs: JoinTree = { ...parent, condition: null, join_type: "INNER", ref_type: "CROSS" };
+  return pairs;
 }

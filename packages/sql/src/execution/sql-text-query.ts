@@ -1,7 +1,6 @@
 /** Resolves the views, parameters and registered functions in the text of `session.sql`. */
 
 import { VolleyError } from "volley";
-import { postEvent } from "volley/extend";
 import { isValidDate, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
@@ -21,6 +20,7 @@ import { printSparkQuery } from "../spark/operators.js";
 import { CALL, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
 import { refuseFloatKeys } from "./float-keys.js";
+import { refuseMapKeys } from "./map-keys.js";
 import { mixedColumnIn } from "./mixed-columns.js";
 import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
@@ -73,7 +73,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     placeholders: isSpark ? [CALL, TYPED] : [],
   });
 
-  const tables = [];
+  const tables: { name: string; sql: string }[] = [];
   const declared = new Map<string, ValueType>();
   for (const name of new Set(findAll(tree, isTable).map(({ table_name = "" }) => table_name.toLowerCase()))) {
     const view = query.views.get(name);
@@ -89,25 +89,29 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   let bound = bindNames(tree, query, builder);
   const print = async (part: QueryTree) =>
     isSpark ? printSparkQuery(part, analyzer) : (await analyzer.print([part])).join();
+  const withViews = (body: string) => (tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body));
   const describePart = partDescriber(tables, builder, print);
   if (isSpark) {
     const queryToScopes = new Map(Array.from(queriesIn(bound), ({ query, scopes }) => [query, scopes]));
     const namesOf = async (part: QueryTree, select: SelectTree) =>
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);
     bound = await withSparkClauses(bound, { aggregates: analyzer.functions.aggregates, namesOf });
-    bound = await withNestedOrder(bound, describePart);
+    const unordered = bound;
+    bound = await withNestedOrder(bound, describePart, async () => builder.describe(withViews(await print(unordered))));
   }
-  const body = await print(bound);
-  const sql = tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);
+  const sql = withViews(await print(bound));
 
   const generated = (await builder.describe(sql)).map(({ name }) => name);
   const conflict = await mixedColumnIn(bound, describePart, builder);
   if (conflict !== undefined) {
     if (isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
-    const message = `${conflict}, so all of its values are compared and returned as text. Cast one of them`;
-    postEvent(builder.action.context, { kind: "log", level: "warn", message });
+    builder.warn(`${conflict}, so all of its values are compared and returned as text. Cast one of them`);
   }
-  if (isSpark) await refuseFloatKeys(bound, describePart);
+  if (isSpark) {
+    await refuseFloatKeys(bound, describePart);
+    if (builder.hasStoredMaps) await refuseMapKeys(bound, describePart);
+    builder.warnOfInference(sql);
+  }
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };

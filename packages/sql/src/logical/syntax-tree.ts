@@ -26,6 +26,7 @@ export interface ExpressionTree {
   readonly case_checks?: readonly { readonly when_expr: ExpressionTree; readonly then_expr: ExpressionTree }[];
   readonly else_expr?: ExpressionTree;
   readonly subquery_type?: string;
+  readonly subquery?: { readonly node: QueryTree };
   readonly relation_name?: string;
   readonly exclude_list?: readonly string[];
 }

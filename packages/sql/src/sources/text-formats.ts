@@ -24,6 +24,7 @@ import { type Field, structType, type TableColumn } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
 import { QUOTED, requireRegularRecords, sampleRecords } from "./irregular-csv.js";
+import { asSparkInfers, withSparkDifferences } from "./spark-json-types.js";
 import type { Action } from "./table.js";
 import { typesThatHold, withMixedScalarsAsText } from "./types-that-hold.js";
 
@@ -45,9 +46,12 @@ const SAMPLE_ROWS = 20_480;
 const SAMPLE_FILES = { csv: 10, json: 32 };
 const MIN_SAMPLE_BYTES = 2 * 2 ** 20;
 const MAX_SAMPLE_BYTES = 32 * 2 ** 20;
+/** Spark takes every object for a struct, however many or rare its fields are. */
+const WITHOUT_MAPS = ", map_inference_threshold = -1, field_appearance_threshold = 0";
 const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20 };
 
-export function jsonFormat(isMultiLine: boolean): FileFormat {
+/** Without `inferAs`, the columns are DuckDB's, and those that differ in Spark are marked. */
+export function jsonFormat(isMultiLine: boolean, inferAs?: "duckdb" | "spark"): FileFormat {
   // Tasks read with explicit types, which accept only ISO dates, so no other format may be inferred as a date.
   const options = "format = 'newline_delimited', records = true, dateformat = 'iso', timestampformat = 'iso'";
 
@@ -61,7 +65,7 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
     const table = (extra = "") => `read_json(${paths}, ${options}, hive_partitioning = false${extra})`;
     // DuckDB takes an object with over 200 fields of one type for a map, which a record cannot be.
     const guessed = await inspector
-      .columnsOf(table())
+      .columnsOf(table(inferAs === "spark" ? WITHOUT_MAPS : ""))
       .catch(() => inspector.columnsOf(table(", map_inference_threshold = -1")));
     const sampleOf = (columns: readonly Field[]) => {
       const types = columns.map(({ name, type }) => `${quoteString(name)}: ${quoteString(type.sql)}`);
@@ -72,7 +76,9 @@ export function jsonFormat(isMultiLine: boolean): FileFormat {
       if (mayHaveLongNumber(bytes)) writeFileSync(path, quoteLongNumbers(bytes.toString("latin1")), "latin1");
     }
     const asText = withText(structType(sniffed), () => true).children;
-    return typesThatHold(sniffed, {}, sampleOf(asText), inspector);
+    const columns = await typesThatHold(sniffed, {}, sampleOf(asText), inspector);
+    if (inferAs === undefined) return withSparkDifferences(columns);
+    return inferAs === "spark" ? asSparkInfers(columns) : columns;
   }
 
   return {

@@ -177,15 +177,15 @@ function split(value: string, regex: string, plain: string): string {
 }
 
 function countDistinct(...values: string[]): string {
-  if (values.length === 1) return `count(DISTINCT ${values[0]})`;
+  if (values.length === 1) return `count(DISTINCT ${typed("distinct_key", ...values)})`;
   const key = (...columns: string[]) =>
     `CASE WHEN ${columns.map((x) => `${x} IS NOT NULL`).join(" AND ")} THEN ${structOf(columns.map((x, index) => [`f${index}`, x]))} END`;
-  return `count(DISTINCT ${once(values, key)})`;
+  return `count(DISTINCT ${typed("distinct_key", once(values, key))})`;
 }
 
 function arrayContains(list: string, value: string): string {
   return once(
-    [list, value],
+    [list, typed("searched_item", value, list)],
     (items, x) => `CASE WHEN list_contains(${items}, ${x}) THEN TRUE
       WHEN ${x} IS NOT NULL AND list_count(${items}) = len(${items}) THEN FALSE END`,
   );
@@ -467,7 +467,7 @@ export const SPARK_FUNCTIONS = {
   // Aggregates
   avg: AVERAGE,
   collect_list: native("list", 1, 1, { kind: "aggregate", finish: withoutNulls }),
-  collect_set: entry(1, 1, (x) => `list(DISTINCT ${x})`, { kind: "call", finish: withoutNulls }),
+  collect_set: entry(1, 1, (x) => `list(DISTINCT ${typed("distinct_key", x)})`, { kind: "call", finish: withoutNulls }),
   corr: native("corr", 2, 2, { kind: "call", finish: (call) => `nullif(${call}, CAST('NaN' AS DOUBLE))` }),
   count: native("count", 0, 1, { kind: "aggregate" }),
   count_distinct: entry(1, MANY, countDistinct, { kind: "call" }),
@@ -486,7 +486,9 @@ export const SPARK_FUNCTIONS = {
   median: entry(1, 1, (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
   min: native("min", 1, 1, { kind: "aggregate", operation: "min_or_max" }),
   // The exact percentile is within every accuracy.
-  percentile_approx: entry(2, 3, (x, fraction) => `quantile_disc(${x}, ${fraction})`, { kind: "aggregate" }),
+  percentile_approx: entry(2, 3, (x, fraction) => `quantile_disc(${typed("percentile_value", x)}, ${fraction})`, {
+    kind: "aggregate",
+  }),
   stddev: aggregate("stddev"),
   sum: native("sum", 1, 1, { kind: "aggregate", operation: "sum" }),
   variance: aggregate("variance"),

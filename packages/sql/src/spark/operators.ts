@@ -1,11 +1,14 @@
 /** Gives the operators in translated text Spark's meaning, in the syntax tree, and then writes the functions. */
 
 import type { Analyzer } from "../analysis/analyzer.js";
+import { GENERATED_PREFIX } from "../base/sql-text.js";
 import {
+  columnReference,
   type ExpressionTree,
   findAll,
   isExpression,
   isSelect,
+  type OrderTree,
   type QueryTree,
   rewrite,
   rewriteChildren,
@@ -108,13 +111,54 @@ function operationOf(node: ExpressionTree): [OperationName, (ExpressionTree | un
   return [operator, node.arguments.map(({ expression }) => expression)];
 }
 
-/** Gives the left side of `IN (subquery)` the type in which Spark compares. DuckDB must stay free to convert text and rows. */
+function fieldsOf(node: ExpressionTree | undefined): ExpressionTree[] | undefined {
+  return node?.function_name === "row" ? node.arguments?.map(({ expression }) => expression) : undefined;
+}
+
+/** Gives a value the type in which Spark compares it with `others`. DuckDB must stay free to convert text. */
+function searched(value: ExpressionTree, others: readonly ExpressionTree[]): ExpressionTree {
+  const isText = value.literal?.kind === "STRING" || value.class === "PARAMETER";
+  return isText || others.length === 0 ? value : typedCall("searched", [value, ...others]);
+}
+
+/** Does the same for each field of a row. */
+function searchedRow(row: ExpressionTree, othersAt: (index: number) => ExpressionTree[]): ExpressionTree {
+  const fields = row.arguments ?? [];
+  return {
+    ...row,
+    arguments: fields.map((field, index) => ({ ...field, expression: searched(field.expression, othersAt(index)) })),
+  };
+}
+
+/** Converts the left side of `IN (subquery)`. */
 function withSearchedValue(node: ExpressionTree): object {
-  const { child } = node;
-  const isText = child?.literal?.kind === "STRING" || child?.class === "PARAMETER";
-  if (child === undefined || isText || child.function_name === "row") return node;
-  const values = { ...node, alias: "", subquery_type: "SCALAR", child: null, comparison_type: "INVALID" };
-  return { ...node, child: typedCall("searched", [child, values as object as ExpressionTree]) };
+  const { child, subquery } = node;
+  if (child === undefined || subquery === undefined) return node;
+  const scalar = (query: QueryTree) => {
+    const parts = { subquery_type: "SCALAR", child: null, comparison_type: "INVALID" };
+    return [{ ...node, ...parts, alias: "", subquery: { ...subquery, node: query } } as object as ExpressionTree];
+  };
+  const names = fieldsOf(child)?.map((_, index) => `${GENERATED_PREFIX}field${index}`);
+  if (names === undefined) return { ...node, child: searched(child, scalar(subquery.node)) };
+  const table = {
+    type: "SUBQUERY",
+    alias: `${GENERATED_PREFIX}found`,
+    sample: null,
+    subquery,
+    column_name_alias: names,
+  };
+  return {
+    ...node,
+    child: searchedRow(child, (index) => scalar(selectTree(columnReference(names[index] ?? ""), table))),
+  };
+}
+
+/** A row has no type of its own: DuckDB compares its fields one by one. */
+function withSearchedRows(node: ExpressionTree): ExpressionTree {
+  const [first, ...others] = node.children ?? [node.left, node.right];
+  if (first === undefined || fieldsOf(first) === undefined) return node;
+  const row = searchedRow(first, (index) => others.flatMap((other) => fieldsOf(other)?.[index] ?? []));
+  return node.children === undefined ? { ...node, left: row } : { ...node, children: [row, ...node.children.slice(1)] };
 }
 
 function asTypedOperation(node: object): object | undefined {
@@ -124,19 +168,24 @@ function asTypedOperation(node: object): object | undefined {
   if (name === INTERPOLATED) return node;
   if (name === "sum" || name === "avg") return typedCall(name, [{ ...withTypedParts(node), alias: "" }], alias);
   if (name === "min" || name === "max") return typedCall("min_or_max", [{ ...withTypedParts(node), alias: "" }], alias);
-  if (node.class === "WINDOW") return withTypedParts(node);
+  if (node.class === "WINDOW" || node.order_bys?.orders.length) return withTypedParts(node);
   const [operation, operands = []] = operationOf(node) ?? [];
-  // A row has no type of its own: DuckDB compares its fields one by one.
+  if (operation === undefined) return undefined;
   const hasRow = operands.some((operand) => operand?.function_name === "row");
-  if (operation === undefined || (hasRow && !/^([<>]=?|BETWEEN)$/.test(operation))) return undefined;
+  if (hasRow && !/^([<>]=?|BETWEEN)$/.test(operation))
+    return node.type in COMPARISONS ? withSearchedRows(rewriteChildren(node, asTypedOperation)) : undefined;
   return typedCall(operation, rewrite(operands, asTypedOperation), alias);
 }
 
-/** Rewrites the operands of a call, and the sort keys of its window. */
+/** Rewrites the operands of a call, and the sort keys of its window or of WITHIN GROUP. */
 function withTypedParts(call: ExpressionTree): ExpressionTree {
   const copy = rewriteChildren(call, asTypedOperation);
-  const orders = copy.orders?.map((key) => ({ ...key, expression: typedCall("sort_key", [key.expression]) }));
-  return orders === undefined ? copy : { ...copy, orders };
+  const sorted = (keys: readonly OrderTree[]) =>
+    keys.map((key) => ({ ...key, expression: typedCall("sort_key", [key.expression]) }));
+  if (copy.orders !== undefined) return { ...copy, orders: sorted(copy.orders) };
+  // With DISTINCT, the key must be the aggregated value itself, which listagg refuses if it is nested.
+  if (copy.order_bys === undefined || copy.distinct) return copy;
+  return { ...copy, order_bys: { ...copy.order_bys, orders: sorted(copy.order_bys.orders) } };
 }
 
 export function typedCall(

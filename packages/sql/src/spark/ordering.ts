@@ -3,9 +3,9 @@
  * Operands and results are SQL text.
  */
 
-import { quoteString, withoutQuotedText } from "../base/sql-text.js";
+import { quoteName, quoteString, withoutQuotedText } from "../base/sql-text.js";
 import { childType, type SqlType } from "../types/sql-type.js";
-import { eachItem, once } from "./templates.js";
+import { eachItem, once, sortedMap } from "./templates.js";
 
 export const isNested = ({ id }: SqlType) => id === "STRUCT" || id === "TUPLE" || id === "LIST";
 
@@ -58,6 +58,27 @@ function closingBracket(sql: string): number {
     if (depth === 0) return index;
   }
   return sql.length;
+}
+
+export function containsMap(type: SqlType): boolean {
+  return type.id === "MAP" || type.children.some((child) => containsMap(child.type));
+}
+
+/** Sorts the entries of all maps in a value by key, so that DuckDB finds equal maps equal. */
+export function withSortedMaps(value: string, type: SqlType): string {
+  if (!containsMap(type)) return value;
+  const items = (list: string, index: number) => eachItem(list, (item) => withSortedMaps(item, childType(type, index)));
+  if (type.id === "LIST" || type.id === "ARRAY") return items(value, 0);
+  if (type.id === "MAP")
+    return once([value], (x) => sortedMap(items(`map_keys(${x})`, 0), items(`map_values(${x})`, 1)));
+  if (type.id !== "STRUCT") return value;
+  return once([value], (x) => {
+    const fields = type.children.map(
+      (field) =>
+        `${quoteName(field.name)} := ${withSortedMaps(`struct_extract(${x}, ${quoteString(field.name)})`, field.type)}`,
+    );
+    return `CASE WHEN ${x} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+  });
 }
 
 /** `order` is the operands of `list_sort` after the list. */

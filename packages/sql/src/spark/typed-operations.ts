@@ -4,6 +4,7 @@
  */
 
 import { VolleyError } from "volley";
+import { isRoundedToFloat } from "../types/changed-values.js";
 import { childType, decimalDigits, INSTANT, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
 import { textAsNumber } from "./casts.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
@@ -20,7 +21,7 @@ import {
   resultDigits,
   roundedDouble,
 } from "./numbers.js";
-import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey } from "./ordering.js";
+import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
 import { eachItem } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -44,6 +45,8 @@ export interface TypedOperation {
   readonly isComparison?: boolean;
   /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then replaces the result. */
   readonly mayNotBind?: boolean;
+  /** Whether it converts its operands to text. */
+  readonly makesText?: boolean;
 }
 
 const DOUBLE = scalarType("DOUBLE");
@@ -85,8 +88,32 @@ function mixesFloat(operands: readonly Operand[]): boolean {
   return has(operands, "FLOAT") && operands.some(isExact);
 }
 
+function refuseNestedFloat(operands: readonly Operand[]): void {
+  const types = operands.map(({ type }) => type).filter(({ children }) => children.length > 0);
+  for (const one of types.filter(({ sql }) => sql.includes("FLOAT"))) {
+    const other = types.find((each) => isRoundedToFloat(one, each));
+    if (other !== undefined)
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        `a ${one.sql} cannot be matched with a ${other.sql}. Cast both to double`,
+      );
+  }
+}
+
+/** A value that is compared with others, of which only the types are used. */
+function searched(value: Operand, ...others: Operand[]): string {
+  refuseNestedFloat([value, ...others]);
+  return mixesFloat([value, ...others]) ? asDouble(value) : value.sql;
+}
+
+function percentileValue(value: Operand): string {
+  if (value.type.children.length > 0) throw wrongType("percentile_approx", "a number or a time", value.type);
+  return value.type.id === "VARCHAR" ? asDouble(value) : value.sql;
+}
+
 /** Returns the operands in a form for which DuckDB finds Spark's common type. */
 function ofCommonType(operands: readonly Operand[]): string[] {
+  refuseNestedFloat(operands);
   const numbers = operands.filter(isNumber);
   const hasText = has(operands, "VARCHAR") && numbers.length > 0;
   if (hasText && numbers.every(({ type }) => isInteger(type)))
@@ -249,9 +276,9 @@ function whole(name: string): TypedOperation {
   return { write };
 }
 
-/** An operation on one value. `provisional` writes it while the type is unknown. */
+/** A conversion of one value to text. `provisional` writes it while the type is unknown. */
 function unary(write: (sql: string, type: SqlType) => string, provisional: (sql: string) => string): TypedOperation {
-  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)) };
+  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)), makesText: true };
 }
 
 const plainText = (sql: string) => `CAST(${sql} AS VARCHAR)`;
@@ -310,13 +337,15 @@ export const TYPED_OPERATIONS = {
   "/": arithmetic("/"),
   "%": arithmetic("%"),
   "//": { write: integralDivision },
-  "||": { write: concatenation },
+  "||": { write: concatenation, makesText: true },
   try_divide: {
     write: (left, right) => arithmetic("/").write(left, { ...right, sql: `nullif(${right.sql}, 0)` }),
   },
 
-  /** The left side of IN. The second operand is the subquery, of which only the type is used. */
-  searched: { write: (value, found) => (mixesFloat([value, found]) ? asDouble(value) : value.sql) },
+  searched: { write: searched },
+  searched_item: {
+    write: (value, { sql, type }) => searched(value, { sql, type: type.id === "LIST" ? childType(type) : UNKNOWN }),
+  },
   "=": infix("="),
   "<>": infix("<>"),
   "<": ordered(infix("<")),
@@ -334,6 +363,8 @@ export const TYPED_OPERATIONS = {
   least: extreme("least"),
   min_or_max: { write: ({ sql, type }) => extremeAggregate(sql, type), typedBy: (sql) => sql },
   sort_key: { write: ({ sql, type }) => sortKey(sql, type) },
+  distinct_key: { write: ({ sql, type }) => withSortedMaps(sql, type) },
+  percentile_value: { write: percentileValue },
   sort_ascending: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS FIRST'") },
   sort_descending: { write: ({ sql, type }) => sortedList(sql, type, "'DESC', 'NULLS LAST'") },
 

@@ -48,6 +48,15 @@ export function withScalars(type: SqlType, replace: (scalar: SqlType, path: stri
   return replace(type, path);
 }
 
+/** Whether one type has a FLOAT where the other has a number that DuckDB would round to match it. */
+export function isRoundedToFloat(one: SqlType, other: SqlType): boolean {
+  const isMixed = (_: string, ...types: SqlType[]) => {
+    const has = (ids: RegExp) => types.some(({ id }) => ids.test(id));
+    return has(/^FLOAT$/) && has(/^(DECIMAL|U?(INTEGER|BIGINT|HUGEINT))$/) ? "TRUE" : undefined;
+  };
+  return anyScalar("", one, other, isMixed) !== undefined;
+}
+
 export function isDateOrTimestamp({ id }: SqlType): boolean {
   return /^(DATE|TIMESTAMP)/.test(id);
 }
