@@ -11,7 +11,7 @@ const { vc, directory } = await startFixture();
 const session = await F.SqlSession.create(vc);
 const ORDER = {
   day: "2024-03-10",
-  at: "2024-03-10T01:30:00+05:30",
+  at: "2024-03-10T01:30:00.250Z",
   lines: [{ price: 1.5, n: 2 }],
   Z: "12:00:00",
   none: null,
@@ -22,7 +22,7 @@ const read = (options?: F.JsonOptions) => session.read.json<typeof ORDER>(path, 
 
 it("infers Spark's columns on request", async () => {
   expect(JSON.stringify(await read({ inferAs: "spark" }).first())).toBe(
-    '{"Z":"12:00:00","at":"2024-03-10T01:30:00+05:30","day":"2024-03-10","lines":[{"n":2,"price":1.5}],"none":null}',
+    '{"Z":"12:00:00","at":"2024-03-10T01:30:00.250Z","day":"2024-03-10","lines":[{"n":2,"price":1.5}],"none":null}',
   );
   expect(() => read({ inferAs: "hive" as "spark" })).toThrow('"duckdb" or "spark"');
 });

@@ -10,7 +10,7 @@ const { vc, directory } = await startFixture();
 describe.each(["auto", "always"] as const)("with distribute: %s", async (distribute) => {
   const session = await F.SqlSession.create(vc, { distribute });
   const path = join(directory, distribute);
-  await session.sql`select id, m, case when m is not null then {inner: [map {'k': m}]} end s
+  await session.sql`select id, m, case when m is not null then {maps: [map {'k': m}]} end s
     from (values (1, map {'a': 1, 'b': 2}), (2, map {'b': 2, 'a': 1}), (3, map {'a': 2}), (4, null)) t(id, m)`.write.parquet(
     path,
   );
@@ -33,6 +33,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(groups.map(({ ids }) => ids)).toEqual([3, 3, 4]);
     const counts = session.sparkSql(`select count(distinct ${key}) a, count(distinct ${key}, id > 0) b from t`);
     expect(await counts.first()).toEqual({ a: 2, b: 2 });
+    expect(await session.sparkSql(`select size(collect_list(distinct ${key})) n from t`).first()).toEqual({ n: 2 });
   });
 
   it.each([
@@ -40,7 +41,6 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     "select count(*) from t group by s",
     "select m, count(*) from t group by 1",
     "select m, count(*) from t group by all",
-    "select collect_list(distinct m) from t",
     "select (select count(*) from (select distinct m from t b where b.id <= a.id)) from t a",
   ])("refuses %s", async (text) => {
     await expect(async () => session.sparkSql(text).collect()).rejects.toMatchObject({ code: "SQL_UNSUPPORTED" });

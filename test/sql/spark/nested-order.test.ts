@@ -31,7 +31,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     ["select id v, array(p) p from t order by p desc", [1, 3, 2]],
     ["select * from (select id v, array(p) a from t) order by 2 limit 2", [2, 3]],
     ["select id % 2 v from t group by id % 2 order by max(id / 2) desc, id % 2", [1, 0]],
-    ["select distinct id % 2 v from t order by id % 2", [0, 1]],
+    ["select distinct id % 2 v from t order by v", [0, 1]],
     ["select (select max(b.id) from t b where b.id < a.id) v from t a order by a.id", [null, 1, 2]],
     [
       "select (select b.id from t b where b.id <= a.id order by array(b.p) limit 1) v from t a order by a.id",
@@ -41,8 +41,8 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       "select v from t a, lateral (select id v, array(p) k from t where id <= a.id order by k limit 1) order by v",
       [1, 2, 2],
     ],
-    ["select listagg(string(id), '') within group (order by struct(p, id)) v from t", ["231"]],
-    ["select listagg(string(id), '') within group (order by array(p) desc) v from t", ["132"]],
+    ["select listagg(int(id), '') within group (order by struct(p, id)) v from t", ["231"]],
+    ["select listagg(int(id), '') within group (order by array(p) desc) v from t", ["132"]],
     ["select percentile_approx(string(p * 2), 1.0) v from t", [198]],
     ["select rank() over (order by array(p)) v from t order by id", [3, 1, 2]],
   ])("%s", async (text, expected) => {
@@ -100,6 +100,10 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       2, 1, 3,
     ]);
     expect(await others.orderBy("a").select("id").first()).toEqual({ id: 1 });
+  });
+
+  it("sorts distinct rows by a selected expression, which Spark rejects", async () => {
+    expect(await session.sparkSql("select distinct id % 2 v from t order by id % 2").collect()).toEqual([{ v: 0 }, { v: 1 }]);
   });
 
   it("leaves DuckDB's order to session.sql", async () => {

@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { integerConstant, isSelect, type QueryTree, type SelectTree } from "../logical/syntax-tree.js";
+import { groupsByAll } from "../spark/clauses.js";
 import { containsMap } from "../spark/ordering.js";
 import type { Field } from "../types/sql-type.js";
 import { type DescribePart, queriesIn, unknownTypes } from "./query-parts.js";
@@ -25,7 +26,7 @@ async function keysOf(
 ): Promise<(Field | undefined)[]> {
   const { select_list: items, group_expressions: keys } = select;
   const isDistinct = select.modifiers.some(({ type }) => type === "DISTINCT_MODIFIER");
-  const usesAll = isDistinct || select.aggregate_handling === "FORCE_AGGREGATES";
+  const usesAll = isDistinct || groupsByAll(select);
   if (!usesAll && keys.length === 0) return [];
   const columns = await describe({ ...select, select_list: [...items, ...keys], modifiers: [] });
   if (columns === undefined) throw unknownTypes("DISTINCT or GROUP BY");

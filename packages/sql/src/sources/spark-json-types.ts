@@ -18,7 +18,7 @@ export function asSparkInfers(fields: readonly Field[]): Field[] {
 function sparkType(type: SqlType): SqlType {
   if (type.id === "STRUCT") return structType(asSparkInfers(type.children));
   if (type.id === "LIST") return listType(sparkType(childType(type)));
-  return /^(DATE|TIME|UUID|JSON)/.test(type.sql) ? scalarType("VARCHAR") : type;
+  return type.id === "SQLNULL" || /^(DATE|TIME|UUID|JSON)/.test(type.sql) ? scalarType("VARCHAR") : type;
 }
 
 /** Marks the columns to which Spark would give another type or another position. */

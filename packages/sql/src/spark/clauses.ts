@@ -45,6 +45,7 @@ export async function withSparkClauses(tree: QueryTree, context: ClauseContext):
   for (const select of findAll(tree, isSelect)) {
     refuseRepeatedNames(select);
     refuseRepeatedKeys(select);
+    refuseAmbiguousOutputs(select);
     for (const item of select.select_list) refuseSubqueryValue(item);
     if (select.select_list.some(isWholeStar)) selectToKeys.set(select, await leadingKeys(select, context));
   }
@@ -52,7 +53,7 @@ export async function withSparkClauses(tree: QueryTree, context: ClauseContext):
     if (isValuesList(node)) return withValueNames(rewriteChildren(node, replace));
     if (!isSelect(node)) return undefined;
     const select = withKeysFirst(rewriteChildren(node, replace), selectToKeys.get(node) ?? []);
-    return withoutEmptyGroups(withAliasesInOrder(select, context.aggregates));
+    return withoutEmptyGroups(withAliasesInOrder(select, context.aggregates), context.aggregates);
   };
   return rewrite(tree, replace);
 }
@@ -60,6 +61,7 @@ export async function withSparkClauses(tree: QueryTree, context: ClauseContext):
 const lower = (name: string) => name.toLowerCase();
 export const isJoin = (table: TableTree): table is JoinTree => table.type === "JOIN";
 export const matchesByName = (join: JoinTree) => join.ref_type === "NATURAL" || (join.using_columns?.length ?? 0) > 0;
+export const groupsByAll = (select: SelectTree) => select.aggregate_handling === "FORCE_AGGREGATES";
 const isWholeStar = (item: ExpressionTree) => item.class === "STAR" && !item.relation_name;
 
 interface ValuesList {
@@ -138,9 +140,14 @@ function withAliasesInOrder(select: SelectTree, aggregates: ReadonlySet<string>)
   return { ...select, modifiers };
 }
 
-/** Over no rows, Spark's grouping sets have no row for the grand total. */
-function withoutEmptyGroups(select: SelectTree): SelectTree {
-  if (select.group_sets.length < 2 || select.group_sets.every((set) => set.length > 0)) return select;
+/** Over no rows, Spark's grouping sets have no row for the grand total. A constant is a key of its GROUP BY ALL. */
+function withoutEmptyGroups(select: SelectTree, aggregates: ReadonlySet<string>): SelectTree {
+  const readsRows = (node: ExpressionTree) =>
+    /^(COLUMN_REF|STAR|WINDOW)$/.test(node.class) || aggregates.has(node.function_name ?? "");
+  const isConstant = (item: ExpressionTree) => !findAll(item, isExpression).some(readsRows);
+  const hasConstantKey = groupsByAll(select) && select.select_list.some(isConstant);
+  const hasTotal = select.group_sets.length > 1 && select.group_sets.some((set) => set.length === 0);
+  if (!hasTotal && !hasConstantKey) return select;
   const { having } = select;
   const both = having && { class: "CONJUNCTION", type: "CONJUNCTION_AND", children: [having, HAS_ROWS] };
   return { ...select, having: both ?? HAS_ROWS };
@@ -161,6 +168,23 @@ function refuseRepeatedKeys({ group_sets, group_expressions, select_list }: Sele
     return JSON.stringify(rewrite(position === undefined ? key : select_list[position - 1], canonical));
   });
   if (new Set(keys).size < keys.length) throw unsupported("a key of grouping sets that is written in two ways");
+}
+
+/** Spark and DuckDB prefer different columns if a name in ORDER BY or HAVING can mean several. */
+function refuseAmbiguousOutputs(select: SelectTree): void {
+  const namesIn = (part: unknown) =>
+    findAll(part, isExpression).flatMap(({ column_names = [] }) => (column_names.length === 1 ? column_names.map(lower) : []));
+  const columnOf = (item: ExpressionTree) => item.column_names?.at(-1)?.toLowerCase();
+  const filtered = namesIn(select.having);
+  for (const name of new Set([...filtered, ...namesIn(select.modifiers)])) {
+    const named = select.select_list.filter((item) => (item.alias ? lower(item.alias) : columnOf(item)) === name);
+    const isComputed = named.some((item) => columnOf(item) !== name);
+    const hidesKey = groupsByAll(select) && filtered.includes(name) && select.select_list.map(columnOf).includes(name);
+    // Spark names a string constant after its text.
+    const isText = select.select_list.some(({ alias, literal }) => !alias && literal?.kind === "STRING" && lower(literal.text) === name);
+    if (isText || (isComputed && (named.length > 1 || hidesKey)))
+      throw unsupported(`the name ${name} in ORDER BY or HAVING, where it can mean several columns,`);
+  }
 }
 
 /** Where the standard has null, Spark has false. As the condition of a CASE, the two are the same. */

@@ -52,6 +52,8 @@ const words = (text: string) => new Set(text.split(/\s+/));
 const KEYWORDS = words(`select from where and or not in on using as by having when then else case exists over join union
   all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
 const SYMBOLS = words(", . ; + - * / % = == <> != < <= > >= ||");
+/** The functions that take the place of these aggregates with DISTINCT. */
+const DISTINCT_VARIANTS = new Map([["count", "count_distinct"], ["collect_list", "collect_set"]]);
 const REPLACED_SYMBOLS: Readonly<Record<string, string>> = {
   "<=>": "IS NOT DISTINCT FROM",
   "!": "NOT",
@@ -286,10 +288,12 @@ class Translator {
 
     const isDistinct = is(items[0]?.[0], "distinct");
     if (isDistinct) items[0]?.shift();
-    const { call, entry, operands } = this.#function(isDistinct && name === "count" ? "count_distinct" : name, items);
-    if (isDistinct && name !== "count" && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
+    const variant = isDistinct ? DISTINCT_VARIANTS.get(name) : undefined;
+    const { call, entry, operands } = this.#function(variant ?? name, items);
+    const addsDistinct = isDistinct && variant === undefined;
+    if (addsDistinct && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
     if (entry.kind === "generator" && ++this.#generators > 1) throw unsupported("a second generator in one SELECT");
-    let sql = isDistinct && name !== "count" ? call.replace("(", "(DISTINCT ") : call;
+    let sql = addsDistinct ? call.replace("(", "(DISTINCT ") : call;
     if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls"))
       throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
     if (is(rest[0], "within") && is(rest[1], "group")) {

@@ -106,6 +106,12 @@ function searched(value: Operand, ...others: Operand[]): string {
   return mixesFloat([value, ...others]) ? asDouble(value) : value.sql;
 }
 
+/** The value of `array_contains`. Here Spark widens a FLOAT only next to a decimal. */
+function searchedItem(value: Operand, { sql, type }: Operand): string {
+  const item = { sql, type: type.id === "LIST" ? childType(type) : UNKNOWN };
+  return [value, item].some(isDecimal) ? searched(value, item) : value.sql;
+}
+
 function percentileValue(value: Operand): string {
   if (value.type.children.length > 0) throw wrongType("percentile_approx", "a number or a time", value.type);
   return value.type.id === "VARCHAR" ? asDouble(value) : value.sql;
@@ -343,9 +349,7 @@ export const TYPED_OPERATIONS = {
   },
 
   searched: { write: searched },
-  searched_item: {
-    write: (value, { sql, type }) => searched(value, { sql, type: type.id === "LIST" ? childType(type) : UNKNOWN }),
-  },
+  searched_item: { write: searchedItem },
   "=": infix("="),
   "<>": infix("<>"),
   "<": ordered(infix("<")),
