@@ -103,7 +103,10 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
   });
 
   it("sorts distinct rows by a selected expression, which Spark rejects", async () => {
-    expect(await session.sparkSql("select distinct id % 2 v from t order by id % 2").collect()).toEqual([{ v: 0 }, { v: 1 }]);
+    expect(await session.sparkSql("select distinct id % 2 v from t order by id % 2").collect()).toEqual([
+      { v: 0 },
+      { v: 1 },
+    ]);
   });
 
   it("leaves DuckDB's order to session.sql", async () => {

@@ -173,7 +173,9 @@ function refuseRepeatedKeys({ group_sets, group_expressions, select_list }: Sele
 /** Spark and DuckDB prefer different columns if a name in ORDER BY or HAVING can mean several. */
 function refuseAmbiguousOutputs(select: SelectTree): void {
   const namesIn = (part: unknown) =>
-    findAll(part, isExpression).flatMap(({ column_names = [] }) => (column_names.length === 1 ? column_names.map(lower) : []));
+    findAll(part, isExpression).flatMap(({ column_names = [] }) =>
+      column_names.length === 1 ? column_names.map(lower) : [],
+    );
   const columnOf = (item: ExpressionTree) => item.column_names?.at(-1)?.toLowerCase();
   const filtered = namesIn(select.having);
   for (const name of new Set([...filtered, ...namesIn(select.modifiers)])) {
@@ -181,7 +183,9 @@ function refuseAmbiguousOutputs(select: SelectTree): void {
     const isComputed = named.some((item) => columnOf(item) !== name);
     const hidesKey = groupsByAll(select) && filtered.includes(name) && select.select_list.map(columnOf).includes(name);
     // Spark names a string constant after its text.
-    const isText = select.select_list.some(({ alias, literal }) => !alias && literal?.kind === "STRING" && lower(literal.text) === name);
+    const isText = select.select_list.some(
+      ({ alias, literal }) => !alias && literal?.kind === "STRING" && lower(literal.text) === name,
+    );
     if (isText || (isComputed && (named.length > 1 || hidesKey)))
       throw unsupported(`the name ${name} in ORDER BY or HAVING, where it can mean several columns,`);
   }

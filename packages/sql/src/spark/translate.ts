@@ -53,7 +53,10 @@ const KEYWORDS = words(`select from where and or not in on using as by having wh
   all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
 const SYMBOLS = words(", . ; + - * / % = == <> != < <= > >= ||");
 /** The functions that take the place of these aggregates with DISTINCT. */
-const DISTINCT_VARIANTS = new Map([["count", "count_distinct"], ["collect_list", "collect_set"]]);
+const DISTINCT_VARIANTS = new Map([
+  ["count", "count_distinct"],
+  ["collect_list", "collect_set"],
+]);
 const REPLACED_SYMBOLS: Readonly<Record<string, string>> = {
   "<=>": "IS NOT DISTINCT FROM",
   "!": "NOT",
