@@ -3,8 +3,8 @@
  * each workload, the engines alternate (A B A B) and their results are checked against each other. Select workloads by
  * id or name; the default is all of them.
  *
- * - `--engines volley,spark,node`: also accepts `tuned` (hand-tuned Node, if available), `pyspark` and
- *   `duckdb`. Install the engines other than Volley and Node with `npm run bench peers`.
+ * - `--engines volley,spark,node`: also accepts `tuned` (hand-tuned Node, if available), `pyspark`,
+ *   `duckdb` and `piscina`. Install the engines other than Volley and Node with `npm run bench peers`.
  * - `--runs 3`: processes per engine
  * - `--against path/to/checkout`: another built checkout, whose Volley takes turns with this one
  * - `--repeat 4`: runs per process, of which the first is cold and the others are warm
@@ -77,6 +77,7 @@ function commandOf(engine: string, workload: Workload): Command | undefined {
     case "pyspark":
       return pysparkCommand(run);
     case "duckdb":
+    case "piscina":
       return nodePeerCommand(engine, run);
     case "against": {
       const own = options.against === undefined ? undefined : commandOf("volley", workload);

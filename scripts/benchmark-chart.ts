@@ -62,6 +62,12 @@ const FRONT_JOBS = [
   ["Total an array of 200,000 orders", "array: totals of orders"],
 ] as const;
 const ENGINE_COLORS = { Volley: FASTER, "plain loop": "#4b5563", "piscina pool": "#9ca3af", Spark: SLOWER };
+const ENGINE_COLUMNS = {
+  Volley: "volley ms",
+  "plain loop": "node ms",
+  "piscina pool": "piscina ms",
+  Spark: "spark ms",
+};
 const FRONT_LEFT = 330;
 const FRONT_BAR_MAX = 360;
 const FRONT_LINE = 17;
@@ -73,12 +79,13 @@ function timesOf(
   loops: readonly Row[],
 ): [keyof typeof ENGINE_COLORS, number][] {
   const row = compared.find((each) => each["workload"]?.startsWith(name));
-  if (row !== undefined)
-    return [
-      ["Volley", Number(row["volley ms"])],
-      ["plain loop", Number(row["node ms"])],
-      ["Spark", Number(row["spark ms"])],
-    ];
+  if (row !== undefined) {
+    const engines = Object.keys(ENGINE_COLUMNS) as (keyof typeof ENGINE_COLUMNS)[];
+    return engines.flatMap((engine) => {
+      const ms = row[ENGINE_COLUMNS[engine]];
+      return ms ? [[engine, Number(ms)]] : [];
+    });
+  }
   const loop = loops.find((each) => each["program"] === name);
   if (loop === undefined) throw new Error(`The benchmark results have no job ${name}.`);
   const volley = Number(loop["warm, ms"]);

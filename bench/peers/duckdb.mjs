@@ -9,6 +9,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NODE_PEERS } from "./setup.mjs";
+import { printTimedRuns } from "./timed-runs.mjs";
 
 const { DuckDBInstance } = createRequire(join(NODE_PEERS, "package.json"))("@duckdb/node-api");
 const [name, runs, scaleText, ...files] = process.argv.slice(2);
@@ -151,25 +152,4 @@ const WORKLOADS = {
   },
 };
 
-const times = [];
-let answer;
-for (let run = 0; run < Number(runs); run++) {
-  const partToTimes = new Map();
-  const time = async (part, job) => {
-    const [start, cpu] = [performance.now(), process.cpuUsage()];
-    const value = await job();
-    const { user, system } = process.cpuUsage(cpu);
-    const list = partToTimes.get(part) ?? [];
-    partToTimes.set(part, list);
-    list.push({ wall: performance.now() - start, cpu: (user + system) / 1000 });
-    return value;
-  };
-  answer = await time("", () => WORKLOADS[name](time));
-  if (partToTimes.size > 1) partToTimes.delete("");
-  times.push(
-    Object.fromEntries(
-      Array.from(partToTimes, ([part, list]) => [part, list.toSorted((a, b) => a.wall - b.wall)[list.length >> 1]]),
-    ),
-  );
-}
-console.log(JSON.stringify({ times, answer }));
+await printTimedRuns(WORKLOADS[name], Number(runs));
