@@ -51,7 +51,7 @@ it("does not warn of other uses", async () => {
   await session.sql`select * from ${read()}`.collect();
   await read()
     .where((c) => c.day.ge("2024-03-10"))
-    .select((c) => ({ year: F.year(c.at) }))
+    .select((c) => ({ year: F.year(F.toDate(c.at)) }))
     .collect();
   expect(warnings).toEqual([]);
 });
