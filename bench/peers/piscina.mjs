@@ -34,12 +34,14 @@ async function halvesOfFile() {
   return halvesOf(size, { path }, (size >> 1) + buffer.indexOf("\n") + 1);
 }
 
-function addUp([first, second]) {
+function addUp(halves) {
+  const [first, second] = halves;
   for (const [key, value] of second) first.set(key, (first.get(key) ?? 0) + value);
   return first;
 }
 
-function merge([first, second]) {
+function merge(halves) {
+  const [first, second] = halves;
   const sorted = [];
   let at = 0;
   for (const value of first) {
