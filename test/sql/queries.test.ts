@@ -30,6 +30,8 @@ const UNORDERED = [
   `select k, max(date '2020-01-01' + id), min(to_timestamp(id)), max(to_days(id)), min(s::blob), max(id::bit),
     any_value(date '2020-01-01' + k), first(to_days(k)), avg(make_timestamp(id::bigint * 1000000000)), count_if(v > 3) from a group by k`,
   "select s, sum(id::bignum), count(*) from a group by s",
+  // The first two rows are in one task, whose partial sum has more than 38 digits.
+  "select sum((case when id < 2 then 6 when id = 239 then -6 else 0 end || repeat('0', 37))::decimal(38, 0)), sum(k) from a",
   "select s, sum(v), avg(v), count(distinct k), count(*) filter (where k > 3) from b group by s having count(*) > 1",
   "select k, median(v), list(id order by id), min(id, 2) from a group by k",
   "select k, s, grouping(k, s), sum(v) from a group by cube (k, s)",

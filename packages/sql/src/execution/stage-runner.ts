@@ -39,7 +39,7 @@ import type { Piece } from "../task/pieces.js";
 import { type FragmentSpec, runFragment, type TaskReport, type WholeQuery } from "../task/run-fragment.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { encode } from "../types/exchange-encoding.js";
-import { type SqlType, scalarType } from "../types/sql-type.js";
+import { decimalDigits, type SqlType, scalarType } from "../types/sql-type.js";
 import { skewAdvice } from "./skew-advice.js";
 
 export interface CompiledQuery {
@@ -68,6 +68,9 @@ const SAMPLE_OUTPUT: Output = {
   bigints: false,
 };
 
+/** A sum has 38 digits, so that of a task cannot overflow with fewer than ten billion such decimals. */
+const MAX_SUMMED_DIGITS = 28;
+
 /** DuckDB's memory limit in the slots of a context. It takes a job to find out, which only a large exchange needs. */
 const contextToSlotMemory = new WeakMap<VolleyContext, number>();
 
@@ -81,6 +84,7 @@ export class StageRunner {
   readonly #broadcastShare: number;
   readonly #measurements = new Map<string, Measurement>();
   readonly #withoutState = new Set<string>();
+  readonly #wideSums = new Set<string>();
   readonly #results = new Map<string, StageResult>();
   /** By the id of the stage. The result has none. */
   readonly #reports = new Map<string | undefined, CollectionAccumulator<TaskReport>>();
@@ -131,6 +135,7 @@ export class StageRunner {
       sources: new Map([...this.#query.scans].map(([id, { source }]) => [id, source])),
       measurements: this.#measurements,
       withoutState: this.#withoutState,
+      wideSums: this.#wideSums,
     };
   }
 
@@ -277,6 +282,11 @@ export class StageRunner {
       return;
     }
 
+    const wideSums = await this.#findWideSums(stage.states);
+    for (const column of wideSums) this.#wideSums.add(column);
+    // The next plan exports their states, and no longer has this stage.
+    if (wideSums.length > 0) return;
+
     let types: SqlType[];
     try {
       types = await this.#typesOf(fragments[0]!, stage.columns);
@@ -309,6 +319,14 @@ export class StageRunner {
     for (const report of this.#reports.get(stage.id)!.value) tasks[report.partition] = report.shuffled;
     const rows = this.metricsOf(stage.id)?.["rows"] ?? 0;
     this.#measurements.set(stage.id, { bytes, rows, partitionBytes: sizes, tasks });
+  }
+
+  async #findWideSums(states: AggregateStates | undefined): Promise<string[]> {
+    if (states === undefined || states.sums.columns.length === 0) return [];
+    const types = await this.#typesOf(states.sums.arguments, ["*"]);
+    const isWide = (type: SqlType | undefined) =>
+      type?.id === "DECIMAL" && decimalDigits(type).precision > MAX_SUMMED_DIGITS;
+    return states.sums.columns.filter((_, index) => isWide(types[index]));
   }
 
   /** Returns, for each column that holds an aggregate state, the function that marks a plain value as that state. */

@@ -13,8 +13,8 @@ export interface TaskSize {
 export const LARGE_TASKS: TaskSize = { mayEnlargeSplits: true, broadcastShare: 1 / 2 };
 
 /**
- * For a query whose last stage runs in a later action, or whose JavaScript functions should not be called twice. A broadcast
- * takes no more memory than a partition of a shuffle.
+ * For a query whose last stage runs in a later action, or that calls JavaScript functions, which a second run would call
+ * again. A broadcast takes no more memory than a partition of a shuffle, so a second run is seldom needed.
  */
 export const MEDIUM_TASKS: TaskSize = { mayEnlargeSplits: false, broadcastShare: 1 / MEMORY_PER_BYTE };
 

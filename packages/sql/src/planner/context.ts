@@ -26,6 +26,8 @@ export interface PlannerInput {
   readonly measurements: ReadonlyMap<string, Measurement>;
   /** The aggregate calls, by column, whose states DuckDB turned out not to export for their argument types. */
   readonly withoutState?: ReadonlySet<string>;
+  /** The sums, by column, of decimals so wide that a task's partial sum could overflow although the total does not. */
+  readonly wideSums?: ReadonlySet<string>;
 }
 
 export interface PlanContext extends PlannerInput {

@@ -109,6 +109,8 @@ export interface AggregateStates {
   }[];
   /** Selects the arguments of all calls in order. DuckDB needs their types to read a state back. */
   readonly arguments: Fragment;
+  /** The columns that are plain partial sums, and a fragment that selects their arguments. See `PlannerInput.wideSums`. */
+  readonly sums: { readonly columns: readonly string[]; readonly arguments: Fragment };
 }
 
 export interface Stage {

@@ -52,9 +52,9 @@ function isCombinable(call: AggregateCall): boolean {
 }
 
 /** Returns the expression that combines the partial results of a call. */
-function combined({ function: name, name: column }: AggregateCall): string {
+function combined({ function: name, name: column }: AggregateCall, hasState: boolean): string {
   const partials = `states.${column}`;
-  if (WITH_SMALL_STATE.has(name)) return `finalize(combine_aggr(${partials}))`;
+  if (hasState) return `finalize(combine_aggr(${partials}))`;
   if (name === "sum" || !ADDITIVE.has(name)) return `${name}(${partials})`;
   // A grouping set without keys has a row even if there are no partial counts.
   return `CAST(coalesce(sum(${partials}), 0) AS BIGINT)`;
@@ -67,7 +67,8 @@ function aggregateInTwoPhases(
   context: PlanContext,
 ): Relation {
   const { keys, calls } = node;
-  const hasState = (call: AggregateCall) => WITH_SMALL_STATE.has(call.function);
+  const hasState = (call: AggregateCall) =>
+    WITH_SMALL_STATE.has(call.function) || context.wideSums?.has(call.name) === true;
   const exported = calls.map(
     (call) => `${call.expression.sql}${hasState(call) ? " EXPORT_STATE" : ""} AS ${call.name}`,
   );
@@ -77,19 +78,23 @@ function aggregateInTwoPhases(
     (from) => `SELECT ${selectList([...keys, ...exported])} FROM ${from} GROUP BY ${keys.join(", ") || "()"}`,
     { columns: [...keys, ...namesOf(calls)], estimatedBytes: estimate(node, input), table: undefined },
   );
-  const states = statesOf(calls.filter(hasState), input);
+  const sums = calls.filter((call) => call.function === "sum" && !hasState(call));
+  const states = statesOf(calls.filter(hasState), sums, input);
   const exchanged =
     sharedKeys.length === 0
       ? readStage(gatherStage(partial, states), context, { all: true })
       : shuffleToFit([{ relation: partial, keys: sharedKeys }], context, { states })[0]!;
-  const finalized = calls.map((call) => `${combined(call)} AS ${call.name}`);
+  const finalized = calls.map((call) => `${combined(call, hasState(call))} AS ${call.name}`);
   const items = selectList([...keys, ...finalized, ...aliased(node.groupings)]);
   const query = (from: string) => `SELECT ${items} FROM ${from} AS states GROUP BY ${groupByClause(node)}`;
   return wrap(exchanged, "FinalAggregate", query, { columns: columnsOf(node), repeatable: exchanged.repeatable });
 }
 
-function statesOf(calls: readonly AggregateCall[], input: Relation): AggregateStates {
-  const items = selectList(calls.flatMap((call) => call.arguments.map(({ sql }) => sql)));
+function statesOf(calls: readonly AggregateCall[], sums: readonly AggregateCall[], input: Relation): AggregateStates {
+  const argumentsOf = (some: readonly AggregateCall[]) => {
+    const items = selectList(some.flatMap((call) => call.arguments.map(({ sql }) => sql)));
+    return onlyFragment(wrap(input, undefined, (from) => `SELECT ${items} FROM ${from}`));
+  };
   return {
     calls: calls.map((call) => ({
       column: call.name,
@@ -98,7 +103,8 @@ function statesOf(calls: readonly AggregateCall[], input: Relation): AggregateSt
         columns.length === 0 && !volatile ? sql : undefined,
       ),
     })),
-    arguments: onlyFragment(wrap(input, undefined, (from) => `SELECT ${items} FROM ${from}`)),
+    arguments: argumentsOf(calls),
+    sums: { columns: namesOf(sums), arguments: argumentsOf(sums) },
   };
 }
 

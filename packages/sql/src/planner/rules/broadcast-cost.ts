@@ -68,11 +68,12 @@ export function paysToBroadcast(
 
 /** Returns the line of `explain()` that says from which sizes a join was chosen. */
 export function describeSizes(small: Size, side: string, other: Relation): string {
-  const own = `${side} side ${mebibytes(small.bytes)} ${small.isMeasured ? "measured" : "estimated"}`;
+  const own = `${side} side ${sizeText(small.bytes)} ${small.isMeasured ? "measured" : "estimated"}`;
   const tasks = taskCount(other);
-  return `Sizes: ${own}, other side about ${mebibytes(other.estimatedBytes)} in ${tasks} ${tasks === 1 ? "task" : "tasks"}`;
+  return `Sizes: ${own}, other side about ${sizeText(other.estimatedBytes)} in ${tasks} ${tasks === 1 ? "task" : "tasks"}`;
 }
 
-function mebibytes(bytes: number): string {
+function sizeText(bytes: number): string {
+  if (bytes < 2 ** 20) return `${Math.ceil(bytes / 2 ** 10)} KiB`;
   return `${(bytes / 2 ** 20).toLocaleString("en", { maximumFractionDigits: 1 })} MiB`;
 }

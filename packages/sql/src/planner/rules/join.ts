@@ -38,8 +38,6 @@ import { withKeyFilters } from "./key-filters.js";
 const ESTIMATE_TOLERANCE = 8;
 /** A side that is estimated at up to this size is computed without waiting for the estimate of the other side. */
 const SMALL_SIDE_BYTES = 16 * 2 ** 20;
-/** A join is repeated in every task only if it cannot have more rows than this. */
-const REPEATABLE_JOIN_ROWS = 100_000;
 
 export function planJoin(node: JoinNode, context: PlanContext): Relation {
   const sides = { left: context.plan(node.left), right: context.plan(node.right) };
@@ -69,9 +67,11 @@ function joinInOneTask(node: JoinNode, sides: Sides): Relation {
 /** Whether the join combines two tiny tables, such as countries and continents. */
 function isRepeatableJoin(node: JoinNode, { left, right }: Sides): boolean {
   const areTables = isStable(node.left) && isStable(node.right) && left.repeatable && right.repeatable;
-  const maxRows = (left.table?.rows ?? Number.POSITIVE_INFINITY) * (right.table?.rows ?? Number.POSITIVE_INFINITY);
+  if (left.table === undefined || right.table === undefined) return false;
+  // Every row may match every other.
+  const maxBytes = left.estimatedBytes * right.table.rows + right.estimatedBytes * left.table.rows;
   const hasOneResult = !node.asOf && !node.conditions.some(({ volatile }) => volatile);
-  return areTables && maxRows <= REPEATABLE_JOIN_ROWS && hasOneResult;
+  return areTables && maxBytes <= REPEATABLE_BYTES && hasOneResult;
 }
 
 /** Whether an operator only filters and projects a table or a constant, with the same result each time. */
