@@ -17,6 +17,18 @@ const PROGRAMS: readonly (readonly [declarations: string, fn: string, name?: str
   ["let count = 0;", "(x) => (count += x)", "count", TOTAL],
   ["let last;", "(x) => { last = x; }", "last", TOTAL],
   ["let last = 0;", "(x) => { if (x % 2) last = x; return last; }", "last", TOTAL],
+  ["let first;", "(x) => x - (first ??= x)", "first", "first value"],
+  [
+    "let header;",
+    "(x) => { const cells = [x]; if (!header) header = cells; return header[0]; }",
+    "header",
+    "first value",
+  ],
+  ["let squares;", "(x) => { if (!squares) { const made = [0, 1, 4]; squares = made; } return squares[x]; }"],
+  [
+    "let format; const formatOf = (locale) => (format ??= new Intl.NumberFormat(locale));",
+    "(x) => formatOf('de').format(x)",
+  ],
   ["const bad = [];", "(x) => x === 7 && bad.push(x)", "bad", TOTAL],
   ["const seen = new Set(); const note = (x) => seen.add(x).size;", "(x) => note(x)", "seen", TOTAL],
   ["const stats = { inner: { n: 0 } }; const bump = (o) => o.n++;", "() => bump(stats.inner)", "stats", TOTAL],

@@ -13,7 +13,7 @@ import type { CaptureRun } from "./capture-run.js";
 import { PLACEHOLDER } from "./functions/factory-source.js";
 import type { Binding, FunctionCapture } from "./functions/function-capture.js";
 import { isOverwritten } from "./functions/overwritten-variables.js";
-import { isLazilyInitialized, isScratch } from "./functions/scratch-variables.js";
+import { isAssignedFromCall, isLazilyInitialized, isScratch } from "./functions/scratch-variables.js";
 import type { CaptureGraph, GraphNode } from "./graph.js";
 import { scriptPath } from "./inspector/scripts.js";
 import { mapPosition } from "./inspector/source-position.js";
@@ -86,6 +86,7 @@ export function watchedVariables(
       packageNodes,
       isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
       ...(isOnlyAssignedBy(isLazilyInitialized, uses) && { isLazy: true }),
+      ...(isOnlyAssignedBy(isAssignedFromCall, uses) && { isFromCall: true }),
     });
   }
   const unnamed = { ...UNNAMED, packageNodes: packageNodesOf(undefined) };

@@ -143,6 +143,8 @@ export interface WatchedVariable {
   readonly isWritten: boolean;
   /** It is assigned on first use. That does not count as a change, but what then happens inside its value may. */
   readonly isLazy?: true;
+  /** The assigned value is made of the arguments of a call. If it is plain data, it may be a row, and then does count. */
+  readonly isFromCall?: true;
   /** The variable is this property of the global object, which `node` is. */
   readonly globalKey?: string;
 }

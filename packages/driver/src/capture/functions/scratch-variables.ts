@@ -39,6 +39,31 @@ export function isLazilyInitialized({ parsed }: FunctionAnalysis, name: string):
   return writes.length > 0 && writes.every((node) => fills.has(node));
 }
 
+/** Whether a function assigns a value to the variable that is made of its own parameters or locals, as in `header ??= row`. */
+export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: string): boolean {
+  if (parsed === undefined) return false;
+  const nodes = [...nodesOf(parsed.node)];
+  const outerNames = new Set([...(free?.names.keys() ?? [])]);
+  const namesIn = (node: unknown) =>
+    [...nodesOf(node as AnyNode)].flatMap((part) => (part.type === "Identifier" ? String(part["name"]) : []));
+  const declared = (node: AnyNode) =>
+    (node["params"] as unknown[] | undefined) ?? (node.type === "VariableDeclarator" ? [node["id"]] : []);
+  // The names that exist only to compute the value are declared within the statement that tests the variable.
+  const guards = nodes.filter((node) => node.type === "IfStatement" && testsForAbsence(node["test"] as AnyNode, name));
+  return nodes.some((node) => {
+    if (node.type !== "AssignmentExpression" || !isName(node["left"], name)) return false;
+    const isWithin = (part: AnyNode, whole: AnyNode) => part.start >= whole.start && part.end <= whole.end;
+    const fill = guards.find((guard) => isWithin(node, guard)) ?? node;
+    const outside = new Set(
+      nodes
+        .filter((other) => !isWithin(other, fill))
+        .flatMap(declared)
+        .flatMap(namesIn),
+    );
+    return namesIn(node["right"]).some((used) => outside.has(used) && !outerNames.has(used));
+  });
+}
+
 /** `!name`, or a comparison of it with null or undefined. */
 function testsForAbsence({ operator, argument, left, right }: AnyNode, name: string): boolean {
   if (operator === "!") return isName(argument, name);

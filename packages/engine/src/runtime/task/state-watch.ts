@@ -9,6 +9,7 @@ import { StateSnapshot } from "../../closure/state-snapshot.js";
 import { originOf } from "../../closure/value-origins.js";
 import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
+import { isPlainObject } from "../../lib/values/plain-object.js";
 import { Broadcast } from "../../lineage/broadcast.js";
 import type { CodeHost } from "../stage-runner.js";
 import type { BroadcastCopy } from "./task-handles.js";
@@ -24,7 +25,10 @@ const CLOSURE_COST = 500;
 /** The functions of one value whose variables are read. A generator has one function, or a few that share its state. */
 const CLOSURES_MAX = 2;
 
-const ADVICE: Readonly<Record<WatchedVariable["purpose"], string>> = {
+type Purpose = WatchedVariable["purpose"] | "first";
+
+const ADVICE: Readonly<Record<Purpose, string>> = {
+  first: "Each task keeps its own first value. Compute the value before the job, for example with first()",
   total: "For a count or a list, use longAccumulator or collectionAccumulator",
   generator:
     "A generator repeats its numbers in every partition: create one in mapPartitionsWithIndex, with a seed per partition",
@@ -117,7 +121,9 @@ export class StateWatch {
       get: () => content,
       set: (created: unknown) => {
         Object.defineProperty(value, "v", { value: created, writable: true });
-        this.#watchCreated(variable, created);
+        if (variable.isFromCall === true && isData(created))
+          warnOnce(warningOf({ variable, subject: "captured" }, "first"));
+        else this.#watchCreated(variable, created);
       },
     });
   }
@@ -155,8 +161,15 @@ export class StateWatch {
   }
 }
 
+function isData(value: unknown): boolean {
+  return Object(value) !== value || Array.isArray(value) || isPlainObject(value);
+}
+
 /** The driver maps the place at the end to the original source. */
-function warningOf({ variable: { label, place }, subject }: Watch, purpose: WatchedVariable["purpose"]): string {
+function warningOf(
+  { variable: { label, place }, subject }: Pick<Watch, "variable" | "subject">,
+  purpose: Purpose,
+): string {
   const problem =
     subject === "broadcast"
       ? `the value of the broadcast ${label}, which only the later tasks of the same slot see, so results depend on where tasks run. Copy the value before you change it`
