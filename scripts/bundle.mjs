@@ -157,7 +157,9 @@ async function bundleMain(out, coreModules, libraries, taskCode) {
   const footer = `Object.defineProperty(module.exports, ${CORE_MODULES_KEY}, { value: code.__coreModules });`;
   writeTracingHints(out, runtimeFiles(libraries, taskCode));
   const hint = `\nfunction tracedFiles() {\n  require("./${TRACING_HINTS}");\n}`;
-  await writePublicEntries(out, "index", code, names, { footer, hint, required: REQUIRED_FILES });
+  // A tracer that starts at the ES module, as that of Nitro does, follows only a `require` that the module has created.
+  const moduleHint = `\nfunction tracedFromModule() {\n  const require = createRequire(import.meta.url);\n  require("./${TRACING_HINTS}");\n}`;
+  await writePublicEntries(out, "index", code, names, { footer, hint, moduleHint, required: REQUIRED_FILES });
   return code;
 }
 
@@ -357,7 +359,7 @@ async function writePublicEntries(
   entry,
   code,
   names,
-  { shared = "undefined", footer = "", hint = "", required = [] },
+  { shared = "undefined", footer = "", hint = "", moduleHint = "", required = [] },
 ) {
   if (names.length === 0) throw new Error(`the bundle "${code.name}" exports nothing`);
   const path = `${entry.includes("/") ? ".." : "."}/code/${code.name}.cjs`;
@@ -384,7 +386,7 @@ async function writePublicEntries(
     ...exports,
     "export default code;",
   ];
-  await writeEntry(join(out, `${entry}.js`), "esm", lines, hint);
+  await writeEntry(join(out, `${entry}.js`), "esm", lines, hint + moduleHint);
 }
 
 /** Bundles the lines of an entry with the loader modules that they import. */

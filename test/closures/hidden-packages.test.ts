@@ -12,6 +12,8 @@ const PACKAGES = {
   "dual/a.mjs": `export class Point {} export const build = () => "import"; export const make = () => new Point();`,
   "dual/b.cjs": `class Point {} module.exports = { Point, build: () => "require", make: () => new Point() };`,
   "money/index.js": `let mode = "up"; exports.setMode = (to) => { mode = to; }; exports.mode = () => mode;`,
+  "money/even.js": `require("./index.js").setMode("even");`,
+  "money/plugin.js": `module.exports = (money) => money.setMode("down");`,
   "views/index.js": `class Views { helpers = {}; add(name, f) { this.helpers[name] = f; } run(name) { return this.helpers[name]?.(); } }
     module.exports = new Views();`,
   "limits/package.json": JSON.stringify({ name: "limits", type: "module", main: "index.js" }),
@@ -25,8 +27,8 @@ const PACKAGES = {
   "meter-sdk/index.js": `exports.Sdk = class { start() { require("meter").register(() => "counted"); } };`,
 };
 
-/** Runs a module, in which `inTask(f)` prints what a task returns. */
-function run(body: string, options = {}) {
+/** Runs a module, in which `inTask(f)` prints what a task returns. `entry` is a module that imports it. */
+function run(body: string, options = {}, entry?: string) {
   const cwd = temporaryDirectory();
   for (const [name, text] of Object.entries(PACKAGES)) {
     mkdirSync(dirname(join(cwd, "node_modules", name)), { recursive: true });
@@ -42,7 +44,11 @@ function run(body: string, options = {}) {
     ${body}
     await vc.stop();`;
   writeFileSync(join(cwd, "main.mjs"), main);
-  const { status, stdout, stderr } = spawnSync(process.execPath, ["main.mjs"], { cwd, encoding: "utf8" });
+  if (entry !== undefined) writeFileSync(join(cwd, "entry.mjs"), entry);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [entry === undefined ? "main.mjs" : "entry.mjs"], {
+    cwd,
+    encoding: "utf8",
+  });
   expect(status, stderr).toBe(0);
   const lines = (text: string) => text.split("\n").filter((line) => line !== "");
   return { results: lines(stdout).map((line) => JSON.parse(line)), warnings: lines(stderr) };
@@ -81,6 +87,24 @@ it("lets vc.setup configure hidden packages, also through the objects that they 
     { unconfiguredPackages: ["dual"] },
   );
   expect(outcome).toEqual({ results: [["even", 7, 5, "import"]], warnings: [] });
+});
+
+it("accepts an import for side effects that vc.setup repeats", () => {
+  const outcome = run(`import money from "money"; import "money/even.js";
+    await vc.setup(() => import("money/even.js"));
+    await inTask(() => money.mode());`);
+  expect(outcome).toEqual({ results: ["even"], warnings: [] });
+});
+
+it("does not take the imports that Rollup repeats in an entry point for configuration", () => {
+  const outcome = run(
+    `import money from "money"; import plugin from "money/plugin.js";
+    await vc.setup(() => { plugin(money); });
+    await inTask(() => money.mode());`,
+    {},
+    `import "./main.mjs"; import "money"; import "money/plugin.js";`,
+  );
+  expect(outcome).toEqual({ results: ["down"], warnings: [] });
 });
 
 it("sends the definition of a schema after import(), and is quiet about computed names of files", () => {

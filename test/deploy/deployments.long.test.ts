@@ -209,6 +209,18 @@ it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () 
   expect([...traced].filter((name) => name.includes("/v1/"))).toEqual([]);
 });
 
+it("a tracer that starts at Volley's own ES module, as that of Nitro does, finds the other files", SLOW, async () => {
+  const deployed = await deployTraced(await createProject("lambda"), "node_modules/volley/dist/index.js");
+  const code = `import { VolleyContext } from "volley";
+    const vc = await VolleyContext.create({ master: "local[1]" });
+    console.log(await vc.range(0, 3).count());
+    await vc.stop();`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", code], {
+    cwd: deployed,
+  });
+  expect(stdout).toContain("3");
+});
+
 it("a function that esbuild has bundled runs a job and a query, and explains missing files", SLOW, async () => {
   const project = await createProject("lambda");
   const [entryPoints, external] = [["handler.mjs"], ["volley", "sharp"]];

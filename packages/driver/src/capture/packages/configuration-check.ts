@@ -39,9 +39,14 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
   const fetching = sent.mayFetch ? [...program.imported].filter((root) => nameOfPackage(root) === FETCH_PACKAGE) : [];
   const runsThere = (access: PackageAccess) =>
     (access.runs === "load" && loaded.files.has(access.source.path)) || isSent(access.text);
+  const isImportedThere = (specifier: string) =>
+    program.files.some(({ loads }) =>
+      loads.some((load) => load.kind === "dynamic" && load.specifier === specifier && isSent(load.text)),
+    );
   const isRepeated = ({ access, root, author }: Configuration): boolean => {
     if (author !== undefined) return targetToLoader.has(author);
     if (isMainImport(access) && targetToLoader.has(root)) return true;
+    if (access.kind === "import" && isImportedThere(access.specifier)) return true;
     return program.accesses.some(
       (other) =>
         isSameStatement(access, other) &&

@@ -1,7 +1,15 @@
 /** Finds what a program's files do with packages, under any alias. package-changes.ts decides what that changes. */
 
 import { parseSourceFile, type SourceFile } from "../modules/user-sources.js";
-import { type CallSite, type Constants, isDropped, type ResultUse, type Site, SourceFacts } from "./source-facts.js";
+import {
+  type CallSite,
+  type Constants,
+  isDropped,
+  type LoadSite,
+  type ResultUse,
+  type Site,
+  SourceFacts,
+} from "./source-facts.js";
 import { type Callable, type Cell, type Origin, ValueFlow } from "./value-flow.js";
 
 /**
@@ -74,7 +82,7 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
       }
     };
     for (const { specifier, isPackage, isForEffects, ...site } of facts.loads) {
-      if (isPackage && isForEffects)
+      if (isPackage && isForEffects && !isBoundElsewhere(specifier, facts, files))
         add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import" });
     }
     for (const write of facts.writes)
@@ -155,4 +163,10 @@ export function reachable<T>(starts: Iterable<T>, next: (from: T) => Iterable<T>
     for (const to of next(from)) found.add(to);
   }
   return found;
+}
+
+/** Rollup repeats the imports of its chunks in an entry point that calls nothing, without their names, only so that they load earlier. */
+function isBoundElsewhere(specifier: string, own: SourceFacts, files: readonly SourceFacts[]): boolean {
+  const isBound = (load: LoadSite) => load.specifier === specifier && load.kind === "import" && !load.isForEffects;
+  return own.calls.length === 0 && files.some((facts) => facts !== own && facts.loads.some(isBound));
 }
