@@ -98,7 +98,8 @@ it.each(seeds)("the history of the seed %i has the rows of a full computation", 
     session.read.delta(pathOf(name)).createOrReplaceTempView("earlier");
     return session.sql(`select * replace (${item}) from earlier`).write.delta(pathOf(name), { mode: "overwrite" });
   }
-  const unread = /\btext\b|, \*/.test(inner) ? "text" : "text || 'x'";
+  // A set operation with a collation is planned as one piece, which counts as reading all columns.
+  const unread = /\btext\b|, \*|collate.*intersect/.test(inner) ? "text" : "text || 'x'";
   const CHANGES = {
     append: (name: Input) => save(name, "append", drawRows(3)),
     overwrite: (name: Input) => save(name, "overwrite", drawRows(6)),

@@ -6,6 +6,7 @@ import {
   type Constants,
   isDropped,
   type LoadSite,
+  moduleKey,
   type ResultUse,
   type Site,
   SourceFacts,
@@ -74,7 +75,8 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
   const flow = new ValueFlow([...calls, ...files.flatMap(({ callbacks }) => callbacks)]);
   const { runsOf, ignored } = callGraph(files, calls, flow);
   const accesses: PackageAccess[] = [];
-  for (const { file: source, passesPrototype, ...facts } of files) {
+  for (const facts of files) {
+    const { file: source, passesPrototype } = facts;
     const add = ({ text, start, within }: Site, origins: readonly Origin[], own: Partial<PackageAccess>): void => {
       const shared = { kind: "call", name: "", result: "dropped", hasTarget: false, text, start, source } as const;
       for (const origin of origins) {
@@ -165,8 +167,14 @@ export function reachable<T>(starts: Iterable<T>, next: (from: T) => Iterable<T>
   return found;
 }
 
-/** Rollup repeats the imports of its chunks in an entry point that calls nothing, without their names, only so that they load earlier. */
+/** Rollup repeats the imports of a chunk in the chunks that import it, without their names, only so that they load earlier. */
 function isBoundElsewhere(specifier: string, own: SourceFacts, files: readonly SourceFacts[]): boolean {
+  const importsOf = ({ loads, file }: SourceFacts) => {
+    const keys = loads.flatMap((load) =>
+      load.isPackage || load.kind !== "import" ? [] : moduleKey(load.specifier, file.path),
+    );
+    return files.filter((other) => keys.includes(moduleKey(other.file.path, "")));
+  };
   const isBound = (load: LoadSite) => load.specifier === specifier && load.kind === "import" && !load.isForEffects;
-  return own.calls.length === 0 && files.some((facts) => facts !== own && facts.loads.some(isBound));
+  return [...reachable(importsOf(own), importsOf)].some(({ loads }) => loads.some(isBound));
 }
