@@ -162,7 +162,8 @@ export class StateWatch {
 }
 
 function isData(value: unknown): boolean {
-  return Object(value) !== value || Array.isArray(value) || isPlainObject(value);
+  if (typeof value !== "object" || value === null) return typeof value !== "function";
+  return Array.isArray(value) || isPlainObject(value);
 }
 
 /** The driver maps the place at the end to the original source. */

@@ -21,7 +21,7 @@ const SAVED_SHARE_OF_WHOLE_TABLE = 0.1;
 const WHOLE_TABLE_SHARE = 0.9;
 
 /** Whether the result of a join stays the same without the rows of `side` that have no match. */
-export function ignoresUnmatched({ type }: JoinNode, side: Side): boolean {
+function ignoresUnmatched({ type }: JoinNode, side: Side): boolean {
   if (side === "right") return type !== "right" && type !== "full";
   return type === "inner" || type === "semi" || type === "right";
 }
