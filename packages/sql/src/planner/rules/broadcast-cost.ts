@@ -18,8 +18,8 @@ export interface Size {
 /** The other side of the join. */
 export interface Receiver {
   readonly relation: Relation;
-  /** Whether it is partitioned by the join's keys already, so that a shuffle join would leave it in place. */
-  readonly isPartitioned: boolean;
+  /** The cost of the part of its shuffle that the broadcast avoids. */
+  readonly savedBytes: number;
 }
 
 /** The cost of a byte in each copy. It is above 1 because the other side is an estimate, which is mostly too high. */
@@ -52,17 +52,13 @@ export function broadcastMemory({ fragments }: Pick<Relation, "fragments">): num
 }
 
 /** A threshold that the user has set replaces both the comparison of costs and the limit on memory. */
-export function paysToBroadcast(
-  size: Size,
-  { relation, isPartitioned }: Receiver,
-  { settings }: PlannerInput,
-): boolean {
+export function paysToBroadcast(size: Size, { relation, savedBytes }: Receiver, { settings }: PlannerInput): boolean {
   const { autoBroadcastJoinThreshold, broadcastShare, slotMemory = Number.POSITIVE_INFINITY } = settings;
   if (broadcastShare === 0) return false;
   if (autoBroadcastJoinThreshold !== undefined) return size.bytes <= autoBroadcastJoinThreshold;
   if (broadcastMemory(relation) + tableBytes(size) > slotMemory * broadcastShare) return false;
   const tasks = taskCount(relation);
-  const shuffleCost = size.bytes + (isPartitioned ? 0 : relation.estimatedBytes) + tasks * TASK_COST_BYTES;
+  const shuffleCost = size.bytes + savedBytes + tasks * TASK_COST_BYTES;
   return tasks * size.bytes * COPY_COST <= shuffleCost;
 }
 

@@ -37,7 +37,7 @@ export function dropUnmatched(
   if (!ignoresUnmatched(node, side)) return large;
   const rows = readStage(small, context);
   const saved = (rows.table?.share ?? 0) >= WHOLE_TABLE_SHARE ? SAVED_SHARE_OF_WHOLE_TABLE : SAVED_SHARE;
-  const receiver = { relation: { ...large, estimatedBytes: large.estimatedBytes * saved }, isPartitioned: false };
+  const receiver = { relation: large, savedBytes: large.estimatedBytes * saved };
   const pays = (size: Size) => paysToBroadcast(size, receiver, context);
   const columns = [...new Set(node.keys.map((key) => key[opposite(side)]))];
   const whole = sizeOfStage(small, context);

@@ -38,6 +38,8 @@ import { withKeyFilters } from "./key-filters.js";
 const ESTIMATE_TOLERANCE = 8;
 /** A side that is estimated at up to this size is computed without waiting for the estimate of the other side. */
 const SMALL_SIDE_BYTES = 16 * 2 ** 20;
+/** What one more stage costs, however small it is, counted as bytes of a shuffle. */
+const STAGE_COST_BYTES = 16 * 2 ** 20;
 
 export function planJoin(node: JoinNode, context: PlanContext): Relation {
   const sides = { left: context.plan(node.left), right: context.plan(node.right) };
@@ -118,13 +120,13 @@ function joinBySize(node: JoinNode, sides: Sides, side: Side, context: PlanConte
   const next = { ...sides, [side]: relation, [other]: afterStages(sides[other], [stage]) };
   const size = sizeOfStage(stage, context);
   const reason = describeSizes(size, side, sides[other]);
-  const large = receiver(node, next, other);
-  if (canBroadcast(node, side) && paysToBroadcast(size, large, context)) {
+  if (canBroadcast(node, side) && paysToBroadcast(size, receiver(node, next, other), context)) {
     const whole = readStage(stage, context, { all: true, tableBytes: tableBytes(size) });
     return broadcastJoin(node, next, side, whole, reason);
   }
 
-  const reduced = large.isPartitioned ? next[other] : dropUnmatched(node, other, next[other], stage, context);
+  const isPartitioned = partitionKeys(node, next[other], other) !== undefined;
+  const reduced = isPartitioned ? next[other] : dropUnmatched(node, other, next[other], stage, context);
   const hoped = estimatedSize(next[other].estimatedBytes / (reduced === next[other] ? ESTIMATE_TOLERANCE : 1));
   const otherMayBeSmall = canBroadcast(node, other) && paysToBroadcast(hoped, receiver(node, next, side), context);
   if (side === node.buildSide && otherMayBeSmall) return joinBySize(node, next, other, context);
@@ -132,7 +134,9 @@ function joinBySize(node: JoinNode, sides: Sides, side: Side, context: PlanConte
 }
 
 function receiver(node: JoinNode, sides: Sides, side: Side): Receiver {
-  return { relation: sides[side], isPartitioned: partitionKeys(node, sides[side], side) !== undefined };
+  const relation = sides[side];
+  const isPartitioned = partitionKeys(node, relation, side) !== undefined;
+  return { relation, savedBytes: STAGE_COST_BYTES + (isPartitioned ? 0 : relation.estimatedBytes) };
 }
 
 /** Ends a side in a stage. A side that is likely to be shuffled is partitioned at once, so that it is written once. */
