@@ -194,7 +194,10 @@ it("rejects a second application on a local path until the first has stopped", a
 it("gives tasks access only to the subdirectory of results", async () => {
   const path = temporaryDirectory();
   const { services } = (await start()).range(1) as unknown as {
-    services: { files: { openMemo(path: string, source: string): Promise<unknown> } };
+    services: { files: { openMemo(path: string, f: unknown, site: object): Promise<unknown> } };
   };
-  expect(await services.files.openMemo(path, "00000000")).toMatchObject({ directory: { path: join(path, "results") } });
+  const site = { operator: "mapAsync" };
+  expect(await services.files.openMemo(path, "00000000", site)).toMatchObject({
+    directory: { path: join(path, "results") },
+  });
 });

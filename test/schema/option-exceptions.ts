@@ -10,6 +10,12 @@ export interface OptionException {
 }
 
 export const OPTION_EXCEPTIONS: readonly OptionException[] = [
+  {
+    direction: "read",
+    options: ["inferAs"],
+    notIn: ["RDDs", "streams"],
+    why: "Only DataFrames infer the types of JSON.",
+  },
   { direction: "read", options: ["columns"], notIn: ["DataFrames"], why: "Use `select`." },
   {
     direction: "read",

@@ -103,6 +103,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     ...READ_FILES,
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
     { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
+    { options: { inferAs: "spark" }, text: '{"due":"2026-01-05"}\n', rows: [{ due: "2026-01-05" }] },
   ],
   parquet: [...READ_COLUMNS, ...READ_FILES, { options: { mergeSchema: true } }],
   arrow: [...READ_COLUMNS, ...READ_FILES],
