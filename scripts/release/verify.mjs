@@ -1,18 +1,34 @@
 /**
  * `npm run release verify [-- suite ...]`: runs every check of a release on the current commit, and records each result
- * with its commit and its Node. Another call continues with the suites that have not passed. Options:
- * `--not-run=suite=reason` records that this machine cannot run a suite, and `--status` only prints the record.
+ * with its commit and its Node. Another call continues with the suites that have not passed on this commit.
+ *
+ * - `--record=file`: the record, which several checkouts can share. Default: `dist/verified/<commit>.json`
+ * - `--not-run=suite=reason`: records that this machine cannot run a suite
+ * - `--status`: runs nothing, and prints the record
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../workspace.mjs";
+import { SIZE_VARIABLES, SUITES } from "./suites.mjs";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { "not-run": { type: "string", multiple: true }, status: { type: "boolean" } },
+  options: { record: { type: "string" }, "not-run": { type: "string", multiple: true }, status: { type: "boolean" } },
 });
+const commit = output("git", "rev-parse", "HEAD");
+const path = resolve(ROOT, values.record ?? `dist/verified/${commit}.json`);
 
 function output(command, ...args) {
   return execFileSync(command, args, { cwd: ROOT, encoding: "utf8" }).trim();
@@ -23,20 +39,9 @@ function fail(message) {
   process.exit(1);
 }
 
-const stress = JSON.parse(output(process.execPath, "scripts/stress-all.mjs", "--list"));
-const SUITES = {
-  ci: [".ci/run"],
-  long: ["npm", "run", "test:long"],
-  ...Object.fromEntries(stress.map((name) => [name, ["npm", "run", "stress", "all", "--", name]])),
-  rehearsal: ["npm", "run", "release", "rehearse"],
-};
-
-const commit = output("git", "rev-parse", "HEAD");
-const path = join(ROOT, "dist/verified", `${commit}.json`);
-const record = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {};
-
-function requireSuite(name) {
-  if (!Object.hasOwn(SUITES, name)) fail(`There is no suite ${name}. Choose from: ${Object.keys(SUITES).join(", ")}`);
+function suiteNamed(name) {
+  const suite = SUITES.find((each) => each.name === name);
+  return suite ?? fail(`There is no suite ${name}. Choose from: ${SUITES.map((each) => each.name).join(", ")}`);
 }
 
 /** A result counts for the commit only if no file has changed before or during the run. */
@@ -45,44 +50,74 @@ function requireUnchanged() {
     fail(`The files are not those of the commit ${commit}. Commit or undo the changes, and run this again.`);
 }
 
-function save(name, result) {
-  record[name] = { commit, node: process.version, ...result };
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.new`, `${JSON.stringify(record, undefined, 2)}\n`);
-  renameSync(`${path}.new`, path);
+/** The record lists every run, so a suite that passes at the second try does not hide its failure. */
+function readRecord() {
+  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : [];
 }
 
-function runSuite(name) {
-  const [command, ...args] = SUITES[name];
+function runsOf({ name }) {
+  return readRecord().filter((run) => run.suite === name && run.commit === commit);
+}
+
+function isOpen(suite) {
+  return !["passed", "not run"].includes(runsOf(suite).at(-1)?.outcome);
+}
+
+function save({ name }, result) {
+  const record = [...readRecord(), { suite: name, commit, ...result }];
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(`${path}.${process.pid}`, `${JSON.stringify(record, undefined, 2)}\n`);
+  renameSync(`${path}.${process.pid}`, path);
+}
+
+function runInFreshClone(command, node) {
+  const clone = mkdtempSync(join(tmpdir(), "volley-clone-"));
+  try {
+    // Some tests run programs as another user.
+    chmodSync(clone, 0o755);
+    output("git", "-c", "advice.detachedHead=false", "clone", "--quiet", ROOT, clone);
+    const args = ["scripts/with-node.mjs", node, "sh", "-c", command];
+    return spawnSync(process.execPath, args, { cwd: clone, stdio: "inherit" });
+  } finally {
+    rmSync(clone, { recursive: true });
+  }
+}
+
+function runSuite(suite) {
+  const { command, node } = suite;
+  const variable = SIZE_VARIABLES.find((name) => name in process.env);
+  if (variable !== undefined)
+    fail(`${variable} is set, so a suite would not run in full. Unset it, and run this again.`);
   requireUnchanged();
-  console.log(`== ${SUITES[name].join(" ")}`);
+  console.log(`== ${suite.name}: ${command}`);
+  const version = node ? output(process.execPath, "scripts/with-node.mjs", node, "node", "--version") : process.version;
   const startedAt = performance.now();
-  const { status, signal } = spawnSync(command, args, { cwd: ROOT, stdio: "inherit" });
+  const { status, signal } = node
+    ? runInFreshClone(command, node)
+    : spawnSync("sh", ["-c", command], { cwd: ROOT, stdio: "inherit" });
   if (signal === "SIGINT" || status === 130) process.exit(130);
   requireUnchanged();
-  save(name, {
-    outcome: status === 0 ? "passed" : "failed",
-    seconds: Math.round((performance.now() - startedAt) / 1000),
-  });
+  const seconds = Math.round((performance.now() - startedAt) / 1000);
+  save(suite, { node: version, outcome: status === 0 ? "passed" : "failed", seconds });
 }
 
-for (const name of positionals) requireSuite(name);
+function statusLine(suite) {
+  const runs = runsOf(suite);
+  const { outcome = "open", node = "", seconds, reason = "" } = runs.at(-1) ?? {};
+  const numFailures = runs.slice(0, -1).filter((run) => run.outcome === "failed").length;
+  const detail = seconds === undefined ? reason : `${seconds} s`;
+  const history = numFailures === 0 ? "" : ` (earlier failures: ${numFailures})`;
+  return `${outcome.padEnd(9)}${suite.name.padEnd(22)}${node.padEnd(10)}${detail}${history}`.trimEnd();
+}
+
+const selected = positionals.map(suiteNamed);
 for (const text of values["not-run"] ?? []) {
   const [, name, reason] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (reason === undefined) fail("--not-run takes a suite, = and the reason.");
-  requireSuite(name);
-  save(name, { outcome: "not run", reason });
+  save(suiteNamed(name), { outcome: "not run", reason });
 }
 if (values.status !== true) {
-  const isOpen = (name) => record[name] === undefined || record[name].outcome === "failed";
-  for (const name of positionals.length > 0 ? positionals : Object.keys(SUITES).filter(isOpen)) runSuite(name);
+  for (const suite of selected.length > 0 ? selected : SUITES.filter(isOpen)) runSuite(suite);
 }
-
-console.log(`\nCommit ${commit}, recorded in ${path}`);
-for (const name of Object.keys(SUITES)) {
-  const { outcome = "open", node = "", seconds, reason = "" } = record[name] ?? {};
-  console.log(
-    `${outcome.padEnd(9)}${name.padEnd(22)}${node.padEnd(10)}${seconds === undefined ? reason : `${seconds} s`}`.trimEnd(),
-  );
-}
-process.exitCode = Object.keys(SUITES).every((name) => ["passed", "not run"].includes(record[name]?.outcome)) ? 0 : 1;
+console.log(`\nCommit ${commit}, recorded in ${path}\n${SUITES.map(statusLine).join("\n")}`);
+process.exitCode = SUITES.some(isOpen) ? 1 : 0;
