@@ -6,6 +6,7 @@
  * not their timing. A control run with stale reads must be judged illegal, which shows that the check can fail.
  */
 
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,6 +18,7 @@ import { type Member, StoreCluster } from "../store-cluster.js";
 const KEYS = ["k1", "k2", "k3", "k4"];
 /** Longer than most faults, so that most commands are retried until their outcome is known. */
 const TIMEOUT_MS = 4_000;
+const RECOVERY_TIMEOUT_MS = 30_000;
 
 interface Operation {
   readonly client: number;
@@ -77,11 +79,11 @@ async function injectFault(cluster: StoreCluster, random: Random): Promise<strin
   return fault;
 }
 
-async function record(protocol: string, seed: number, seconds: number, stale: boolean) {
+async function record(protocol: string, seed: number, seconds: number) {
   const random = new Random(seed);
   const replica = { protocol, snapshotEvery: random.pick([20, 10_000]), electionTimeoutMs: 300 };
   const cluster = await StoreCluster.create({ size: random.pick([3, 3, 5]), replica, hasProxies: true });
-  const recorder = new Recorder(stale);
+  const recorder = new Recorder(false);
   const faults: string[] = [];
   try {
     await cluster.start();
@@ -101,10 +103,28 @@ async function record(protocol: string, seed: number, seconds: number, stale: bo
     await Promise.all([...clients, nemesis()]);
     for (const member of cluster.members) {
       for (const key of KEYS) {
-        if (!(await recorder.perform(0, member, "get", key, 30_000))) throw new Error(`${member.id} did not recover`);
+        if (!(await recorder.perform(0, member, "get", key, RECOVERY_TIMEOUT_MS))) throw new Error(`${member.id} did not recover`);
       }
     }
     return { history: recorder.history, faults };
+  } finally {
+    await cluster.close();
+  }
+}
+
+/** Reads from a member that was cut off before a write. Random faults cause a stale read only by chance. */
+async function recordStaleRead(): Promise<Operation[]> {
+  const cluster = await StoreCluster.create({ size: 3, replica: { protocol: "raft" }, hasProxies: true });
+  const recorder = new Recorder(true);
+  try {
+    await cluster.start();
+    const leader = await cluster.leader();
+    const follower = cluster.members.find((member) => member !== leader);
+    assert(follower !== undefined);
+    for (const { id } of cluster.members) cluster.cutLinks.add(`${id}>${follower.id}`).add(`${follower.id}>${id}`);
+    await recorder.perform(0, leader, "put", "k1", RECOVERY_TIMEOUT_MS);
+    await recorder.perform(1, follower, "get", "k1");
+    return recorder.history;
   } finally {
     await cluster.close();
   }
@@ -127,13 +147,13 @@ const { values } = parseArgs({
 });
 const [runs, seconds, firstSeed] = [Number(values.runs), Number(values.seconds), Number(values.seed)];
 
-const control = judge((await record("raft", firstSeed, Math.min(seconds, 10), true)).history, []);
+const control = judge(await recordStaleRead(), []);
 console.log(`control with stale reads: ${control} (must be Illegal)`);
 if (control !== "Illegal") process.exitCode = 1;
 
 for (const protocol of values.protocol) {
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
-    const { history, faults } = await record(protocol, seed, seconds, false);
+    const { history, faults } = await record(protocol, seed, seconds);
     const visualization = join(tmpdir(), `volley-history-${protocol}-${seed}.html`);
     const verdict = judge(history, [visualization]);
     const unknown = history.filter(({ output }) => output === undefined).length;
