@@ -20,7 +20,7 @@ import { Readable } from "node:stream";
 import { tableFromArrays } from "apache-arrow";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type BadRecord, type RDD, VolleyContext } from "volley";
-import { SqlSession } from "volley/sql";
+import { currentDate, type DataFrame, SqlSession } from "volley/sql";
 import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
 
@@ -293,6 +293,26 @@ describe("durable", () => {
     };
     expect([await run(vc, {}), await run(other, {}), await run(vc, { nullValue: "NA" })]).toEqual([2, 2, 1]);
     expect(readdirSync(path)).toHaveLength(2);
+  });
+
+  it.each<[string, (session: SqlSession) => DataFrame<object>]>([
+    ["now()", (session) => session.sql`select year(now()) t`],
+    ["current_date in a filter", (session) => session.sql`from range(1) where current_date > date '2020-01-01'`],
+    ["Spark's unix_timestamp()", (session) => session.sparkSql`select unix_timestamp() + 1 t`],
+    ["currentDate", (session) => session.range(1).select(() => ({ t: currentDate() }))],
+    ["now() behind a cache", (session) => session.sql`select year(now()) t`.cache()],
+  ])("reuses the rows of a query with %s only with a revision", async (_, query) => {
+    const runTwice = async (revision?: string) => {
+      const path = newPath();
+      for (let run = 0; run < 2; run++)
+        await (await query(await SqlSession.create(vc)).rdd()).durable(path, { revision });
+      return readdirSync(path).length;
+    };
+    const warnings = warningsOf(vc);
+    expect(await runTwice("v1")).toBe(1);
+    expect(warnings).toEqual([]);
+    expect(await runTwice()).toBe(2);
+    expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/cannot compare .* reads the clock/)));
   });
 
   it("recognizes a query of an RDD, although other slots plan it in another way", async () => {

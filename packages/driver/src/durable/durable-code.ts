@@ -40,9 +40,16 @@ export async function describeCode(root: RddNode, capture: JobCapture, parts: Fi
   );
   fingerprint.add("classes", "a class of the rows", String(classes.sort()));
   const finished = await fingerprint.finish();
-  const unstable = nodes.find((node) => isSource(node) && !isStableSource(node));
-  const incomparable = unstable === undefined ? fingerprint.lostCode : `the rows of ${unstable.site}`;
+  const incomparable = incomparableRows(nodes) ?? fingerprint.lostCode;
   return { ...finished, incomparable, badRecordIds: [...fingerprint.badRecordIds] };
+}
+
+function incomparableRows(nodes: readonly RddNode[]): string | undefined {
+  for (const node of nodes) {
+    if (isSource(node) && !isStableSource(node)) return `the rows of ${node.site}`;
+    if (queryOf(node)?.readsClock) return `the rows of ${node.site}, whose query reads the clock`;
+  }
+  return undefined;
 }
 
 /** Finds the captures whose values compute each node. Behind a cache or a shuffle, that is an earlier action's. */

@@ -61,6 +61,8 @@ export interface QueryDefinition {
   readonly files: readonly object[];
   /** The RDDs that it reads. */
   readonly inputs: readonly RddNode[];
+  /** Whether its rows depend on the time at which it runs, so that they cannot be compared between runs. */
+  readonly readsClock?: boolean;
 }
 
 const nodeToQuery = new WeakMap<RddNode, QueryDefinition>();

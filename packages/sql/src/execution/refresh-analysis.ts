@@ -6,7 +6,7 @@ import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import type { ScanNode } from "../logical/nodes.js";
-import { type ExpressionTree, findAll, isExpression } from "../logical/syntax-tree.js";
+import { type ExpressionTree, findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
 import { type Key, type Origin, substitute, traceKey } from "../logical/trace-key.js";
 import { unabridged } from "../sources/snapshot-table.js";
 import type { Action } from "../sources/table.js";
@@ -15,10 +15,6 @@ import type { BoundQuery } from "./bound-query.js";
 import { ROWS } from "./delta-changes.js";
 import { rowColumn } from "./files-with-keys.js";
 
-/** DuckDB does not mark these as volatile, because they are constant during one query. */
-const CLOCK_FUNCTIONS =
-  /^(now|today|ago|(get_)?current_(date|(local)?time(stamp)?)|transaction_timestamp|txid_current|pg_\w+_time|pg_timezone_names)$/;
-const CLOCK_KEYWORDS = /^(current_(date|time|timestamp)|localtime(stamp)?)$/i;
 /** The types whose equal values can be told apart, like 0 and -0, or a month and 30 days. */
 const INEXACT_TYPES = /\b(FLOAT|DOUBLE|INTERVAL|VARIANT|TIME WITH TIME ZONE)\b/;
 const GENERATED_NAME = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)|${GENERATED_PREFIX}[a-z_]*\\d+`, "g");
@@ -86,15 +82,9 @@ export async function describeQuery(
   return { inputs, definition, unversioned, callsFunction };
 }
 
-function varies(
-  { function_name, column_names: path, arguments: given }: ExpressionTree,
-  volatile: ReadonlySet<string>,
-) {
-  if (path?.length === 1) return CLOCK_KEYWORDS.test(path.join());
-  const name = function_name?.toLowerCase() ?? "";
-  // With one argument, `age` measures from today.
-  if (name === "age") return given?.length !== 2;
-  return CLOCK_FUNCTIONS.test(name) || (volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX));
+function varies(node: ExpressionTree, volatile: ReadonlySet<string>) {
+  const name = node.function_name?.toLowerCase() ?? "";
+  return readsClock(node) || (volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX));
 }
 
 /** An expression over the rows of an input. */

@@ -116,6 +116,20 @@ export function isTable(node: object): node is TableTree {
   return "sample" in node && "alias" in node && !("class" in node);
 }
 
+/** DuckDB does not mark these as volatile, because they are constant during one query. */
+const CLOCK_FUNCTIONS =
+  /^(now|today|ago|(get_)?current_(date|(local)?time(stamp)?)|transaction_timestamp|txid_current|pg_\w+_time|pg_timezone_names)$/;
+const CLOCK_KEYWORDS = /^(current_(date|time|timestamp)|localtime(stamp)?)$/i;
+
+/** Whether this node itself, apart from its operands, depends on the time at which the query runs. */
+export function readsClock({ function_name, column_names: path, arguments: given }: ExpressionTree): boolean {
+  if (path?.length === 1) return CLOCK_KEYWORDS.test(path.join());
+  const name = function_name?.toLowerCase() ?? "";
+  // With one argument, `age` measures from today.
+  if (name === "age") return given?.length !== 2;
+  return CLOCK_FUNCTIONS.test(name);
+}
+
 /** Copies a tree from the top down. A node for which `replace` returns a value is replaced and not entered. */
 export function rewrite<T>(tree: T, replace: (node: object) => object | undefined): T {
   if (typeof tree !== "object" || tree === null) return tree;
