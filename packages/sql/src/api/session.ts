@@ -116,8 +116,9 @@ export class SqlSession {
   /**
    * Returns the result of one query over the session's views. An interpolated DataFrame is a subquery, and an
    * `identifier` is a name. Any other value is a parameter,
-   * never text: a whole number is an integer, another number a DOUBLE, and a Date a TIMESTAMP, or a
-   * TIMESTAMPTZ where the query needs one. The type argument is not checked.
+   * never text: a whole number is an integer, another number a DOUBLE, and a Date a TIMESTAMP. With a `timeZone` other
+   * than UTC, a Date is a TIMESTAMPTZ, except where the query uses it as a TIMESTAMP or a DATE. The type argument is not
+   * checked.
    *
    * @throws INVALID_ARGUMENT for a value inside quotes
    * @example session.sql<{ country: string }>`select country from ${orders} where total > ${floor}`
