@@ -16,6 +16,9 @@ export const NO_HIVE_PARTITIONING = `hive_partitioning = $${FALSE_PARAMETER}`;
 /** Parquet's bounds leave out NaN. Without this option, DuckDB concludes from them that a column has none. */
 export const MAY_HAVE_NAN = "can_have_nan = true";
 
+/** The condition that the session's time zone is UTC. DuckDB evaluates it while it plans a query. */
+export const IS_UTC = "current_setting('TimeZone') = 'UTC'";
+
 export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }

@@ -3,7 +3,7 @@
  * begins with cheap tests that pass almost all values.
  */
 
-import { quoteString } from "../base/sql-text.js";
+import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";
 import { decimalDigits, isInteger, type SqlType } from "./sql-type.js";
 
@@ -61,8 +61,11 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
 
   const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;
   const losses = [`contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${digits},}[1-9]`)}`];
-  if (!type.id.includes("_TZ"))
-    losses.push(`NOT ends_with(${text}, 'Z') AND ${matches(text, ZONE)} AND NOT ${matches(text, UTC)}`);
+  const keepsZone = type.id.includes("_TZ");
+  // The other values of an inferred column without a zone are local times, so a time in UTC fits only a session in UTC.
+  const acceptsUtc = isInferred && !keepsZone ? IS_UTC : "TRUE";
+  const hasOtherZone = `NOT ends_with(${text}, 'Z') AND ${matches(text, ZONE)} AND NOT ${matches(text, UTC)}`;
+  if (!keepsZone) losses.push(`CASE WHEN ${acceptsUtc} THEN ${hasOtherZone} ELSE ${matches(text, ZONE)} END`);
   if (type.id === "TIME") return `strlen(${text}) > 5 AND (contains(${text}, '-') OR ${losses.join(" OR ")})`;
   if (type.id === "DATE") losses.push(`TRY_CAST(${text} AS TIMESTAMP) <> ${value}`);
   // DuckDB would read 01-02-03 as a day of the year 1.
@@ -70,7 +73,10 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   if (isInferred) losses.push(matches(text, "(?i)epoch"));
   const times = ["___:__:__", "___:__:__Z", ...(digits < 3 ? [] : ["___:__:__.___Z"])];
   const forms = (type.id === "DATE" ? [""] : times).map((time) => `____-__-__${time}`);
-  const isUsual = forms.map((form) => `strlen(${text}) = ${form.length} AND ${text} LIKE '${form}'`).join(" OR ");
+  const hasForm = (form: string) => `strlen(${text}) = ${form.length} AND ${text} LIKE '${form}'`;
+  const isUsual = forms
+    .map((form) => (form.endsWith("Z") ? `${acceptsUtc} AND ${hasForm(form)}` : hasForm(form)))
+    .join(" OR ");
   return `CASE WHEN ${isUsual} THEN FALSE ELSE ${losses.join(" OR ")} END`;
 }
 
