@@ -71,6 +71,7 @@ export function tryToTimestamp(
  * Returns the whole seconds since 1970, or those of the current time without a column. Text is parsed as in `toTimestamp`,
  * by default with the pattern `yyyy-MM-dd HH:mm:ss`.
  *
+ * @throws SQL_EXECUTION for a TIMESTAMP without a zone, unless the session's `timeZone` is UTC. Cast it to `timestamp` first.
  * @example unixTimestamp(c.end).minus(unixTimestamp(c.start))
  */
 export function unixTimestamp<T extends string | Date | Missing = Date>(

@@ -1,6 +1,7 @@
 /** Spark's casts, in its ANSI mode. DuckDB's own round numbers, drop offsets and accept more text. */
 
 import { castTo } from "../analysis/schema.js";
+import { IS_UTC } from "../base/sql-text.js";
 import { typed } from "./placeholders.js";
 import { choose, failure, once } from "./templates.js";
 
@@ -8,7 +9,7 @@ import { choose, failure, once } from "./templates.js";
 export type OnError = "null" | { readonly instead: string };
 
 export const TRY_CAST: OnError = { instead: "tryCast" };
-export const IS_UTC = "current_setting('TimeZone') = 'UTC'";
+export const MICROSECONDS_PER_DAY = 86_400_000_000;
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
   byte: "tinyint",
@@ -99,9 +100,12 @@ export function fromText(
   });
 }
 
-/** Returns the seconds since 1970, with their fraction. A TIMESTAMP without a zone is in UTC. */
-export function unixSeconds(x: string): string {
-  return `(CASE WHEN ${isInstant(x)} THEN epoch_us(CAST(${x} AS TIMESTAMPTZ)) ELSE epoch_us(CAST(${x} AS TIMESTAMP)) END / 1000000)`;
+/**
+ * Returns the seconds since 1970, with their fraction. A TIMESTAMP is in the session's time zone, like a column that Spark
+ * has inferred. Spark does not cast a `timestamp_ntz` to a number.
+ */
+function unixSeconds(x: string): string {
+  return `(CASE WHEN ${isInstant(x)} THEN epoch_us(CAST(${x} AS TIMESTAMPTZ)) ELSE epoch_us(${instantAt(`CAST(${x} AS TIMESTAMP)`)}) END / 1000000)`;
 }
 
 /** Returns the text of a scalar. Spark and DuckDB write nested values differently, so those fail. */
@@ -151,7 +155,8 @@ function parseInstant(text: string): string {
 /** Returns the instant of a local TIMESTAMP. If the clock shows it twice, Spark takes the first, and DuckDB the second. */
 export function instantAt(local: string): string {
   const inZone = once([local], (time) => {
-    const byEarlierOffset = `(CAST(${time} - INTERVAL 1 DAY AS TIMESTAMPTZ) + INTERVAL 24 HOUR)`;
+    // `hasTimeUnit` would take an interval of 24 hours for one that the user wrote.
+    const byEarlierOffset = `make_timestamptz(epoch_us(CAST(${time} - INTERVAL 1 DAY AS TIMESTAMPTZ)) + ${MICROSECONDS_PER_DAY})`;
     return `CASE WHEN CAST(${byEarlierOffset} AS TIMESTAMP) = ${time} THEN ${byEarlierOffset} ELSE CAST(${time} AS TIMESTAMPTZ) END`;
   });
   return `CASE WHEN ${IS_UTC} THEN make_timestamptz(epoch_us(${local})) ELSE ${inZone} END`;

@@ -5,14 +5,13 @@
  */
 
 import { VolleyError } from "volley";
-import { quoteString } from "../base/sql-text.js";
+import { IS_UTC, quoteString } from "../base/sql-text.js";
 import {
   asDate,
   asInstant,
   asLocalTime,
   asText,
   fromText,
-  IS_UTC,
   instantAt,
   isInstant,
   isList,
@@ -21,13 +20,12 @@ import {
   type OnError,
   sparkCast,
   TRY_CAST,
-  unixSeconds,
 } from "./casts.js";
 import { parsingSteps, printingFormat } from "./date-patterns.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "./json.js";
 import { typed, unquoted } from "./placeholders.js";
 import { plainText, re2Replacement, toRe2 } from "./regex.js";
-import { choose, eachItem, once, sortedMap } from "./templates.js";
+import { choose, eachItem, failure, once, sortedMap } from "./templates.js";
 import type { OperationName } from "./typed-operations.js";
 
 export interface SparkFunction {
@@ -133,11 +131,15 @@ function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction 
   return entry(1, 2, (x, ...steps) => parsed(type, onError, x, steps), { constant: PARSING });
 }
 
+/** Spark reads an inferred column in the session's time zone, and a `timestamp_ntz` in UTC. A TIMESTAMP can be either. */
 function unixTimestamp(value = "current_timestamp", ...given: string[]): string {
   const steps = given.length > 0 ? given : parsingSteps(DEFAULT_PATTERN).map(quoteString);
   const instant = (x: string) => parsed("TIMESTAMPTZ", { instead: "tryToTimestamp" }, x, steps);
+  const problem =
+    "has no time zone, which unix_timestamp needs. Cast it to timestamp to read it in the session's timeZone";
   const seconds = (x: string) =>
-    `CASE WHEN typeof(${x}) LIKE 'TIMESTAMP%' THEN ${unixSeconds(x)} ELSE epoch_us(${instant(x)}) / 1000000 END`;
+    `CASE WHEN typeof(${x}) LIKE 'TIMESTAMP%' AND NOT (${isInstant(x)} OR ${IS_UTC})
+      THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "DOUBLE")} ELSE epoch_us(${instant(x)}) / 1000000 END`;
   return `CAST(trunc(${choose(value, seconds)}) AS BIGINT)`;
 }
 

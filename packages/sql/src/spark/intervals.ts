@@ -3,10 +3,10 @@
  * each whole 24 hours as a day of the calendar, and then the rest as elapsed time. Operands and results are SQL text.
  */
 
-import { IS_UTC, instantAt } from "./casts.js";
+import { IS_UTC } from "../base/sql-text.js";
+import { instantAt, MICROSECONDS_PER_DAY } from "./casts.js";
 import { failure, once } from "./templates.js";
 
-const MICROSECONDS_PER_DAY = 86_400_000_000;
 /** The forms in which DuckDB prints an interval with a unit below a day. */
 const TIME_UNIT =
   /\bto_(hour|minute|(milli|micro)?second)s\(|'[\w .+-]*\d *(hour|min|(milli|micro)?sec|:\d)[\w :.+-]*'/i;

@@ -161,7 +161,7 @@ class QueryWriter {
     if (parameter?.value === null || /^null$/i.test(sql)) return { sql, type: scalarType("SQLNULL") };
     if (parameter !== undefined) {
       const { type, value } = parameter;
-      return { sql, type, integer: isInteger(type) ? BigInt(value as number | bigint) : undefined };
+      return { sql, type, isParameter: true, integer: isInteger(type) ? BigInt(value as number | bigint) : undefined };
     }
     if (/^'[^']*(''[^']*)*'$/.test(sql)) return { sql, type: scalarType("VARCHAR") };
     const [, whole, fraction] = /^-?(?=\.?\d)0*(\d*)(?:\.(\d*))?$/.exec(sql) ?? [];

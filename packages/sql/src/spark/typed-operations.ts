@@ -4,9 +4,10 @@
  */
 
 import { VolleyError } from "volley";
+import { IS_UTC } from "../base/sql-text.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
 import { childType, decimalDigits, INSTANT, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
-import { textAsNumber } from "./casts.js";
+import { instantAt, textAsNumber } from "./casts.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
   type ArithmeticOperator,
@@ -31,6 +32,7 @@ export interface Operand {
   readonly type: SqlType;
   /** The value, if the operand is an integer constant or parameter. */
   readonly integer?: bigint | undefined;
+  readonly isParameter?: boolean;
 }
 
 export const UNKNOWN = scalarType("UNKNOWN");
@@ -117,9 +119,17 @@ function percentileValue(value: Operand): string {
   return value.type.id === "VARCHAR" ? asDouble(value) : value.sql;
 }
 
+/** Converts a TIMESTAMP as Spark's cast does. The type of a Date is left to `instantParameters`. */
+function amongInstants({ sql, type, isParameter }: Operand): string {
+  if (type.id !== "TIMESTAMP" || isParameter) return sql;
+  // A filter with a plain cast can still skip files.
+  return `(CASE WHEN ${IS_UTC} THEN CAST(${sql} AS TIMESTAMPTZ) ELSE ${instantAt(`CAST(${sql} AS TIMESTAMP)`)} END)`;
+}
+
 /** Returns the operands in a form for which DuckDB finds Spark's common type. */
 function ofCommonType(operands: readonly Operand[]): string[] {
   refuseNestedFloat(operands);
+  if (has(operands, INSTANT.id)) return operands.map(amongInstants);
   const numbers = operands.filter(isNumber);
   const hasText = has(operands, "VARCHAR") && numbers.length > 0;
   if (hasText && numbers.every(({ type }) => isInteger(type)))
