@@ -34,6 +34,7 @@ function output(command, ...args) {
   return execFileSync(command, args, { cwd: ROOT, encoding: "utf8" }).trim();
 }
 
+/** @returns {never} */
 function fail(message) {
   console.error(message);
   process.exit(1);
