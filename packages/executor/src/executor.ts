@@ -6,7 +6,7 @@
  * leaves no threads or files behind.
  */
 
-import { rmdirSync, rmSync } from "node:fs";
+import { rmdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
@@ -19,6 +19,7 @@ import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
 import type { SettingsSource } from "@volley/engine/wire/store-settings.js";
 import { CLOSED_HINT } from "@volley/engine/wire/tls.js";
 import { SDK_PACKAGES } from "@volley/storage/cloud/driver-settings.js";
+import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import { BlockManager } from "./blocks/block-manager.js";
 import { DiskStore } from "./blocks/disk-store.js";
 import { MemoryStore } from "./blocks/memory-store.js";
@@ -223,7 +224,7 @@ export class Executor {
     await Promise.race([closed, limit]);
     // Synchronous, so that no pending write creates the directory again before the process exits.
     try {
-      rmSync(this.#config.localDir, { recursive: true, force: true, maxRetries: 2 });
+      removeDirectorySync(this.#config.localDir, 2);
     } catch (error) {
       // On Windows, files that DuckDB has open stay locked until this process exits. The driver then removes them.
       if (process.platform !== "win32") throw error;

@@ -6,12 +6,13 @@
  * load in parallel.
  */
 
-import { rmdirSync, rmSync } from "node:fs";
+import { rmdirSync } from "node:fs";
 import { availableParallelism, constants } from "node:os";
 import { parentPort } from "node:worker_threads";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
 import { machineBytes } from "@volley/storage/host/machine-memory.js";
+import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import { rssLimit, slotHeap } from "./core/slot-heap.js";
 import type { Executor } from "./executor.js";
 import { ProgramStore } from "./pool/program-store.js";
@@ -103,8 +104,7 @@ async function start(config: ExecutorConfig): Promise<void> {
     isDriverAlive: () => process.connected,
     ended: (failure, threadsEnded) => {
       // A launcher that was killed cannot remove the program and the packages.
-      if (checked.remote !== undefined && !process.connected)
-        rmSync(checked.applicationDir, { recursive: true, force: true });
+      if (checked.remote !== undefined && !process.connected) removeDirectorySync(checked.applicationDir);
       ended(failure, threadsEnded);
     },
   });

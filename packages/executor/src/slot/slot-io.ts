@@ -1,7 +1,7 @@
 /** Implements TaskIo in a slot. File I/O happens here; blocks and asynchronous work go through the main thread. */
 
 import { isUtf8 } from "node:buffer";
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import { crc32 as zlibCrc32 } from "node:zlib";
@@ -17,6 +17,7 @@ import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
 import type { FileSplit, OutputFile, SpillFile, TaskIo, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
+import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import { TaskCalls } from "../calls/task-calls.js";
 import { CloudDestination } from "../io/cloud-output.js";
 import { DriverDestination, seesInput } from "../io/driver-files.js";
@@ -201,8 +202,7 @@ export class SlotIo implements TaskIo {
   scratchDirectory(scope: "task" | "slot"): string {
     const path = join(this.#localDir, scope === "slot" ? `scratch-slot-${threadId}` : `scratch-task-${this.taskId}`);
     mkdirSync(path, { recursive: true, mode: 0o700 });
-    if (scope !== "slot")
-      this.#scratch ??= this.#owned({ dispose: () => rmSync(path, { recursive: true, force: true }) });
+    if (scope !== "slot") this.#scratch ??= this.#owned({ dispose: () => removeDirectorySync(path) });
     return path;
   }
 

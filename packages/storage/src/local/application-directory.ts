@@ -5,10 +5,11 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { lstatSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { lstatSync, mkdirSync, readdirSync } from "node:fs";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { hostKey, isProcessAlive, processStart } from "../host/process-identity.js";
 import { join } from "../paths.js";
+import { removeDirectorySync } from "./remove-directory.js";
 
 const NAME = /^volley-(\d{1,10})-([0-9a-f]{1,24})-([0-9a-f]{8})-[0-9a-f]{12}$/;
 
@@ -32,7 +33,7 @@ export function createApplicationDirectory(path: string): void {
 
 export function removeApplicationDirectory(path: string): void {
   // On Windows, the files of an executor that has just been killed stay locked until it has exited.
-  rmSync(path, { recursive: true, force: true, maxRetries: process.platform === "win32" ? 8 : 2 });
+  removeDirectorySync(path, process.platform === "win32" ? 8 : 2);
 }
 
 /** Removes the current user's application directories whose process has exited. Returns their paths. */
@@ -44,7 +45,7 @@ export function removeStaleDirectories(parent: string): readonly string[] {
     const path = join(parent, name);
     if (!isOwnDirectory(path)) continue;
     try {
-      rmSync(path, { recursive: true, force: true });
+      removeDirectorySync(path);
       removed.push(path);
     } catch {
       // Another program has one of its files open, or another application is removing it too. The next one tries again.

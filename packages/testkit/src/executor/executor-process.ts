@@ -1,7 +1,7 @@
 /** A real executor process under test, and the calls that a driver would make to it. */
 
 import { type ChildProcess, fork } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
@@ -9,6 +9,7 @@ import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-
 import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import type { LaunchReply, LaunchRequest, RegisterRequest } from "@volley/engine/wire/messages.js";
 import { requestHeaders } from "@volley/engine/wire/request-headers.js";
+import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import type { EndedTask, FakeDriver } from "./fake-driver.js";
 
 export class ExecutorProcess {
@@ -103,7 +104,7 @@ export class ExecutorProcess {
     if (this.child.connected) this.child.send({ type: "stop", reason: "the test is over" });
     await this.exited;
     // A killed executor cannot remove its own files.
-    rmSync(this.config.applicationDir, { recursive: true, force: true });
+    removeDirectorySync(this.config.applicationDir);
   }
 
   call(path: string, init: RequestInit = {}): Promise<Response> {
