@@ -52,7 +52,12 @@ export async function debug(
   const receive = (text: string, sessionId?: string): void => {
     const { id, method, params, result } = JSON.parse(text);
     idToResolve.get(id)?.(result?.result?.value);
-    if (method === "NodeWorker.attachedToWorker") attach(params.sessionId);
+    if (method === "NodeWorker.attachedToWorker") {
+      // On Node 26, tsx compiles in a thread of esbuild, which inherits `--inspect-brk` and would stop at its first line.
+      if (params.workerInfo.url.includes("/node_modules/esbuild/"))
+        send("Runtime.runIfWaitingForDebugger", {}, params.sessionId);
+      else attach(params.sessionId);
+    }
     if (method === "NodeWorker.receivedMessageFromWorker") receive(params.message, params.sessionId);
     if (method === "Debugger.scriptParsed") scriptToMap.set(`${sessionId} ${params.scriptId}`, params.sourceMapURL);
     if (method !== "Debugger.paused") return;

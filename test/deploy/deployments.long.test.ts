@@ -72,7 +72,10 @@ function start(cwd: string, args: readonly string[], variables: Record<string, s
     HOME: "/nonexistent",
     FORCE_COLOR: "0",
   };
-  const child = spawn(process.execPath, args, { cwd, env, ...OTHER_USER });
+  // Node itself may be installed in a home directory that the other user cannot enter.
+  const node = join(publicDirectory(), "node");
+  cpSync(process.execPath, node);
+  const child = spawn(node, args, { cwd, env, ...OTHER_USER });
   const output = { stdout: "", stderr: "" };
   child.stdout.on("data", (text) => (output.stdout += text));
   child.stderr.on("data", (text) => (output.stderr += text));

@@ -2,7 +2,8 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -75,7 +76,8 @@ export class System {
 
   async stop(): Promise<void> {
     await this.#stop?.();
-    rmSync(this.directory, { recursive: true, force: true });
+    // Spark may still be removing its own files, at which `rmSync` stops in Node 24 and 26.
+    await rm(this.directory, { recursive: true, force: true });
   }
 }
 
