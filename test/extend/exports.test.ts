@@ -16,7 +16,7 @@ function read(path: string): string {
 
 /** A release promises to keep these. Mark any other export `@internal`. */
 const PUBLIC = `
-  mapBatches mapBatchesAsync shuffleBlocks defaultHashPartitioner replicate slicePartitions
+  mapBatches mapBatchesAsync shuffleBlocks defaultHashPartitioner mapWithNumPartitions replicate slicePartitions
   createSource createSourceAsync fileSystem splitFiles packRanges alignCsvRanges
   readFile readFileRange localPathOf readObject writeObject saveFiles partitionDirectory
   partitionOfKey compareKeys keysEqual KeyMap serialize deserialize

@@ -167,6 +167,32 @@ it("keeps shared edges cached until the last graph is unpersisted", async () => 
   expect(vc.getPersistentRDDs().size).toBe(0);
 });
 
+// The number of partitions is estimated as 2 until the first action has listed the files.
+it.each([1, 3, 8])(
+  "a graph from a file of %i partitions has each vertex once, and uses all partitions",
+  async (count) => {
+    const ids = Array.from({ length: 300 }, (_, id) => id);
+    const lines = vc.textFile(writeFile(`ids-${count}`, ids.join("\n")), count).map(Number);
+    const graph = Graph.from(
+      lines.map((id): [number, string] => [id, `vertex ${id}`]),
+      lines.map((id) => ({ srcId: id, dstId: id % 7, attr: 0 })),
+      "unknown",
+    );
+    expect(await valuesOf(graph.connectedComponents())).toEqual(new Map(ids.map((id) => [id, id % 7])));
+    const marked = graph.joinVertices(
+      vc.parallelize(ids.map((id): [number, string] => [id, "!"])),
+      (_, name, mark) => name + mark,
+    );
+    expect(await rowsOf(marked.vertices)).toEqual(unordered(ids.map((id) => [id, `vertex ${id}!`])));
+    expect(
+      await graph.vertices
+        .glom()
+        .map((rows) => rows.length)
+        .min(),
+    ).toBeGreaterThan(0);
+  },
+);
+
 describe("edgeListFile", () => {
   it("skips comments and empty lines, and has as many partitions as the input", async () => {
     const paths = ["# from to\n1\t2\n\n", "  2   -3 \r\n", "1 2", "7 7\n", "8 1\n"].map((text, i) =>

@@ -29,6 +29,7 @@ export { postEvent } from "./post-event.js";
 export { replicate } from "./replicate.js";
 export { Run, type RunSettings } from "./run.js";
 export { type SaveFilesOptions, saveFiles } from "./save-files.js";
+export { mapWithNumPartitions } from "./map-with-num-partitions.js";
 export { type BlockShuffle, defaultHashPartitioner, shuffleBlocks } from "./shuffle-blocks.js";
 export { slicePartitions } from "./slice-partitions.js";
 export { createSource, createSourceAsync, type Splits } from "./source.js";

@@ -158,8 +158,7 @@ export function shuffleBlocks<T>(
 
 /**
  * Returns a hash partitioner with as many partitions as `rdd`, and at least one. If `rdd` reads files, that number is
- * determined by the first job that shuffles with the partitioner. Read `numPartitions` in the tasks of such a job,
- * because it is only an estimate before.
+ * determined by the first job that shuffles with the partitioner. Tasks get it from `mapWithNumPartitions`.
  *
  * @example const partitioner = defaultHashPartitioner(lines); shuffleBlocks(blocks, partitioner)
  */

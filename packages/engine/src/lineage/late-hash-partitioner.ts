@@ -3,6 +3,7 @@
  * been listed yet.
  */
 
+import { VolleyError } from "../lib/errors.js";
 import type { RddNode } from "./node.js";
 import { HashPartitioner } from "./partitioner.js";
 
@@ -11,7 +12,8 @@ const sourcesOf = new WeakMap<LateHashPartitioner, readonly RddNode[]>();
 
 /**
  * A hash partitioner with as many partitions as the largest of `sources`. `numPartitions` is an estimate until an
- * action or `getNumPartitions` resolves it.
+ * action or `getNumPartitions` resolves it. An action captures its functions before that, so a copy in a task would keep
+ * the estimate, and throws INVALID_ARGUMENT instead.
  */
 export class LateHashPartitioner extends HashPartitioner {
   private resolvedCount: number | undefined = undefined;
@@ -28,7 +30,12 @@ export class LateHashPartitioner extends HashPartitioner {
   }
 
   override get numPartitions(): number {
-    return this.resolvedCount ?? this.partitionCount;
+    if (this.resolvedCount !== undefined) return this.resolvedCount;
+    if (sourcesOf.has(this)) return this.partitionCount;
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      "this partitioner was captured before its number of partitions was known. Await getNumPartitions() of the shuffled RDD first, or give the shuffle a number of partitions",
+    );
   }
 
   override get isKnown(): boolean {

@@ -1,7 +1,7 @@
 /** The distributed representation of a graph, and the operators that build it and replace its attributes. */
 
 import type { HashPartitioner, RDD } from "volley";
-import { mapBatches, shuffleBlocks } from "volley/extend";
+import { mapWithNumPartitions, shuffleBlocks } from "volley/extend";
 import { buildEdgePartition, type EdgePartition, listMirrors } from "../partitions/edge-partition.js";
 import { type Addressed, packEdges, packVertices } from "../partitions/input-blocks.js";
 import type { Edge, VertexId } from "../partitions/types.js";
@@ -11,7 +11,7 @@ import {
   mapVertexAttrs,
   type VertexPartition,
 } from "../partitions/vertex-partition.js";
-import { flatMapPartition, rowsOf, zipWithBlocks } from "./partition-rdds.js";
+import { flatMapPartition, zipWithBlocks } from "./partition-rdds.js";
 
 /** Both RDDs have one row per partition. */
 export interface GraphData<Id, V, E> {
@@ -30,7 +30,7 @@ function shuffleVertexRows<Id extends VertexId, V>(
   rows: RDD<readonly [Id, V]>,
   partitioner: HashPartitioner,
 ) {
-  const blocks = rows.mapPartitions((pairs) => packVertices(pairs, partitioner.numPartitions));
+  const blocks = mapWithNumPartitions(rows, partitioner, packVertices<Id, V>, { name });
   return shuffle(name, blocks, partitioner);
 }
 
@@ -41,17 +41,26 @@ export function buildGraph<Id extends VertexId, V, E>(
   defaultAttr: V,
   partitioner: HashPartitioner,
 ): GraphData<Id, V, E> {
-  const edgeBlocks = edgeRows.mapPartitions((rows) => packEdges(rows, partitioner.numPartitions));
-  const edges = mapBatches(
-    shuffle(name, edgeBlocks, partitioner),
-    (blocks) => [buildEdgePartition(rowsOf(blocks), partitioner.numPartitions)],
+  const edgeBlocks = shuffle(
+    name,
+    mapWithNumPartitions(edgeRows, partitioner, packEdges<Id, E>, { name }),
+    partitioner,
+  );
+  const edges = mapWithNumPartitions(
+    edgeBlocks,
+    partitioner,
+    (blocks, count) => [buildEdgePartition([...blocks], count)],
     { name },
   );
   const mirrorLists = shuffle(name, flatMapPartition(name, edges, listMirrors<Id>), partitioner);
-  const vertices = mapBatches(
-    [shuffleVertexRows(name, vertexRows, partitioner), mirrorLists],
-    (blocks, lists) => [buildVertexPartition(rowsOf(blocks), rowsOf(lists), defaultAttr, partitioner.numPartitions)],
-    { name },
+  const mirrors = mapWithNumPartitions(mirrorLists, partitioner, (lists, count) => [{ lists: [...lists], count }], {
+    name,
+  });
+  const vertices = zipWithBlocks(
+    name,
+    mirrors,
+    shuffleVertexRows(name, vertexRows, partitioner),
+    ({ lists, count }, blocks) => [buildVertexPartition(blocks, lists, defaultAttr, count)],
   );
   return { vertices, edges, partitioner };
 }

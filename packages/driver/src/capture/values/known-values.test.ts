@@ -69,6 +69,7 @@ test("partitioners assign keys to the same partitions", () => {
   const deserialized = roundTrip(ranges);
   expect([5, 15, 25].map((key) => deserialized.getPartition(key))).toEqual([0, 1, 2]);
   const late = new LateHashPartitioner(2, []);
+  expect(() => roundTrip(late).getPartition("key")).toThrow("getNumPartitions");
   late.resolve(7);
   expect(roundTrip(late).getPartition("key")).toBe(new HashPartitioner(7).getPartition("key"));
 });
