@@ -8,7 +8,10 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { assert } from "@volley/engine/lib/assert.js";
 
-type Collector = (options?: { type: "minor" }) => void;
+type Collector = (options?: { type: "minor" } | { type: "major"; flavor: "last-resort" }) => void;
+
+/** From Node 22 on, V8 keeps the pages that an ordinary GC frees, so the resident memory does not fall. */
+const KEEPS_FREED_PAGES = Number.parseInt(process.versions.node, 10) >= 22;
 
 /** V8 flags are process-wide, so each other thread may reset the flag once, just as this thread needs it. */
 const TRIES_MAX = 10_000;
@@ -20,8 +23,9 @@ export function collectYoung(): void {
   getCollector()({ type: "minor" });
 }
 
-/** Runs a full GC in this thread. */
-export function collectFull(): void {
+/** Runs a full GC in this thread. `releasePages` returns the freed memory to the system, which takes about twice as long. */
+export function collectFull({ releasePages = false } = {}): void {
+  if (releasePages && KEEPS_FREED_PAGES) return getCollector()({ type: "major", flavor: "last-resort" });
   // Pass no options: V8 in Node 20 does not recognize "major" and would run a minor GC.
   getCollector()();
 }

@@ -53,7 +53,7 @@ export function allocateShared(length: number): Uint8Array {
   try {
     return new Uint8Array(new SharedArrayBuffer(length));
   } catch {
-    collectFull();
+    collectFull({ releasePages: true });
   }
   try {
     return new Uint8Array(new SharedArrayBuffer(length));
@@ -117,7 +117,7 @@ function majorDueInMs(): number {
 function collectAll(): void {
   const startedAt = now();
   bytesSinceMajor = 0;
-  collectFull();
+  collectFull({ releasePages: isMemoryLow() });
   majorEndedAt = now();
   majorMs = majorEndedAt - startedAt;
 }
