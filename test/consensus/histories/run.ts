@@ -103,7 +103,8 @@ async function record(protocol: string, seed: number, seconds: number) {
     await Promise.all([...clients, nemesis()]);
     for (const member of cluster.members) {
       for (const key of KEYS) {
-        if (!(await recorder.perform(0, member, "get", key, RECOVERY_TIMEOUT_MS))) throw new Error(`${member.id} did not recover`);
+        if (!(await recorder.perform(0, member, "get", key, RECOVERY_TIMEOUT_MS)))
+          throw new Error(`${member.id} did not recover`);
       }
     }
     return { history: recorder.history, faults };
@@ -112,7 +113,7 @@ async function record(protocol: string, seed: number, seconds: number) {
   }
 }
 
-/** Reads from a member that was cut off before a write. Random faults cause a stale read only by chance. */
+/** Reads from a member that was cut off before a write. Random faults do not always cause a stale read. */
 async function recordStaleRead(): Promise<Operation[]> {
   const cluster = await StoreCluster.create({ size: 3, replica: { protocol: "raft" }, hasProxies: true });
   const recorder = new Recorder(true);
