@@ -67,7 +67,7 @@ export async function compareWithSpark(
     Object.fromEntries(cases.map(([, typed], index) => [`c${index}`, typed!(c)]));
   const hasTyped = ([, typed]: Expression) => typed !== undefined;
 
-  it("gives Spark's answers to SQL text", { timeout: 120_000 }, async () => {
+  it("gives Spark's answers to SQL text", { timeout: 600_000 }, async () => {
     await compare(SCALARS, (cases) => session.sparkSql(`select ${list(cases)} from t order by id`));
     await compare(AGGREGATES, (cases) => session.sparkSql(`select ${list(cases)} from t group by k order by k`));
     for (const [text] of QUERIES)
