@@ -18,7 +18,12 @@ async function serve(program: string, args: readonly string[], port: number): Pr
     server.kill("SIGKILL");
     await ended;
   });
-  const isListening = async () => (await once(connect(port, "127.0.0.1").end().resume(), "connect")) as unknown;
+  const isListening = async () => {
+    const socket = connect(port, "127.0.0.1");
+    await once(socket, "connect");
+    // The server would reset a connection that stays open without a handshake.
+    socket.destroy();
+  };
   await vi.waitFor(isListening, { timeout: 120_000, interval: 200 });
 }
 
