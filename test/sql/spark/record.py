@@ -4,7 +4,9 @@ import datetime, decimal, glob, json, math, os, shutil, sys, tempfile
 from pyspark.sql import DataFrame, Row, SparkSession, Window, functions as F
 
 questions = json.load(sys.stdin)
-root = tempfile.mkdtemp()
+# Python removes the directory when this program exits.
+directory = tempfile.TemporaryDirectory()
+root = directory.name
 for name, text in {**questions["files"], "t.json": "\n".join(map(json.dumps, questions["rows"]))}.items():
     os.makedirs(os.path.dirname(f"{root}/{name}"), exist_ok=True)
     with open(f"{root}/{name}", "w") as file:
