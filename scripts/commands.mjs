@@ -149,7 +149,7 @@ export const COMMANDS = {
       },
     ),
     commits: command(
-      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits, and injects status 409, an expired token, an outage and a stop at each request. It takes about an hour; `-- -t disk` selects tests by name.",
+      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits, and injects status 409, an expired token, an outage and a stop at each request. It takes one to two hours; `-- -t disk` selects tests by name.",
       "vitest run test/commits/commits.long test/commits/faults.long",
       {
         COMMITS: "all",

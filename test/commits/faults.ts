@@ -15,7 +15,8 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 export const FAULTS = ["status 409", "an expired token", "an outage", "a stop"] as const;
 type Fault = (typeof FAULTS)[number];
 
-const TIMEOUT_MS = 900_000;
+/** An outage costs up to half a minute of retry delays, and a save to Azure meets one at each of about 60 requests. */
+const TIMEOUT_MS = 2_400_000;
 /** More requests than a store that has never answered gets, even with the SDK's own retry. */
 const OUTAGE_REQUESTS = 9;
 
