@@ -15,8 +15,8 @@ import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 export const FAULTS = ["status 409", "an expired token", "an outage", "a stop"] as const;
 type Fault = (typeof FAULTS)[number];
 
-/** An outage costs up to half a minute of retry delays, and a save to Azure meets one at each of about 60 requests. */
-const TIMEOUT_MS = 2_400_000;
+/** The full run includes Azure, where an outage costs about 23 s of retry delays at most of its 56 requests. */
+const TIMEOUT_MS = process.env["COMMITS"] === "all" ? 2_400_000 : 900_000;
 /** More requests than a store that has never answered gets, even with the SDK's own retry. */
 const OUTAGE_REQUESTS = 9;
 
