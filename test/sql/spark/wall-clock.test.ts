@@ -44,6 +44,88 @@ describe.each(["auto", "always"] as const)("an inferred TIMESTAMP, with distribu
     expect(await values(text)).toEqual([true, true, null]);
   });
 
+  describe("next to an instant", () => {
+    const both = session.sparkSql`select id, t, timestamp(t) i, string(t) s from ${session.read.csv(path)} where id < 3`;
+    const count = (text: string, rows = both) => {
+      rows.createOrReplaceTempView("v");
+      return session.sparkSql(text).count();
+    };
+    const column = (text: string) => {
+      both.createOrReplaceTempView("v");
+      return session.sparkSql(`select ${text} k from v`);
+    };
+
+    it.each([
+      "v where t in (select i from v)",
+      "v where (t, 1) in (select i, 1 from v)",
+      "v where array_contains(array(i), t)",
+      "v where i in (select timestamp(t) from v)",
+      "v where i = s",
+      "v where i in ('2020-01-01 10:00:00', '2024-11-03 01:30:00')",
+      "v where i < '2024-11-03 01:15:00-05:00'",
+      "v where i - t = i - i and t - i = i - i",
+      "(select i, lag(i, 5, t) over (order by id) p from v) where p = i",
+    ])("keeps both rows of %s", async (text) => {
+      expect(await count(`select 1 from ${text}`)).toBe(2);
+    });
+
+    it.each([
+      "array_contains(array(t), i)",
+      "array(t) = array(i)",
+      "named_struct('a', t) = named_struct('a', i)",
+      "coalesce(array(t), array(i))[0] = i",
+    ])("fails only for the repeated hour in %s", async (condition) => {
+      const text = `select 1 from v where ${condition}`;
+      await expect(count(text)).rejects.toThrow("occurs twice");
+      expect(await count(text, both.orderBy("id").limit(1))).toBe(1);
+    });
+
+    it.each([
+      "select t from v union select i from v",
+      "select i from v intersect select t from v",
+      "select * from (select t k from v) join (select i k from v) using (k)",
+      "select * from (select s k from v) natural join (select i k from v)",
+    ])("is refused, except in UTC, in %s", async (text) => {
+      await expect(count(text)).rejects.toThrow("Cast both to timestamp");
+      const inUtc = utc.sparkSql`select t, timestamp(t) i, string(t) s from ${utc.read.csv(path)} where id < 3`;
+      inUtc.createOrReplaceTempView("v");
+      expect(await utc.sparkSql(text).count()).toBe(2);
+    });
+
+    it.each([
+      ["sparkSql", "i in (select t from v)"],
+      ["sql", "i in (select t from v)"],
+      ["sql", "i not in (select t::date from v)"],
+      ["sql", "(i, 1) in (select t, 1 from v)"],
+      ["sql", "i > all (select t from v other where other.id = v.id)"],
+    ] as const)("is refused by %s where DuckDB would ignore the zone: %s", async (method, condition) => {
+      both.createOrReplaceTempView("v");
+      await expect(session[method](`select 1 from v where ${condition}`).count()).rejects.toThrow(
+        "would ignore timeZone",
+      );
+    });
+
+    it("is converted by the methods of a DataFrame", async () => {
+      const local = column("t");
+      const instants = column("i");
+      expect(await local.intersect(instants).count()).toBe(2);
+      expect(await local.union(instants).union(local).distinct().count()).toBe(2);
+      expect(await instants.join(column("s"), "k").count()).toBe(2);
+      await expect(column("array(t)").union(column("array(i)")).collect()).rejects.toThrow("Cast both to timestamp");
+    });
+
+    it("does not move a Date in a union", async () => {
+      const date = new Date("2024-11-03T06:30:00Z");
+      const given = session.range(1).select(() => ({ k: F.lit(date) }));
+      for (const other of [column("i"), column("t")]) {
+        expect(await other.union(given).collect()).toContainEqual({ k: date });
+        expect(await session.sparkSql`select ${date} k union select k from ${other}`.collect()).toContainEqual({
+          k: date,
+        });
+      }
+    });
+  });
+
   it("is refused by unix_timestamp, except in UTC", async () => {
     const typed = session.read.csv<{ t: Date }>(path).select((c) => ({ v: F.unixTimestamp(c.t) }));
     await expect(typed.collect()).rejects.toThrow("Cast it to timestamp");

@@ -8,12 +8,12 @@
 
 import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
-import { findAll } from "../logical/syntax-tree.js";
 import { withScalars } from "../types/changed-values.js";
 import type { Parameters } from "../types/parameters.js";
 import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 import { boundPlan, constantsOf } from "./bound-plan.js";
+import { type BoundExpression, castsOf, isCast, makesInstant, ZONED } from "./zone-casts.js";
 
 export interface QueryWithDates {
   readonly sql: string;
@@ -23,15 +23,6 @@ export interface QueryWithDates {
   /** The names of the parameters that are midnight in UTC, which is how a Date stands for a day. */
   readonly days: ReadonlySet<string>;
   readonly columnsOfTable: (table: number) => readonly Field[];
-}
-
-/** The parts of an expression of `json_serialize_plan` that are read here. */
-interface BoundExpression {
-  readonly type: string;
-  readonly alias?: string;
-  readonly return_type: object;
-  readonly children?: readonly BoundExpression[];
-  readonly value?: { readonly value?: unknown };
 }
 
 /** Returns the type with TIMESTAMPTZ in place of each TIMESTAMP. */
@@ -136,18 +127,5 @@ async function castsIn(
   for (const [name, type] of dates)
     constants.set(name, `CAST(${quoteString(name)} AS ${(instants.includes(name) ? withInstants(type) : type).sql})`);
   const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
-  return plan && findAll(plan, (node): node is BoundExpression => "type" in node && node.type === "OPERATOR_CAST");
-}
-
-const ZONED = /"id":"TIMESTAMP\w* WITH TIME ZONE"/;
-
-function isCast(cast: BoundExpression, from: RegExp, to: RegExp): boolean {
-  return (
-    to.test(JSON.stringify(cast.return_type)) && from.test(JSON.stringify(cast.children?.[0]?.return_type ?? null))
-  );
-}
-
-/** Whether a cast applies the session's zone to a day or to a time on a wall clock. */
-function makesInstant(cast: BoundExpression): boolean {
-  return isCast(cast, /"id":"(DATE|TIMESTAMP\w*)"/, ZONED);
+  return plan && castsOf(plan);
 }

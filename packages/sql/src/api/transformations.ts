@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import type { ValueType } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName, quoteString } from "../base/sql-text.js";
-import { refuseRoundingToFloat } from "../execution/float-keys.js";
+import { refuseConversion } from "../execution/converted-keys.js";
 import { mixedColumn } from "../execution/mixed-columns.js";
 import {
   declaredIn,
@@ -16,8 +16,9 @@ import {
 import type { Table } from "../sources/table.js";
 import { containsMap, withSortedMaps } from "../spark/ordering.js";
 import { typed } from "../spark/placeholders.js";
+import { mixesLocalTime } from "../spark/repeated-hour.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
-import { type Field, fieldType, type SqlType, scalarType, structType } from "../types/sql-type.js";
+import { type Field, fieldType, INSTANT, type SqlType, scalarType, structType } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import { invalidArgument } from "./arguments.js";
 import type { Column } from "./column.js";
@@ -146,7 +147,7 @@ const resultToColumns = new WeakMap<Resolved, SqlType>();
 
 /**
  * Adds a check to a set operation. DuckDB would turn numbers and dates into text if the other side has text, and round
- * numbers if it has a FLOAT. Those become doubles, as in Spark.
+ * numbers if it has a FLOAT. Those become doubles, as in Spark, and local times next to instants become Spark's instants.
  */
 export function ofSameKinds(method: string, combine: (left: Resolved, right: Resolved) => Resolved) {
   return async (left: Resolved, right: Resolved, builder: QueryBuilder): Promise<Resolved> => {
@@ -156,33 +157,44 @@ export function ofSameKinds(method: string, combine: (left: Resolved, right: Res
       structType(
         (await builder.describe(side.sql)).map(({ type }, index) => ({ name: side.names[index] ?? "", type })),
       );
-    const sides = [await columnsOf(left), await columnsOf(right)];
-    const widened: string[] = [];
+    const sides = [await columnsOf(left), await columnsOf(right)] as const;
+    const { timeZone } = builder.action.settings;
+    // The type of a Date depends on what it meets, so only the result shows which columns have instants.
+    const combined = timeZone !== "UTC" && mixesLocalTime(...sides) ? await columnsOf(result) : undefined;
+    const conversions = new Map<string, Conversion>();
     const columns = result.names.map((name) => {
       const [one, other = one] = sides.flatMap((side) => fieldType(side, [name]) ?? []) as [SqlType, SqlType?];
       const conflict = mixedColumn(name, one, other);
       if (conflict !== undefined)
         throw new VolleyError("SQL_ANALYSIS", `${method}: ${conflict}. Cast one of them, or read both with one schema`);
       if (one.children.length === 0 && isRoundedToFloat(one, other)) {
-        widened.push(name);
+        conversions.set(name.toLowerCase(), (sql) => `CAST(${typed("decimal_to_double", sql)} AS DOUBLE)`);
         return { name, type: scalarType("DOUBLE") };
       }
-      refuseRoundingToFloat(method, { name, type: one }, other);
-      const isNarrower = one.id === "SQLNULL" || /^U?(TINY|SMALL)INT$/.test(one.id);
+      const common = combined && fieldType(combined, [name]);
+      if (common?.children.length === 0 && mixesLocalTime(one, other)) {
+        if (common.id === INSTANT.id) conversions.set(name.toLowerCase(), (sql) => typed("instant", sql));
+        return { name, type: common };
+      }
+      refuseConversion(method, { name, type: one }, other, timeZone);
+      const isNarrower = one.id === "SQLNULL" || /^(U?(TINY|SMALL)INT|DATE)$/.test(one.id);
       return { name, type: isNarrower && other.id !== "SQLNULL" ? other : one };
     });
-    const query = widened.length === 0 ? result : combine(withDoubles(left, widened), withDoubles(right, widened));
+    const query =
+      conversions.size === 0 ? result : combine(converted(left, conversions), converted(right, conversions));
     resultToColumns.set(query, structType(columns));
     return query;
   };
 }
 
-function withDoubles(input: Resolved, names: readonly string[]): Resolved {
+type Conversion = (sql: string) => string;
+
+/** The keys of `conversions` are the names of columns in lower case. */
+function converted(input: Resolved, conversions: ReadonlyMap<string, Conversion>): Resolved {
   const items = itemsOf(input).map((item): Item => {
     const [name, sql] = item;
-    return names.some((other) => sameName(other, name))
-      ? [name, `CAST(${typed("decimal_to_double", sql)} AS DOUBLE)`]
-      : item;
+    const convert = conversions.get(name.toLowerCase());
+    return convert === undefined ? item : [name, convert(sql)];
   });
   return selectFrom(items, `(${input.sql})`);
 }

@@ -4,11 +4,13 @@ import { VolleyError } from "volley";
 import { type CallSite, type InputListing, postEvent, separatorHint, withCallSite } from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
 import { containsKind, TypeInference, type ValueType } from "volley/schema";
+import { boundPlan, constantsOf } from "../analysis/bound-plan.js";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
+import { refuseIgnoredZone } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
@@ -280,6 +282,7 @@ export class QueryBuilder {
         this.#described.clear();
         columns = await this.#describe(sql);
       }
+      await this.#refuseIgnoredZone(await this.#executable(sql));
       this.#described.set(sql, columns);
       return columns;
     } catch (error) {
@@ -449,6 +452,14 @@ export class QueryBuilder {
       const hints = [...this.#tables.values()].map(({ columns }) => wrongSeparatorHint(namesOf(columns)));
       throw new VolleyError(error.code, message + (hints.find((hint) => hint !== "") ?? ""));
     }
+  }
+
+  async #refuseIgnoredZone(sql: string): Promise<void> {
+    const { analyzer, settings } = this.action;
+    if (settings.timeZone === "UTC" || !/\b(IN|ANY|ALL|SOME)\b/i.test(sql)) return;
+    const constants = await constantsOf(analyzer, this.#parametersOf(sql));
+    const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
+    refuseIgnoredZone(await boundPlan(analyzer, sql, { constants, columnsOfTable }));
   }
 
   /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether a type has changed. */

@@ -19,7 +19,7 @@ import { withSparkClauses } from "../spark/clauses.js";
 import { printSparkQuery } from "../spark/operators.js";
 import { CALL, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
-import { refuseFloatKeys } from "./float-keys.js";
+import { refuseConvertedKeys } from "./converted-keys.js";
 import { refuseMapKeys } from "./map-keys.js";
 import { mixedColumnIn } from "./mixed-columns.js";
 import { withNestedOrder } from "./nested-order.js";
@@ -108,7 +108,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     builder.warn(`${conflict}, so all of its values are compared and returned as text. Cast one of them`);
   }
   if (isSpark) {
-    await refuseFloatKeys(bound, describePart);
+    await refuseConvertedKeys(bound, describePart, builder.action.settings.timeZone);
     if (builder.hasStoredMaps) await refuseMapKeys(bound, describePart);
     builder.warnOfInference(sql);
   }

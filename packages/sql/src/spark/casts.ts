@@ -145,10 +145,14 @@ export function asLocalTime(value: string): string {
   );
 }
 
+/** Returns the condition that the text of a timestamp ends in an offset or a zone. */
+export function hasZone(text: string): string {
+  return String.raw`${text} NOT LIKE '____-__-__ __:__:__' AND regexp_matches(${text}, ':\d\d(\.\d*)?\s*[^\d\s:.]')`;
+}
+
 function parseInstant(text: string): string {
-  const hasZone = String.raw`${text} NOT LIKE '____-__-__ __:__:__' AND regexp_matches(${text}, ':\d\d(\.\d*)?\s*[^\d\s:.]')`;
   // DuckDB would also take 01-02-03 for a day of the year 1.
-  return `CASE WHEN ltrim(${text}, ' ') NOT LIKE '____-%' THEN NULL WHEN ${hasZone} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
+  return `CASE WHEN ltrim(${text}, ' ') NOT LIKE '____-%' THEN NULL WHEN ${hasZone(text)} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
     ELSE ${instantAt(`TRY_CAST(${text} AS TIMESTAMP)`)} END`;
 }
 

@@ -4,10 +4,9 @@
  */
 
 import { VolleyError } from "volley";
-import { IS_UTC } from "../base/sql-text.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
 import { childType, decimalDigits, INSTANT, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
-import { instantAt, textAsNumber } from "./casts.js";
+import { textAsNumber } from "./casts.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
   type ArithmeticOperator,
@@ -23,6 +22,7 @@ import {
   roundedDouble,
 } from "./numbers.js";
 import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
+import { firstInstant, outsideRepeatedHour } from "./repeated-hour.js";
 import { eachItem } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -105,13 +105,13 @@ function refuseNestedFloat(operands: readonly Operand[]): void {
 /** A value that is compared with others, of which only the types are used. */
 function searched(value: Operand, ...others: Operand[]): string {
   refuseNestedFloat([value, ...others]);
-  return mixesFloat([value, ...others]) ? asDouble(value) : value.sql;
+  return mixesFloat([value, ...others]) ? asDouble(value) : withMatchingTimes(value, others);
 }
 
 /** The value of `array_contains`. Here Spark widens a FLOAT only next to a decimal. */
 function searchedItem(value: Operand, { sql, type }: Operand): string {
   const item = { sql, type: type.id === "LIST" ? childType(type) : UNKNOWN };
-  return [value, item].some(isDecimal) ? searched(value, item) : value.sql;
+  return [value, item].some(isDecimal) ? searched(value, item) : withMatchingTimes(value, [item]);
 }
 
 function percentileValue(value: Operand): string {
@@ -119,17 +119,27 @@ function percentileValue(value: Operand): string {
   return value.type.id === "VARCHAR" ? asDouble(value) : value.sql;
 }
 
-/** Converts a TIMESTAMP as Spark's cast does. The type of a Date is left to `instantParameters`. */
+/** Converts a TIMESTAMP or text as Spark's cast does. The type of a Date is left to `instantParameters`. */
 function amongInstants({ sql, type, isParameter }: Operand): string {
-  if (type.id !== "TIMESTAMP" || isParameter) return sql;
-  // A filter with a plain cast can still skip files.
-  return `(CASE WHEN ${IS_UTC} THEN CAST(${sql} AS TIMESTAMPTZ) ELSE ${instantAt(`CAST(${sql} AS TIMESTAMP)`)} END)`;
+  return isParameter && type.id === "TIMESTAMP" ? sql : firstInstant(sql, type);
+}
+
+/** Returns a value whose times match those of `others` as in Spark, or that fails. */
+function withMatchingTimes(value: Operand, others: readonly Operand[]): string {
+  if (value.type.id !== INSTANT.id && has(others, INSTANT.id)) return amongInstants(value);
+  return outsideRepeatedHour(
+    value.sql,
+    value.type,
+    others.map(({ type }) => type),
+  );
 }
 
 /** Returns the operands in a form for which DuckDB finds Spark's common type. */
 function ofCommonType(operands: readonly Operand[]): string[] {
   refuseNestedFloat(operands);
   if (has(operands, INSTANT.id)) return operands.map(amongInstants);
+  if (operands.some(({ type }) => type.children.length > 0 && type.sql.includes(INSTANT.sql)))
+    return operands.map((operand) => withMatchingTimes(operand, operands));
   const numbers = operands.filter(isNumber);
   const hasText = has(operands, "VARCHAR") && numbers.length > 0;
   if (hasText && numbers.every(({ type }) => isInteger(type)))
@@ -187,6 +197,8 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
         "SQL_UNSUPPORTED",
         "a date minus a date is an interval in Spark. For the days, use datediff",
       );
+    if (operator === "-" && has(both, INSTANT.id) && has(both, "TIMESTAMP"))
+      return `(${amongInstants(left)} - ${amongInstants(right)})`;
     const [time, interval] = movement(operator, left, right) ?? [];
     if (interval && time?.type.id === INSTANT.id) return movedInstant(time.sql, operator, interval.sql);
     if (interval && time && isDate(time)) return movedDate(time.sql, operator, interval.sql);
@@ -332,6 +344,7 @@ function concatenation(...operands: Operand[]): string {
 
 /** Spark casts the default of `lag` and `lead` to the type of the values, and so truncates where DuckDB rounds. */
 function fallback(value: Operand, { type }: Operand): string {
+  if (type.id === INSTANT.id) return amongInstants(value);
   if (isInteger(type) && isNumber(value) && !isInteger(value.type)) return `trunc(${value.sql})`;
   return type.id === "DECIMAL" && isFloat(value.type)
     ? doubleAsDecimal(asDouble(value), decimalDigits(type), "CAST")
@@ -390,6 +403,7 @@ export const TYPED_OPERATIONS = {
   to_decimal: toDecimal("CAST"),
   try_to_decimal: toDecimal("TRY_CAST"),
   decimal_to_double: { write: (value) => (isDecimal(value) ? asDouble(value) : value.sql) },
+  instant: { write: amongInstants },
   fallback: { write: fallback },
   frame_offset: { write: ({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql) },
 

@@ -1,0 +1,49 @@
+/**
+ * Times without a zone next to instants. When the clocks go back, they show one hour twice. Spark converts such a time to
+ * the first of its two instants, and DuckDB to the second, so the conversion cannot be left to DuckDB.
+ */
+
+import { IS_UTC } from "../base/sql-text.js";
+import { anyScalar } from "../types/changed-values.js";
+import { INSTANT, type SqlType } from "../types/sql-type.js";
+import { hasZone, instantAt } from "./casts.js";
+import { failure, once } from "./templates.js";
+
+const PROBLEM = "has a local time that occurs twice in the session's timeZone. Cast both sides to timestamp";
+
+const isLocal = ({ id }: SqlType) => id === "TIMESTAMP" || id === "VARCHAR";
+const areMixed = (types: readonly SqlType[]) => types.some(isLocal) && types.some(({ id }) => id === INSTANT.id);
+
+/** Whether one type has an instant where the other has a TIMESTAMP or text. */
+export function mixesLocalTime(one: SqlType, other: SqlType): boolean {
+  return anyScalar("", one, other, (_, ...types) => (areMixed(types) ? "TRUE" : undefined)) !== undefined;
+}
+
+/** Converts a TIMESTAMP or text to Spark's instant, and returns other values as they are. */
+export function firstInstant(sql: string, type: SqlType): string {
+  if (!isLocal(type)) return sql;
+  const fromLocal = (value: string) => instantAt(`CAST(${value} AS TIMESTAMP)`);
+  const fromText = (text: string) =>
+    `CASE WHEN ${hasZone(text)} THEN CAST(${text} AS TIMESTAMPTZ) ELSE ${fromLocal(text)} END`;
+  const inZone = type.id === "VARCHAR" ? once([sql], fromText) : fromLocal(sql);
+  // A filter with a plain cast can still skip files.
+  return `(CASE WHEN ${IS_UTC} THEN CAST(${sql} AS TIMESTAMPTZ) ELSE ${inZone} END)`;
+}
+
+/** Where only DuckDB can convert between `type` and `others`, fails for a value that it would match differently. */
+export function outsideRepeatedHour(sql: string, type: SqlType, others: readonly SqlType[]): string {
+  const mixed = others.filter((other) => mixesLocalTime(type, other));
+  if (mixed.length === 0) return sql;
+  const checked = once([sql], (value) => {
+    const conditions = new Set(mixed.map((other) => anyScalar(value, type, other, isRepeated)));
+    const error = failure(`CAST(${value} AS VARCHAR)`, PROBLEM, type.sql);
+    return `CASE WHEN ${[...conditions].join(" OR ")} THEN ${error} ELSE ${value} END`;
+  });
+  return `(CASE WHEN ${IS_UTC} THEN ${sql} ELSE ${checked} END)`;
+}
+
+function isRepeated(value: string, ...types: SqlType[]): string | undefined {
+  if (!areMixed(types)) return undefined;
+  const local = `TRY_CAST(${value} AS TIMESTAMP)`;
+  return `${instantAt(local)} <> CAST(${local} AS TIMESTAMPTZ)`;
+}
