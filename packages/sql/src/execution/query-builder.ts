@@ -416,6 +416,7 @@ export class QueryBuilder {
     const typed = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
     const sql = await specialize(analyzer, {
       sql: typed,
+      timeZone: this.action.settings.timeZone,
       parameters: this.#usedIn(typed),
       columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
       bind: (text) => this.#bind(text),

@@ -145,9 +145,11 @@ export function asLocalTime(value: string): string {
   );
 }
 
+export const ZONE_AFTER_TIME = /:\d\d?(\.\d*)?\s*[^\d\s:.]/;
+
 /** Returns the condition that the text of a timestamp ends in an offset or a zone. */
 export function hasZone(text: string): string {
-  return String.raw`${text} NOT LIKE '____-__-__ __:__:__' AND regexp_matches(${text}, ':\d\d(\.\d*)?\s*[^\d\s:.]')`;
+  return `${text} NOT LIKE '____-__-__ __:__:__' AND regexp_matches(${text}, '${ZONE_AFTER_TIME.source}')`;
 }
 
 function parseInstant(text: string): string {

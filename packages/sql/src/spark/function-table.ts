@@ -187,7 +187,7 @@ function countDistinct(...values: string[]): string {
 
 function arrayContains(list: string, value: string): string {
   return once(
-    [list, typed("searched_item", value, list)],
+    [typed("searched_list", list, value), typed("searched_item", value, list)],
     (items, x) => `CASE WHEN list_contains(${items}, ${x}) THEN TRUE
       WHEN ${x} IS NOT NULL AND list_count(${items}) = len(${items}) THEN FALSE END`,
   );

@@ -32,18 +32,19 @@ export function firstInstant(sql: string, type: SqlType): string {
 
 /** Where only DuckDB can convert between `type` and `others`, fails for a value that it would match differently. */
 export function outsideRepeatedHour(sql: string, type: SqlType, others: readonly SqlType[]): string {
-  const mixed = others.filter((other) => mixesLocalTime(type, other));
-  if (mixed.length === 0) return sql;
+  // A list or a struct is checked on the side of its local times, so that an unrelated instant does not fail the query.
+  const test = (scalar: string, own: SqlType, other: SqlType) =>
+    areMixed([own, other]) && (isLocal(own) || type.id === INSTANT.id) ? isRepeated(scalar) : undefined;
+  const conditions = (value: string) => new Set(others.flatMap((other) => anyScalar(value, type, other, test) ?? []));
+  if (conditions(sql).size === 0) return sql;
   const checked = once([sql], (value) => {
-    const conditions = new Set(mixed.map((other) => anyScalar(value, type, other, isRepeated)));
-    const error = failure(`CAST(${value} AS VARCHAR)`, PROBLEM, type.sql);
-    return `CASE WHEN ${[...conditions].join(" OR ")} THEN ${error} ELSE ${value} END`;
+    // The failure is a boolean, because the type of a Date in the value may still change.
+    const error = failure(`CAST(${value} AS VARCHAR)`, PROBLEM, "BOOLEAN");
+    return `CASE WHEN CASE WHEN ${[...conditions(value)].join(" OR ")} THEN ${error} ELSE TRUE END THEN ${value} END`;
   });
   return `(CASE WHEN ${IS_UTC} THEN ${sql} ELSE ${checked} END)`;
 }
 
-function isRepeated(value: string, ...types: SqlType[]): string | undefined {
-  if (!areMixed(types)) return undefined;
-  const local = `TRY_CAST(${value} AS TIMESTAMP)`;
-  return `${instantAt(local)} <> CAST(${local} AS TIMESTAMPTZ)`;
+function isRepeated(value: string): string {
+  return once([`TRY_CAST(${value} AS TIMESTAMP)`], (local) => `${instantAt(local)} <> CAST(${local} AS TIMESTAMPTZ)`);
 }

@@ -13,12 +13,14 @@ import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { findAll } from "../logical/syntax-tree.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { isInteger, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
+import { ZONE_AFTER_TIME } from "./casts.js";
 import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
 import { type Operand, TYPED_OPERATIONS, type TypedOperation, UNKNOWN } from "./typed-operations.js";
 
 export interface TypedQuery {
   readonly sql: string;
   readonly parameters: readonly QueryParameter[];
+  readonly timeZone: string;
   readonly columnsOfTable: StandIns["columnsOfTable"];
   /** Binds a query as it is, and throws its error. */
   readonly bind: (sql: string) => Promise<unknown>;
@@ -79,13 +81,15 @@ class QueryWriter {
   readonly #pieces: Pieces;
   readonly #parameters: ReadonlyMap<string, QueryParameter>;
   readonly #onText: TypedQuery["onText"];
+  readonly #timeZone: string;
   readonly #calls = new Map<Placeholder, Call>();
   readonly #textToId = new Map<string, number>();
   /** The probes whose text has other types in other places. Each place then has a probe of its own. */
   readonly #ambiguous = new Set<string>();
   #types = new Map<string, SqlType>();
 
-  constructor({ sql, parameters, onText }: TypedQuery) {
+  constructor({ sql, parameters, onText, timeZone }: TypedQuery) {
+    this.#timeZone = timeZone;
     this.#onText = onText;
     this.#pieces = cutAtCalls(sql, TYPED);
     this.#parameters = new Map(parameters.map((parameter) => [`$${parameter.name}`, parameter]));
@@ -155,15 +159,24 @@ class QueryWriter {
     return { sql: unused.length === 0 ? sql : `(CASE WHEN ${anyIsNull(unused)} THEN NULL ELSE ${sql} END)`, type };
   }
 
+  #text(sql: string, value: string): Operand {
+    return {
+      sql,
+      type: scalarType("VARCHAR"),
+      hasFixedOffset: this.#timeZone === "UTC" || ZONE_AFTER_TIME.test(value),
+    };
+  }
+
   /** Constants need no probe, which would also keep DuckDB from converting them freely. */
   #constant(sql: string): Operand | undefined {
     const parameter = this.#parameters.get(sql);
     if (parameter?.value === null || /^null$/i.test(sql)) return { sql, type: scalarType("SQLNULL") };
+    if (typeof parameter?.value === "string") return { ...this.#text(sql, parameter.value), isParameter: true };
     if (parameter !== undefined) {
       const { type, value } = parameter;
       return { sql, type, isParameter: true, integer: isInteger(type) ? BigInt(value as number | bigint) : undefined };
     }
-    if (/^'[^']*(''[^']*)*'$/.test(sql)) return { sql, type: scalarType("VARCHAR") };
+    if (/^'[^']*(''[^']*)*'$/.test(sql)) return this.#text(sql, sql.slice(1, -1));
     const [, whole, fraction] = /^-?(?=\.?\d)0*(\d*)(?:\.(\d*))?$/.exec(sql) ?? [];
     if (whole === undefined || whole.length + (fraction?.length ?? 0) > MAX_CONSTANT_DIGITS) return undefined;
     const integer = fraction === undefined ? BigInt(sql) : undefined;

@@ -5,7 +5,16 @@
 
 import { VolleyError } from "volley";
 import { isRoundedToFloat } from "../types/changed-values.js";
-import { childType, decimalDigits, INSTANT, isFloat, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
+import {
+  childType,
+  decimalDigits,
+  INSTANT,
+  isFloat,
+  isInteger,
+  listType,
+  type SqlType,
+  scalarType,
+} from "../types/sql-type.js";
 import { textAsNumber } from "./casts.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
@@ -22,7 +31,7 @@ import {
   roundedDouble,
 } from "./numbers.js";
 import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
-import { firstInstant, outsideRepeatedHour } from "./repeated-hour.js";
+import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "./repeated-hour.js";
 import { eachItem } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -33,6 +42,8 @@ export interface Operand {
   /** The value, if the operand is an integer constant or parameter. */
   readonly integer?: bigint | undefined;
   readonly isParameter?: boolean;
+  /** Whether it is constant text that has a zone or is read in UTC. As an instant, it then needs no conversion. */
+  readonly hasFixedOffset?: boolean;
 }
 
 export const UNKNOWN = scalarType("UNKNOWN");
@@ -111,7 +122,15 @@ function searched(value: Operand, ...others: Operand[]): string {
 /** The value of `array_contains`. Here Spark widens a FLOAT only next to a decimal. */
 function searchedItem(value: Operand, { sql, type }: Operand): string {
   const item = { sql, type: type.id === "LIST" ? childType(type) : UNKNOWN };
+  if (value.type.id === INSTANT.id) return value.sql;
   return [value, item].some(isDecimal) ? searched(value, item) : withMatchingTimes(value, [item]);
+}
+
+/** The list of `array_contains`. */
+function searchedList({ sql, type }: Operand, value: Operand): string {
+  const wanted = listType(value.type);
+  if (value.type.id !== INSTANT.id || !mixesLocalTime(type, wanted)) return outsideRepeatedHour(sql, type, [wanted]);
+  return eachItem(sql, (item) => firstInstant(item, childType(type)));
 }
 
 function percentileValue(value: Operand): string {
@@ -120,7 +139,8 @@ function percentileValue(value: Operand): string {
 }
 
 /** Converts a TIMESTAMP or text as Spark's cast does. The type of a Date is left to `instantParameters`. */
-function amongInstants({ sql, type, isParameter }: Operand): string {
+function amongInstants({ sql, type, isParameter, hasFixedOffset }: Operand): string {
+  if (hasFixedOffset) return sql;
   return isParameter && type.id === "TIMESTAMP" ? sql : firstInstant(sql, type);
 }
 
@@ -372,6 +392,7 @@ export const TYPED_OPERATIONS = {
   },
 
   searched: { write: searched },
+  searched_list: { write: searchedList },
   searched_item: { write: searchedItem },
   "=": infix("="),
   "<>": infix("<>"),
