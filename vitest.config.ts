@@ -14,29 +14,30 @@ import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
 const FAST = [
   "packages/*/src/**/*.test.ts",
   "scripts/**/*.test.ts",
-  "test/{docs,tidy}.test.ts",
-  "test/cli/command.test.ts",
-  "test/closures/claims.test.ts",
+  "test/docs/docs.test.ts",
+  "test/package/tidy.test.ts",
+  "test/operations/cli/command.test.ts",
+  "test/functions/closures/claims.test.ts",
   "test/cluster/external.test.ts",
-  "test/consensus/replica.test.ts",
-  "test/errors/user-errors.test.ts",
-  "test/extend/library.test.ts",
-  "test/faults/losses.test.ts",
-  "test/formats/duckdb.test.ts",
-  "test/golden/plans.test.ts",
-  "test/graph/operators.test.ts",
-  "test/mapreduce/hadoop.test.ts",
-  "test/memory/spill.test.ts",
-  "test/ml/pipeline.test.ts",
+  "test/libraries/consensus/replica.test.ts",
+  "test/rdd/errors/user-errors.test.ts",
+  "test/libraries/extend/library.test.ts",
+  "test/runtime/faults/losses.test.ts",
+  "test/data/formats/duckdb.test.ts",
+  "test/functions/golden/plans.test.ts",
+  "test/libraries/graph/operators.test.ts",
+  "test/libraries/mapreduce/hadoop.test.ts",
+  "test/runtime/memory/spill.test.ts",
+  "test/libraries/ml/pipeline.test.ts",
   "test/operations/monitoring.test.ts",
-  "test/oracle/operators.test.ts",
+  "test/rdd/oracle/operators.test.ts",
   "test/package/bundles.test.ts",
-  "test/fuzz/programs.test.ts",
+  "test/rdd/fuzz/programs.test.ts",
   "test/sql/data-frame.test.ts",
-  "test/storage/local.test.ts",
+  "test/data/storage/local.test.ts",
   "test/streaming/query.test.ts",
-  "test/tasks/task-context.test.ts",
-  "test/ui/report.test.ts",
+  "test/rdd/tasks/task-context.test.ts",
+  "test/operations/ui/report.test.ts",
 ];
 const LONG = "**/*.long.test.ts";
 const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
@@ -54,7 +55,9 @@ const ISOLATED_UNITS = [
 ];
 /** These tests use internal modules together with a context, so `volley` must resolve to the same sources. */
 const INTERNAL = [
-  "test/{closures,corpus,fuzz,golden,network,sim,stage-compiler}/**/*.test.ts",
+  "test/functions/{closures,corpus,golden,stage-compiler}/**/*.test.ts",
+  "test/rdd/fuzz/**/*.test.ts",
+  "test/runtime/{network,sim}/**/*.test.ts",
   "test/sql/drawn-sizes.test.ts",
 ];
 
@@ -115,7 +118,7 @@ const COMMON = {
   retry: 0,
   setupFiles: [
     "scripts/offline/each-test.ts",
-    ...(process.env.VOLLEY_COVERAGE_DIR === undefined ? [] : ["test/coverage/take-coverage.ts"]),
+    ...(process.env.VOLLEY_COVERAGE_DIR === undefined ? [] : ["test/kit/coverage/take-coverage.ts"]),
   ],
 };
 

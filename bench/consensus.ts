@@ -14,8 +14,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Pool } from "undici";
-import { StoreCluster } from "../test/consensus/store-cluster.ts";
 import { freePort } from "../test/kit/free-port.ts";
+import { StoreCluster } from "../test/libraries/consensus/store-cluster.ts";
 
 const { values } = parseArgs({
   options: { seconds: { type: "string", default: "5" }, kills: { type: "string", default: "5" } },

@@ -14,7 +14,7 @@ import { VolleyContext } from "volley";
 import { fileSystem } from "volley/extend";
 import { SqlSession } from "volley/sql";
 import { deltaSink, memorySource, readStream } from "volley/streaming";
-import { installDeltalake } from "../test/delta/oracles.ts";
+import { installDeltalake } from "../test/data/delta/oracles.ts";
 import { startMemoryS3 } from "../test/kit/memory-s3.ts";
 import { usageOfTree } from "./kit/process-tree.ts";
 

@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { type RDD, VolleyContext } from "volley";
-import { Flight, writeFlights } from "../test/formats/flights.ts";
+import { Flight, writeFlights } from "../test/data/formats/flights.ts";
 import { takePeakMiB } from "../test/kit/peak-memory.ts";
 import { sparkClassPath } from "../test/kit/spark-jars.ts";
 import { warmCpuSeconds } from "./kit/cpu-seconds.ts";

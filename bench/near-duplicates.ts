@@ -7,7 +7,7 @@
 
 import { VolleyContext } from "volley";
 import { readDefinitions, removeNearDuplicates, similarPairs } from "../examples/ml-near-duplicates.ts";
-import { exactSimilarPairs } from "../test/ml/exact-search.ts";
+import { exactSimilarPairs } from "../test/libraries/ml/exact-search.ts";
 import { usageOfTree } from "./kit/process-tree.ts";
 
 const vc = await VolleyContext.create({ master: "local[2]", progress: false });

@@ -82,27 +82,27 @@ export const COMMANDS = {
     ),
     sim: command(
       "Simulates the scheduler under faults. Options: `-- --seeds 10000`, or `--seed N` to replay one run.",
-      "run-source test/sim/run.ts",
+      "run-source test/runtime/sim/run.ts",
     ),
     chaos: command(
       "Kills and pauses real processes during 200 jobs. Options: `-- --runs=1 --seed=7`, and `--suite=` with `saves`, `ends`, `places`, `leaves` or `mixed`.",
-      "run-source test/chaos/run.ts",
+      "run-source test/runtime/chaos/run.ts",
     ),
     network: command(
       "Runs 40 jobs through a proxy that delays, duplicates, truncates and drops messages. Options: `-- --runs=1 --seed=N`.",
-      "run-source test/network/run.ts",
+      "run-source test/runtime/network/run.ts",
     ),
     programs: command(
       "Runs the differential fuzzer: 2,000 random programs on Volley, with and without optimizations, and on plain arrays.",
-      "run test/fuzz/run.ts",
+      "run test/rdd/fuzz/run.ts",
     ),
     corpus: command(
       "Passes about a thousand functions from `node_modules` to operators and compares with arrays. Options: `-- --seed 2 --count 5000`, or directories to take the functions from.",
-      "run-source test/corpus/run.ts",
+      "run-source test/functions/corpus/run.ts",
     ),
     coverage: command(
-      "Lists the functions of `sql`, `streaming`, `formats` and `storage/src/commit` that no test runs, on the driver or in a task. For other code: `-- --source=packages/ml/src test/ml`. A callback that a library passes to an RDD operator runs from its source text, which V8 does not map to a file. Such a callback is marked if one of the same length ran, and is listed as never run if the stage compiler inlined it. No percentage is a gate.",
-      "run test/coverage/run.ts",
+      "Lists the functions of `sql`, `streaming`, `formats` and `storage/src/commit` that no test runs, on the driver or in a task. For other code: `-- --source=packages/ml/src test/libraries/ml`. A callback that a library passes to an RDD operator runs from its source text, which V8 does not map to a file. Such a callback is marked if one of the same length ran, and is listed as never run if the stage compiler inlined it. No percentage is a gate.",
+      "run test/kit/coverage/run.ts",
     ),
     backends: command(
       "Tests and measures the cluster backends on a real Kubernetes, Spark and Slurm, which it installs. Needs Debian, Java 17 and root, and is not part of CI. Select with `-- kubernetes`, `spark`, `slurm` or `standalone`.",
@@ -110,31 +110,31 @@ export const COMMANDS = {
     ),
     platforms: command(
       "Installs the tarball and runs its smoke test. Select with `-- native`, `wine`, `exfat` or `unknown-user`, and `--name=<pattern>`. All but `native` need Debian and root.",
-      "run test/platforms/run.ts",
+      "run test/package/platforms/run.ts",
     ),
     "consensus-sim": command(
       "Simulates Raft and Multi-Paxos under faults, with 10,000 seeds each. Options: `-- --protocol=raft --seed=7 --seeds=1`.",
-      "run-source test/consensus/sim/run.ts",
+      "run-source test/libraries/consensus/sim/run.ts",
     ),
     "consensus-histories": command(
       "Checks the histories of killed, suspended and partitioned replicas for linearizability. Needs Go. Options: `-- --runs=1 --seconds=10`.",
-      "run test/consensus/histories/run.ts",
+      "run test/libraries/consensus/histories/run.ts",
     ),
     "consensus-tables": command(
       "Compares quorums and membership changes with etcd's test tables. Pass `-- <checkout of etcd-io/raft>`, or set `ETCD_RAFT_DIR`.",
-      "run-source test/consensus/etcd-tables.ts",
+      "run-source test/libraries/consensus/etcd-tables.ts",
     ),
     "file-corpus": command(
       "Compares the Parquet and Arrow readers with pyarrow on valid and damaged files. Pass `-- <checkout of apache/parquet-testing> <checkout of apache/arrow-testing>`, and `--verbose` to list the files that either rejects. Needs Python.",
-      "run test/formats/corpus/run.ts",
+      "run test/data/formats/corpus/run.ts",
     ),
     "iceberg-corpus": command(
       "Reads every version of the test tables of duckdb/duckdb-iceberg as an RDD and with SQL, and compares with pyiceberg and with the results in its tests. Pass `-- <its checkout>`, and `--verbose` to list what is rejected. Needs Python.",
-      "run test/iceberg/corpus.ts",
+      "run test/data/iceberg/corpus.ts",
     ),
     graphalytics: command(
       "Runs the 24 validation cases of LDBC Graphalytics on `volley/graph`. Pass `-- <its validation-graphs directory>`.",
-      "run test/graph/graphalytics.ts",
+      "run test/libraries/graph/graphalytics.ts",
     ),
     sql: command(
       "Compares 1,000 random queries on `volley/sql` with plain DuckDB. To repeat one: `SQL_SEEDS=7 npm test -- test/sql/random-queries`.",
@@ -142,15 +142,15 @@ export const COMMANDS = {
       { SQL_SEEDS: "1-1000" },
     ),
     routes: command(
-      "Passes 500 tables of typed rows through RDDs, DataFrames, streams and formats, and has DuckDB and Python judge them. To repeat one: `ROUTES_SEEDS=7 npm test -- test/schema/routes`.",
-      "vitest run test/schema/routes.test test/schema/routes-in-parts.test",
+      "Passes 500 tables of typed rows through RDDs, DataFrames, streams and formats, and has DuckDB and Python judge them. To repeat one: `ROUTES_SEEDS=7 npm test -- test/data/schema/routes`.",
+      "vitest run test/data/schema/routes.test test/data/schema/routes-in-parts.test",
       {
         ROUTES_SEEDS: "1-500",
       },
     ),
     commits: command(
       "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits, and injects status 409, an expired token, an outage and a stop at each request. It takes one to two hours; `-- -t disk` selects tests by name.",
-      "vitest run test/commits/commits.long test/commits/faults.long",
+      "vitest run test/data/commits/commits.long test/data/commits/faults.long",
       {
         COMMITS: "all",
       },
@@ -200,7 +200,7 @@ export const COMMANDS = {
     pack: command("the tarball to publish", "node scripts/release/pack.mjs"),
     rehearse: command(
       "publishes on loopback, installs and runs the README. Select with `-- --node=24 --managers=npm`",
-      "run test/releases/rehearse.ts",
+      "run test/package/releases/rehearse.ts",
     ),
     verify: command(
       "runs CI, the long tests, all stress suites and the rehearsal on one commit, and continues where it was interrupted",
@@ -210,29 +210,29 @@ export const COMMANDS = {
   },
   record: {
     release: command(
-      "Records the files of this version that later ones must read, in `test/releases/`.",
-      "run test/releases/record.ts",
+      "Records the files of this version that later ones must read, in `test/package/releases/`.",
+      "run test/package/releases/record.ts",
     ),
     spark: command(
-      "Records Spark's results for `test/spark/cases/`, which `npm test -- test/spark` compares Volley with. Needs the peers. Select areas with `-- join sort`.",
-      "run-source test/spark/ask-spark.ts",
+      "Records Spark's results for `test/rdd/spark/cases/`, which `npm test -- test/rdd/spark` compares Volley with. Needs the peers. Select areas with `-- join sort`.",
+      "run-source test/rdd/spark/ask-spark.ts",
     ),
     delta: command(
-      "Writes the Delta tables of `test/delta` with Spark. Needs Python, Maven and a JDK 17.",
-      "run-source test/delta/record.ts",
+      "Writes the Delta tables of `test/data/delta` with Spark. Needs Python, Maven and a JDK 17.",
+      "run-source test/data/delta/record.ts",
     ),
     dataframes: command("Spark's answers to DataFrame functions", "run-source test/sql/spark/record.ts"),
     hadoop: command(
-      "Records the files and counters of Hadoop's local runner for `test/mapreduce/hadoop.test.ts`. Needs Python and a JDK 17.",
-      "run-source test/mapreduce/hadoop/record.ts",
+      "Records the files and counters of Hadoop's local runner for `test/libraries/mapreduce/hadoop.test.ts`. Needs Python and a JDK 17.",
+      "run-source test/libraries/mapreduce/hadoop/record.ts",
     ),
     ml: command(
-      "Records the answers of Spark and scikit-learn for `test/ml/cases.ts`. Needs Python and Java 17.",
-      "run-source test/ml/oracle/record.ts",
+      "Records the answers of Spark and scikit-learn for `test/libraries/ml/cases.ts`. Needs Python and Java 17.",
+      "run-source test/libraries/ml/oracle/record.ts",
     ),
     boosting: command(
-      "Records the answers of scikit-learn and LightGBM for `test/ml/boosting-cases.ts`. Needs Python.",
-      "run test/ml/oracle/record-boosting.ts",
+      "Records the answers of scikit-learn and LightGBM for `test/libraries/ml/boosting-cases.ts`. Needs Python.",
+      "run test/libraries/ml/oracle/record-boosting.ts",
     ),
     checkpoint: command(
       "Records streaming checkpoints in `test/streaming/recorded/`. Run it once for each new format.",

@@ -22,7 +22,7 @@ const QUICK = {
   corpus: "--count=100",
   "consensus-sim": "--seeds=200",
   "consensus-histories": "--runs=1 --seconds=5",
-  coverage: "--source=packages/mapreduce/src test/mapreduce/jobs",
+  coverage: "--source=packages/mapreduce/src test/libraries/mapreduce/jobs",
   sql: "SQL_SEEDS=1-40",
   commits: "--testNamePattern=s3.overwrite:",
   routes: "ROUTES_SEEDS=1-40",

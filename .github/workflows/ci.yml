@@ -42,4 +42,4 @@ jobs:
           cache: npm
       - run: npm test
       # The other job runs as root, to whom no permission is denied.
-      - run: npm test -- test/errors/files
+      - run: npm test -- test/rdd/errors/files

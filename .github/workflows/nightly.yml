@@ -50,7 +50,7 @@ jobs:
       - run: npm update zod apache-arrow
       - run: npm install --save-dev @platformatic/kafka@latest
       - run: npm test
-      - run: sudo --preserve-env env "PATH=$PATH" npm test -- test/formats test/schema test/streaming/kafka
+      - run: sudo --preserve-env env "PATH=$PATH" npm test -- test/data/formats test/data/schema test/streaming/kafka
 
   suites:
     runs-on: ubuntu-latest

@@ -14,7 +14,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { fileSystem, saveFiles } from "volley/extend";
 import { fileSource, memorySink, readStream } from "volley/streaming";
-import { writeDeltaLog } from "../delta/kit.ts";
+import { writeDeltaLog } from "../data/delta/kit.ts";
 import { freePort } from "../kit/free-port.ts";
 import { type BootProcess, boot } from "./boot-process.js";
 

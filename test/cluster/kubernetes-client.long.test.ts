@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
-import { temporaryDirectory } from "../calls/counting-server.ts";
 import { Authority } from "../kit/certificates.ts";
 import { PACKAGE_ENTRY } from "../kit/script-process.ts";
+import { temporaryDirectory } from "../rdd/calls/counting-server.ts";
 import { type BootProcess, boot } from "./boot-process.ts";
 
 const authority = new Authority("cluster");

@@ -8,7 +8,7 @@ export const MASTERS = ["local[2]", "local-cluster[2,1,256]"] as const;
 
 /**
  * The master for tests of misbehaving user code. To change it: `FAULTS_MASTER="local[2]" npm test --
- * test/faults/user-code test/faults/pollution`.
+ * test/runtime/faults/user-code test/runtime/faults/pollution`.
  */
 export const FAULTS_MASTER = process.env.FAULTS_MASTER ?? "local-cluster[2,1,256]";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as F from "volley/sql";
 import { z } from "zod";
-import { startFixture } from "../formats/kit.ts";
+import { startFixture } from "../data/formats/kit.ts";
 import { warningsOf } from "../kit/warnings.ts";
 
 const { vc, newPath } = await startFixture({ master: "local[1]" });

@@ -14,8 +14,8 @@ import {
   type Source,
 } from "volley/streaming";
 import { z } from "zod";
-import { commitPath } from "../delta/kit.ts";
-import { failureOf, startFixture } from "../formats/kit.ts";
+import { commitPath } from "../data/delta/kit.ts";
+import { failureOf, startFixture } from "../data/formats/kit.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows } from "./kit.ts";
 

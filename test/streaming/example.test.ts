@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { datasetFile } from "../../examples/data/vega.ts";
 import { FLIGHTS, type Flight, followLog, replayFlights } from "../../examples/follow-log.ts";
 import { deliverYear, loadNewFiles } from "../../examples/stream-to-parquet.ts";
-import { countOf } from "../examples/kit.ts";
+import { countOf } from "../docs/examples/kit.ts";
 import { sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();

@@ -1,4 +1,4 @@
-/** The file source and sink with formats. test/schema/ sends every kind of value through them. */
+/** The file source and sink with formats. test/data/schema/ sends every kind of value through them. */
 
 import { cpSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -24,7 +24,7 @@ export const CALLS = tableUnder("DataFrames").map(
   (cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string],
 );
 
-/** For the rows about sessions and files, by their first cell, programs with the same answer. test/delta has those of tables. */
+/** For the rows about sessions and files, by their first cell, programs with the same answer. test/data/delta has those of tables. */
 export const SESSION_CALLS: Record<string, [python: string, code: string]> = {
   '`spark.conf.set("spark.sql.session.timeZone", zone)`': [
     "(lambda s: s.conf.set('spark.sql.session.timeZone', 'Asia/Tokyo') or s.sql('select from_unixtime(0) v'))(spark.newSession())",

@@ -7,7 +7,7 @@
  * assigns tasks to executors. Fault handling is in `executor-loss.ts`, `roll-back.ts`, `health.ts`, `replacements.ts`
  * and `liveness.ts`. Every state change is checked against the tables in `transitions.ts`.
  *
- * After any change here, run the simulator (test/sim), which injects network and machine faults.
+ * After any change here, run the simulator (test/runtime/sim), which injects network and machine faults.
  */
 
 import { assert, unreachable } from "@volley/engine/lib/assert.js";

@@ -1,6 +1,6 @@
 /**
  * The options of each format, in one table that RDDs, DataFrames and streams all check against. A route that lacks an option
- * says so with `without`, and test/schema/options.test.ts has the reason.
+ * says so with `without`, and test/data/schema/options.test.ts has the reason.
  */
 
 import {

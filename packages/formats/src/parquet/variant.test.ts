@@ -3,7 +3,7 @@ import { decodeVariant } from "./variant.js";
 
 const NO_FIELD_NAMES = Buffer.from("010000", "hex");
 
-// DuckDB writes the other primitive types, which test/formats/duckdb.test.ts reads.
+// DuckDB writes the other primitive types, which test/data/formats/duckdb.test.ts reads.
 it("reads a timestamp in nanoseconds with a time zone", () => {
   const value = Buffer.alloc(9);
   value.writeUInt8(18 << 2);

@@ -5,7 +5,7 @@
  * A dimension has no such key, but it is joined on equal values with rows that have one. The value by which it is joined then
  * takes the place of the key, and `Origin` tells how to find the keys that belong to a value.
  *
- * A wrong rule here gives a refreshed table wrong rows. Add a query to test/delta/refresh-queries.ts for each condition.
+ * A wrong rule here gives a refreshed table wrong rows. Add a query to test/data/delta/refresh-queries.ts for each condition.
  */
 
 import { quotedParts, quoteName, replaceQuotedNames } from "../base/sql-text.js";

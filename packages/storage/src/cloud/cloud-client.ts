@@ -1,6 +1,6 @@
 /**
  * The requests that differ between the cloud vendors. `CloudStore` builds everything else on them, and
- * test/storage/cloud-stores.long.test.ts defines their behavior. Paths are normalized URLs, and failures are VolleyErrors.
+ * test/data/storage/cloud-stores.long.test.ts defines their behavior. Paths are normalized URLs, and failures are VolleyErrors.
  */
 
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";

@@ -1,0 +1,66 @@
+/** The programs in docs/ compile against the published types, run on the built package, and print the stated output. */
+
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { buildTypes } from "../../../scripts/build-types.mjs";
+import { ROOT } from "../../../scripts/workspace.mjs";
+import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
+import { blocksOf, FAST_PAGES, guideBlocks, programsOf } from "./guide.ts";
+import { expectStatedOutput, GuideProject } from "./guide-project.ts";
+import { SETUPS } from "./guide-setups.ts";
+
+const programs = programsOf(guideBlocks());
+const readmeBlocks = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"));
+const readmeProgram = readmeBlocks[0]!.text;
+
+it("all programs compile against the published types", { timeout: INSTALL_TIMEOUT_MS }, () => {
+  const project = new GuideProject();
+  project.addClients();
+  // The packaging test rewrites the package's own copy of the types, possibly at the same time.
+  buildTypes(project.directory);
+  const files = programs.map(({ name }) => `${name.replaceAll(/[/:]/g, "-")}.mts`);
+  for (const [index, { source }] of programs.entries()) project.write(files[index]!, source);
+  project.write("readme.mts", readmeProgram);
+  files.push("readme.mts");
+  const compilerOptions = {
+    target: "es2022",
+    module: "nodenext",
+    types: ["node"],
+    paths: { volley: ["./types/volley/index.d.mts"], "volley/*": ["./types/*/index.d.mts"] },
+    noEmit: true,
+    // The checks that `tsc --init` turns on.
+    strict: true,
+    noUncheckedIndexedAccess: true,
+    exactOptionalPropertyTypes: true,
+    verbatimModuleSyntax: true,
+    skipLibCheck: true,
+  };
+  project.write("tsconfig.json", JSON.stringify({ compilerOptions, files }));
+  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+  const { status, stdout } = spawnSync(process.execPath, [tsc], { cwd: project.directory, encoding: "utf8" });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
+});
+
+for (const program of programs.filter(({ page }) => !FAST_PAGES.includes(page))) {
+  const { name, setup, source } = program;
+  if (setup === undefined) {
+    it(`${name} prints the stated output`, { timeout: 180_000 }, async () => {
+      expectStatedOutput(program, await new GuideProject().run(source).ended);
+    });
+  } else {
+    it(`${name} runs with the setup ${setup}`, { timeout: INSTALL_TIMEOUT_MS }, async () => {
+      expect(Object.keys(SETUPS)).toContain(setup);
+      await SETUPS[setup]!(program, new GuideProject());
+    });
+  }
+}
+
+it("the README's program prints the stated output, and needs no other package", {
+  timeout: 180_000,
+}, async () => {
+  const { stdout, stderr } = await new GuideProject().run(readmeProgram).ended;
+  expect(stdout.trim(), stderr).toBe(readmeBlocks[1]!.text.trim());
+  expect(readmeProgram).not.toMatch(/(from "|node_modules\/)(?!volley["/])/);
+});

@@ -1,0 +1,43 @@
+/**
+ * Runs examples as programs. Each must be listed in the README, and those that are run must print their result and
+ * exit.
+ */
+import { execFile } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+
+const EXAMPLES = resolve(import.meta.dirname, "../../../examples");
+const names = readdirSync(EXAMPLES).flatMap((file) => (file.endsWith(".ts") ? [file.slice(0, -3)] : []));
+
+async function run(name: string): Promise<string> {
+  const script = join(EXAMPLES, `${name}.ts`);
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--import", "tsx", script]);
+  expect(stderr).toBe("");
+  return stdout;
+}
+
+it("the README lists every example, with its command", () => {
+  const readme = readFileSync(join(EXAMPLES, "README.md"), "utf8");
+  const linked = [...readme.matchAll(/\[([\w-]+)\]\(\1\.ts\)/g)].map(([, name]) => name);
+  expect(linked.sort()).toEqual([...names].sort());
+  const commands = [...readme.matchAll(/^\| `npm start -- ([\w-]+)` +\| \[\1\]/gm)].map(([, name]) => name);
+  expect(commands.sort()).toEqual(names.filter((name) => name !== "pagerank-wordnet").sort());
+});
+
+it("word count prints ten words, and the same ones on a cluster", { timeout: 120_000 }, async () => {
+  const local = await run("word-count");
+  expect(local).toMatch(/^( *\d+ {2}[a-z]+\n){10}$/);
+  expect(await run("external-cluster")).toBe(local);
+});
+
+it("the queue simulation and the survey of syntax trees print their answers", { timeout: 60_000 }, async () => {
+  expect(await run("monte-carlo-queue")).toMatch(/^a caller waits (0\.9|1\.0)\d minutes on average\n$/);
+  expect(await run("syntax-trees")).toMatch(/^\d+ files have \d+ calls, and the largest is .*\.js\n$/);
+});
+
+it("Monte Carlo pi prints a number near pi", { timeout: 60_000 }, async () => {
+  const [, number] = /^pi is about ([\d.]+)\n$/.exec(await run("monte-carlo-pi")) ?? [];
+  expect(Math.abs(Number(number) - Math.PI)).toBeLessThan(0.01);
+});

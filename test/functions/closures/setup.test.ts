@@ -1,0 +1,119 @@
+/** Configuration outside `vc.setup` reaches the executors or is an error, and `vc.setup` always brings it there. */
+
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, it } from "vitest";
+import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { onEveryMaster } from "../../kit/masters.ts";
+import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
+
+const PLAIN = `let word = "fresh"; exports.setWord = (next) => { word = next; }; exports.read = () => word;`;
+/** The promise keeps the package from being copied. */
+const HELD = `${PLAIN} const ready = Promise.resolve(); exports.read = () => ready && word;`;
+/** The analysis of `choose` finds no write. */
+const OBSCURE = `${PLAIN} const table = [exports.setWord]; exports.choose = (next) => table.at(0)(next);`;
+const GLOBAL = `const key = Symbol.for("word"); exports.setWord = (next) => { globalThis[key] = next; };
+  exports.read = () => globalThis[key] ?? "fresh";`;
+const settings = (name: string) => ({
+  [`node_modules/${name}-settings/package.json`]: JSON.stringify({ dependencies: { [name]: "1" } }),
+  [`node_modules/${name}-settings/index.js`]: `require("./word.js"); exports.owner = "us";`,
+  [`node_modules/${name}-settings/word.js`]: `const lib = require("${name}"); lib.setWord("set");`,
+});
+const refused = (quote: string) =>
+  expect.stringMatching(new RegExp(`^\`${quote}.* at .*:\\d+ configures .*vc\\.setup`));
+
+/** The package, what the program does with it as `lib`, and what `lib.read()` then returns in a task. */
+const PROGRAMS: Record<string, [source: string, statements: string, expected: unknown]> = {
+  obscure: [OBSCURE, `lib.choose("set");`, "set"],
+  global: [GLOBAL, `lib.setWord("set");`, refused("lib.setWord")],
+  alias: [HELD, `const start = (mine: typeof lib) => mine.setWord("set"); start(lib);`, refused("mine.setWord")],
+  excused: [HELD, `lib.setWord("set");`, "fresh"],
+  company: [PLAIN, `import { owner } from "company-settings"; String(owner);`, "set"],
+  firm: [HELD, `import { owner } from "firm-settings"; String(owner);`, refused("lib.setWord")],
+  later: [HELD, `export const job = (rows) => rows.foreach(() => { lib.setWord("set"); });`, "fresh"],
+  wrapped: [HELD, `export const prepare = (vc) => vc.setup(() => { lib.setWord("set"); });`, "set"],
+  imported: [HELD, `export const prepare = (vc) => vc.setup(() => import("./clients.mjs"));`, "set"],
+  twice: [
+    HELD,
+    `const word = "set"; lib.setWord(word); export const prepare = (vc) => vc.setup(() => { lib.setWord(word); });`,
+    "set",
+  ],
+  files: [`${HELD} exports.ensureDirSync = () => {};`, `lib.ensureDirSync("out");`, "fresh"],
+  loops: [`${HELD} exports.forIn = exports.map = () => {};`, `lib.forIn({}, String); lib.map([], String);`, "fresh"],
+  plugin: [
+    `${HELD} module.exports = Object.assign((client) => { client.retries = 1; }, exports);`,
+    `import maker from "maker"; const client = maker.create(); lib(client);`,
+    "fresh",
+  ],
+  // These come last, because lost configuration of a package that vc.setup uses fails every later action.
+  member: [
+    HELD,
+    `const ids = { A: "a", B: "b" }; lib.setWord(ids.A); export const prepare = (vc) => vc.setup(() => { lib.setWord(ids.B); });`,
+    refused(`lib.setWord\\(ids.A\\)`),
+  ],
+  value: [
+    HELD,
+    `lib.setWord({ size: 5 }); export const prepare = (vc) => vc.setup(() => { lib.setWord({ size: 50 }); });`,
+    refused(`lib.setWord\\({ size: 5 }\\)`),
+  ],
+  partly: [
+    HELD,
+    `lib.setWord("a"); export const prepare = (vc) => vc.setup(() => { lib.setWord("b"); });`,
+    refused(`lib.setWord\\("a"\\)`),
+  ],
+};
+
+it("copies, refuses or repeats the configuration of packages", { timeout: 120_000 }, () => {
+  const names = Object.keys(PROGRAMS);
+  const files: Record<string, string> = {
+    ...settings("company"),
+    ...settings("firm"),
+    "node_modules/maker/index.js": "exports.create = () => ({});",
+    "clients.mjs": `import lib from "imported"; lib.setWord("set");`,
+    "main.mjs": `
+      import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
+      ${names.map((name) => `import * as ${name} from "./${name}.mts";`).join("\n")}
+      const vc = await VolleyContext.create({ master: "local[1]", unconfiguredPackages: ["excused"] });
+      const results = [];
+      for (const { prepare, read } of [${names}]) {
+        await prepare?.(vc);
+        results.push(await vc.range(1).map(read).first().catch((error) => error.message));
+      }
+      await vc.stop();
+      console.log(JSON.stringify(results));`,
+  };
+  for (const [name, [source, statements]] of Object.entries(PROGRAMS)) {
+    files[`node_modules/${name}/index.js`] = source;
+    files[`${name}.mts`] = `import lib from "${name}";\n${statements}\nexport const read = () => lib.read();`;
+  }
+  const cwd = temporaryDirectory();
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), text);
+  }
+  const { NODE_OPTIONS: _options, VITEST: _vitest, ...env } = process.env;
+  const args = ["--import", import.meta.resolve("tsx"), "main.mjs"];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: "utf8", env });
+  expect(stderr).toBe("");
+  expect(JSON.parse(stdout)).toEqual(Object.values(PROGRAMS).map(([, , expected]) => expected));
+});
+
+onEveryMaster("vc.setup", (context) => {
+  it("does not take the calls of a test for the configuration of Vitest", async () => {
+    const check = (x: number) => (typeof expect === "function" ? x : 0);
+    expect.assertions(1);
+    expect(await context().parallelize([1]).map(check).first()).toBe(1);
+  });
+
+  it("disposes of its result on the driver and in each slot", async () => {
+    const path = join(temporaryDirectory(), "disposed");
+    await context().setup(
+      () => ({ text: "x" }),
+      ({ text }) => writeFileSync(path, text, { flag: "a" }),
+    );
+    await context().range(0, 1, 1, 1).count();
+    await context().stop();
+    expect(readFileSync(path, "utf8")).toBe("xx");
+  });
+});

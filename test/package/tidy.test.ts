@@ -1,0 +1,37 @@
+import { expect, it } from "vitest";
+import { checkFile, tidy } from "../../scripts/tidy.ts";
+
+it("the repository is tidy", () => {
+  expect(tidy()).toEqual([]);
+});
+
+const PURE = "packages/driver/src/core/a.ts";
+
+it.each([
+  ["packages/engine/src/lib/a.ts", 'import { x } from "../wire/b.js";'],
+  ["packages/engine/src/columnar/ipc/a.ts", 'import type { X } from "../../kernels/b.js";'],
+  ["packages/engine/src/unlisted/a.ts", 'import "./b.js";'],
+  ["packages/driver/src/a.ts", 'const b = await import("../../engine/src/b.js");'],
+  ["packages/driver/src/a.ts", 'import {\n  b,\n} from "@volley/engine/internal/kernels/b.js";'],
+  ["packages/formats/src/a.ts", 'import { b } from "volley/sql";'],
+  [PURE, "const t = Date.now();"],
+  [PURE, "const t = new Date();"],
+  [PURE, "export async function f() {}"],
+  [PURE, "const p = Promise.resolve(1);"],
+  ["scripts/a.ts", "// TODO: later"],
+  ["scripts/a.ts", "try {\n  f();\n} catch {}"],
+  ["docs/a.md", "see /home/someone/x"],
+  ["docs/a.md", "fetched from https://registry.example.com/x"],
+  ["package-lock.json", '{ "packages": { "node_modules/a": { "resolved": "x", "integrity": "y" } } }'],
+])("reports %s with %s", (path, text) => {
+  expect(checkFile(path, text)).toHaveLength(1);
+});
+
+it.each([
+  ["packages/engine/src/plan/a.ts", 'import { x } from "../compiler/ir/b.js";'],
+  ["packages/driver/src/runtime/a.ts", "const t = Date.now();"],
+  [PURE, 'const d = new Date(5), text = "await Date.now()"; // Math.random'],
+  ["docs/a.md", "version 10.4.0 of ./work/x, 127.0.0.1"],
+])("accepts %s with %s", (path, text) => {
+  expect(checkFile(path, text)).toEqual([]);
+});
