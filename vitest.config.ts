@@ -9,7 +9,7 @@ import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
 
 /**
  * The fast tier, which `npm test` runs: the unit tests, and these files. List at most one end-to-end file per feature.
- * Every `*.long.test.ts` is in the long tier, and everything else is in the slow tier.
+ * Every `*.long.test.ts` is in the long tier, every `*.limits.test.ts` in the limits tier, and the rest in the slow tier.
  */
 const FAST = [
   "packages/*/src/**/*.test.ts",
@@ -40,6 +40,7 @@ const FAST = [
   "test/operations/ui/report.test.ts",
 ];
 const LONG = "**/*.long.test.ts";
+const LIMITS = "**/*.limits.test.ts";
 const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
 /** Unit tests that need their own process: they mock modules, search the heap, or wait for the garbage collector. */
@@ -110,8 +111,8 @@ const GROUPS = [
 ];
 
 const COMMON = {
-  expect: { requireAssertions: true },
   // The timeouts detect hangs. They are generous so that a busy machine does not fail a test.
+  expect: { requireAssertions: true, poll: { timeout: 60_000 } },
   testTimeout: 120_000,
   hookTimeout: 120_000,
   // A flaky test is a defect, so failures are not retried.
@@ -136,9 +137,17 @@ function projects(prefix: string, files: readonly string[], masters: string): Te
 
 /** The slow tier also repeats the fast tests that depend on the master, on the second one. */
 function slowProjects(): TestProjectInlineConfiguration[] {
-  const slowFiles = findFiles(["**/*.test.ts"], [LONG]).filter((file) => !fastFiles.includes(file));
+  const slowFiles = findFiles(["**/*.test.ts"], [LONG, LIMITS]).filter((file) => !fastFiles.includes(file));
   const repeated = fastFiles.filter((file) => /\bonEveryMaster\b/.test(readFileSync(join(ROOT, file), "utf8")));
   return [...projects("slow-", slowFiles, "all"), ...projects("slow-second-master-", repeated, "second")];
+}
+
+/** These files measure time and memory, so each has its own process and runs alone, after the files of other tiers. */
+function limitsProjects(): TestProjectInlineConfiguration[] {
+  return projects("limits-", findFiles([LIMITS], []), "all").map((project) => ({
+    ...project,
+    test: { ...project.test, isolate: true, fileParallelism: false },
+  }));
 }
 
 /** The tests of `npm run stress backends`, which need namespaces of their own and are in no tier. */
@@ -153,10 +162,12 @@ function findFiles(patterns: readonly string[], exclude: readonly string[]): str
   return globSync(patterns, { cwd: ROOT, ignore: [...IGNORED, ...exclude] });
 }
 
-const fastFiles = findFiles(FAST, [LONG]);
+const fastFiles = findFiles(FAST, [LONG, LIMITS]);
 // The other tiers are left out unless the command line selects tests by path or by project.
 const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
 const selectsTests = filter.length > 0 || options.project !== undefined;
+// `--project=*` does not select the limits.
+const testsLimits = options.project === undefined ? selectsTests : String(options.project).includes("limits-");
 const testsBackends = String(options.project) === "backends";
 
 export default defineConfig({
@@ -176,6 +187,7 @@ export default defineConfig({
       : [
           ...projects("", fastFiles, "first"),
           ...(selectsTests ? [...slowProjects(), ...projects("long-", findFiles([LONG], []), "all")] : []),
+          ...(testsLimits ? limitsProjects() : []),
         ],
   },
 });

@@ -80,6 +80,10 @@ export const COMMANDS = {
       "Runs every suite that needs no checkout of another project, continues after a failure, and prints one line per suite. `-- --quick` uses few seeds. A missing server or tool is a failure.",
       "node scripts/stress-all.mjs",
     ),
+    limits: command(
+      "Checks the promised times and memory peaks (`*.limits.test.ts`), one file at a time. Run nothing else on the machine meanwhile. A path selects files.",
+      "vitest run --project=limits-*",
+    ),
     sim: command(
       "Simulates the scheduler under faults. Options: `-- --seeds 10000`, or `--seed N` to replay one run.",
       "run-source test/runtime/sim/run.ts",

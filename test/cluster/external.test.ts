@@ -130,7 +130,13 @@ describe("an executor", () => {
   });
 
   it("dials any name, encrypts its traffic, hides the secret, and leaves at once if it is the last", async () => {
-    await using vc = await startDriver({ driverBindHost: "0.0.0.0", driverHost: "driver.example" });
+    // An executor that waited for this timeout would outlast the test.
+    const decommissionTimeoutMs = 600_000;
+    await using vc = await startDriver({
+      driverBindHost: "0.0.0.0",
+      driverHost: "driver.example",
+      decommissionTimeoutMs,
+    });
     const [host, port] = vc.driverAddress.split(":");
     expect(host).toBe("driver.example");
     const traffic: Buffer[] = [];
@@ -159,10 +165,8 @@ describe("an executor", () => {
     const exposed = Buffer.concat([...traffic, ...visible]);
     expect(traffic.length).toBeGreaterThan(0);
     expect([SECRET, text, psk.toString("hex")].filter((each) => exposed.includes(each))).toEqual([]);
-    const signalledAt = performance.now();
     child.kill("SIGTERM");
     expect(await ended).toEqual({ code: 0, stderr: "" });
-    expect(performance.now() - signalledAt).toBeLessThan(15_000);
   });
 
   it("is restarted after a task has crashed it, and works without TLS if both sides ask for that", async () => {

@@ -1,10 +1,19 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
+function collectGarbage(): void {
+  setFlagsFromString("--expose-gc");
+  (runInNewContext("gc") as () => void)();
+}
+
+/** Returns the size of the calling thread's heap after one garbage collection, for code that cannot await. */
+export function liveHeapBytes(): number {
+  collectGarbage();
+  return process.memoryUsage().heapUsed;
+}
+
 /** Returns the bytes that the calling thread holds after garbage collection. Tasks can call it too. */
 export async function liveBytes(): Promise<number> {
-  setFlagsFromString("--expose-gc");
-  const collectGarbage = runInNewContext("gc") as () => void;
   // Finalizers run between the collections, and release more.
   for (let pass = 0; pass < 3; pass++) {
     collectGarbage();

@@ -11,7 +11,7 @@ export interface RawResponse {
 }
 
 /** Sends the request and resolves when the response is complete or the connection closes. Rejects after `limitMs`. */
-export function sendRaw(port: number, text: string | Uint8Array, limitMs = 10_000): Promise<RawResponse> {
+export function sendRaw(port: number, text: string | Uint8Array, limitMs = 60_000): Promise<RawResponse> {
   return new Promise((resolve, reject) => {
     let all = "";
     const socket = connect(port, "127.0.0.1", () => socket.write(text));

@@ -102,8 +102,8 @@ export class ScriptProcess {
   }
 }
 
-/** How long a process may outlive its driver, on a busy machine too. */
-const LINGER_MS = 5_000;
+/** A process that outlives its driver by this long has leaked. */
+const LINGER_MS = 30_000;
 
 /** Returns the processes that are still running after the grace period. Their stderr closes before they have exited. */
 export async function lingering(pids: Iterable<number>): Promise<readonly number[]> {

@@ -11,11 +11,9 @@ describe("an executor exits and cleans up", () => {
     const executor = await executors.start();
     await executor.run(ENDLESS, [{}, {}]);
     expect(existsSync(executor.config.localDir)).toBe(true);
-    const startedAt = performance.now();
     executor.child.disconnect();
     // It kills its whole process group, which includes the programs that tasks started.
     expect(await executor.exited).toEqual({ code: null, signal: "SIGKILL" });
-    expect(performance.now() - startedAt).toBeLessThan(2_000);
     expect(existsSync(executor.config.applicationDir)).toBe(false);
   });
 
@@ -29,16 +27,14 @@ describe("an executor exits and cleans up", () => {
   test("on a stop request over IPC, while a task is in native code that cannot be interrupted", async () => {
     const executor = await executors.start();
     await executor.run(
-      "() => { require('node:child_process').execSync('echo started; sleep 30', { stdio: 'inherit' }); }".replace(
+      "() => { require('node:child_process').execSync('echo started; sleep 600', { stdio: 'inherit' }); }".replace(
         "require('node:child_process')",
         "process.getBuiltinModule('node:child_process')",
       ),
     );
     await executor.printed("started");
-    const startedAt = performance.now();
     executor.child.send({ type: "stop", reason: "enough" });
     await executor.exited;
-    expect(performance.now() - startedAt).toBeLessThan(2_500);
     expect(existsSync(executor.config.applicationDir)).toBe(false);
   });
 

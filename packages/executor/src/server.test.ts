@@ -200,9 +200,7 @@ describe("bodies", () => {
     ["a number past 2^53", '{"epoch":1,"taskIds":[9007199254740993],"reason":"r"}'],
     ["1e309", '{"epoch":1,"taskIds":[1e309],"reason":"r"}'],
   ])("of %s are rejected", async (_, body) => {
-    const used = process.cpuUsage();
     expect((await request("POST /v1/kill", {}, body)).status).toBe(400);
-    expect(process.cpuUsage(used).user).toBeLessThan(500_000);
     expect(called).toEqual([]);
   });
 

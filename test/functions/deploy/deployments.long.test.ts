@@ -139,7 +139,7 @@ it("Next.js prices an upload as a plain loop does, and warns of configuration ou
   );
   const warnings = () => output.stderr.split("\n").filter((line) => line.includes("unconfiguredPackages"));
   await get("prices/loop");
-  await vi.waitFor(() => expect(warnings()).toEqual([expect.stringMatching(/decimal\.js.*vc\.setup/)]));
+  await expect.poll(() => warnings()).toEqual([expect.stringMatching(/decimal\.js.*vc\.setup/)]);
 
   const orders = Array.from({ length: 2500 }, (_, at) => ({
     email: at % 7 === 3 ? "nobody" : `user${at}@example.com`,

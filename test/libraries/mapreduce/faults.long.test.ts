@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { mapReduce } from "volley/mapreduce";
+import { liveHeapBytes } from "../../kit/live-bytes.ts";
 import { startCluster } from "../../kit/local-cluster.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "volley-mapreduce-"));
@@ -40,7 +41,7 @@ it("reduces one key with 600 MB of values on an executor with 256 MiB", { timeou
       let [characters, peakBytes] = [0, 0];
       for (const value of values) {
         characters += value.length;
-        if (characters % 2e7 === 0) peakBytes = Math.max(peakBytes, process.memoryUsage().heapUsed);
+        if (characters % 2e7 === 0) peakBytes = Math.max(peakBytes, liveHeapBytes());
       }
       return [[key, { characters, peakBytes }]];
     },

@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { globSync } from "tinyglobby";
-import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { type RDD, VolleyContext } from "volley";
 import { killExecutor } from "../../kit/disturb.ts";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
@@ -85,7 +85,7 @@ it("closes the source when its last action is cancelled, and does not take its f
   await started;
   controller.abort();
   await expect(counting).rejects.toMatchObject({ code: "CANCELLED" });
-  await vi.waitFor(() => expect(events).toEqual(["return"]));
+  await expect.poll(() => events).toEqual(["return"]);
   await expect(rows.count()).rejects.toThrow("pass a function");
 });
 
@@ -96,7 +96,7 @@ it("closes its sources when the context stops", async () => {
   const counting = own.fromAsyncIterable(reading.open).count();
   await reading.started;
   await Promise.all([own.stop(), expect(counting).rejects.toMatchObject({ code: "CANCELLED" })]);
-  await vi.waitFor(() => expect([reading.events, unread.events]).toEqual([["abort", "return"], ["return"]]));
+  await expect.poll(() => [reading.events, unread.events]).toEqual([["abort", "return"], ["return"]]);
   await expect(unused.count()).rejects.toMatchObject({ code: "CONTEXT_STOPPED" });
 });
 
@@ -158,7 +158,7 @@ describe("a streamed result", () => {
       await vc.range(0, 1).count();
       break;
     }
-    await vi.waitFor(() => expect(started).toHaveLength(jobs + 1));
+    await expect.poll(() => started).toHaveLength(jobs + 1);
   });
 
   it("starts on every slot before the first partition has ended, as one computation", async () => {
@@ -173,7 +173,7 @@ describe("a streamed result", () => {
       .mapAsync(() => new Promise<number>(() => {}))
       .toLocalIterator();
     const first = rows.next();
-    await vi.waitFor(() => expect(computationIds).toEqual([expect.any(Number), computationIds[0]]));
+    await expect.poll(() => computationIds).toEqual([expect.any(Number), computationIds[0]]);
     await Promise.all([rows.return(), first]);
   });
 

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import pg from "pg";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { warningsOf } from "../../kit/warnings.ts";
@@ -63,7 +63,7 @@ it("refuses a captured pool whether or not the driver has used it, before a task
 
   const captured = new pg.Pool(options);
   await expect(query(captured)).rejects.toMatchObject(refusal);
-  await vi.waitFor(() => expect(sockets.size).toBe(0));
+  await expect.poll(() => sockets.size).toBe(0);
   expect(queries).toBe(0);
   await captured.query("select 1");
   await expect(query(captured)).rejects.toMatchObject(refusal);
@@ -83,7 +83,7 @@ it("ends the child processes of a lost thread", async () => {
   });
   await expect(job).rejects.toMatchObject({ code: "SLOT_LOST" });
   // No thread is left to wait for the process, so it stays a zombie until its executor ends.
-  await vi.waitFor(() => expect(readFileSync(`/proc/${readFileSync(path, "utf8")}/stat`, "utf8")).toMatch(/\) Z /));
+  await expect.poll(() => readFileSync(`/proc/${readFileSync(path, "utf8")}/stat`, "utf8")).toMatch(/\) Z /);
 });
 
 it("refuses an object that points into WebAssembly's memory", async () => {

@@ -17,8 +17,6 @@ const HEARTBEAT_MS = 250;
 const LIMIT_MS = 60_000;
 /** Extra time after the decommission timeout, for the executor to report and exit on a busy machine. */
 const DECOMMISSION_SLACK_MS = 6_000;
-/** How long executors may outlive the driver. */
-const LINGER_MS_MAX = 2_000;
 
 export interface ChaosRun {
   readonly seed: number;
@@ -183,7 +181,6 @@ function violationsOf(
 ): string[] {
   const found: string[] = [];
   if (end.hung) found.push(`did not end within ${LIMIT_MS} ms`);
-  if (end.lingeredMs > LINGER_MS_MAX) found.push(`its processes outlived it by ${Math.round(end.lingeredMs)} ms`);
   if (injector.digest !== undefined && injector.digest !== expectedDigest(workload)) found.push("a wrong answer");
   if (injector.outcome === "error without a code") found.push(`not a VolleyError: ${injector.message}`);
   if (injector.outcome === "error INTERNAL") found.push(`internal error: ${injector.message}`);

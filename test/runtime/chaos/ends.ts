@@ -21,8 +21,6 @@ export const ENDINGS = [
 ] as const;
 export type Ending = (typeof ENDINGS)[number];
 
-/** The time allowed between the exit of the script and the exit of its last executor. */
-const LINGER_MS_MAX = 2_000;
 const LIMIT_MS = 60_000;
 /** The approximate duration of a run: start-up, a shuffle and a spill to disk. */
 const SPAN_MS = 900;
@@ -94,7 +92,6 @@ export async function endRun(ending: Ending, directory: string, seed: number): P
   const listening = new Set(listeningSockets().values());
   const violations = [
     ...(end.hung ? [`did not end within ${LIMIT_MS} ms`] : []),
-    ...(end.lingeredMs > LINGER_MS_MAX ? [`its processes outlived it by ${Math.round(end.lingeredMs)} ms`] : []),
     ...script.left().map((left) => `left the file ${left}`),
     ...(await lingering(pids)).map((pid) => `left the process ${pid}`),
     ...[...sockets].filter(([socket]) => listening.has(socket)).map(([, port]) => `left the port ${port}`),

@@ -84,9 +84,8 @@ const server = createServer(); await new Promise((resolve) => server.listen(0, "
 // The highest port, so there is no next port to try. It is fine if another process already has it.
 const last = createServer().on("error", () => {}); await new Promise((resolve) => last.once("error", resolve).listen(65535, "127.0.0.1", resolve));
 for (const options of [${bad.join(", ")}]) {
-  const started = performance.now();
   try { await (await VolleyContext.create(options)).stop(); console.log("started"); }
-  catch (error) { console.log(VolleyError.is(error) && performance.now() - started < 5000 ? error.code : "no VolleyError, or late: " + error); }
+  catch (error) { console.log(VolleyError.is(error) ? error.code : "no VolleyError: " + error); }
 }
 server.close(); last.close();`;
   const ended = await run("fails", script);

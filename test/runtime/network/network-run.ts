@@ -47,6 +47,8 @@ export interface NetworkRun {
   readonly outcomes: readonly string[];
   /** The violated requirements. Empty if the run passed. */
   readonly violations: readonly string[];
+  /** The jobs that took longer than the timeouts explain, and a slow `stop()`. Meaningful only on an idle machine. */
+  readonly late: readonly string[];
   readonly tookMs: number;
 }
 
@@ -60,6 +62,7 @@ export async function networkRun(options: NetworkRunOptions): Promise<NetworkRun
   );
   let lost = 0;
   vc.addListener({ onExecutorRemoved: () => lost++ });
+  const late: string[] = [];
   const startedAt = performance.now();
   for (const [name, workload] of Object.entries(NETWORK_WORKLOADS)) {
     const jobAt = performance.now();
@@ -71,16 +74,16 @@ export async function networkRun(options: NetworkRunOptions): Promise<NetworkRun
     outcomes.push(outcome);
     const took = performance.now() - jobAt;
     const limit = WORK_MS + (injector.silent - silentBefore) * (TIMEOUT_MS + 1_000);
-    if (took > limit) violations.push(`${name} took ${Math.round(took)} ms`);
+    if (took > limit) late.push(`${name} took ${Math.round(took)} ms`);
     if (outcome === "wrong" || outcome.startsWith("no VolleyError") || outcome === "INTERNAL")
       violations.push(`${name}: ${outcome}`);
   }
   const stopAt = performance.now();
   await vc.stop();
-  if (performance.now() - stopAt > 5_000) violations.push("stop() was slow");
+  if (performance.now() - stopAt > 5_000) late.push("stop() was slow");
   const tookMs = performance.now() - startedAt;
   await network.close();
-  return { seed: options.seed, faultCounts: injector.faultCounts, lost, outcomes, violations, tookMs };
+  return { seed: options.seed, faultCounts: injector.faultCounts, lost, outcomes, violations, late, tookMs };
 }
 
 /** Chooses which requests get a fault, based on the seed. */

@@ -24,7 +24,7 @@ for (let seed = first; seed < first + Number(values.runs); seed++) {
   const run = await networkRun({ seed, kinds: KINDS, share: Number(values.share), silentMax: Number(values.silent) });
   runs.push(run);
   const struck = Array.from(run.faultCounts, ([kind, count]) => `${kind} ${count}`).join(", ");
-  const wrong = run.violations.map((text) => `\n    VIOLATION: ${text}`).join("");
+  const wrong = [...run.violations, ...run.late].map((text) => `\n    VIOLATION: ${text}`).join("");
   console.log(
     `seed ${seed}: ${struck} -> ${run.outcomes.join(" ")}, ${run.lost} lost, ${Math.round(run.tookMs)} ms${wrong}`,
   );
@@ -32,7 +32,7 @@ for (let seed = first; seed < first + Number(values.runs); seed++) {
 const sum = (of: (run: NetworkRun) => number) => runs.reduce((total, run) => total + of(run), 0);
 const faults = sum(({ faultCounts: struck }) => [...struck.values()].reduce((a, b) => a + b, 0));
 const answers = sum(({ outcomes }) => outcomes.filter((outcome) => outcome === "answer").length);
-const bad = sum(({ violations }) => (violations.length > 0 ? 1 : 0));
+const bad = sum(({ violations, late }) => (violations.length + late.length > 0 ? 1 : 0));
 const longest = Math.max(0, ...runs.map(({ tookMs }) => tookMs));
 console.log(
   `${runs.length} runs, ${faults} faults, ${sum(({ lost }) => lost)} executors lost; ${answers} of ${sum(({ outcomes }) => outcomes.length)} jobs succeeded, the others failed with an error code; longest run ${Math.round(longest / 1000)} s; ${bad} runs with violations`,

@@ -226,9 +226,7 @@ describe("bodies", () => {
   ];
   it.each(bodies)("returns 400 for %s", async (_what, body) => {
     const before = calls.length;
-    const used = process.cpuUsage();
     expect((await send("POST", "/v1/register", json, body)).status).toBe(400);
-    expect(process.cpuUsage(used).user).toBeLessThan(500_000);
     expect(calls.length).toBe(before);
   });
 

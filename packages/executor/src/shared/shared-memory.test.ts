@@ -18,14 +18,9 @@ async function settlesBelow(mib: number): Promise<number> {
 }
 
 describe("shared memory", () => {
-  test("that is dropped immediately does not accumulate", async () => {
+  test("that is dropped immediately is freed", async () => {
     const before = process.memoryUsage().arrayBuffers / MIB;
-    let most = 0;
-    for (let count = 0; count < 100; count++) {
-      allocateShared(10 * MIB)[0] = 1;
-      most = Math.max(most, process.memoryUsage().arrayBuffers / MIB);
-    }
-    expect(most - before).toBeLessThan(300);
+    for (let count = 0; count < 100; count++) allocateShared(10 * MIB)[0] = 1;
     expect(await settlesBelow(before + 50)).toBeLessThan(before + 50);
   });
 

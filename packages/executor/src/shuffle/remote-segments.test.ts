@@ -52,7 +52,7 @@ async function readAll(
   return chunks;
 }
 
-it("delivers interleaved segments in order when later ones have used up the budget", { timeout: 5_000 }, async () => {
+it("delivers interleaved segments in order when later ones have used up the budget", async () => {
   // A task may have 300 KiB in flight, which is one request to one executor.
   const budget = new FetchBudget(600 * KIB);
   const chunks = await readAll(

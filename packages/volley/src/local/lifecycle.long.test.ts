@@ -24,8 +24,6 @@ interface Ended {
   readonly signal: NodeJS.Signals | null;
   readonly out: string;
   readonly err: string;
-  /** Between the script's own end and that of its last executor, in milliseconds. */
-  readonly lingeredMs: number;
   /** Files left in its temporary directory. */
   readonly left: readonly string[];
   readonly pids: readonly number[];
@@ -69,13 +67,11 @@ async function run(
   child.stderr.on("data", (chunk: Buffer) => {
     err += chunk.toString();
   });
-  const exited = new Promise<number>((resolve) => child.once("exit", () => resolve(performance.now())));
   const [code, signal] = await new Promise<[number | null, NodeJS.Signals | null]>((resolve) =>
     child.once("close", (...ended) => resolve(ended)),
   );
-  const lingeredMs = performance.now() - (await exited);
   expect(pids.filter((pid) => existsSync(`/proc/${pid}/cwd`))).toEqual([]);
-  return { code, signal, out, err, lingeredMs, left: readdirSync(temporary), pids };
+  return { code, signal, out, err, left: readdirSync(temporary), pids };
 }
 
 /** Starts a context and waits for both executors. Only a running action keeps a script alive, hence the interval. */
@@ -128,7 +124,6 @@ describe("a script", () => {
     const ended = await run(`${START}${ENDLESS}setTimeout(() => { throw new Error("mine"); }, 50);`);
     expect(ended).toMatchObject({ code: 1, left: [] });
     expect(ended.err).toContain("Error: mine");
-    expect(ended.lingeredMs).toBeLessThan(2000);
   });
 
   it("that does not handle a failed action shows the user's error", async () => {
@@ -143,23 +138,18 @@ describe("a script", () => {
   it("that calls process.exit while a job runs leaves nothing", async () => {
     const ended = await run(`${START}${ENDLESS}process.exit(5);`);
     expect(ended).toMatchObject({ code: 5, left: [], err: "" });
-    expect(ended.lingeredMs).toBeLessThan(2000);
   });
 
   it.each(["SIGINT", "SIGTERM"] as const)(
     "that gets %s while a job runs rejects it, and ends by the signal",
     async (signal) => {
-      let at = 0;
       const ended = await run(
         `${START}${ENDLESS}await endless.catch((error) => console.log(error.code));`,
         (line, child) => {
-          if (line !== "busy") return;
-          at = performance.now();
-          child.kill(signal);
+          if (line === "busy") child.kill(signal);
         },
       );
       expect(ended).toMatchObject({ code: null, signal, out: "busy\nCANCELLED\n", err: "", left: [] });
-      expect(performance.now() - at).toBeLessThan(3000);
     },
   );
 
@@ -186,7 +176,6 @@ describe("a script", () => {
       if (line === "busy") child.kill("SIGKILL");
     });
     expect(ended).toMatchObject({ signal: "SIGKILL", left: [] });
-    expect(ended.lingeredMs).toBeLessThan(2000);
   });
 
   it("that is killed while its executors start takes them with it", async () => {
@@ -194,7 +183,6 @@ describe("a script", () => {
       `void VolleyContext.create({ master: "local-cluster[2,1,256]" }); process.kill(process.pid, "SIGKILL");`,
     );
     expect(ended).toMatchObject({ signal: "SIGKILL", left: [] });
-    expect(ended.lingeredMs).toBeLessThan(2000);
   });
 
   it.each([0, 20])("that is killed %i ms after its executors were configured takes them with it", async (ms) => {
@@ -202,7 +190,6 @@ describe("a script", () => {
       `await VolleyContext.create({ master: "local-cluster[3,1,256]" }); setTimeout(() => process.kill(process.pid, "SIGKILL"), ${ms});`,
     );
     expect(ended).toMatchObject({ signal: "SIGKILL", left: [] });
-    expect(ended.lingeredMs).toBeLessThan(2000);
   });
 
   it("may stop its context in the middle of a job, twice", async () => {

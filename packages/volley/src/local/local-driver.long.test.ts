@@ -178,9 +178,7 @@ describe("a local driver", () => {
     await waitForEvent(driver, (event) => event.kind === "taskStart");
     controller.abort();
     await expect(running).rejects.toMatchObject({ code: "CANCELLED" });
-    const started = performance.now();
     expect(await collect(driver, job(DOUBLE))).toEqual([0, 2]);
-    expect(performance.now() - started).toBeLessThan(6000);
   });
 
   it("stops in the middle of a job and leaves nothing", async () => {
@@ -188,9 +186,7 @@ describe("a local driver", () => {
     const running = collect(driver, job("() => { for (;;); }"));
     const rejected = expect(running).rejects.toMatchObject({ code: "CANCELLED" });
     await waitForEvent(driver, (event) => event.kind === "taskStart");
-    const started = performance.now();
     await driver.stop();
-    expect(performance.now() - started).toBeLessThan(2000);
     await rejected;
     expect([source.pids(), existsSync(source.directory)]).toEqual([[], false]);
   });

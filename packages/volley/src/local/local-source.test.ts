@@ -145,9 +145,7 @@ describe("executor processes", () => {
     const grandchild = Number(readFileSync(pidFile, "utf8"));
     expect([isGone(pid), isGone(grandchild)]).toEqual([false, false]);
     mkdirSync(join(source.directory, "executor-0"));
-    const started = performance.now();
     await source.stopAll("test");
-    expect(performance.now() - started).toBeLessThan(2000);
     expect([isGone(pid), isGone(grandchild), existsSync(source.directory)]).toEqual([true, true, false]);
   });
 

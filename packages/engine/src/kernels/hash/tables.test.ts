@@ -12,6 +12,7 @@ import { Float64Table } from "./float64-table.js";
 import { Int32Table } from "./int32-table.js";
 import { KeyIndex } from "./key-index.js";
 import { groupIdsOf } from "./pair-columns.js";
+import { hashOfWords } from "./string-probes.js";
 import { StringTable } from "./string-table.js";
 
 /** Checks an index against a KeyMap as the oracle. */
@@ -365,19 +366,16 @@ describe("key tables", () => {
     );
   });
 
-  it("spread keys that hash to the same partition", async () => {
-    const { hashKey } = await import("../../lib/keys/hash.js");
-    const table = new StringTable();
-    const before = process.cpuUsage();
-    let count = 0;
-    for (let i = 0; count < 20_000; i++) {
+  it("spread keys that hash to the same partition", () => {
+    // The high bits of a key's hash select its bucket.
+    const keysPerRange = new Array<number>(64).fill(0);
+    for (let i = 0; i < 400_000; i++) {
       const key = `key ${i}`;
       if (hashKey(key) % 64 !== 5) continue;
-      count++;
-      table.groupIdOf(key);
+      const words = Buffer.from(key.padEnd(12, "\0"));
+      keysPerRange[hashOfWords(words.readInt32LE(0), words.readInt32LE(4), words.readInt32LE(8)) >>> 26]!++;
     }
-    expect(table.size).toBe(20_000);
-    expect(process.cpuUsage(before).user).toBeLessThan(5_000_000);
+    expect(Math.max(...keysPerRange)).toBeLessThan(3 * Math.min(...keysPerRange));
   });
 });
 

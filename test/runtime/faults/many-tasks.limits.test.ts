@@ -1,17 +1,11 @@
-/**
- * The driver retains little memory per task in jobs with very many tasks. `MANY_TASKS=100000 npm test --
- * test/runtime/faults/many-tasks` reproduces the numbers in docs/internals/reliability.md.
- */
+/** The time and the driver heap that docs/internals/reliability.md promises for a job with very many tasks. */
 
 import { expect, it } from "vitest";
 import { startCluster } from "../../kit/local-cluster.js";
 
-const TASKS = Number(process.env["MANY_TASKS"] ?? 5_000);
-/** The heap of a mostly idle driver, and the allowance per task: 500 MB in total for 100,000 tasks. */
-const HEAP_BYTES = 100e6;
-const TASK_BYTES = 4_000;
+const TASKS = 100_000;
 
-it(`${TASKS} tasks leave the driver's heap small`, async () => {
+it("100,000 tasks take at most 60 s and 500 MB of driver heap", async () => {
   const vc = await startCluster({ master: "local-cluster[2,2,256]" });
   let ended = 0;
   let heapBytes = 0;
@@ -28,5 +22,6 @@ it(`${TASKS} tasks leave the driver's heap small`, async () => {
   const seconds = (performance.now() - startedAt) / 1_000;
   process.stdout.write(`    ${TASKS} tasks: ${seconds.toFixed(1)} s, heap at most ${Math.round(heapBytes / 1e6)} MB\n`);
   expect([rows, ended]).toEqual([TASKS, TASKS]);
-  expect(heapBytes).toBeLessThan(HEAP_BYTES + TASKS * TASK_BYTES);
+  expect(heapBytes).toBeLessThan(500e6);
+  expect(seconds).toBeLessThan(60);
 }, 120_000);

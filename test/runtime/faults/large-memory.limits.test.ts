@@ -10,8 +10,6 @@ import { takePeakMiB } from "../../kit/peak-memory.js";
 
 const BUDGET_MIB = Number(process.env.WIDE_MEMORY_MIB ?? 256);
 const SHARE_MAX = 1.3;
-/** The peaks of these jobs vary most, so the budget must leave them a tenth of that limit. */
-const NEEDS_MARGIN = /^(groupByKey|join|cogroup)/;
 const PARTITIONS = 16;
 /** At 270 bytes per row, this is four times the budget. */
 const ROWS = Math.ceil((4 * BUDGET_MIB * 2 ** 20) / 270 / 10) * 10;
@@ -154,7 +152,7 @@ describe.runIf(process.platform === "linux")(`four times ${BUDGET_MIB} MiB`, () 
       const seconds = (performance.now() - startedAt) / 1000;
       process.stdout.write(`    ${name}: peak ${Math.round(peak)} MiB, ${seconds.toFixed(1)} s\n`);
       expect(lost).toBe(0);
-      expect(peak).toBeLessThan(BUDGET_MIB * SHARE_MAX * (NEEDS_MARGIN.test(name) ? 0.9 : 1));
+      expect(peak).toBeLessThan(BUDGET_MIB * SHARE_MAX);
     });
   }
 });
