@@ -61,7 +61,8 @@ it("refuses a captured pool whether or not the driver has used it, before a task
   const query = (pool: pg.Pool) => vc.range(0, 4, 1, 4).foreachAsync(async () => void (await pool.query("select 1")));
   const refusal = { code: "CLOSURE_CAPTURE", message: expect.stringMatching(/`pool.*vc\.setup/s) };
 
-  const captured = new pg.Pool(options);
+  // The pool must not close idle connections by itself.
+  const captured = new pg.Pool({ ...options, idleTimeoutMillis: 0 });
   await expect(query(captured)).rejects.toMatchObject(refusal);
   await expect.poll(() => sockets.size).toBe(0);
   expect(queries).toBe(0);

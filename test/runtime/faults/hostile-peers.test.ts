@@ -193,7 +193,8 @@ describe("an executor", () => {
           "content-length": String(length),
           "x-volley-crc32": String(sum),
         }) + body,
-        2_000,
+        // A truncated body gets no answer, so the sender gives up.
+        length > body.length ? 2_000 : undefined,
       );
     const bytes = "12345678";
     // The block must belong to a persisted RDD, because the driver removes all others.

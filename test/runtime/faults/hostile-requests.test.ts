@@ -235,7 +235,8 @@ describe("copies of blocks", () => {
         [CRC_HEADER]: sum,
       };
       const text = requestText(port, `PUT /v1/blocks/${name}?level=DISK_ONLY`, credentials, headers);
-      return sendRaw(port, `${text}12345678`, 1_000).catch((error: Error) => error.message);
+      // A truncated body gets no answer, so the sender gives up.
+      return sendRaw(port, `${text}12345678`, length > 8 ? 1_000 : undefined).catch((error: Error) => error.message);
     };
     expect(await put("rdd_9001_0", "1", 8)).toMatchObject({ status: 422 });
     // The sender disconnects in the middle of the body.
