@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { VolleyContext } from "volley";
 import { pidsOf, removed, startCluster } from "../../kit/local-cluster.ts";
-import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { appears, temporaryDirectory } from "../../kit/marker-files.ts";
 import { PACKAGE_ENTRY, ScriptProcess } from "../../kit/script-process.ts";
 import { cancelWhileIn, type EndlessCode, NATIVE_CODE } from "./endless-code.ts";
 
@@ -32,16 +32,18 @@ describe("an executor", () => {
   });
 
   it("that is decommissioned during an endless task leaves after decommissionTimeoutMs", async () => {
-    const vc = await startCluster({ decommissionTimeoutMs: 2_000 }, 1);
-    const started = new Promise((resolve) => vc.addListener({ onTaskStart: resolve }));
-    const endless = vc.range(0, 1, 1, 1).foreach(() => {
+    const vc = await startCluster({ decommissionTimeoutMs: 2_000 });
+    const directory = temporaryDirectory();
+    const endless = vc.range(0, 2, 1, 2).foreach(() => {
+      writeFileSync(join(directory, `${process.pid}`), "");
       for (;;);
     });
     const cancelled = expect(endless).rejects.toMatchObject({ code: "CANCELLED" });
-    await started;
+    await appears(join(directory, `${pidsOf(vc)[0]}`));
     const tookMs = await removalMs(vc, "SIGTERM");
     await vc.stop();
     await cancelled;
+    expect(tookMs).toBeGreaterThan(1_900);
     expect(tookMs).toBeLessThan(2_000 + AFTER_TIMEOUT_MS);
   });
 });
