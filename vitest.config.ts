@@ -16,6 +16,7 @@ const FAST = [
   "scripts/**/*.test.ts",
   "test/docs/docs.test.ts",
   "test/package/tidy.test.ts",
+  "test/kit/seeds.test.ts",
   "test/operations/cli/command.test.ts",
   "test/functions/closures/claims.test.ts",
   "test/cluster/external.test.ts",

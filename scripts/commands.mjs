@@ -6,6 +6,16 @@
 
 const command = (about, line, env = {}) => ({ about, argv: line.split(" "), env });
 
+/**
+ * A stress suite that takes its seeds from test/kit/seeds.ts. A full run has `numSeeds` of them, and the nightly workflow
+ * divides those into `numShards` jobs of about 20 minutes or less.
+ */
+const generated = (about, line, numSeeds, numShards = 1) => ({
+  ...command(about, line, { SEEDS: `1-${numSeeds}` }),
+  numSeeds,
+  numShards,
+});
+
 /** A command whose first argument may select one of its parts. The default is the first part. */
 const withParts = (parts) => ({ ...Object.values(parts)[0], parts });
 
@@ -77,28 +87,34 @@ export const COMMANDS = {
   },
   stress: {
     all: command(
-      "Runs every suite that needs no checkout of another project, continues after a failure, and prints one line per suite. `-- --quick` uses few seeds. A missing server or tool is a failure.",
+      "Runs every suite that needs no checkout of another project, continues after a failure, and prints one line per suite. `-- --quick` uses a tenth of the seeds, as a release does. For any generated suite, `SEEDS=7` or `SEEDS=1-300` selects the seeds. A missing server or tool is a failure.",
       "node scripts/stress-all.mjs",
     ),
-    sim: command(
-      "Simulates the scheduler under faults. Options: `-- --seeds 10000`, or `--seed N` to replay one run.",
+    sim: generated(
+      "Simulates the scheduler under faults. Options: `-- --large`, and `--log` for the events of a run.",
       "run-source test/runtime/sim/run.ts",
+      10_000,
     ),
-    chaos: command(
-      "Kills and pauses real processes during 200 jobs. Options: `-- --runs=1 --seed=7`, and `--suite=` with `saves`, `ends`, `places`, `leaves` or `mixed`.",
+    chaos: generated(
+      "Kills and pauses real processes during 200 jobs. Options: `-- --suite=` with `saves`, `ends`, `places`, `leaves` or `mixed`.",
       "run-source test/runtime/chaos/run.ts",
+      200,
     ),
-    network: command(
-      "Runs 40 jobs through a proxy that delays, duplicates, truncates and drops messages. Options: `-- --runs=1 --seed=N`.",
+    network: generated(
+      "Runs 40 jobs through a proxy that delays, duplicates, truncates and drops messages.",
       "run-source test/runtime/network/run.ts",
+      40,
     ),
-    programs: command(
+    programs: generated(
       "Runs the differential fuzzer: 2,000 random programs on Volley, with and without optimizations, and on plain arrays.",
       "run test/rdd/fuzz/run.ts",
+      2000,
+      2,
     ),
-    corpus: command(
-      "Passes about a thousand functions from `node_modules` to operators and compares with arrays. Options: `-- --seed 2 --count 5000`, or directories to take the functions from.",
+    corpus: generated(
+      "Passes about a thousand functions from `node_modules` to operators and compares with arrays. Directories after `--` replace `node_modules`.",
       "run-source test/functions/corpus/run.ts",
+      10,
     ),
     coverage: command(
       "Lists the functions of `sql`, `streaming`, `formats` and `storage/src/commit` that no test runs, on the driver or in a task. For other code: `-- --source=packages/ml/src test/libraries/ml`. A callback that a library passes to an RDD operator runs from its source text, which V8 does not map to a file. Such a callback is marked if one of the same length ran, and is listed as never run if the stage compiler inlined it. No percentage is a gate.",
@@ -112,13 +128,15 @@ export const COMMANDS = {
       "Installs the tarball and runs its smoke test. Select with `-- native`, `wine`, `exfat` or `unknown-user`, and `--name=<pattern>`. All but `native` need Debian and root.",
       "run test/package/platforms/run.ts",
     ),
-    "consensus-sim": command(
-      "Simulates Raft and Multi-Paxos under faults, with 10,000 seeds each. Options: `-- --protocol=raft --seed=7 --seeds=1`.",
+    "consensus-sim": generated(
+      "Simulates Raft and Multi-Paxos under faults, with 10,000 seeds each. Options: `-- --protocol=raft`.",
       "run-source test/libraries/consensus/sim/run.ts",
+      10_000,
     ),
-    "consensus-histories": command(
-      "Checks the histories of killed, suspended and partitioned replicas for linearizability. Needs Go. Options: `-- --runs=1 --seconds=10`.",
+    "consensus-histories": generated(
+      "Checks the histories of killed, suspended and partitioned replicas for linearizability. Needs Go. Options: `-- --seconds=10`.",
       "run test/libraries/consensus/histories/run.ts",
+      5,
     ),
     "consensus-tables": command(
       "Compares quorums and membership changes with etcd's test tables. Pass `-- <checkout of etcd-io/raft>`, or set `ETCD_RAFT_DIR`.",
@@ -136,24 +154,23 @@ export const COMMANDS = {
       "Runs the 24 validation cases of LDBC Graphalytics on `volley/graph`. Pass `-- <its validation-graphs directory>`.",
       "run test/libraries/graph/graphalytics.ts",
     ),
-    sql: command(
-      "Compares 1,000 random queries on `volley/sql` with plain DuckDB. To repeat one: `SQL_SEEDS=7 npm test -- test/sql/random-queries`.",
+    sql: generated(
+      "Compares 1,000 random queries on `volley/sql` with plain DuckDB.",
       "vitest run test/sql/random-queries test/sql/drawn-sizes",
-      { SQL_SEEDS: "1-1000" },
+      1000,
+      4,
     ),
-    routes: command(
-      "Passes 500 tables of typed rows through RDDs, DataFrames, streams and formats, and has DuckDB and Python judge them. To repeat one: `ROUTES_SEEDS=7 npm test -- test/data/schema/routes`.",
+    routes: generated(
+      "Passes 500 tables of typed rows through RDDs, DataFrames, streams and formats, and has DuckDB and Python judge them.",
       "vitest run test/data/schema/routes.test test/data/schema/routes-in-parts.test",
-      {
-        ROUTES_SEEDS: "1-500",
-      },
+      500,
+      2,
     ),
-    commits: command(
-      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits, and injects status 409, an expired token, an outage and a stop at each request. It takes one to two hours; `-- -t disk` selects tests by name.",
+    commits: generated(
+      "Pauses or kills a writer before each request of each kind of save, in every store, while another writer commits, and injects status 409, an expired token, an outage and a stop at each request. Each of 20 seeds selects one part of these tests, and `-- -t disk` selects tests by name.",
       "vitest run test/data/commits/commits.long test/data/commits/faults.long",
-      {
-        COMMITS: "all",
-      },
+      20,
+      5,
     ),
     nightly: command(
       'Runs the job of the recipe "A nightly job" on MinIO through six killed executors, an outage of 20 s, rotated credentials and two killed drivers. Then runs a job on two hosts through a full disk, a corrected schema and a late file.',
@@ -166,19 +183,17 @@ export const COMMANDS = {
       "Compares the 99 TPC-DS queries with plain DuckDB, under both values of `distribute`. Options: `-- --scale=0.1`, `--queries=1,14`. Needs Python.",
       "run test/sql/tpcds.ts",
     ),
-    "streaming-model": command(
-      "Compares 2,000 random streaming programs, with random limits, partitions, sinks and crashes, with their answers on arrays. `STREAMING_SEEDS=7` or `1-100` selects the programs.",
+    "streaming-model": generated(
+      "Compares 2,000 random streaming programs, with random limits, partitions, sinks and crashes, with their answers on arrays.",
       "vitest run test/streaming/model.test",
-      {
-        STREAMING_SEEDS: "1-2000",
-      },
+      2000,
+      6,
     ),
-    "streaming-kills": command(
-      "Kills a streaming query's driver or executors 100 times per sink: local files, S3 and Kafka. `STREAMING_SEED` changes the moments. Needs Maven and Java 17.",
-      "vitest run test/streaming -t kills",
-      {
-        STREAMING_KILLS: "100",
-      },
+    "streaming-kills": generated(
+      "Kills a streaming query's driver or executors 100 times per sink: local files, S3 and Kafka. Needs Maven and Java 17.",
+      "vitest run test/streaming/kills.long test/streaming/kafka.long test/streaming/s3.long -t kills",
+      25,
+      2,
     ),
     "streaming-kafka": command(
       "Runs queries against two Kafka brokers with SCRAM over TLS, through a leader election, a rolling restart, a frozen and a killed broker, an outage, a restart of PostgreSQL and retention, and reads the four codecs of Java's producer. Needs Maven and Java 17.",
@@ -203,7 +218,7 @@ export const COMMANDS = {
       "run test/package/releases/rehearse.ts",
     ),
     verify: command(
-      "runs CI, the long tests, all stress suites and the rehearsal on one commit, and continues where it was interrupted",
+      "runs CI, the long tests, a tenth of each generated suite and the rehearsal on one commit, and continues where it was interrupted",
       "node scripts/release/verify.mjs",
     ),
     audit: command("known vulnerabilities of the bundled packages", "node scripts/release/audit.mjs"),

@@ -4,6 +4,8 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  # A release waits for these jobs.
+  workflow_call:
 
 permissions:
   contents: read
@@ -39,6 +41,8 @@ jobs:
 
   # Volley uses low-level parts of these packages, which can change within the allowed versions.
   newest-dependencies:
+    # A release bundles the locked versions, so it does not wait for this job.
+    if: github.ref_type != 'tag'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -52,23 +56,24 @@ jobs:
       - run: npm test
       - run: sudo --preserve-env env "PATH=$PATH" npm test -- test/data/formats test/data/schema test/streaming/kafka
 
-  suites:
+  shards:
     runs-on: ubuntu-latest
     outputs:
-      names: ${{ steps.list.outputs.names }}
+      list: ${{ steps.list.outputs.list }}
     steps:
       - uses: actions/checkout@v4
       - id: list
-        run: echo "names=$(node scripts/stress-all.mjs --list)" >> "$GITHUB_OUTPUT"
+        # The number of the day gives each night new seeds. It starts again after 10,000 days, to keep seeds within 32 bits.
+        run: echo "list=$(node scripts/stress-all.mjs --shards-of-night=$(($(date +%s) / 86400 % 10000)))" >> "$GITHUB_OUTPUT"
 
   stress:
-    needs: suites
+    needs: shards
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        suite: ${{ fromJSON(needs.suites.outputs.names) }}
+        include: ${{ fromJSON(needs.shards.outputs.list) }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -76,7 +81,9 @@ jobs:
           node-version: 24
           cache: npm
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo --preserve-env env "PATH=$PATH" npm run stress all -- ${{ matrix.suite }}
+      - run: sudo --preserve-env env "PATH=$PATH" npm run stress ${{ matrix.suite }}
+        env:
+          SEEDS: ${{ matrix.seeds }}
 
   corpora:
     runs-on: ubuntu-latest

@@ -33,7 +33,7 @@ jobs:
   test:
     needs: pack
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
@@ -42,7 +42,12 @@ jobs:
         with:
           node-version: 24
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo --preserve-env env "PATH=$PATH" sh -c 'bash .ci/run && npm run test:long'
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
+
+  # The long tests, and every stress suite with all its seeds.
+  nightly:
+    needs: pack
+    uses: ./.github/workflows/nightly.yml
 
   platforms:
     needs: pack
@@ -50,7 +55,7 @@ jobs:
 
   # A separate job, so that no code of the project or of its dependencies runs with the right to publish.
   publish:
-    needs: [pack, test, platforms]
+    needs: [pack, test, nightly, platforms]
     runs-on: ubuntu-latest
     environment: release
     permissions:

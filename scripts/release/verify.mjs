@@ -1,26 +1,18 @@
 /**
  * `npm run release verify [-- suite ...]`: runs every check of a release on the current commit, and records each result
- * with its commit and its Node. Another call continues with the suites that have not passed on this commit.
+ * with its commit, its Node and its seeds. Another call continues with the suites that have not passed. A result also
+ * counts for a commit that differs from its own only in documents, which then get a check of their own.
  *
- * - `--record=file`: the record, which several checkouts can share. Default: `dist/verified/<commit>.json`
+ * - `--record=file`: the record, which several checkouts can share. Default: `dist/verified.json`
  * - `--not-run=suite=reason`: records that this machine cannot run a suite
  * - `--status`: runs nothing, and prints the record
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../workspace.mjs";
+import { findNode, runInFreshClone } from "./fresh-clone.mjs";
 import { SIZE_VARIABLES, SUITES } from "./suites.mjs";
 
 const { values, positionals } = parseArgs({
@@ -28,7 +20,7 @@ const { values, positionals } = parseArgs({
   options: { record: { type: "string" }, "not-run": { type: "string", multiple: true }, status: { type: "boolean" } },
 });
 const commit = output("git", "rev-parse", "HEAD");
-const path = resolve(ROOT, values.record ?? `dist/verified/${commit}.json`);
+const path = resolve(ROOT, values.record ?? "dist/verified.json");
 
 function output(command, ...args) {
   return execFileSync(command, args, { cwd: ROOT, encoding: "utf8" }).trim();
@@ -56,12 +48,28 @@ function readRecord() {
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : [];
 }
 
-function runsOf({ name }) {
-  return readRecord().filter((run) => run.suite === name && run.commit === commit);
+/** Whether only documents differ between the current commit and another one, which this checkout may not have. */
+function hasSameCodeAs(other) {
+  const documents = [":!*.md", ":!docs/*.png", ":!docs/*.svg"];
+  const args = ["diff", "--quiet", other, commit, "--", ...documents];
+  return spawnSync("git", args, { cwd: ROOT, stdio: "ignore" }).status === 0;
+}
+
+function runsOf({ name, checksDocuments = false }) {
+  const counts = (run) => run.commit === commit || (!checksDocuments && hasSameCodeAs(run.commit));
+  return readRecord().filter((run) => run.suite === name && counts(run));
+}
+
+/** The documents need their own check only if another suite's result is that of other documents. */
+function isNeeded(suite) {
+  if (!suite.checksDocuments) return true;
+  return SUITES.some((other) => (runsOf(other).at(-1)?.commit ?? commit) !== commit);
 }
 
 function isOpen(suite) {
-  return !["passed", "not run"].includes(runsOf(suite).at(-1)?.outcome);
+  const outcome = runsOf(suite).at(-1)?.outcome;
+  if (outcome === undefined) return isNeeded(suite);
+  return outcome === "failed";
 }
 
 function save({ name }, result) {
@@ -71,44 +79,33 @@ function save({ name }, result) {
   renameSync(`${path}.${process.pid}`, path);
 }
 
-function runInFreshClone(command, node) {
-  const clone = mkdtempSync(join(tmpdir(), "volley-clone-"));
-  try {
-    // Some tests run programs as another user.
-    chmodSync(clone, 0o755);
-    output("git", "-c", "advice.detachedHead=false", "clone", "--quiet", ROOT, clone);
-    const args = ["scripts/with-node.mjs", node, "sh", "-c", command];
-    return spawnSync(process.execPath, args, { cwd: clone, stdio: "inherit" });
-  } finally {
-    rmSync(clone, { recursive: true });
-  }
-}
-
 function runSuite(suite) {
-  const { command, node } = suite;
+  const { command, seeds, needsRoot = false } = suite;
   const variable = SIZE_VARIABLES.find((name) => name in process.env);
   if (variable !== undefined)
     fail(`${variable} is set, so a suite would not run in full. Unset it, and run this again.`);
   requireUnchanged();
   console.log(`== ${suite.name}: ${command}`);
-  const version = node ? output(process.execPath, "scripts/with-node.mjs", node, "node", "--version") : process.version;
+  const node = suite.node === undefined ? undefined : findNode(suite.node);
   const startedAt = performance.now();
   const { status, signal } = node
-    ? runInFreshClone(command, node)
+    ? runInFreshClone(command, node.path, needsRoot)
     : spawnSync("sh", ["-c", command], { cwd: ROOT, stdio: "inherit" });
   if (signal === "SIGINT" || status === 130) process.exit(130);
   requireUnchanged();
   const seconds = Math.round((performance.now() - startedAt) / 1000);
-  save(suite, { node: version, outcome: status === 0 ? "passed" : "failed", seconds });
+  save(suite, { node: node?.version ?? process.version, seeds, outcome: status === 0 ? "passed" : "failed", seconds });
 }
 
 function statusLine(suite) {
   const runs = runsOf(suite);
-  const { outcome = "open", node = "", seconds, reason = "" } = runs.at(-1) ?? {};
+  const { outcome = "open", node = "", seconds, seeds, reason = "", commit: ranOn = commit } = runs.at(-1) ?? {};
   const numFailures = runs.slice(0, -1).filter((run) => run.outcome === "failed").length;
-  const detail = seconds === undefined ? reason : `${seconds} s`;
+  const details = [seconds === undefined ? reason : `${seconds} s`];
+  if (seeds !== undefined) details.push(`seeds ${seeds}`);
+  if (ranOn !== commit) details.push(`on ${ranOn.slice(0, 8)}`);
   const history = numFailures === 0 ? "" : ` (earlier failures: ${numFailures})`;
-  return `${outcome.padEnd(9)}${suite.name.padEnd(22)}${node.padEnd(10)}${detail}${history}`.trimEnd();
+  return `${outcome.padEnd(9)}${suite.name.padEnd(22)}${node.padEnd(10)}${details.join(", ")}${history}`.trimEnd();
 }
 
 const selected = positionals.map(suiteNamed);
@@ -120,5 +117,5 @@ for (const text of values["not-run"] ?? []) {
 if (values.status !== true) {
   for (const suite of selected.length > 0 ? selected : SUITES.filter(isOpen)) runSuite(suite);
 }
-console.log(`\nCommit ${commit}, recorded in ${path}\n${SUITES.map(statusLine).join("\n")}`);
+console.log(`\nCommit ${commit}, recorded in ${path}\n${SUITES.filter(isNeeded).map(statusLine).join("\n")}`);
 process.exitCode = SUITES.some(isOpen) ? 1 : 0;

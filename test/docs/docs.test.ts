@@ -71,10 +71,11 @@ describe("docs", () => {
       .sort();
     expect(namesIn(workflow, /- suite: ([\w-]+)/g)).toEqual(withCheckout);
 
-    const listed = execFileSync(process.execPath, [join(ROOT, "scripts/stress-all.mjs"), "--list"], {
+    const listed = execFileSync(process.execPath, [join(ROOT, "scripts/stress-all.mjs"), "--shards-of-night=1"], {
       encoding: "utf8",
     });
-    expect(["all", ...JSON.parse(listed), ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
+    const sharded = new Set(JSON.parse(listed).map(({ suite }: { suite: string }) => suite));
+    expect(["all", ...sharded, ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
   });
 
   it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {

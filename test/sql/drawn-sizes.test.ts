@@ -1,6 +1,6 @@
 /**
  * Compares generated queries with plain DuckDB while the planner is told other sizes than the true ones. Tables of a few
- * rows then get the plans of gigabytes, and every estimate is wrong. Set SQL_SEEDS to `first-last` for a longer run.
+ * rows then get the plans of gigabytes, and every estimate is wrong. Set SEEDS to `first-last` for a longer run.
  */
 
 import { createHash } from "node:crypto";
@@ -8,6 +8,8 @@ import { expect, it, vi } from "vitest";
 import { SqlSession } from "volley/sql";
 import type { PlannerInput } from "../../packages/sql/src/planner/context.ts";
 import type { Measurement, ScanSource } from "../../packages/sql/src/planner/physical.ts";
+import { itEachSeed } from "../kit/each-seed.ts";
+import { chooseSeeds } from "../kit/seeds.ts";
 import { startFixture } from "./fixture.ts";
 import { actualRows, comparable, expectedRows } from "./oracle.ts";
 import { randomJoin, randomQuery } from "./random-queries.ts";
@@ -59,10 +61,9 @@ vc.addListener({
   },
 });
 
-const [first = 0, last = first] = (process.env.SQL_SEEDS ?? "1-60").split("-").map(Number);
-const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const seeds = chooseSeeds("1-60");
 
-it.each(seeds)("query %i returns what DuckDB returns", async (seed) => {
+itEachSeed(seeds, "query %i returns what DuckDB returns", async (seed) => {
   const { sql, isOrdered } = seed % 5 === 0 ? randomQuery(seed) : randomJoin(seed);
   drawing.distort = (input) => distort(input, seed);
   const expected = comparable(await expectedRows(duckDb, sql), isOrdered);

@@ -1,4 +1,4 @@
 /** Further programs of the streaming model. */
 
-process.env.STREAMING_SEEDS ??= "7-16";
+process.env.SEEDS ||= "7-16";
 await import("./model.test.ts");

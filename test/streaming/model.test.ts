@@ -1,13 +1,15 @@
 /**
  * A query's result depends neither on how its input falls into batches, nor on restarts. Each round writes changes of the
- * table and then rows, and the rows must see those changes. `STREAMING_SEEDS=7` or `1-2000` selects the programs.
+ * table and then rows, and the rows must see those changes. `SEEDS=7` or `1-2000` selects the programs.
  */
 
 import { rmSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
-import { expect, it } from "vitest";
+import { expect } from "vitest";
 import { type DataStream, fileSource, readStream, type Sink } from "volley/streaming";
+import { itEachSeed } from "../kit/each-seed.ts";
+import { chooseSeeds } from "../kit/seeds.ts";
 import { warningsOf } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import {
@@ -25,8 +27,7 @@ import {
 
 const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
-const [first = 1, last = first] = (process.env.STREAMING_SEEDS ?? "1-6").split("-").map(Number);
-const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const seeds = chooseSeeds("1-6");
 /** Moves the watermark past every other row. */
 const END: Row = { id: -1, key: null, time: 1e8, value: null, round: 0 };
 const INPUTS = ["changes", "rows", "right"] as const;
@@ -34,7 +35,7 @@ type Input = (typeof INPUTS)[number];
 const perInput = <T>(create: (input: Input) => T) =>
   Object.fromEntries(INPUTS.map((input) => [input, create(input)])) as Record<Input, T>;
 
-it.each(seeds)("the program of the seed %i has the answer of arrays", async (seed) => {
+itEachSeed(seeds, "the program of the seed %i has the answer of arrays", async (seed) => {
   const program = drawProgram(seed);
   const { outputMode, effect, rounds } = program;
   const [steps, ending] = [program.steps.map((name) => STEPS[name]!), ENDINGS[program.ending]!];
@@ -102,7 +103,7 @@ it.each(seeds)("the program of the seed %i has the answer of arrays", async (see
   rmSync(directory, { recursive: true });
 });
 
-it.each(seeds)("the file of the seed %i, which is replaced between crashes, is stored once", async (seed) => {
+itEachSeed(seeds, "the file of the seed %i, which is replaced between crashes, is stored once", async (seed) => {
   const [input, directory, random] = [newDirectory(), newDirectory(), Prng.fromParts(seed, 2)];
   const history = [random.nextInt(4) === 0 ? "delta" : "files"];
   const target = SINKS[history[0]!]!.open(context(), join(directory, "output"), "adds");

@@ -2,5 +2,5 @@
 
 import { QUERIES } from "./refresh-queries.ts";
 
-process.env.REFRESH_SEEDS ??= `4-${QUERIES.length}`;
+process.env.SEEDS ||= `4-${QUERIES.length}`;
 await import("./refresh-model.test.ts");

@@ -1,16 +1,18 @@
 /**
  * After every refresh, the table has the rows that plain DuckDB computes from scratch, and the refresh reports the cheapest
  * mode that the query allows. `deltaSource` finds the same changes in the inputs as DuckDB.
- * `REFRESH_SEEDS=7` or `1-300` selects the histories.
+ * `SEEDS=7` or `1-300` selects the histories.
  */
 
 import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { Prng } from "@volley/engine/lib/math/prng.js";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect } from "vitest";
 import { VolleyError } from "volley";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { type DeltaChange, deltaSource, memorySink, readStream } from "volley/streaming";
+import { itEachSeed } from "../../kit/each-seed.ts";
+import { chooseSeeds } from "../../kit/seeds.ts";
 import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../formats/kit.ts";
 import { QUERIES, WRAPPERS } from "./refresh-queries.ts";
@@ -25,8 +27,7 @@ afterAll(() => {
   instance.closeSync();
 });
 
-const [first = 1, last = first] = (process.env.REFRESH_SEEDS ?? "1-3").split("-").map(Number);
-const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const seeds = chooseSeeds("1-3");
 const INPUTS = ["a", "b"] as const;
 type Input = (typeof INPUTS)[number];
 const asText = (from: string) => `select coalesce(columns(*)::varchar, 'null') from ${from}`;
@@ -51,7 +52,7 @@ async function changesOf(name: Input, latest: number): Promise<string[]> {
   return (await duckdb.runAndReadAll(selects.join(" union all "))).getRows().map(String).sort();
 }
 
-it.each(seeds)("the history of the seed %i has the rows of a full computation", async (seed) => {
+itEachSeed(seeds, "the history of the seed %i has the rows of a full computation", async (seed) => {
   const random = Prng.fromParts(seed, 0);
   const pick = <T>(items: readonly T[]) => items[random.nextInt(items.length)] as T;
   const warnings = warningsOf(vc);

@@ -1,16 +1,17 @@
 /**
  * Plain objects give the same Delta table whether they arrive in one write or in several, by any route. Arrays are the
- * oracle. ROUTES_SEEDS, such as "1-500" or "17", selects the programs.
+ * oracle. SEEDS, such as "1-500" or "17", selects the programs.
  */
 
 import { Prng } from "@volley/engine/lib/math/prng.js";
-import { expect, it } from "vitest";
+import { expect } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySink, memorySource, readStream } from "volley/streaming";
+import { itEachSeed } from "../../kit/each-seed.ts";
+import { chooseSeeds } from "../../kit/seeds.ts";
 import { startFixture } from "../formats/kit.ts";
 
-const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-5").split("-").map(Number);
-const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const SEEDS = chooseSeeds("1-5");
 
 const { vc, newPath } = await startFixture();
 const session = await SqlSession.create(vc);
@@ -120,13 +121,13 @@ function essence(value: unknown, name = ""): unknown {
   return Array.isArray(value) ? entries.map(([, part]) => part) : Object.fromEntries(present);
 }
 
-it.each(SEEDS)("program %i gives the table of its rows, however they are divided", async (seed) => {
+itEachSeed(SEEDS, "program %i gives the table of its rows, however they are divided", async (seed) => {
   const program = drawProgram(seed);
   const path = newPath();
   await write(path, program);
   const arrange = (rows: readonly Row[]) => rows.toSorted((a, b) => a.seq - b.seq).map((row) => essence(row));
   const found = await vc.deltaTable<Row>(path).collect();
-  expect(arrange(found), `ROUTES_SEEDS=${seed}: ${program.route}`).toEqual(
+  expect(arrange(found), `SEEDS=${seed}: ${program.route}`).toEqual(
     arrange(expectedRows(program.route, program.parts)),
   );
 });

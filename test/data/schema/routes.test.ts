@@ -1,6 +1,6 @@
 /**
  * The same rows, written and read by any routes, keep their values and column types, or an action fails or warns. DuckDB
- * writes the first files and judges the result of each hop. ROUTES_SEEDS, such as "1-500" or "17", selects the programs.
+ * writes the first files and judges the result of each hop. SEEDS, such as "1-500" or "17", selects the programs.
  */
 
 import { execFileSync } from "node:child_process";
@@ -12,6 +12,8 @@ import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { z } from "zod";
+import { itEachSeed } from "../../kit/each-seed.ts";
+import { chooseSeeds } from "../../kit/seeds.ts";
 import { startFixture } from "../formats/kit.ts";
 import {
   COLUMNS,
@@ -25,8 +27,7 @@ import {
 } from "./route-columns.ts";
 import { STREAM_STEPS, startRoutes } from "./routes.ts";
 
-const [first = 1, last = first] = (process.env["ROUTES_SEEDS"] ?? "1-25").split("-").map(Number);
-const SEEDS = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const SEEDS = chooseSeeds("1-25");
 /** The values of a column repeat after this many rows. */
 const DISTINCT_ROWS = 5;
 
@@ -173,9 +174,9 @@ async function expectReadable(
 const REFUSALS = /^(INVALID_DATA|SQL_UNSAFE_INTEGER|INVALID_ARGUMENT .*cannot store)/;
 const refused: string[] = [];
 
-it.each(SEEDS)("program %i keeps values and column types", async (seed) => {
+itEachSeed(SEEDS, "program %i keeps values and column types", async (seed) => {
   const { columns, hops, rowCount } = drawProgram(seed);
-  const program = `ROUTES_SEEDS=${seed}, ${rowCount} rows: ${JSON.stringify(hops)}`;
+  const program = `SEEDS=${seed}, ${rowCount} rows: ${JSON.stringify(hops)}`;
   const names = columns.map((_, at) => `c${at}`);
   const fields = columns.map((column, at) => [names[at], column.schema.nullable()]);
   const schema = z.object({ id: z.int32(), ...Object.fromEntries(fields) });

@@ -1,18 +1,16 @@
 import { join } from "node:path";
 import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
 import { beforeAll, describe, expect, it } from "vitest";
+import { commandOfTestFile } from "../../kit/each-seed.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.js";
+import { chooseSeeds, howToRepeat } from "../../kit/seeds.ts";
 import { captureAll } from "./fixtures/capture-all.js";
 import { cases } from "./fixtures/cases.js";
 import { deepCases } from "./fixtures/deep-cases.js";
 import { runPrograms } from "./random-programs.js";
 import { buildTools, deserializeInChild, out, RUNNERS, runCases } from "./runners.js";
 
-/**
- * To run other seeds: `CLOSURES=1000-2000 npm test -- test/functions/closures/runners`. To reproduce one failure:
- * `CLOSURES=1234`.
- */
-const [FIRST = 1, LAST = FIRST] = (process.env["CLOSURES"] ?? "1-30").split("-").map(Number);
+const SEEDS = chooseSeeds("1-30");
 
 describe("a deserialized function returns the same result as the original", () => {
   beforeAll(buildTools);
@@ -32,9 +30,12 @@ describe("a deserialized function returns the same result as the original", () =
     await captureAll({ ...cases, ...deepCases }, captureEnvelope, file);
     expect(deserializeInChild(file).filter(({ ok }) => !ok)).toEqual([]);
   }, 60_000);
-  it(`in random programs ${FIRST} to ${LAST}`, async () => {
-    const outcomes = await runPrograms(Array.from({ length: LAST - FIRST + 1 }, (_, index) => FIRST + index));
+  it(`in random programs ${SEEDS[0]} to ${SEEDS.at(-1)}`, async () => {
+    const outcomes = await runPrograms(SEEDS);
     expect(outcomes.length).toBeGreaterThan(0);
-    expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
+    expect(
+      outcomes.filter(({ ok }) => !ok),
+      howToRepeat("<seed>", commandOfTestFile()),
+    ).toEqual([]);
   }, 120_000);
 });

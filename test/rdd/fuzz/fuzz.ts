@@ -1,5 +1,6 @@
 /** Generates, checks and shrinks the program of one seed. */
 
+import { howToRepeat } from "../../kit/seeds.ts";
 import { type Check, check, type Verdict } from "./compare.ts";
 import type { Engine } from "./engines.ts";
 import { Choices } from "./generator/choices.ts";
@@ -36,8 +37,7 @@ export async function firstFailure(
 ) {
   for (let seed = first; seed < first + count; seed++) {
     const { report } = await fuzz(seed, generator, engines, { shrinks: false });
-    if (report !== undefined)
-      return `${report}\nShrink it with: npm run stress programs -- --seed ${seed} --count 1 --every 1`;
+    if (report !== undefined) return `${report}\n${howToRepeat(seed, "npm run stress programs -- --every 1")}`;
   }
   return undefined;
 }

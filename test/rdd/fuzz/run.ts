@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
+import { chooseSeeds, SeedProgress } from "../../kit/seeds.ts";
 
 export interface Batch {
   readonly first: number;
@@ -26,15 +27,11 @@ export interface BatchMessage {
 }
 
 /** V8 keeps every script that it has compiled while the debugger is on, so workers are replaced regularly. */
-const BATCH_SEEDS = 1000;
-/** An interrupted run can go on from the last seed that it has printed. */
-const PROGRESS_SEEDS = 100;
+const BATCH_SEEDS_MAX = 1000;
 
 const option = (value: string | number) => ({ type: "string", default: String(value) }) as const;
 const { values } = parseArgs({
   options: {
-    seed: option(1),
-    count: option(2000),
     master: option("local[2]"),
     every: option(50),
     shrinks: option(5),
@@ -63,8 +60,11 @@ await build({
 
 const tally = new Map<string, number>();
 let failures = 0;
-let nextSeed = Number(values.seed);
-const endSeed = nextSeed + (values.file === undefined ? Number(values.count) : 1);
+const seeds = chooseSeeds("1");
+const progress = new SeedProgress(seeds, "npm run stress programs");
+let nextSeed = seeds[0];
+const endSeed = nextSeed + (values.file === undefined ? seeds.length : 1);
+const batchSize = Math.min(BATCH_SEEDS_MAX, Math.ceil(seeds.length / Number(values.jobs)));
 await Promise.all(Array.from({ length: Number(values.jobs) }, runBatches));
 for (const [outcome, programs] of [...tally].sort()) console.log(`${String(programs).padStart(7)}  ${outcome}`);
 console.log(`${failures} failures in ${process.uptime().toFixed()} s`);
@@ -72,7 +72,7 @@ process.exitCode = failures > 0 ? 1 : 0;
 
 async function runBatches(): Promise<void> {
   while (nextSeed < endSeed) {
-    const [first, count] = [nextSeed, Math.min(BATCH_SEEDS, endSeed - nextSeed)];
+    const [first, count] = [nextSeed, Math.min(batchSize, endSeed - nextSeed)];
     nextSeed += count;
     const { master, file } = values;
     const shrinks = Number(values.shrinks) - failures;
@@ -81,23 +81,26 @@ async function runBatches(): Promise<void> {
     const kill = () => child.kill();
     process.on("exit", kill);
     let checked = 0;
-    const printProgress = () =>
-      console.log(`seeds ${first} to ${first + checked - 1} done after ${process.uptime().toFixed()} s`);
     child.on("message", (message) => {
+      record(first + checked, message as BatchMessage);
       checked++;
-      if (checked % PROGRESS_SEEDS === 0 && checked < count) printProgress();
-      record(message as BatchMessage);
     });
     const [status] = await once(child, "close");
     process.off("exit", kill);
-    if (status !== 0) record({ outcome: "crashed", report: `seed ${first + checked} crashed its worker`, applied: [] });
-    printProgress();
+    if (status !== 0)
+      record(first + checked, {
+        outcome: "crashed",
+        report: `seed ${first + checked} crashed its worker`,
+        applied: [],
+      });
   }
 }
 
-function record({ outcome, report, applied }: BatchMessage): void {
+function record(seed: number, { outcome, report, applied }: BatchMessage): void {
   for (const key of [outcome, ...applied.map((name) => `applied ${name}`)]) tally.set(key, (tally.get(key) ?? 0) + 1);
-  if (report === undefined) return;
-  failures++;
-  console.log(report);
+  if (report !== undefined) {
+    failures++;
+    console.log(report);
+  }
+  progress.finish(seed, report === undefined, `-- --master="${values.master}" --every=${values.every}`);
 }

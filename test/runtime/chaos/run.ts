@@ -1,5 +1,5 @@
 /**
- * npm run stress chaos -- [--suite=kills] [--runs=200] [--seed=first] [--at-once=2] [--blocked=60]
+ * [SEEDS=1-200] npm run stress chaos -- [--suite=kills] [--at-once=2] [--blocked=60]
  *
  * Kills, stops and blocks executors and drivers. Suites (suites.ts):
  *
@@ -10,7 +10,7 @@
  *   mixed   a script runs and aborts actions while it persists, unpersists, checkpoints and derives RDDs and kills executors
  *   saves   drivers and executors are killed while they save text and checkpoints, and the save is repeated
  *
- * Prints one line per run and a summary, and fails if an invariant is violated. To repeat one run: --suite=S --seed=N --runs=1.
+ * Prints one line per run and a summary, and fails if an invariant is violated.
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -21,14 +21,13 @@ import { parseArgs } from "node:util";
 import bundleForTests from "../../../scripts/bundle-for-tests.mjs";
 import { busyDriverScript } from "../../kit/busy-driver.js";
 import { bundleScript, ScriptProcess } from "../../kit/script-process.js";
+import { chooseSeeds, SeedProgress } from "../../kit/seeds.ts";
 import { SUITES, type Suite, type SuiteRun } from "./suites.js";
 
 await bundleForTests();
 const { values } = parseArgs({
   options: {
     suite: { type: "string", default: "kills" },
-    runs: { type: "string" },
-    seed: { type: "string", default: "1" },
     "at-once": { type: "string", default: "2" },
     /** Seconds for which a driver is blocked during a job, after all runs. 0 skips this. */
     blocked: { type: "string" },
@@ -37,8 +36,8 @@ const { values } = parseArgs({
 const suite = (SUITES as Record<string, Suite>)[values.suite];
 if (suite === undefined)
   throw new Error(`unknown suite "${values.suite}"; use one of ${Object.keys(SUITES).join(", ")}`);
-const first = Number(values.seed);
-const last = first + Number(values.runs ?? suite.runs) - 1;
+const seeds = chooseSeeds("1");
+const progress = new SeedProgress(seeds, `npm run stress chaos -- --suite=${values.suite} --blocked=0`);
 const directory = mkdtempSync(join(tmpdir(), "chaos-"));
 process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(1));
@@ -47,14 +46,14 @@ if (suite.victim !== undefined)
   await bundleScript(fileURLToPath(new URL(`./${suite.victim}`, import.meta.url)), script);
 
 const runs: SuiteRun[] = [];
-let next = first;
+const waiting = seeds.values();
 async function work(chosen: Suite): Promise<void> {
-  while (next <= last) {
-    const seed = next++;
+  for (const seed of waiting) {
     const run = await chosen.run(script, join(directory, `run-${seed}`), seed);
     runs.push(run);
     const wrong = run.violations.map((text) => `\n    VIOLATION: ${text}`).join("");
     console.log(`seed ${seed} ${run.summary}${wrong}`);
+    progress.finish(seed, run.violations.length === 0);
   }
 }
 await Promise.all(Array.from({ length: Number(values["at-once"]) }, () => work(suite)));

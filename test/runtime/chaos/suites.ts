@@ -1,4 +1,4 @@
-/** The chaos suites by name: the script to start, the number of runs, and the faults for each seed. */
+/** The chaos suites by name: the script to start, and the faults for each seed. */
 
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { type ChaosRun, chaosRun } from "./chaos-run.js";
@@ -20,7 +20,6 @@ export interface SuiteRun {
 export interface Suite {
   /** The script's source file in this directory, or undefined if each run writes its own. */
   readonly victim: string | undefined;
-  readonly runs: number;
   /** `script` is the bundled victim. `directory` is created and then removed. */
   run(script: string, directory: string, seed: number): Promise<SuiteRun>;
 }
@@ -28,7 +27,6 @@ export interface Suite {
 export const SUITES = {
   kills: {
     victim: "victim.ts",
-    runs: 200,
     async run(script, directory, seed) {
       const run = await chaosRun(script, directory, seed);
       const { outcome, violations } = run;
@@ -40,7 +38,6 @@ export const SUITES = {
   },
   leaves: {
     victim: "victim.ts",
-    runs: 100,
     async run(script, directory, seed) {
       const run = await chaosRun(script, directory, seed, drawDecommissions(seed));
       const others = run.lost.filter((reason) => reason !== "decommissioned");
@@ -56,7 +53,6 @@ export const SUITES = {
   },
   places: {
     victim: "victim.ts",
-    runs: 100,
     async run(script, directory, seed) {
       // Reducers have started, so part of the lost executor's output has already been read.
       const random = new Prng(seed);
@@ -72,7 +68,6 @@ export const SUITES = {
   },
   saves: {
     victim: "save-victim.ts",
-    runs: 200,
     async run(script, directory, seed) {
       const { what, outcome, violations } = await saveRun(script, directory, seed);
       return { outcome, summary: `${what} -> ${outcome}`, violations, counts: {} };
@@ -80,7 +75,6 @@ export const SUITES = {
   },
   mixed: {
     victim: "mixed-victim.ts",
-    runs: 50,
     async run(script, directory, seed) {
       const { counts, violations } = await mixedRun(script, directory, seed);
       const summary = Object.entries(counts).map(([what, count]) => `${what} ${count}`);
@@ -89,7 +83,6 @@ export const SUITES = {
   },
   ends: {
     victim: undefined,
-    runs: 50 * ENDINGS.length,
     async run(_script, directory, seed) {
       const ending = ENDINGS[seed % ENDINGS.length]!;
       const { afterMs, lingeredMs, violations } = await endRun(ending, directory, seed);

@@ -1,14 +1,15 @@
 /**
  * Compares random wide jobs with arrays, over at least four times the memory available for blocks and tasks. Covers
- * keys of every kind, low and high cardinality, and one or two inputs. To run other seeds: `WIDE_JOBS=100-120 npm test
- * -- test/runtime/memory/wide-jobs`.
+ * keys of every kind, low and high cardinality, and one or two inputs.
  */
 
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type RDD, VolleyContext } from "volley";
+import { commandOfTestFile } from "../../kit/each-seed.ts";
 import { RandomData } from "../../kit/random-data.ts";
+import { chooseSeeds, howToRepeat } from "../../kit/seeds.ts";
 
-const [FIRST = 1, LAST = FIRST] = (process.env["WIDE_JOBS"] ?? "1-4").split("-").map(Number);
+const SEEDS = chooseSeeds("1-4");
 const JOB_TIMEOUT_MS = 60_000;
 /** A third of it is for blocks and tasks. */
 const BUDGET_MIB = 8;
@@ -131,7 +132,8 @@ it.each(Object.entries(JOBS))(
   "%s",
   async (name, { run, answer, isOrdered }) => {
     spilled = 0;
-    for (let seed = FIRST; seed <= LAST; seed++) {
+    for (const seed of SEEDS) {
+      const repeat = howToRepeat(seed, `${commandOfTestFile()} -t "${name}"`);
       const random = new RandomData(seed);
       const keyOf = KEYS[random.int(KEYS.length)]!;
       const keys = ROWS / (1 + random.int(3));
@@ -141,14 +143,12 @@ it.each(Object.entries(JOBS))(
       const job = run(vc.parallelize(left, 1 + random.int(5)), vc.parallelize(right, 1 + random.int(5)));
       const [got, wanted] = [await job.collect(), answer(left, right)];
       const inOrder = (lines: string[]) => (isOrdered === true ? lines : lines.sort());
-      expect(got.length, `${name} of seed ${seed}`).toBe(wanted.length);
+      expect(got.length, repeat).toBe(wanted.length);
       const [gotLines, wantedLines] = [inOrder(got), inOrder(wanted)];
       const differs = gotLines.findIndex((text, index) => text !== wantedLines[index]);
-      expect(differs < 0 ? undefined : [gotLines[differs], wantedLines[differs]], `${name} of seed ${seed}`).toBe(
-        undefined,
-      );
+      expect(differs < 0 ? undefined : [gotLines[differs], wantedLines[differs]], repeat).toBe(undefined);
     }
     expect(spilled).toBeGreaterThan(0);
   },
-  JOB_TIMEOUT_MS * (LAST - FIRST + 1),
+  JOB_TIMEOUT_MS * SEEDS.length,
 );

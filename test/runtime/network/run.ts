@@ -1,26 +1,26 @@
 /**
- * npm run stress network -- [--runs=40] [--seed=first] [--share=0.05]
+ * [SEEDS=1-40] npm run stress network -- [--share=0.05]
  *
  * Runs jobs whose messages are delayed, duplicated, truncated and dropped. Prints one line per run and a summary, and
- * fails if there is any violation. To repeat one run, pass --seed=N --runs=1.
+ * fails if there is any violation.
  */
 
 import { parseArgs } from "node:util";
 import bundleForTests from "../../../scripts/bundle-for-tests.mjs";
+import { chooseSeeds, SeedProgress } from "../../kit/seeds.ts";
 import { KINDS, type NetworkRun, networkRun } from "./network-run.js";
 
 await bundleForTests();
 const { values } = parseArgs({
   options: {
-    runs: { type: "string", default: "40" },
-    seed: { type: "string", default: "1" },
     share: { type: "string", default: "0.05" },
     silent: { type: "string", default: "2" },
   },
 });
 const runs: NetworkRun[] = [];
-const first = Number(values.seed);
-for (let seed = first; seed < first + Number(values.runs); seed++) {
+const seeds = chooseSeeds("1");
+const progress = new SeedProgress(seeds, `npm run stress network -- --share=${values.share} --silent=${values.silent}`);
+for (const seed of seeds) {
   const run = await networkRun({ seed, kinds: KINDS, share: Number(values.share), silentMax: Number(values.silent) });
   runs.push(run);
   const struck = Array.from(run.faultCounts, ([kind, count]) => `${kind} ${count}`).join(", ");
@@ -28,6 +28,7 @@ for (let seed = first; seed < first + Number(values.runs); seed++) {
   console.log(
     `seed ${seed}: ${struck} -> ${run.outcomes.join(" ")}, ${run.lost} lost, ${Math.round(run.tookMs)} ms${wrong}`,
   );
+  progress.finish(seed, run.violations.length === 0);
 }
 const sum = (of: (run: NetworkRun) => number) => runs.reduce((total, run) => total + of(run), 0);
 const faults = sum(({ faultCounts: struck }) => [...struck.values()].reduce((a, b) => a + b, 0));

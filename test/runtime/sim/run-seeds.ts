@@ -1,15 +1,13 @@
 /** Runs many seeds sequentially. */
 
+import { SeedProgress } from "../../kit/seeds.ts";
 import { Coverage } from "./coverage.js";
 import { drawOptions, type FaultKind, LARGE, SMALL } from "./faults.js";
 import { runSeed } from "./run-seed.js";
 import { shrink } from "./shrink.js";
 
 export interface SeedsRequest {
-  /** Seeds are `first`, `first + step` and so on, below `end`. */
-  readonly first: number;
-  readonly end: number;
-  readonly step: number;
+  readonly seeds: readonly number[];
   readonly isLarge: boolean;
   readonly without: readonly FaultKind[];
   /** Whether to print the event log. */
@@ -28,7 +26,7 @@ export interface SeedsSummary {
 }
 
 /** Prints each failing seed, with the command that reproduces it and the minimal set of fault kinds. */
-export function runSeeds({ first, end, step, isLarge, without, isLogged }: SeedsRequest): SeedsSummary {
+export function runSeeds({ seeds, isLarge, without, isLogged }: SeedsRequest): SeedsSummary {
   const size = isLarge ? LARGE : SMALL;
   const excluded = new Set(without);
   const coverage = new Coverage();
@@ -36,7 +34,8 @@ export function runSeeds({ first, end, step, isLarge, without, isLogged }: Seeds
   let failures = 0;
   let steps = 0;
   const startedAt = process.cpuUsage();
-  for (let seed = first; seed < end; seed += step) {
+  const progress = new SeedProgress(seeds, "npm run stress sim");
+  for (const seed of seeds) {
     const options = drawOptions(seed, size, excluded);
     const log: string[] | undefined = isLogged ? [] : undefined;
     const run = coverage.start();
@@ -45,13 +44,15 @@ export function runSeeds({ first, end, step, isLarge, without, isLogged }: Seeds
     steps += result.steps;
     for (const outcome of result.outcomes.values()) outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
     if (log !== undefined) console.log(log.join("\n"));
-    if (result.error === undefined) continue;
+    if (result.error === undefined) {
+      progress.finish(seed, true);
+      continue;
+    }
     failures++;
     const { needed, dropped } = shrink(seed, size, excluded);
     const flags = `${isLarge ? " --large" : ""}${dropped.length > 0 ? ` --without=${dropped.join(",")}` : ""}`;
-    console.log(
-      `seed ${seed} FAILED: ${result.error.message}\n  needs: ${needed.join(", ")}\n  reproduce: npm run stress sim -- --seed=${seed}${flags} --log`,
-    );
+    console.log(`seed ${seed} FAILED: ${result.error.message}\n  needs: ${needed.join(", ")}`);
+    progress.finish(seed, false, `--${flags} --log`);
     if (isLogged) console.log(result.error.stack);
   }
   const { user, system } = process.cpuUsage(startedAt);

@@ -1,9 +1,10 @@
 /**
- * npm run stress sim -- --seeds=10000 [--seed=first] [--large] [--without=crash,loss] [--log] [--processes=2]
+ * [SEEDS=1-10000] npm run stress sim -- [--large] [--without=crash,loss] [--log] [--processes=2]
  *
  * Runs seeds, on all cores by default. Prints each failing seed, with the command that reproduces it and the minimal set of fault
  * kinds. With 10,000 seeds or more it also fails if a transition was never taken under some kind of fault.
  */
+
 import { fork } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
@@ -11,6 +12,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { bundleScript } from "../../kit/script-process.js";
+import { chooseSeeds } from "../../kit/seeds.ts";
 import { uncoveredPairs } from "./coverage.js";
 import type { FaultKind } from "./faults.js";
 import { runSeeds, type SeedsRequest, type SeedsSummary } from "./run-seeds.js";
@@ -22,8 +24,6 @@ const PROCESS_SEEDS_MIN = 500;
 
 const { values } = parseArgs({
   options: {
-    seed: { type: "string", default: "0" },
-    seeds: { type: "string", default: "1" },
     large: { type: "boolean", default: false },
     without: { type: "string", default: "" },
     log: { type: "boolean", default: false },
@@ -31,8 +31,8 @@ const { values } = parseArgs({
     processes: { type: "string", default: String(availableParallelism()) },
   },
 });
-const first = Number(values.seed);
-const count = Number(values.seeds);
+const seeds = chooseSeeds("1");
+const count = seeds.length;
 const processes = values.log
   ? 1
   : Math.max(1, Math.min(Number(values.processes), Math.floor(count / PROCESS_SEEDS_MIN)));
@@ -70,9 +70,7 @@ async function runParts(): Promise<SeedsSummary[]> {
 /** Runs every `processes`th seed, in a child process unless there is only one. */
 async function runPart(index: number): Promise<SeedsSummary> {
   const request: SeedsRequest = {
-    first: first + index,
-    end: first + count,
-    step: processes,
+    seeds: seeds.filter((_, position) => position % processes === index),
     isLarge: values.large,
     without: values.without.split(",").filter((kind) => kind !== "") as FaultKind[],
     isLogged: values.log,

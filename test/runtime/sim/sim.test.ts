@@ -1,19 +1,20 @@
 /**
- * Runs the simulator on 500 seeds, each the whole lifetime of a small cluster. `npm run stress sim -- --seeds=10000` runs
+ * Runs the simulator on 500 seeds, each the whole lifetime of a small cluster. `npm run stress sim` runs
  * more.
  */
 
 import { expect, it } from "vitest";
+import { chooseSeeds, howToRepeat } from "../../kit/seeds.ts";
 import { drawOptions, type FaultKind, LARGE, SMALL } from "./faults.js";
 import { runSeed } from "./run-seed.js";
 
-const SEEDS = 500;
+const SEEDS = chooseSeeds("0-499");
 
-it(`${SEEDS} seeds: every job ends correctly under any faults`, { timeout: 120_000 }, () => {
+it(`${SEEDS.length} seeds: every job ends correctly under any faults`, { timeout: 120_000 }, () => {
   const failed: string[] = [];
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const { error } = runSeed(drawOptions(seed, SMALL));
-    if (error !== undefined) failed.push(`npm run stress sim -- --seed=${seed} --log   # ${error.message}`);
+    if (error !== undefined) failed.push(`${error.message} ${howToRepeat(seed, "npm run stress sim -- --log")}`);
   }
   expect(failed).toEqual([]);
 });
@@ -22,7 +23,8 @@ it("a larger cluster", { timeout: 120_000 }, () => {
   const failed: string[] = [];
   for (let seed = 0; seed < 40; seed++) {
     const { error } = runSeed(drawOptions(seed, LARGE));
-    if (error !== undefined) failed.push(`npm run stress sim -- --large --seed=${seed} --log   # ${error.message}`);
+    if (error !== undefined)
+      failed.push(`${error.message} ${howToRepeat(seed, "npm run stress sim -- --large --log")}`);
   }
   expect(failed).toEqual([]);
 });

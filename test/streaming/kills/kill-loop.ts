@@ -6,7 +6,9 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { expect } from "vitest";
+import { commandOfTestFile } from "../../kit/each-seed.ts";
 import { isRunning } from "../../kit/script-process.ts";
+import { chooseSeeds, hasChosenSeeds, howToRepeat } from "../../kit/seeds.ts";
 
 export interface VictimSettings {
   /** Directories, or topics if `kafka` is the address of a broker. */
@@ -17,8 +19,9 @@ export interface VictimSettings {
   readonly rowsPerBatch: number;
 }
 
-/** `npm run stress streaming-kills` sets a larger number. */
-export const KILLS = Number(process.env.STREAMING_KILLS ?? 4);
+/** One query lives through the kills of all seeds, so that its checkpoint ages. */
+const SEEDS = chooseSeeds("31");
+export const KILLS = 4 * SEEDS.length;
 export const KILLS_TIMEOUT_MS = 120_000 + KILLS * 30_000;
 const VICTIM = fileURLToPath(new URL("victim.ts", import.meta.url));
 /** The victim gets this many batches ahead before each run, so it rarely finishes before it is killed. */
@@ -34,7 +37,8 @@ export interface KillPlan {
 
 /** Each run loses an executor and then its driver. Afterwards, every row must be in the output exactly once. */
 export async function expectExactlyOnce({ settings, env, addRows, readOutput }: KillPlan): Promise<void> {
-  const random = new Prng(Number(process.env.STREAMING_SEED ?? 31));
+  const random = new Prng(SEEDS[0]);
+  const repeat = howToRepeat(`${SEEDS[0]}-${SEEDS.at(-1)}`, `${commandOfTestFile()} -t kills`);
   const total = { batches: 0, commits: 0, driverKills: 0, executorKills: 0 };
   for (let isLast = false; !isLast; ) {
     isLast = total.driverKills + total.executorKills >= KILLS;
@@ -45,16 +49,16 @@ export async function expectExactlyOnce({ settings, env, addRows, readOutput }: 
     total.commits += run.commits;
     total.driverKills += run.driverKills;
     total.executorKills += run.executorKills;
+    if (hasChosenSeeds()) process.stderr.write(`${JSON.stringify(total)}\n`);
   }
-  if (process.env.STREAMING_KILLS !== undefined) console.info(total);
 
   const rows = (await readOutput()).map((line) => line.split(":").map(Number) as [id: number, rank: number]);
   const ascending = (numbers: number[]) => numbers.sort((a, b) => a - b);
   const sequence = (length: number) => Array.from({ length }, (_, index) => index);
-  expect(ascending(rows.map(([id]) => id))).toEqual(sequence(total.batches * settings.rowsPerBatch));
+  expect(ascending(rows.map(([id]) => id)), repeat).toEqual(sequence(total.batches * settings.rowsPerBatch));
   for (const key of sequence(5)) {
     const ranks = rows.filter(([id]) => id % 5 === key).map(([, rank]) => rank);
-    expect(ascending(ranks)).toEqual(sequence(ranks.length));
+    expect(ascending(ranks), repeat).toEqual(sequence(ranks.length));
   }
 }
 

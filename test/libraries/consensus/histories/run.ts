@@ -1,5 +1,5 @@
 /**
- * npm run stress consensus-histories -- [--runs=5] [--seconds=20] [--seed=0] [--protocol=raft|paxos]
+ * [SEEDS=1-5] npm run stress consensus-histories -- [--seconds=20] [--protocol=raft|paxos]
  *
  * Records what clients of a replicated key-value store observe while its processes are killed, suspended and cut off,
  * and has Porcupine check that each history is linearizable. It needs Go. The seed fixes the sequence of faults, but
@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { chooseSeeds, SeedProgress } from "../../../kit/seeds.ts";
 import { Random } from "../random.js";
 import { type Member, StoreCluster } from "../store-cluster.js";
 
@@ -140,20 +141,20 @@ function judge(history: readonly Operation[], visualization: string[]): string {
 
 const { values } = parseArgs({
   options: {
-    runs: { type: "string", default: "5" },
     seconds: { type: "string", default: "20" },
-    seed: { type: "string", default: "0" },
     protocol: { type: "string", multiple: true, default: ["raft", "paxos"] },
   },
 });
-const [runs, seconds, firstSeed] = [Number(values.runs), Number(values.seconds), Number(values.seed)];
+const seconds = Number(values.seconds);
+const seeds = chooseSeeds("1");
 
 const control = judge(await recordStaleRead(), []);
 console.log(`control with stale reads: ${control} (must be Illegal)`);
 if (control !== "Illegal") process.exitCode = 1;
 
 for (const protocol of values.protocol) {
-  for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+  const progress = new SeedProgress(seeds, `npm run stress consensus-histories -- --protocol=${protocol}`);
+  for (const seed of seeds) {
     const { history, faults } = await record(protocol, seed, seconds);
     const visualization = join(tmpdir(), `volley-history-${protocol}-${seed}.html`);
     const verdict = judge(history, [visualization]);
@@ -163,5 +164,6 @@ for (const protocol of values.protocol) {
     );
     if (verdict === "Illegal") console.log(`  see ${visualization}`);
     if (verdict !== "Ok") process.exitCode = 1;
+    progress.finish(seed, verdict === "Ok");
   }
 }

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
+import { howToRepeat } from "../../../kit/seeds.ts";
 import type { Protocol } from "./cluster.js";
 import type { simulate } from "./simulate.js";
 
@@ -41,7 +42,7 @@ it.each(["raft", "paxos"] as const)("%s keeps its invariants and recovers in 50 
     try {
       return run(protocol, seed);
     } catch (cause) {
-      throw new Error(`replay with: npm run stress consensus-sim -- --protocol=${protocol} --seed=${seed} --seeds=1`, {
+      throw new Error(howToRepeat(seed, `npm run stress consensus-sim -- --protocol=${protocol}`), {
         cause,
       });
     }
