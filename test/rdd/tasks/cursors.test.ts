@@ -173,7 +173,8 @@ describe("a streamed result", () => {
       .mapAsync(() => new Promise<number>(() => {}))
       .toLocalIterator();
     const first = rows.next();
-    await expect.poll(() => computationIds).toEqual([expect.any(Number), computationIds[0]]);
+    await expect.poll(() => computationIds).toHaveLength(2);
+    expect(computationIds).toEqual([expect.any(Number), computationIds[0]]);
     await Promise.all([rows.return(), first]);
   });
 

@@ -28,7 +28,7 @@ for (const seed of seeds) {
   console.log(
     `seed ${seed}: ${struck} -> ${run.outcomes.join(" ")}, ${run.lost} lost, ${Math.round(run.tookMs)} ms${wrong}`,
   );
-  progress.finish(seed, run.violations.length === 0);
+  progress.finish(seed, wrong === "");
 }
 const sum = (of: (run: NetworkRun) => number) => runs.reduce((total, run) => total + of(run), 0);
 const faults = sum(({ faultCounts: struck }) => [...struck.values()].reduce((a, b) => a + b, 0));
