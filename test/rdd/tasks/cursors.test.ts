@@ -162,6 +162,8 @@ describe("a streamed result", () => {
   });
 
   it("starts on every slot before the first partition has ended, as one computation", async () => {
+    // The number of slots is known once the executor has registered.
+    await vc.range(0, 1).count();
     const computationIds: unknown[] = [];
     const listener = {
       onJobStart: (job: { computationId?: number | undefined }) => void computationIds.push(job.computationId),
