@@ -7,16 +7,16 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { VolleyContext, VolleyError } from "volley";
+import { VolleyContext, VolleyError, type VolleyOptions } from "volley";
 import type { CloudServer } from "../../kit/cloud-servers.ts";
 import { forwardRequest } from "../../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
+import { type Selection, tryPoints } from "./parts.ts";
 
 export const FAULTS = ["status 409", "an expired token", "an outage", "a stop"] as const;
 type Fault = (typeof FAULTS)[number];
 
-/** The full run includes Azure, where an outage costs about 23 s of retry delays at most of its 56 requests. */
-const TIMEOUT_MS = process.env["COMMITS"] === "all" ? 2_400_000 : 900_000;
+const TIMEOUT_MS = 900_000;
 /** More requests than a store that has never answered gets, even with the SDK's own retry. */
 const OUTAGE_REQUESTS = 9;
 
@@ -24,8 +24,12 @@ const rowsOf = (writer: string) => ["mon", "tue"].map((day) => ({ day, writer })
 const save = (vc: VolleyContext, writer: string, target: string) =>
   vc.parallelize(rowsOf(writer), 2).saveAsJsonFile(target, { mode: "overwrite", partitionBy: ["day"] });
 
-/** `points` selects the requests at which a fault is injected. */
-export function testFaults(start: () => Promise<CloudServer>, faults: readonly Fault[], points = /./): void {
+export function testFaults(
+  start: () => Promise<CloudServer>,
+  faults: readonly Fault[],
+  { points = /./, parts }: Selection,
+  options: VolleyOptions = {},
+): void {
   let server: CloudServer;
   let reader: VolleyContext;
   let endpoint: string;
@@ -42,7 +46,13 @@ export function testFaults(start: () => Promise<CloudServer>, faults: readonly F
     incoming.resume().on("end", () => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`));
   });
   const create = (at?: string) =>
-    VolleyContext.create({ master: "local[1]", logLevel: "silent", maxTaskAttempts: 1, ...server.options(at) });
+    VolleyContext.create({
+      master: "local[1]",
+      logLevel: "silent",
+      maxTaskAttempts: 1,
+      ...options,
+      ...server.options(at),
+    });
 
   beforeAll(async () => {
     server = await start();
@@ -84,8 +94,7 @@ export function testFaults(start: () => Promise<CloudServer>, faults: readonly F
     async (fault) => {
       const problems: string[] = [];
       let writer = await create(endpoint);
-      let point = 0;
-      for (let isReached = true; isReached; point++) {
+      const hasReached = await tryPoints(parts, faults.indexOf(fault), async (point) => {
         const name = `${fault.replaceAll(" ", "-")}-${point}`;
         const target = `${server.root}/${name}`;
         inject = async () => undefined;
@@ -106,7 +115,7 @@ export function testFaults(start: () => Promise<CloudServer>, faults: readonly F
           return isPoint && fault !== "a stop" ? fault : undefined;
         };
         const error = await save(writer, "new", target).catch((cause: unknown) => cause);
-        isReached = reading !== undefined;
+        const isReached = reading !== undefined;
         const found = [...((await reading) ?? [])];
         const isCancelled = VolleyError.is(error, "CANCELLED") || VolleyError.is(error, "CONTEXT_STOPPED");
         if (error !== undefined && !(stopped !== undefined && isCancelled)) found.push(`the save failed: ${error}`);
@@ -117,10 +126,11 @@ export function testFaults(start: () => Promise<CloudServer>, faults: readonly F
         }
         found.push(...(await wrongReads(target, [error === undefined ? "new" : "old"])));
         problems.push(...found.map((problem) => `point ${point}: ${problem}`));
-      }
+        return isReached;
+      });
       await writer.stop();
       expect(problems).toEqual([]);
-      expect(point).toBeGreaterThan(1);
+      expect(hasReached).toBe(true);
     },
   );
 }

@@ -9,6 +9,7 @@ import { VolleyContext, VolleyError, type VolleyOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { OPERATIONS, type Operation, type Row, type Writer } from "./operations.ts";
+import { type Selection, tryPoints } from "./parts.ts";
 import type { Gate, Place } from "./places.ts";
 
 type Fate = "paused" | "killed";
@@ -59,8 +60,11 @@ class Interruption {
   }
 }
 
-/** `points` selects the requests before which A is stopped. */
-export function testCommits(open: (gate: Gate) => Promise<Place>, names: readonly OperationName[], points = /./): void {
+export function testCommits(
+  open: (gate: Gate) => Promise<Place>,
+  names: readonly OperationName[],
+  { points = /./, parts }: Selection,
+): void {
   let place: Place;
   let interruption: Interruption;
   let a: Writer;
@@ -125,18 +129,19 @@ export function testCommits(open: (gate: Gate) => Promise<Place>, names: readonl
     return final === textOf(next.apply(found, last)!) ? undefined : `found [${final}] after the next save`;
   }
 
-  it.each(names.flatMap((name) => (["paused", "killed"] as const).map((fate) => [name, fate] as const)))(
+  const tests = names.flatMap((name) => (["paused", "killed"] as const).map((fate) => [name, fate] as const));
+  it.each(tests.map((test, index) => [...test, index] as const))(
     "%s: a writer that is %s before any request damages nothing",
-    async (name, fate) => {
+    async (name, fate, index) => {
       const problems: string[] = [];
-      let point = 0;
-      do {
-        interruption = new Interruption(point++, fate);
+      const hasReached = await tryPoints(parts, index, async (point) => {
+        interruption = new Interruption(point, fate);
         const problem = await problemOf(OPERATIONS[name], fate).catch(String);
         if (problem !== undefined) problems.push(`point ${point}, ${interruption.request}: ${problem}`);
-      } while (interruption.request !== undefined);
+        return interruption.request !== undefined;
+      });
       expect(problems).toEqual([]);
-      expect(point).toBeGreaterThan(1);
+      expect(hasReached).toBe(true);
     },
     TIMEOUT_MS,
   );

@@ -211,6 +211,12 @@ export const OPTIONS = {
     "VOLLEY_STORAGE_RETRY_TIMEOUT_MS",
     "How long requests to a cloud store are repeated while it is unreachable or reports temporary errors, in milliseconds. It applies once the store has answered, so a wrong address is still reported within seconds.",
   ),
+  storageRetryMaxDelayMs: row(
+    count(15_000),
+    15_000,
+    "VOLLEY_STORAGE_RETRY_MAX_DELAY_MS",
+    "The longest delay between two attempts of a request to a cloud store, in milliseconds. With a lower value, work resumes sooner after an outage, but a store that is throttling gets more requests.",
+  ),
   taskTimeoutMs: row(
     z.number().int().min(1).optional(),
     undefined,

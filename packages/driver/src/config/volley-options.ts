@@ -48,6 +48,8 @@ export interface VolleyOptions {
   readonly lockTimeoutMs?: number | undefined;
   /** How long requests to a cloud store are repeated while it is unreachable or reports temporary errors, in milliseconds. It applies once the store has answered, so a wrong address is still reported within seconds. Default: `300000`. */
   readonly storageRetryTimeoutMs?: number | undefined;
+  /** The longest delay between two attempts of a request to a cloud store, in milliseconds. With a lower value, work resumes sooner after an outage, but a store that is throttling gets more requests. Default: `15000`. */
+  readonly storageRetryMaxDelayMs?: number | undefined;
   /** How long one attempt of a task may run, in milliseconds. A slower attempt is cancelled and counts as a failure with the code TASK_TIMEOUT. There is no limit by default, or while a debugger is attached. */
   readonly taskTimeoutMs?: number | undefined;
   /** Start a second attempt of any task that runs much longer than the others in its stage, and use the first result. The side effects of such a task can happen twice. Default: `false`. */

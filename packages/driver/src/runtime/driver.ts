@@ -93,6 +93,7 @@ export interface DriverConfig {
   readonly stores?: StoreOptions | undefined;
   readonly lockTimeoutMs?: number | undefined;
   readonly storageRetryTimeoutMs?: number | undefined;
+  readonly storageRetryMaxDelayMs?: number | undefined;
   readonly observers?: Observers | undefined;
   readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
 }
@@ -145,6 +146,7 @@ export class Driver {
     const settings = driverSettings(config.stores ?? {}, {
       vended,
       retryTimeoutMs: config.storageRetryTimeoutMs,
+      retryMaxDelayMs: config.storageRetryMaxDelayMs,
       warn: (message) => this.events.append({ kind: "log", level: "warn", message }),
     });
     // Each request in progress listens to the signal.

@@ -37,6 +37,8 @@ const SharedSettingsSchema = z.strictObject({
   generation: z.number().optional(),
   /** The option `storageRetryTimeoutMs`. Without it, a request has a fixed number of attempts. */
   retryTimeoutMs: z.number().optional(),
+  /** The option `storageRetryMaxDelayMs`. */
+  retryMaxDelayMs: z.number().optional(),
   /** Whether the store has answered the driver, which shows that its address is right. */
   hasAnswered: z.boolean().optional(),
 });

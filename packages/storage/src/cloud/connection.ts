@@ -185,6 +185,7 @@ export class Connection<Sdk, Settings extends SharedSettings> {
       const settings = await this.#settings(given);
       generation = settings.generation ?? 0;
       this.#outage.timeoutMs = settings.retryTimeoutMs;
+      this.#outage.maxDelayMs = settings.retryMaxDelayMs;
       this.#outage.hasAnswered ||= settings.hasAnswered === true;
       return settings;
     };

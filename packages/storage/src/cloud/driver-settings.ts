@@ -25,6 +25,7 @@ const WARNING_INTERVAL_MS = 60_000;
 interface DriverSettingsOptions {
   readonly vended?: VendedCredentials | undefined;
   readonly retryTimeoutMs?: number | undefined;
+  readonly retryMaxDelayMs?: number | undefined;
   readonly warn?: ((message: string) => void) | undefined;
 }
 
@@ -43,7 +44,7 @@ interface StoreState {
 /** Finds the settings and credentials of each store on this machine, in its vendor's usual way. */
 export function driverSettings(
   { s3, gcs, azure }: StoreOptions,
-  { vended, retryTimeoutMs, warn }: DriverSettingsOptions = {},
+  { vended, retryTimeoutMs, retryMaxDelayMs, warn }: DriverSettingsOptions = {},
 ): SettingsSource & { onAnswer(store: StoreId): void } {
   const createResolvers = (): Resolvers => ({
     s3: s3SettingsResolver(s3),
@@ -85,7 +86,7 @@ export function driverSettings(
     const resolving =
       store.credentialsId === undefined ? resolvers[store.service](store.account) : vended?.settings(store);
     if (resolving === undefined) throw new VolleyError("UNAUTHORIZED", "no catalog has vended these credentials");
-    return Object.assign({ generation, hasAnswered, retryTimeoutMs }, await resolving);
+    return Object.assign({ generation, hasAnswered, retryTimeoutMs, retryMaxDelayMs }, await resolving);
   };
   const onAnswer = (store: StoreId) => {
     stateOf(store).hasAnswered = true;

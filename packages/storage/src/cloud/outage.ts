@@ -25,6 +25,8 @@ type OutageChange = { readonly outage: string } | { readonly isAvailableAgain: t
 export class Outage {
   /** How long an outage may last. It applies once the store has answered, because until then its address may be wrong. */
   timeoutMs: number | undefined;
+  /** The longest delay between two attempts of a request. */
+  maxDelayMs: number | undefined;
   hasAnswered = false;
   readonly #stopping: AbortSignal | undefined;
   readonly #report: (change: OutageChange) => void;
@@ -75,6 +77,7 @@ export class Outage {
     let firstFailedAt: number | undefined;
     return {
       interruptions: () => signals.filter((signal) => !signal.aborted),
+      maxDelayMs: () => this.maxDelayMs,
       remainingMs: (error) => {
         if (!this.hasAnswered || this.timeoutMs === undefined) return undefined;
         const now = performance.now();

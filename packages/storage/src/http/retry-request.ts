@@ -21,6 +21,8 @@ export interface RetryDeadline {
   remainingMs(error: Error): number | undefined;
   /** Returns the signals that end a delay early, because they shorten the time left. */
   interruptions(): readonly AbortSignal[];
+  /** Returns the longest delay, or undefined for the default. A store's settings arrive with its first request. */
+  maxDelayMs(): number | undefined;
 }
 
 /** Rejects with the last error if it is not temporary, the attempts or the time are used up, or `signal` is aborted. */
@@ -36,7 +38,10 @@ export function retryRequest<T>(request: () => Promise<T>, signal?: AbortSignal,
     remainingMs = deadline?.remainingMs(error as Error);
     return remainingMs === undefined ? made < attempts : remainingMs > 0;
   };
-  const sleep = async (ms: number) => {
+  const sleep = async (backoffMs: number) => {
+    const maxDelayMs = deadline?.maxDelayMs() ?? Number.POSITIVE_INFINITY;
+    // A shortened delay keeps its jitter, so that the requests of many tasks do not arrive together.
+    const ms = backoffMs > maxDelayMs ? (maxDelayMs * (1 + Math.random())) / 2 : backoffMs;
     const ended = AbortSignal.any([signal ?? [], deadline?.interruptions() ?? []].flat());
     await delay(Math.min(ms, remainingMs ?? DELAY_MS_MAX), undefined, { signal: ended }).catch(() => {
       if (signal?.aborted === true) throw last;

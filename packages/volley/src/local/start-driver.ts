@@ -54,6 +54,7 @@ export async function startDriver(
     stores: storeOptions(options),
     lockTimeoutMs: options.lockTimeoutMs,
     storageRetryTimeoutMs: options.storageRetryTimeoutMs,
+    storageRetryMaxDelayMs: options.storageRetryMaxDelayMs,
     speculation: options.speculation,
     insecure: options.insecure,
     observers,
