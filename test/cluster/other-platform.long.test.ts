@@ -19,7 +19,7 @@ writeFileSync(
   preload,
   'Object.defineProperty(process, "arch", { value: process.arch === "arm64" ? "x64" : "arm64" });',
 );
-const OTHER = { NODE_OPTIONS: `--require ${preload}` };
+const OTHER = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
 
 async function startCluster(...hosts: NodeJS.ProcessEnv[]): Promise<VolleyContext> {
   const vc = await VolleyContext.create({

@@ -103,7 +103,7 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
 
   const second = await attempt("second", "local[3]");
   expect(second.end, second.log).toBe("SIGKILL");
-  expect(second.log).toMatch(/reuses all partitions in \S+delays/);
+  expect(second.log).toMatch(/reuses all partitions in .+delays/);
   expect(second.log).toMatch(/reuses [23]\d of 40 partitions/);
   expect(stored.filter((partition) => second.computed.has(partition))).toEqual([]);
 
@@ -158,7 +158,7 @@ it("finishes beside a full disk, keeps its partitions after a kill, and commits 
   const corrected = await attempt(600, -1);
   expect(corrected.end, corrected.log).toBe(0);
   expect(corrected.log).toMatch(
-    /computes all rows again .* because jsonFile .* has changed, and the input \S+late\.json is new/,
+    /computes all rows again .* because jsonFile .* has changed, and the input .+late\.json is new/,
   );
   await using vc = await VolleyContext.create({ master: "local[1]" });
   const rows = await vc.deltaTable<{ id: number; delay: number }>(join(directory, "table-600")).collect();

@@ -133,7 +133,7 @@ async function wine(): Promise<boolean> {
     WINEDEBUG: "-all",
     WINEDLLOVERRIDES: "mscoree,mshtml=",
     NODE_SKIP_PLATFORM_CHECK: "1",
-    NODE_OPTIONS: `--require Z:${stub}`,
+    NODE_OPTIONS: `--require "Z:${stub}"`,
   };
   run("winecfg", ["-v", "win10"], { env, stdio: "ignore" });
   // The data is on the drive C:, and the project on Z:.

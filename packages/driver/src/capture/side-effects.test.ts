@@ -119,7 +119,7 @@ describe("deserialization", () => {
     const deserialized = captureRoundTrip(boom);
     const stack = stackOf(deserialized);
     const line = (text: string | undefined) => Number(/side-effects\.test\.ts:(\d+):/.exec(text ?? "")?.[1]);
-    const [, file = "", row, column] = /((?:file:\/\/)?\/[^\s():]+):(\d+):(\d+)/.exec(stack.split("\n")[1] ?? "") ?? [];
+    const [, file = "", row, column] = /((?:file:\/\/)?\/.+):(\d+):(\d+)/.exec(stack.split("\n")[1] ?? "") ?? [];
     expect(mapPosition(file, Number(row), Number(column))).toMatchObject({
       file: import.meta.filename,
       line: line(here) - 2,

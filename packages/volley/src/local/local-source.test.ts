@@ -188,6 +188,9 @@ describe("an executor's Node options", () => {
     const own = { PATH: "/bin", NODE_OPTIONS: "--use-openssl-ca", NODE_V8_COVERAGE: undefined };
     expect(executorEnvironment(env)).toStrictEqual(own);
     expect(executorEnvironment({ NODE_OPTIONS: "--import tsx" })).toEqual({});
+    expect(executorEnvironment({ NODE_OPTIONS: '--require "/my app/.pnp.cjs"' })).toEqual({
+      NODE_OPTIONS: '"--require=/my app/.pnp.cjs"',
+    });
     expect(
       executorEnvironment({ NODE_OPTIONS: "--require /a/.pnp.cjs --experimental-loader file:///a/.pnp.loader.mjs" }),
     ).toEqual({

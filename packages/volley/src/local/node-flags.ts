@@ -7,6 +7,8 @@
  * `--max-old-space-size` would also override the worker threads' limits, which the executor must set itself.
  */
 
+import { joinNodeOptions, splitNodeOptions } from "@volley/engine/lib/arguments/node-options.js";
+
 const FLAGS_WITH_VALUE = [
   "--conditions",
   "--dns-result-order",
@@ -52,7 +54,7 @@ export function executorNodeFlags(execArgv: readonly string[] = process.execArgv
 export function executorEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: options, ...others } = env;
   const rest: NodeJS.ProcessEnv = { ...others, NODE_V8_COVERAGE: env["VOLLEY_COVERAGE_DIR"] };
-  const kept = options === undefined ? "" : allowed(options.split(/\s+/)).join(" ");
+  const kept = joinNodeOptions(allowed(splitNodeOptions(options ?? "")));
   return kept === "" ? rest : { ...rest, NODE_OPTIONS: kept };
 }
 

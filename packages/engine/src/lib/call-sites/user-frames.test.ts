@@ -1,10 +1,11 @@
+import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
 import { expect, it } from "vitest";
 import { VolleyError } from "../errors.js";
 import { userFrames } from "./user-frames.js";
 
 it("keeps only the user's stack frames", () => {
-  const own = new URL("rdd.ts", import.meta.url).pathname;
+  const own = fileURLToPath(new URL("rdd.ts", import.meta.url));
   const users = "    at RDD.map (/home/me/words.ts:3:7)";
   const stack = ["Error: no", `    at refuse (${own}:1:2)`, users, "    at node:internal/process/task_queues:95:5"];
   expect(userFrames(stack.join("\n"))).toEqual([users]);
