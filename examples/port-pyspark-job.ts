@@ -18,7 +18,7 @@ interface Movie {
 }
 
 export function summarizeMovies(session: F.SqlSession, path: string) {
-  const raw = session.read.json<Movie>(path, { multiLine: true, inferAs: "spark" });
+  const raw = session.read.json<Movie>(path, { multiLine: true });
 
   const movies = raw
     .select((c) => ({

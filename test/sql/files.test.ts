@@ -23,7 +23,9 @@ const inSplits = it.skipIf(distribute === "auto");
 describe("CSV", () => {
   it("rejects a malformed header, after which DuckDB would return no rows", async () => {
     const read = (name: string, text: string) =>
-      session.read.csv(file(name, text), { schema: { name: "varchar", delay: "double" } }).collect();
+      session.read
+        .csv(file(name, text), { schema: { name: "varchar", delay: "double" }, enforceSchema: true })
+        .collect();
     for (const [index, header] of ['"name";"delay"', 'name,"delay"x', 'name,"delay'].entries())
       expect((await errorOf(read(`header${index}.csv`, `${header}\na,1\n`))).code).toBe("FILE_DAMAGED");
     expect(await read("quoted-header.csv", '"name","de""\nlay"\r\na,1\r\n')).toEqual([{ name: "a", delay: 1 }]);
@@ -66,7 +68,7 @@ describe("CSV", () => {
       { n: 1, s: "a;'b" },
       { n: 2, s: null },
     ]);
-    expect(await session.read.csv(path, options).first()).toEqual({ column0: 1, column1: "a;'b" });
+    expect(await session.read.csv(path, options).first()).toEqual({ _c0: 1, _c1: "a;'b" });
   });
 
   it("infers types from several files, and matches their columns by name", async () => {
@@ -92,7 +94,7 @@ describe("JSON Lines", () => {
     const rows = Array.from({ length: 8 }, (_, id) => ({
       id,
       tags: ["é".repeat(id === 3 ? 60 : 0)],
-      at: new Date(id * 1000),
+      at: new Date(id * 1000).toISOString(),
     }));
     const path = file(`lines-${bytes}.json`, rows.map((row) => JSON.stringify(row)).join("\n"));
     const frame = (await splitting(bytes)).read.json(path);
@@ -147,7 +149,12 @@ describe("writing", () => {
       const read: (path: string) => DataFrame = session.read[format].bind(session.read);
       await frame.write[format](plain);
       expect(readdirSync(plain).filter((name) => !name.startsWith("part-"))).toEqual(["_SUCCESS"]);
-      expect(await read(plain).collect()).toEqual(rows);
+      // JSON has no dates, so it states that they are strings.
+      const asStated = rows.map((row) => ({
+        ...row,
+        day: format === "json" ? row.day.toISOString().slice(0, 10) : row.day,
+      }));
+      expect(await read(plain).collect()).toEqual(asStated);
       await frame.write[format](partitioned, { partitionBy: ["day", "route"] });
       expect(readdirSync(partitioned)).toEqual(["_SUCCESS", "day=2020-01-01", "day=2020-01-02"]);
       expect(await read(partitioned).orderBy("id").collect()).toEqual(rows);

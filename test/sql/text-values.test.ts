@@ -50,10 +50,10 @@ it("writes JSON that the same zod schema reads", async () => {
   expect(await vc.jsonFile(join(directory, "json"), { schema }).collect()).toEqual([row]);
 });
 
-it("infers only ISO dates in JSON, at any depth", async () => {
+it("keeps the strings of JSON, even ISO dates, at any depth", async () => {
   const path = join(directory, "dates.json");
   writeFileSync(path, '{"a":"01-02-03","b":{"iso":"2026-02-01","other":["01-02-03"]},"n":1}\n');
-  const b = { iso: new Date("2026-02-01"), other: ["01-02-03"] };
+  const b = { iso: "2026-02-01", other: ["01-02-03"] };
   expect(await session.read.json(path).first()).toEqual({ a: "01-02-03", b, n: 1 });
 });
 

@@ -192,10 +192,11 @@ describe("files that others wrote", () => {
     ]);
   });
 
-  it("does not skip a directory whose key is also a column of the files", async () => {
+  it("filters by the directory if its key is also a column of the files", async () => {
     file("stored/day=monday/a.csv", "id,day\n1,sunday\n");
     const { frame } = readers("csv", join(directory, "stored"), { schema: z.object({ id: z.int(), day: z.string() }) });
-    expect(await frame.where((c) => c.day.eq("sunday")).count()).toBe(1);
+    expect(await frame.where((c) => c.day.eq("sunday")).count()).toBe(0);
+    expect(await frame.where((c) => c.day.eq("monday")).collect()).toEqual([{ id: 1, day: "monday" }]);
   });
 
   it("collects bad records, and reads an empty file", async () => {
@@ -273,31 +274,42 @@ it.each<[string, z.ZodType]>([
 });
 
 describe("a CSV schema of type names", () => {
-  const read = (path: string, names: string[], header = true) =>
-    session.read.csv(path, { header, schema: Object.fromEntries(names.map((name) => [name, "integer"])) }).collect();
+  const read = (path: string, names: string[], options = {}) =>
+    session.read
+      .csv(path, { ...options, schema: Object.fromEntries(names.map((name) => [name, "integer"])) })
+      .collect();
 
   it.each([
-    ["qty,price", ["price", "qty"], /columns qty, price, .* order price, qty/],
-    ['\uFEFF"Qty","PRICE"', ["price", "qty"], /columns Qty, PRICE, .* order price, qty/],
-    ["store,2023", ["store", "2023"], /columns store, 2023, .* order 2023, store/],
-    ["shop,year", ["store", "2023"], /JavaScript moves keys such as "2023"/],
-  ])("is rejected for the header %s", async (header, names, message) => {
-    const error = await errorOf(read(file(`order-${written++}.csv`, `${header}\n1,2\n`), names));
-    expect(error).toMatchObject({ code: "INVALID_DATA", message: expect.stringMatching(message) });
+    ["qty,price", ["price", "qty"], { qty: 1, price: 2 }],
+    ['\uFEFF"Qty","PRICE"', ["price", "qty"], { qty: 1, price: 2 }],
+    ["store,2023", ["store", "2023"], { store: 1, 2023: 2 }],
+  ])("matches the header %s by name", async (header, names, row) => {
+    expect(await read(file(`order-${written++}.csv`, `${header}\n1,2\n`), names)).toEqual([row]);
   });
 
-  it("is compared with every file", async () => {
+  it("is matched with every file", async () => {
     file("orders/a.csv", "price,qty\n1,2\n");
     file("orders/b.csv.gz", gzipSync("qty,price\n2,1\n"));
-    expect((await errorOf(read(join(directory, "orders"), ["price", "qty"]))).message).toContain("b.csv.gz");
+    expect(await read(join(directory, "orders"), ["price", "qty"])).toEqual(Array(2).fill({ price: 1, qty: 2 }));
+    file("orders/c.csv", "price,amount\n1,2\n");
+    expect((await errorOf(read(join(directory, "orders"), ["price", "qty"]))).message).toContain("c.csv");
   });
 
-  it("may rename columns, but not use keys that JavaScript reorders without a header", async () => {
+  it("renames columns only with enforceSchema", async () => {
     const path = file("renamed.csv", '"a\nb",price\n1,2\n');
-    expect(await read(path, ["qty", "price"])).toEqual([{ qty: 1, price: 2 }]);
+    const error = await errorOf(read(path, ["qty", "price"]));
+    expect(error).toMatchObject({ code: "INVALID_DATA", message: expect.stringContaining("enforceSchema: true") });
+    expect(await read(path, ["qty", "price"], { enforceSchema: true })).toEqual([{ qty: 1, price: 2 }]);
+  });
+
+  it("does not go by position with keys that JavaScript reorders", async () => {
     const bare = file("bare.csv", "1,2\n");
-    expect(await read(bare, ["0", "1"], false)).toEqual([{ 0: 1, 1: 2 }]);
-    expect((await errorOf(read(bare, ["store", "2023"], false))).code).toBe("INVALID_DATA");
+    expect(await read(bare, ["0", "1"], { header: false })).toEqual([{ 0: 1, 1: 2 }]);
+    for (const attempt of [
+      () => read(bare, ["store", "2023"], { header: false }),
+      () => read(file("shops.csv", "shop,year\n1,2\n"), ["store", "2023"], { enforceSchema: true }),
+    ])
+      await expect(attempt).rejects.toThrow(/JavaScript moves keys such as "2023"/);
   });
 });
 

@@ -57,6 +57,16 @@ it("stores the corrected rows of a batch that the sink has refused, without a wa
   expect(warnings).toEqual([]);
 });
 
+it("warns each time that it reads a replaced file again", async () => {
+  const [{ deliver, load }, table, warnings] = [newPipeline(), newDirectory(), warningsOf(context())];
+  for (const id of [2, 3, 4]) {
+    deliver(1, id);
+    await load({ sink: deltaSink(table) });
+  }
+  expect(await idsOf(table)).toEqual([1, 1, 1, 2, 3, 4]);
+  expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/a\.json again from its start.*a new name/)));
+});
+
 it.each(["source", "sink"])("reads the correction when it retries what the %s has refused", async (step) => {
   const [{ input, deliver, load }, stored] = [newPipeline(), [] as unknown[]];
   const warnings = warningsOf(context());
@@ -88,7 +98,7 @@ it.each<[string, (path: string) => Sink<unknown>, (path: string) => Promise<unkn
   deliver(2);
   for (const _ of [1, 2]) await load({ sink: sinkAt(output) });
   expect(await read(output)).toEqual([1, 2]);
-  expect(warnings).toEqual([expect.stringContaining("is read again")]);
+  expect(warnings).toEqual([expect.stringContaining("is read again"), expect.stringContaining("again from its start")]);
 });
 
 it.each([
@@ -126,7 +136,7 @@ it("reads a correction with the old size and time, but neither a restored file n
     await load({ sink: deltaSink(table) });
   }
   expect(await idsOf(table)).toEqual([1, 2]);
-  expect(warnings).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining("again from its start")]);
 });
 
 it("warns that it cannot tell a copy of a large file from a correction", async () => {

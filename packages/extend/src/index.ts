@@ -59,7 +59,7 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
-export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/files/locations.js";
+export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
 /** @internal */
@@ -120,10 +120,12 @@ export {
   estimateSize,
   formatRow,
   INT32_MAX,
+  ISO_DATE,
   isDate,
   isPlainObject,
   isRemote,
   joinPath,
+  nearestName,
   nullValueHint,
   parseDuration,
   parseIsoDate,
@@ -137,9 +139,11 @@ export {
   showValue,
   singleByteDecoder,
   typeOfKey,
+  warnIfTasksAgree,
   warnOnce,
   withArgumentCheck,
   withChecksum,
   withExactIntegers,
+  withoutSecrets,
   withRetries,
 } from "./task/api.js";

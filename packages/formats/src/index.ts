@@ -13,9 +13,11 @@ export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 export { parseAvro } from "./avro/avro-schema.js";
 /** @internal */
 export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./base/json-columns.js";
-export { mayHaveLongNumber, quoteLongNumbers } from "./base/long-numbers.js";
+export { isChanged, mayHaveLongNumber, quoteLongNumbers } from "./base/long-numbers.js";
 /** @internal */
 export { checkFormatOptions, type RouteOptions } from "./base/options.js";
+/** @internal */
+export { columnNames, warnOfRepeatedName } from "./csv/column-names.js";
 /** @internal */
 export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
@@ -73,7 +75,13 @@ export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
 /** @internal */
 export { withExactNumbers } from "./json/exact-numbers.js";
 /** @internal */
+export { type DeclaredField, FieldSearch } from "./json/field-search.js";
+/** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
+/** @internal */
+export { BadRecords, Rejection } from "./read/bad-records.js";
+/** @internal */
+export { warnOfReplacedColumns } from "./read/directory-columns.js";
 /** @internal */
 export {
   type CheckedRecords,

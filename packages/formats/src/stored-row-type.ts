@@ -42,7 +42,8 @@ function distinctRowTypes(format: FileFormat, files: readonly InputFile[]): Valu
       }));
       if (fields.length === 0) continue;
       for (const [name] of file.partitionValues ?? []) {
-        if (!fields.some((field) => field.name === name)) fields.push({ name, type: { kind: "string" } });
+        const position = fields.findIndex((field) => field.name === name);
+        fields[position < 0 ? fields.length : position] = { name, type: { kind: "string" } };
       }
       textToType.set(JSON.stringify(fields), { kind: "struct", fields });
     } catch (error) {

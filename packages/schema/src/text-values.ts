@@ -7,18 +7,18 @@ import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
 
-const NUMBER = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
+export const NUMBER_TEXT = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
 const INTEGER = /^[+-]?\d+$/;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 /** pandas writes `True`, and R and spreadsheets write `TRUE`. */
-const BOOLEANS = new Map(["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]));
+export const BOOLEAN_TEXTS = new Map(["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]));
 
 const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
   number: parseNumber,
   int32: parseNumber,
   safeint: parseNumber,
   bigint: (text) => (INTEGER.test(text) ? BigInt(text) : text),
-  boolean: (text) => BOOLEANS.get(text) ?? text,
+  boolean: (text) => BOOLEAN_TEXTS.get(text) ?? text,
   date: parseDate,
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
 };
@@ -36,7 +36,7 @@ function parseDate(text: string): Date | string {
 
 /** `Number` alone would also accept an empty string, spaces and hexadecimal. */
 function parseNumber(text: string): number | bigint | string {
-  if (!NUMBER.test(text)) return text;
+  if (!NUMBER_TEXT.test(text)) return text;
   const number = Number(text);
   return Math.abs(number) > Number.MAX_SAFE_INTEGER && INTEGER.test(text) ? numberOfDigits(BigInt(text)) : number;
 }

@@ -214,10 +214,9 @@ describe("faults that are never skipped", () => {
     }
   });
 
-  it("a missing or duplicate column", async () => {
-    const path = put("missing.csv", "name,x,x\nAnn,1,2\n");
+  it("a missing column", async () => {
+    const path = put("missing.csv", "name,x\nAnn,1\n");
     await expect(vc.csvFile(path, { ...skip, schema: Person }).count()).rejects.toThrow(`${path} has no column "age"`);
-    await expect(vc.csvFile(path, skip).count()).rejects.toThrow('several columns named "x"');
   });
 
   it.each(["Csv", "Parquet", "Arrow"] as const)("%s files whose schemas differ", async (name) => {

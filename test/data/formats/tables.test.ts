@@ -1,6 +1,6 @@
 /** Directories as tables that DuckDB also reads and writes: appends, backfills, and copies that keep their types. */
 
-import { mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RDD, SaveMode } from "volley";
@@ -183,6 +183,14 @@ describe.each(savers("parquet"))("a table (%s)", (_, save) => {
     await expect(save([{ id: 1 }], newPath(), "overwritePartitions")).rejects.toThrow("needs partitionBy");
   });
 
+  it("does not replace a partition that holds other files than data", async () => {
+    const table = await newTable();
+    writeFileSync(`${table}/shop=a%20b/notes.md`, "keep me");
+    const error = await failureOf(save([{ shop: "a b", id: 3 }], table, "overwritePartitions"));
+    expect(error).toMatchObject({ code: "OUTPUT_EXISTS", message: expect.stringContaining("notes.md") });
+    expect(await contents(table)).toEqual([FIRST]);
+  });
+
   it("checks partition values against those of the table", async () => {
     const table = await copy(
       "select 1 id, date '2026-01-05' as day, 7 as hour",
@@ -229,8 +237,8 @@ it.each(savers("csv"))("an append to CSV files follows their header (%s)", async
 });
 
 describe("a rewrite of the job's own input", () => {
-  const newTable = () =>
-    copy("select unnest([1, 2]) id, unnest(['mon', 'tue']) as day", ", partition_by day", newPath());
+  const likeSpark = ", partition_by day, filename_pattern 'part-00000-{uuid}'";
+  const newTable = () => copy("select unnest([1, 2]) id, unnest(['mon', 'tue']) as day", likeSpark, newPath());
   const overwrite = { mode: "overwrite" } as const;
   /** Each reads the table, and returns the function that saves the rows over it. */
   const routes: Record<string, (table: string) => Promise<() => Promise<unknown>>> = {
@@ -262,7 +270,7 @@ describe("a rewrite of the job's own input", () => {
   it.each(Object.keys(routes))("fails if DuckDB has appended rows since, through %s", async (route) => {
     const table = await newTable();
     const rewrite = await routes[route]!(table);
-    await copy("select 3 id, 'mon' as day", ", partition_by day, append", table);
+    await copy("select 3 id, 'mon' as day", `${likeSpark}, append`, table);
     expect((await failureOf(rewrite())).code).toBe("TABLE_CONFLICT");
     expect(await vc.parquetFile(table).count()).toBe(3);
     await session.read.parquet(table).write.parquet(table, overwrite);

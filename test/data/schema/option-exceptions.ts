@@ -12,9 +12,9 @@ export interface OptionException {
 export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   {
     direction: "read",
-    options: ["inferAs"],
+    options: ["enforceSchema"],
     notIn: ["RDDs", "streams"],
-    why: "Only DataFrames infer the types of JSON.",
+    why: "It applies to type names. With zod, pass `header: false` to go by position.",
   },
   { direction: "read", options: ["columns"], notIn: ["DataFrames"], why: "Use `select`." },
   {

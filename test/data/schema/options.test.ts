@@ -90,6 +90,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     { options: { nullValue: "NA" }, text: "city,note\nOslo,a;b\nRome,NA\n" },
     { options: { multiLine: false } },
     { options: { inferSchema: false }, text: "zip\n7\n", rows: [{ zip: "7" }] },
+    { options: { enforceSchema: true, schema: { town: "varchar" } }, text: "city\nOslo\n", rows: [{ town: "Oslo" }] },
     { options: { emptyValue: null }, text: 'a,b\n"",x\n', rows: [{ a: null, b: "x" }] },
     { options: { dateFormat: "%d/%m/%Y" }, text: "due\n05/01/2026\n", rows: [{ due: new Date("2026-01-05") }] },
     {
@@ -103,7 +104,6 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     ...READ_FILES,
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
     { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
-    { options: { inferAs: "spark" }, text: '{"due":"2026-01-05"}\n', rows: [{ due: "2026-01-05" }] },
   ],
   parquet: [...READ_COLUMNS, ...READ_FILES, { options: { mergeSchema: true } }],
   arrow: [...READ_COLUMNS, ...READ_FILES],

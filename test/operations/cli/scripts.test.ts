@@ -127,7 +127,7 @@ describe("volley sql", () => {
     const cwd = project({ "a.csv": "'x;y';NA\nz;4\n" });
     const options = ["--sep", ";", "--no-header", "--quote", "'", "--null-value", "NA", "--master", "local[1]"];
     const { stdout } = await runVolley(
-      ["sql", "select column0, column1 + 1 from t", "--table", "t=a.csv", ...options],
+      ["sql", "select _c0, _c1 + 1 from t", "--table", "t=a.csv", ...options],
       { cwd },
     );
     expect(stdout).toMatch(/x;y\W+NULL.*z\W+5/s);

@@ -229,7 +229,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   "A quote inside a quoted CSV field": [
     [
       ["spark.read.csv(root + '/quotes.csv').first()[0]", 'say "hi"'],
-      ["(await session.read.csv(root + '/quotes.csv', { header: false, escape: '\\\\' }).first()).column0", 'say "hi"'],
+      ["(await session.read.csv(root + '/quotes.csv', { header: false, escape: '\\\\' }).first())._c0", 'say "hi"'],
     ],
   ],
   "A value that does not fit its column": [

@@ -62,7 +62,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     const schema = { id: "integer", day: "date", note: "varchar" };
     file("sales/a.csv", "ID,Date,Text\n1,31/01/2024,x\n");
     const read = (header?: boolean) =>
-      session.read.csv(pathOf("sales"), { schema, header, dateFormat: "%d/%m/%Y" }).count();
+      session.read.csv(pathOf("sales"), { schema, header, enforceSchema: true, dateFormat: "%d/%m/%Y" }).count();
     expect(await read()).toBe(1);
     file("sales/b.csv", "2,29/02/2024,\n3,,z\n");
     expect(await errorOf(read())).toMatchObject({

@@ -3,7 +3,7 @@
  * takes precedence over the environment variable, which takes precedence over the default. Unknown names are errors.
  */
 
-import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
+import { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
@@ -511,13 +511,7 @@ function parseJsonOrText(text: string): unknown {
 
 function unknownOption(name: string): VolleyError {
   const names = Object.keys(OPTIONS);
-  const distances = names
-    .map((candidate) => [editDistance(name.toLowerCase(), candidate.toLowerCase()), candidate] as const)
-    .sort((a, b) => a[0] - b[0]);
-  const [distance, nearest] = distances[0]!;
-  const hint =
-    distance <= Math.max(2, nearest.length / 3)
-      ? `; did you mean ${nearest}?`
-      : `; the available options are ${names.join(", ")}`;
+  const nearest = nearestName(name, names);
+  const hint = nearest === undefined ? `; the available options are ${names.join(", ")}` : `; did you mean ${nearest}?`;
   return new VolleyError("INVALID_OPTION", `unknown option ${JSON.stringify(name.slice(0, 80))}${hint}`);
 }

@@ -120,6 +120,7 @@ export class InstructionExecutor {
     this.#dependencies.loop.forgetEnd(taskId);
     const jobs = jobIds.map((jobId) => this.#dependencies.jobs.get(jobId)).filter((job) => job !== undefined);
     for (const message of end.warnings ?? []) jobs[0]?.options.onWarning?.(withOriginalPlace(message));
+    for (const finding of end.findings ?? []) jobs[0]?.options.onFinding?.(finding);
     if (end.keyTypes !== undefined) jobs[0]?.options.onKeyTypes?.(stageId, end.keyTypes);
     for (const [index, job] of jobs.entries()) {
       try {

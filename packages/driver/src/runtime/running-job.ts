@@ -1,3 +1,4 @@
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import { crc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
@@ -25,6 +26,7 @@ export interface RunJobOptions {
   readonly onAccumulators: (bytes: Uint8Array, partition: number) => void;
   /** Called with each warning of an accepted task. */
   readonly onKeyTypes?: ((stageId: number, types: readonly KeyType[]) => void) | undefined;
+  readonly onFinding?: ((finding: Finding) => void) | undefined;
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Set if handling a result cannot be undone. Each result is then delivered exactly once, or the job fails. */
   readonly isFinal?: boolean | undefined;

@@ -1,3 +1,4 @@
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { FrequentKey } from "@volley/engine/runtime/shuffle/key-sampler.js";
 
@@ -11,5 +12,6 @@ export interface PendingTaskOutput {
   readonly metrics: Readonly<Record<string, number>>;
   readonly keyTypes?: readonly KeyType[] | undefined;
   readonly warnings?: readonly string[] | undefined;
+  readonly findings?: readonly Finding[] | undefined;
   readonly frequentKey?: FrequentKey | undefined;
 }

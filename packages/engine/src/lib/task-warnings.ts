@@ -2,11 +2,20 @@
 
 /** The key under which a thread keeps the host of its running task, for all copies of this module. */
 export const RUNNING_TASK_IO = Symbol.for("volley.runningTaskIo");
-const thread = globalThis as { [RUNNING_TASK_IO]?: { warnings?: Set<string> | undefined } | undefined };
+const thread = globalThis as { [RUNNING_TASK_IO]?: TaskWarnings | undefined };
+
+/** The warnings about a subject that hold for what one task has read, each with a key. */
+export type Finding = [subject: string, keyToWarning: [key: string, warning: string][]];
+
+interface TaskWarnings {
+  warnings?: Set<string> | undefined;
+  findings?: Findings | undefined;
+}
 
 /** The protocol's limits on the warnings of one task. */
 export const TASK_WARNINGS_MAX = 16;
 export const WARNING_LENGTH_MAX = 1000;
+export const TASK_FINDINGS_MAX = 256;
 
 /**
  * Has the driver log a warning, unless a task of the context has already sent the same text. It is cheap enough to call for
@@ -19,4 +28,33 @@ export function warnOnce(message: string): void {
   if (io === undefined) return;
   io.warnings ??= new Set();
   if (io.warnings.size < TASK_WARNINGS_MAX) io.warnings.add(message.slice(0, WARNING_LENGTH_MAX));
+}
+
+/**
+ * Reports the warnings about a subject that hold for the input of this task, of which there may be none. When the job ends,
+ * the driver logs those whose key is in every report on the subject. Use it for a claim that other input can refute.
+ *
+ * @example warnIfTasksAgree(path, new Map(hasRows ? [] : [["empty", `${path} has no rows`]]))
+ */
+export function warnIfTasksAgree(subject: string, keyToWarning: ReadonlyMap<string, string>): void {
+  const io = thread[RUNNING_TASK_IO];
+  if (io === undefined) return;
+  const cut = (text: string) => text.slice(0, WARNING_LENGTH_MAX);
+  const entries = [...keyToWarning].slice(0, TASK_WARNINGS_MAX);
+  io.findings ??= new Findings();
+  io.findings.add([subject.slice(-WARNING_LENGTH_MAX), entries.map(([key, warning]) => [cut(key), cut(warning)])]);
+}
+
+/** Keeps the warnings on which all findings about a subject agree. */
+export class Findings {
+  readonly #subjectToWarnings = new Map<string, Finding[1]>();
+
+  add([subject, warnings]: Finding): void {
+    const known = this.#subjectToWarnings.get(subject) ?? warnings;
+    this.#subjectToWarnings.set(subject, known.filter(([key]) => warnings.some(([other]) => other === key)));
+  }
+
+  list(): Finding[] {
+    return [...this.#subjectToWarnings];
+  }
 }

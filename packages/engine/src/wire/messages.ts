@@ -30,15 +30,16 @@
 import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/keys/key-types.js";
-import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
+import { TASK_FINDINGS_MAX, TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 40;
+export const WIRE_VERSION = 41;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
+const warningText = z.string().max(WARNING_LENGTH_MAX);
 const frameIndex = z
   .number()
   .int()
@@ -312,7 +313,9 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     /** Accumulator updates: an encoded block of [accumulatorId, value] rows. */
     accumulators: frameIndex.optional(),
     /** The driver logs each distinct text once. */
-    warnings: z.array(z.string().max(WARNING_LENGTH_MAX)).max(TASK_WARNINGS_MAX).optional(),
+    warnings: z.array(warningText).max(TASK_WARNINGS_MAX).optional(),
+    /** Subjects, each with the keys and texts of its warnings. The driver logs those that all tasks report. */
+    findings: z.array(z.tuple([warningText, z.array(z.tuple([warningText, warningText])).max(TASK_WARNINGS_MAX)])).max(TASK_FINDINGS_MAX).optional(),
     keyTypes: z
       .array(z.strictObject({ site: count, input: count, type: z.string().max(KEY_TYPE_LENGTH_MAX) }))
       .max(KEY_TYPES_MAX)

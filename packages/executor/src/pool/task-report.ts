@@ -49,6 +49,7 @@ async function successReport(
     ...(success.mapOutput === undefined ? {} : { mapOutput: await storeMapOutput(task, success.mapOutput, blocks) }),
     ...(success.mapOutput?.frequentKey === undefined ? {} : { frequentKey: success.mapOutput.frequentKey }),
     ...(success.warnings === undefined ? {} : { warnings: success.warnings }),
+    ...(success.findings === undefined ? {} : { findings: success.findings }),
     ...(success.keyTypes === undefined ? {} : { keyTypes: success.keyTypes }),
     ...(success.accumulators === undefined ? {} : { accumulators: frames.push(success.accumulators) - 1 }),
   };

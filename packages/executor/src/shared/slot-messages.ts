@@ -6,6 +6,7 @@
  * (`SlotData.answers`). All other messages use the worker's port.
  */
 
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { MessagePort } from "node:worker_threads";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
@@ -127,6 +128,7 @@ export interface TaskSuccess {
   readonly mapOutput?: (MapOutput & { readonly shuffleId: number }) | undefined;
   readonly accumulators?: Uint8Array | undefined;
   readonly warnings?: string[] | undefined;
+  readonly findings?: Finding[] | undefined;
   readonly keyTypes?: KeyType[] | undefined;
 }
 export type FromSlot =

@@ -1,5 +1,6 @@
 /** Implements TaskIo in a slot. File I/O happens here; blocks and asynchronous work go through the main thread. */
 
+import type { Findings } from "@volley/engine/lib/task-warnings.js";
 import { isUtf8 } from "node:buffer";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -61,6 +62,7 @@ export class SlotIo implements TaskIo {
   inputFile: string | undefined;
   needsNewThread: boolean | undefined;
   warnings: Set<string> | undefined;
+  findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;

@@ -6,6 +6,7 @@
  * not to the next one.
  */
 
+import { TASK_FINDINGS_MAX } from "@volley/engine/lib/task-warnings.js";
 import { parentPort, threadId, workerData } from "node:worker_threads";
 import { keepImplicitMethods, restoreImplicitMethods } from "@volley/engine/closure/implicit-methods.js";
 import { assert } from "@volley/engine/lib/assert.js";
@@ -366,6 +367,7 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
         : { ...mapOutput, bytes: isBytes(mapOutput.bytes) ? io.shared(mapOutput.bytes) : mapOutput.bytes, shuffleId },
     accumulators: accumulators === undefined ? undefined : io.shared(accumulators),
     warnings: io.warnings && [...io.warnings],
+    findings: io.findings?.list().slice(0, TASK_FINDINGS_MAX),
     keyTypes: io.keyTypes,
   };
 }

@@ -3,8 +3,9 @@
 export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
 export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
 export { withArgumentCheck } from "@volley/engine/lib/arguments/argument-count.js";
+export { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
-export { isRemote } from "@volley/engine/lib/files/locations.js";
+export { isRemote, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 export { KeyMap } from "@volley/engine/lib/keys/key-map.js";
 export { typeOfKey } from "@volley/engine/lib/keys/key-types.js";
 export { keysEqual } from "@volley/engine/lib/keys/keys-equal.js";
@@ -12,8 +13,8 @@ export { compareValues as compareKeys } from "@volley/engine/lib/keys/ordering.j
 export { INT32_MAX } from "@volley/engine/lib/math/int32.js";
 export { estimateSize } from "@volley/engine/lib/memory/size-estimate.js";
 export { withRetries } from "@volley/engine/lib/retry.js";
-export { warnOnce } from "@volley/engine/lib/task-warnings.js";
-export { parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
+export { warnIfTasksAgree, warnOnce } from "@volley/engine/lib/task-warnings.js";
+export { ISO_DATE, parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 export { withExactIntegers } from "@volley/engine/lib/text/json-integers.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";

@@ -24,7 +24,11 @@ export function isRounded(number: string): boolean {
   return printed !== number && significantDigits(printed) !== significantDigits(number);
 }
 
-/** Like `isRounded`, but accepts a double that was printed with a fixed precision, such as 0.10000000000000001. */
+/**
+ * Like `isRounded`, but accepts a double that was printed with a fixed precision, such as 0.10000000000000001.
+ *
+ * @internal
+ */
 export function isChanged(number: string): boolean {
   if (!isRounded(number)) return false;
   const digits = significantDigits(number);

@@ -10,9 +10,11 @@ import {
 } from "volley/extend";
 import { isNumeric, textParser, type ValueType } from "volley/schema";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
+import { isDirectoryColumn } from "../read/directory-columns.js";
 import type { Column, FormatReader, InlineReader, ReadContext } from "../read/format-reader.js";
 import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
+import { columnNames, warnOfRepeatedName } from "./column-names.js";
 import { isTabSeparated } from "./csv-characters.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 
@@ -25,6 +27,8 @@ export interface CsvReadSettings extends CsvSyntax {
 
 interface Header {
   readonly names: readonly string[];
+  /** The fields of the first line, if it is a header. */
+  readonly fields?: readonly string[];
   /** The records before this offset are the header and the blank lines above it. */
   readonly dataOffset: number;
 }
@@ -40,7 +44,8 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       const start = startReading(range, scanner, context, settings);
       if (start === undefined) return;
       if (start instanceof Rejection) return rejectRange(range, start, context, settings);
-      const { names, dataOffset, build } = start;
+      const { names, fields = [], dataOffset, build } = start;
+      if (context.type === undefined) warnOfRepeatedName(fields, names);
       const otherSep = names.length === 1 && settings.hasDefaultSep ? separatorHint(names[0]!, settings.sep) : "";
       if (otherSep !== "") warnOnce(`A CSV file has only the column ${showValue(names[0])}.${otherSep}`);
       const hint = (reason: string) =>
@@ -173,8 +178,7 @@ function headerOf(range: FileRange, scanner: CsvScanner, { type }: ReadContext, 
   if (settings.header)
     return range.length === file.size ? scanHeader(scanner, settings) : readFileHeader(file, settings);
   if (type?.kind !== "struct") return readFileHeader(file, settings);
-  const isStored = (name: string) => !file.partitionValues?.some(([key]) => key === name);
-  return { names: type.fields.map(({ name }) => name).filter(isStored), dataOffset: 0 };
+  return { names: type.fields.map(({ name }) => name).filter((name) => !isDirectoryColumn(file, name)), dataOffset: 0 };
 }
 
 function readFileHeader(file: InputFile, settings: CsvReadSettings): Header | undefined {
@@ -189,7 +193,6 @@ function readFileHeader(file: InputFile, settings: CsvReadSettings): Header | un
   }
 }
 
-/** As in Spark, a column without a name is called `_c0`, `_c1` and so on, by its position. */
 function scanHeader(scanner: CsvScanner, { header: hasNames, sep }: CsvReadSettings): Header | undefined {
   while (scanner.next()) {
     if (scanner.isBlankLine) continue;
@@ -201,8 +204,8 @@ function scanHeader(scanner: CsvScanner, { header: hasNames, sep }: CsvReadSetti
         `the header has the name ${name}: ${quoteProblem(scanner)}${separatorHint(scanner.recordText(), sep)}`,
       );
     }
-    const names = Array.from({ length: scanner.fieldCount }, (_, at) => (hasNames && scanner.text(at)) || `_c${at}`);
-    return { names, dataOffset: hasNames ? scanner.position.offset + 1 : 0 };
+    const fields = Array.from({ length: scanner.fieldCount }, (_, at) => (hasNames ? scanner.text(at) : ""));
+    return { names: columnNames(fields), fields, dataOffset: hasNames ? scanner.position.offset + 1 : 0 };
   }
   return undefined;
 }

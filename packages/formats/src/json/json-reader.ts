@@ -4,11 +4,13 @@ import { describeValueAt, type InputFile, readFile, showValue, warnOnce } from "
 import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { isChanged, isRounded, mayHaveLongNumber } from "../base/long-numbers.js";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
+import { isDirectoryColumn } from "../read/directory-columns.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
 import { withExactNumbers } from "./exact-numbers.js";
+import { type DeclaredField, FieldSearch } from "./field-search.js";
 import { type FlatLineReader, flatLineReader } from "./flat-lines.js";
 import { LineScanner } from "./line-scanner.js";
 import { PrunedLineParser } from "./pruned-lines.js";
@@ -38,8 +40,15 @@ export const jsonReader: FormatReader<JsonSettings> = {
     let mayBeFlat = encoding === undefined && context.isInlined === true && context.type === undefined;
     mayBeFlat &&= context.schema === undefined && (range.file.partitionValues ?? []).length === 0;
     let readFlat: FlatLineReader | undefined;
+    const declared = requiredFields(context.type).filter(({ name }) => !isDirectoryColumn(range.file, name));
+    const search = new FieldSearch(range.file, declared);
+    let searched: Uint8Array | undefined;
     try {
       while (window.hasRecord()) {
+        if (window.bytes !== searched) {
+          searched = window.bytes;
+          if (!search.isDone) search.search(window.bytes, (from, until) => window.excerpt(from, until));
+        }
         const scanned = readFlat === undefined || needsExactNumbers() ? scan?.(window) : readFlat(window);
         if (scanned !== undefined) {
           yield scanned;
@@ -84,11 +93,21 @@ export const jsonReader: FormatReader<JsonSettings> = {
           );
         else yield row;
       }
+      search.report();
     } finally {
+      if (search.isDone) search.report();
       window.close();
     }
   },
 };
+
+/** Returns the fields that are not marked optional, at any depth. */
+function requiredFields(type: ValueType | undefined): DeclaredField[] {
+  if (type?.kind === "list") return requiredFields(type.item);
+  if (type?.kind !== "struct" || type.isTuple === true) return [];
+  const required = type.fields.filter((field) => field.type.isOptional !== true);
+  return required.map((field) => ({ name: field.name, fields: requiredFields(field.type) }));
+}
 
 /** Returns a function that tells whether the window may have a number that must not simply be rounded. */
 function longNumberFinder(window: TextWindow, { type, schema }: ReadContext): () => boolean {
@@ -140,7 +159,7 @@ function scanningReader(file: InputFile, context: ReadContext): ((window: TextWi
     };
     return { name, type: "json", inline, reader };
   };
-  const stored = type.fields.filter(({ name }) => !file.partitionValues?.some(([key]) => key === name));
+  const stored = type.fields.filter(({ name }) => !isDirectoryColumn(file, name));
   const build = rowBuilder(file, stored.map(columnOf), context);
   return (window) => {
     if (!scanner.scan(window)) return undefined;
@@ -179,7 +198,7 @@ function valueBuilder(file: InputFile, context: ReadContext): RowBuilder<unknown
   const { type, schema } = context;
   const partitionValues = file.partitionValues ?? [];
   if (type?.kind === "struct" && schema === undefined) {
-    const stored = type.fields.filter(({ name }) => !partitionValues.some(([key]) => key === name));
+    const stored = type.fields.filter(({ name }) => !isDirectoryColumn(file, name));
     const build = rowBuilder(file, stored.map(propertyColumn), context);
     return (value) => (isRecord(value) ? build(value) : notAnObject(value));
   }

@@ -51,7 +51,9 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
     const columns = mapColumns(columnsOf(input, metadata, cursors, context, view.mapColumns !== undefined));
     // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
     if (columns.length === 0) return;
-    const build = rowBuilder(range.file, columns, context);
+    // The view of a table has its partition columns already, with their types.
+    const file = view.mapColumns === undefined ? range.file : { ...range.file, partitionValues: [] };
+    const build = rowBuilder(file, columns, context);
     const groups = rowGroupsOf(metadata, range).filter(({ start, end }) => !rows || (start < rows[1] && end > rows[0]));
     if (groups.length === 0) return;
     const isDeleted = deletionTest?.([groups[0]!.start, groups.at(-1)!.end]);

@@ -1,11 +1,16 @@
 import { inspect } from "node:util";
 import { type BadRecordsOption, VolleyError } from "volley";
+import { type FileRange, warnIfTasksAgree, warnOnce, withoutSecrets } from "volley/extend";
 
 /** A partition adds at most this many records to the accumulator, each with at most this many characters. */
 const COLLECTED_MAX = 1000;
 export const BAD_TEXT_LENGTH_MAX = 4096;
 
-/** Takes the place of a row whose record is not valid. */
+/**
+ * Takes the place of a row whose record is not valid.
+ *
+ * @internal
+ */
 export class Rejection {
   readonly reason: string;
 
@@ -21,12 +26,19 @@ export interface RecordPosition {
   readonly offset: number;
 }
 
-/** Applies the `badRecords` option in one partition. */
+/**
+ * Applies the `badRecords` option in one partition.
+ *
+ * @internal
+ */
 export class BadRecords {
   readonly #option: BadRecordsOption;
   /** A stream must get past every record, also one whose encoding or open quote makes other readers reject the file. */
   readonly isComplete: boolean;
   #collected = 0;
+  /** The reason for the first bad record of the range that is being read. */
+  #firstReason: string | undefined;
+  #hasWarnedOfFile = false;
 
   /** With `isComplete`, the option gets every bad record, with all of its text. */
   constructor(option: BadRecordsOption, isComplete = false) {
@@ -45,6 +57,7 @@ export class BadRecords {
     textOf: () => string,
     hint?: (reason: string) => string,
   ): void {
+    this.#firstReason ??= reason;
     if (this.#option === "skip") return;
     if (this.#option === "fail")
       throw invalidRecord(
@@ -55,6 +68,43 @@ export class BadRecords {
     // The copy does not retain the chunk that the text is a slice of.
     const text = Buffer.from(textOf().slice(0, this.isComplete ? undefined : BAD_TEXT_LENGTH_MAX)).toString();
     this.#option.add({ path: position.path, offset: position.offset, text, reason });
+  }
+
+  /** Returns the good rows of a range, and calls `finishRange` for it. */
+  watch(range: FileRange, rows: Iterable<unknown>): Iterable<unknown> {
+    // A file with `onlyRows` is read for its bad records alone.
+    return this.#option === "fail" || range.file.onlyRows !== undefined ? rows : this.#watch(range, rows);
+  }
+
+  *#watch(range: FileRange, rows: Iterable<unknown>): Generator<unknown> {
+    let hasGoodRecord = false;
+    try {
+      for (const row of rows) {
+        hasGoodRecord = true;
+        yield row;
+      }
+    } finally {
+      this.finishRange(range, hasGoodRecord);
+    }
+  }
+
+  /** Warns of a file whose records are all bad. The fault is then in the schema or the options, and not in a record. */
+  finishRange({ file, length }: FileRange, hasGoodRecord: boolean): void {
+    const reason = this.#firstReason;
+    this.#firstReason = undefined;
+    const path = withoutSecrets(file.path);
+    const warnings = new Map<string, string>();
+    if (!hasGoodRecord) {
+      if (reason === undefined) return;
+      const outcome = this.areCollected ? "set aside" : "skipped";
+      warnings.set("allBad", `Every record that was read from ${path} is bad, and was ${outcome}. For example: ${reason}`);
+    }
+    if (length !== file.size) warnIfTasksAgree(`records ${path}`, warnings);
+    else if (!this.#hasWarnedOfFile) {
+      // One example per task is enough, where a schema fits none of a thousand files.
+      for (const warning of warnings.values()) warnOnce(warning);
+      this.#hasWarnedOfFile = warnings.size > 0;
+    }
   }
 }
 

@@ -1,8 +1,9 @@
 /** Decides which columns of a file become fields, and rejects files that lack columns or differ from the first file. */
 
 import { VolleyError } from "volley";
-import type { InputFile } from "volley/extend";
+import { type InputFile, nearestName } from "volley/extend";
 import { converterTo, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
+import { warnOfReplacedColumns } from "./directory-columns.js";
 import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";
 
 const LISTED_NAMES_MAX = 20;
@@ -22,7 +23,10 @@ export function selectColumns<R>(
     if (type?.kind === "struct") requireCompatibleColumns(path, stored, reference, type);
     else requireSameColumns(path, stored, reference, columns);
   }
-  let available = [...inOrderOf(reference, stored), ...partitionColumns(file, stored)];
+  warnOfReplacedColumns(file, stored.map(({ name }) => name));
+  const directories = partitionColumns(file);
+  const inFile = inOrderOf(reference, stored).map((column) => directories.find(({ name }) => name === column.name) ?? column);
+  let available = [...new Set<Column<R>>([...inFile, ...directories])];
   if (columns !== undefined) available = columns.map((name) => findColumn(path, available, name));
   const fields = type?.kind === "struct" ? type.fields : [];
   const keepsOthers = type?.kind !== "struct" || type.otherFields !== undefined;
@@ -32,10 +36,9 @@ export function selectColumns<R>(
     .map((field) => ({ column: findColumn(path, available, field.name), type: field.type }));
 }
 
-/** The `key=value` directories of a file, except those whose key is also a stored column. */
-function partitionColumns(file: InputFile, stored: readonly ColumnInfo[]): Column<unknown>[] {
+/** The `key=value` directories of a file. */
+function partitionColumns(file: InputFile): Column<unknown>[] {
   return (file.partitionValues ?? [])
-    .filter(([key]) => !stored.some(({ name }) => name === key))
     .map(([name, text]) => ({
       name,
       type: "string",
@@ -56,8 +59,11 @@ function inOrderOf<C extends ColumnInfo>(reference: ReferenceColumns | undefined
 
 function findColumn<C extends ColumnInfo>(path: string, columns: readonly C[], name: string): C {
   const [found, duplicate] = columns.filter((column) => column.name === name);
-  if (found === undefined)
-    throw invalidColumns(path, `has no column ${JSON.stringify(name)}. Its columns are ${listNames(columns)}`);
+  if (found === undefined) {
+    const nearest = nearestName(name, columns.map((column) => column.name));
+    const hint = nearest === undefined ? "" : `. Did you mean ${JSON.stringify(nearest)}?`;
+    throw invalidColumns(path, `has no column ${JSON.stringify(name)}. Its columns are ${listNames(columns)}${hint}`);
+  }
   if (duplicate === undefined) return found;
   throw invalidColumns(path, `has several columns named ${JSON.stringify(name)}. Pass a schema that leaves them out`);
 }

@@ -1,7 +1,7 @@
 /** Reads the data files of a Delta or Iceberg table in tasks. */
 
 import type { FileRange, UsedParts } from "volley/extend";
-import { readParquet } from "../parquet/parquet-reader.js";
+import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";
 import { type ReadSettings, readContext } from "../scan/read-task.js";
@@ -41,10 +41,8 @@ export function* readTableRanges(
       for (let row = 0; row < file.rowCount; row++) yield {};
       continue;
     }
-    yield* readParquet(range, context, {
-      ...tableView(file, columns),
-      deletionTest: (rows) => deletionTest(file, rows),
-    });
+    const view: ParquetView = { ...tableView(file, columns), deletionTest: (rows) => deletionTest(file, rows) };
+    yield* badRecords.watch(range, readParquet(range, context, view));
   }
 }
 

@@ -38,7 +38,6 @@ const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
 
 const BOOLEAN: OptionRule = [(value) => typeof value === "boolean", "true or false"];
 const EMPTY_VALUE: OptionRule = [(value) => value === "" || value === null, '"" or null'];
-const INFER_AS: OptionRule = [(value) => value === "duckdb" || value === "spark", '"duckdb" or "spark"'];
 const STRPTIME: OptionRule = [
   (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
   'a strptime format such as "%m/%d/%Y"',
@@ -63,28 +62,30 @@ export interface PathOptions {
 export interface TextOptions extends PathOptions {
   /** An encoding of `textFile`, such as "utf-16" or "windows-1252". The default is UTF-8; in others, files are not split. */
   readonly encoding?: string | undefined;
+  /**
+   * What to do with a record that is malformed, or has a value that the schema rejects. The default is "fail". A value that
+   * an inferred type cannot hold always fails the action.
+   */
+  readonly badRecords?: BadRecordsOption | undefined;
 }
 
 /** The options of JSON files. */
 export interface JsonOptions extends TextOptions {
   /** Whether a value may span lines. The elements of a file's array are then its rows, and files are not split. */
   readonly multiLine?: boolean | undefined;
-  /**
-   * Whose columns to infer without a schema. With "spark", dates and times stay text, and fields are sorted by name. The
-   * default is as "duckdb", with a warning if Spark's SQL text reads the result, or a timestamp or a struct becomes text.
-   */
-  readonly inferAs?: "duckdb" | "spark" | undefined;
 }
 
 /** The dialect of CSV files. */
 export interface CsvOptions extends TextOptions {
   /**
-   * Whether each file starts with the names of the columns. The default is true, but with a schema and without this option,
-   * a first line that looks like a row is `INVALID_DATA`.
+   * Whether each file starts with the names of the columns. The default is true. Without a header, a schema goes by position,
+   * and inferred columns are named `_c0`, `_c1` and so on.
    */
   readonly header?: boolean | undefined;
   /** With false, every column of the files is text. The default is true, unless there is a schema. */
   readonly inferSchema?: boolean | undefined;
+  /** With true, a schema of type names goes by position and not by the header, as in Spark. The default is false. */
+  readonly enforceSchema?: boolean | undefined;
   /** The field separator. The default is a comma, or a tab if the files end in `.tsv`. */
   readonly sep?: string | undefined;
   /** The quote character, or "" for none. The default is `"`. */
@@ -128,7 +129,6 @@ interface Steps {
 
 interface SchemaOptions extends TextOptions {
   readonly schema?: Schema | RowSchema | undefined;
-  readonly badRecords?: BadRecordsOption | undefined;
 }
 
 /**
@@ -188,12 +188,11 @@ export class DataFrameReader {
   json<T>(paths: Paths, options: JsonOptions & ZodReadOptions<T>): DataFrame<T>;
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
   json<const S extends Schema>(paths: Paths, options: JsonOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
-  /** Reads one JSON object per line, and infers the types as `inferAs` says. The type argument is not checked. */
+  /** Reads one JSON object per line, with the types that JSON states. A string stays text. The type argument is not checked. */
   json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: undefined }): DataFrame<T>;
   json(paths: Paths, options?: JsonOptions & SchemaOptions): DataFrame<unknown> {
-    const own = { ...TEXT_ROUTE.own, ...(!isZodSchema(options?.schema) && { inferAs: INFER_AS }) };
-    if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", { ...TEXT_ROUTE, own });
-    return this.#read(jsonFormat(options?.multiLine === true, options?.inferAs), paths, options ?? {});
+    if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
+    return this.#read(jsonFormat(options?.multiLine === true, skipOption(options)), paths, options ?? {});
   }
 
   /**
@@ -203,13 +202,13 @@ export class DataFrameReader {
    */
   csv<T>(paths: Paths, options: CsvOptions & ZodReadOptions<T>): DataFrame<T>;
   /**
-   * Reads CSV files. A schema of type names goes by position, and determines the row type. An action fails with
-   * `INVALID_DATA` if a header has the schema's names in another order.
+   * Reads CSV files. A schema of type names picks columns by the header of each file, and determines the row type. An
+   * action fails with `INVALID_DATA` if a header lacks one of its names.
    *
    * @example session.read.csv("orders/", { schema: { country: "varchar not null", total: "double" } })
    */
   csv<const S extends Schema>(paths: Paths, options: CsvOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
-  /** Reads CSV files, and infers the types as DuckDB does. The type argument is not checked. */
+  /** Reads CSV files, and infers numbers, booleans, and ISO dates and timestamps. The type argument is not checked. */
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: undefined }): DataFrame<T>;
   csv(paths: Paths, options: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
     const method = "read.csv";
@@ -219,10 +218,12 @@ export class DataFrameReader {
       emptyValue: EMPTY_VALUE,
       dateFormat: STRPTIME,
       timestampFormat: STRPTIME,
-      ...(!isZod && { sep: DUCKDB_SEP, inferSchema: BOOLEAN }),
+      ...(!isZod && { sep: DUCKDB_SEP, inferSchema: BOOLEAN, enforceSchema: BOOLEAN }),
     };
     checkFormatOptions("read", "csv", options, method, { without: WITHOUT, own });
-    const { header = true } = options;
+    const { header = true, enforceSchema } = options;
+    if (enforceSchema === true && options.schema === undefined)
+      throw new VolleyError("INVALID_ARGUMENT", `${method}: enforceSchema needs a schema of type names`);
     const characters = csvCharacters(options, method);
     // The characters become part of SQL text.
     if (Object.values(characters).some((text) => text.includes("\0")))
@@ -241,12 +242,12 @@ export class DataFrameReader {
       header,
       isHeaderAssumed: options.header === undefined,
       isEmptyAssumed: emptyValue === undefined,
-      goesByName: isZod,
+      enforceSchema,
       inferSchema: options.inferSchema,
       dateFormat,
       timestampFormat,
     };
-    const format = options.sep === undefined ? csvOrTsvFormat(dialect) : csvFormat(dialect);
+    const format = (options.sep === undefined ? csvOrTsvFormat : csvFormat)(dialect, skipOption(options));
     return this.#read(format, paths, others, emptyValue === null ? withoutEmptyStrings : undefined);
   }
 
@@ -382,7 +383,7 @@ export class DataFrameReader {
       readRecordFiles(this.#session.context, format.name, [], method, source.options);
       table = (action) => recordTable(source, action);
     } else {
-      rejectBadRecords(options, method);
+      if (format.name === "parquet") rejectBadRecords(options, method);
       const encoding = canonicalEncoding(options.encoding ?? "utf-8") ?? "utf-8";
       const source = new FileSource(
         encoding === "utf-8" ? format : { ...format, encoding },
@@ -416,6 +417,10 @@ function pathList(paths: Paths, method: string): (string | URL)[] {
   if (list.length > 0 && list.every((path) => path instanceof URL || (typeof path === "string" && path !== "")))
     return list;
   throw invalidArgument(method, "a path or an array of paths", paths);
+}
+
+function skipOption({ badRecords }: TextOptions = {}) {
+  return badRecords === "fail" ? undefined : badRecords;
 }
 
 function rejectBadRecords({ badRecords }: SchemaOptions, method: string): void {

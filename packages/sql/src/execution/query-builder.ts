@@ -16,11 +16,9 @@ import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
 import { findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
-import { inferenceWarning } from "../sources/spark-json-types.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
-import { SPARK_TEXT } from "../spark/placeholders.js";
 import { specialize } from "../spark/specialize.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -238,15 +236,6 @@ export class QueryBuilder {
     return isTyped || named.some((name) => /\bmap\b/i.test(name));
   }
 
-  /** For a query that is to have Spark's meaning, warns of the tables whose columns Spark would infer differently. */
-  warnOfInference(query: string): void {
-    const sql = this.withShared(query);
-    for (const [id, table] of this.#tables) {
-      const message = inferenceWarning(table.columns);
-      if (message !== undefined && sql.includes(tableQuery(id, table))) this.warn(message);
-    }
-  }
-
   /** Logs a warning, once for this query. */
   warn(message: string): void {
     if (this.#warnings.has(message)) return;
@@ -420,11 +409,7 @@ export class QueryBuilder {
       parameters: this.#usedIn(typed),
       columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
       bind: (text) => this.#bind(text),
-      onText: (type) => {
-        if (/TIMESTAMP|STRUCT/.test(type.sql)) this.warnOfInference(typed);
-      },
     });
-    if (query.includes(SPARK_TEXT)) this.warnOfInference(typed);
     this.#executables.set(query, sql);
     return sql;
   }

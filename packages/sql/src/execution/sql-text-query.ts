@@ -110,7 +110,6 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   if (isSpark) {
     await refuseConvertedKeys(bound, describePart, builder.action.settings.timeZone);
     if (builder.hasStoredMaps) await refuseMapKeys(bound, describePart);
-    builder.warnOfInference(sql);
   }
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };

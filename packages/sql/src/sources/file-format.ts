@@ -30,8 +30,6 @@ export interface FileFormat {
   ): Promise<FileDescription>;
   /** Warns of values at the start of a file that may not be read as the user expects. `columns` are the stored ones. */
   warnOfSample?(file: InputFile, columns: readonly TableColumn[], action: Action): Promise<void>;
-  /** Returns the columns that the RDD reader takes from this file even if a `key=value` directory has their name. */
-  namesOverDirectories(file: InputFile, action: Action): Promise<readonly string[]>;
   /** Cuts files into parts of about `bytes`, in order. A part that is a whole file has the file's size as its length. */
   cut(files: readonly InputFile[], bytes: number, description: FileDescription, action: Action): Promise<SplitPart[]>;
 }

@@ -10,7 +10,7 @@ import type { ScanRequest } from "../logical/scan-requests.js";
 import type { FileScanSpec, SelectedColumn, Split, SplitPart } from "../task/file-scan.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { FileDescription, FileFormat } from "./file-format.js";
-import { inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
+import { checkPartitionColumn, inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
 import { enlargedSplitBytes, MIN_SPLIT_BYTES, splitBytes, totalBytes } from "./split-size.js";
 import { type Action, bytesOfColumns, emptyQuery, type Table, type TableScan } from "./table.js";
 
@@ -116,7 +116,9 @@ export class FileSource {
       columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
     const partitionColumns: TableColumn[] = [];
     for (const key of partitionKeys(files)) {
-      partitionColumns.push(find(declared ?? [], key) ?? (await inferPartitionColumn(key, files, action.analyzer)));
+      const column = find(declared ?? [], key);
+      if (column !== undefined) await checkPartitionColumn(column, files, action.analyzer);
+      partitionColumns.push(column ?? inferPartitionColumn(key, files));
     }
     const declaredInFiles = declared?.filter(({ name }) => find(partitionColumns, name) === undefined);
     const description = await this.#format.describe(files, declaredInFiles, action);
@@ -126,7 +128,7 @@ export class FileSource {
         "INVALID_DATA",
         `pathColumn: the files have a column "${this.#pathColumn}". Choose another name`,
       );
-    // As in DuckDB, a directory overrides a stored column of the same name.
+    // As in Spark, a directory overrides a stored column of the same name.
     const first = (declared ?? description.columns).map((column) => find(partitionColumns, column.name) ?? column);
     return { description, partitionColumns, columns: [...new Set([...first, ...partitionColumns])] };
   }
@@ -137,8 +139,10 @@ export class FileSource {
     request: ScanRequest & { readonly mayEnlargeSplits: boolean },
     action: Action,
   ): Promise<TableScan> {
-    const { conditions, rowLimit } = request;
+    const { conditions } = request;
     const { description } = listing;
+    // A scan with a limit stages ever longer prefixes of a file, and would report the same bad records each time.
+    const rowLimit = skipsBadRecords(description) ? undefined : request.rowLimit;
     const selected = selectColumns(listing, request.bindings).map((item) => {
       const isNarrowed = description.layout.format === "parquet" && item.column.notNull !== true;
       return isNarrowed ? { ...item, fields: request.fields.get(item.alias) } : item;
@@ -163,7 +167,7 @@ export class FileSource {
     requests: readonly ScanRequest[] | undefined,
     action: Action,
   ): TableScan {
-    const onlyCounts = isInferredJson(listing) && requests?.every((request) => request.bindings.length === 0);
+    const onlyCounts = isInferredJson(listing) && !skipsBadRecords(listing.description) && requests?.every((request) => request.bindings.length === 0);
     const layout = { ...listing.description.layout, ...(onlyCounts && { isInferred: false }) };
     const used =
       requests && new Set(requests.flatMap((item) => item.bindings.map(({ index }) => listing.columns[index])));
@@ -196,7 +200,8 @@ export class FileSource {
     const bindings = selected.map(({ alias, column }) => ({ name: alias, index: columns.indexOf(column) }));
     const rows = totalBytes(files) / description.bytesPerRow;
     return {
-      source: { ...source, rows, bytes: rows * Math.max(1, rowBytes) },
+      // Running the scan again would add its bad records to the accumulator twice.
+      source: { ...source, cheap: source.cheap && !skipsBadRecords(description), rows, bytes: rows * Math.max(1, rowBytes) },
       input: {
         rdd: action.context.parallelize(splits, splits.length),
         empty: emptyQuery(columns, bindings),
@@ -251,6 +256,10 @@ export async function filesFor(listing: Listing, request: ScanRequest, { analyze
   return listing.skip?.(files, request) ?? files;
 }
 
+function skipsBadRecords({ layout }: FileDescription): boolean {
+  return layout.format !== "parquet" && layout.badRecords !== undefined;
+}
+
 function isInferredJson({ description: { layout } }: Listing): boolean {
   return layout.format === "json" && layout.isInferred;
 }
@@ -262,6 +271,7 @@ function reasonToDistribute(listing: Listing): string | undefined {
   if (totalBytes(files) <= MIN_SPLIT_BYTES) return undefined;
   if (files.some(({ codec }) => codec !== undefined)) return "it reads compressed files";
   if (files.some(({ encoding }) => encoding !== undefined)) return "it converts text to UTF-8";
+  if (skipsBadRecords(listing.description)) return "it looks for bad records";
   return isInferredJson(listing) ? "it checks the fields of JSON without a schema" : undefined;
 }
 

@@ -42,10 +42,6 @@ export const PARQUET: FileFormat = {
     });
   },
 
-  async namesOverDirectories(file, action) {
-    return (await this.describe([file], undefined, action)).columns.map(({ name }) => name);
-  },
-
   async cut(files, bytes, { columns }, action) {
     // A stored column of this name would hide the row numbers that select a run.
     const hasRowNumbers = !columns.some(({ name }) => name.toLowerCase() === "file_row_number");

@@ -1,40 +1,37 @@
 /** `key=value` directories: their columns, and skipping the files that a filter on them excludes. */
 
+import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
 import type { Analyzer } from "../analysis/analyzer.js";
 import type { Expression } from "../logical/nodes.js";
-import { partitionLiteral } from "../task/scan-query.js";
-import { INSTANT, scalarType, type TableColumn } from "../types/sql-type.js";
-
-/** The types that DuckDB tries, in this order, with the form that a value must have. */
-const CANDIDATE_TYPES = [
-  ["DATE", /^\d{4}-\d\d?-\d\d?$/],
-  ["TIMESTAMP", /^\d{4}-\d\d?-\d\d?([ T][\d:.]+)?$/],
-  [INSTANT.sql, /^\d{4}-\d\d?-\d\d?([ T][\d:.]+(Z|[+-]\d\d(:\d\d)?)?)?$/],
-  ["BIGINT", /^-?(0|[1-9]\d*)$/],
-] as const;
+import { partitionLiteral, partitionText } from "../task/scan-query.js";
+import { canBeMisread, isMisread } from "../types/misread-text.js";
+import type { TableColumn } from "../types/sql-type.js";
+import { inferText } from "./infer-text.js";
 
 /** Returns the keys of the files' directories, sorted as DuckDB sorts them. */
 export function partitionKeys(files: readonly InputFile[]): string[] {
   return [...new Set(files.flatMap(({ partitionValues = [] }) => partitionValues.map(([key]) => key)))].sort();
 }
 
-export async function inferPartitionColumn(
-  name: string,
-  files: readonly InputFile[],
-  analyzer: Analyzer,
-): Promise<TableColumn> {
-  const literals = [...new Set(files.map((file) => partitionLiteral(file, name)))].filter(
-    (literal) => literal !== "NULL",
+export function inferPartitionColumn(name: string, files: readonly InputFile[]): TableColumn {
+  const values = new Set(files.flatMap((file) => partitionText(file, name) ?? []));
+  return { name, type: inferText([...values]).type };
+}
+
+/** @throws INVALID_DATA if the name of a directory does not have the declared type of its column */
+export async function checkPartitionColumn({ name, type }: TableColumn, files: readonly InputFile[], analyzer: Analyzer) {
+  if (!canBeMisread(type)) return;
+  const literals = [...new Set(files.map((file) => partitionLiteral(file, name)))];
+  const table = `unnest(CAST([${literals.join(", ")}] AS VARCHAR[])) t(v)`;
+  const [[value] = []] = await analyzer.query(`FROM ${table} WHERE ${isMisread("v", type, false)} LIMIT 1`);
+  const path = files.find((file) => partitionText(file, name) === value)?.path;
+  if (value === undefined || path === undefined) return;
+  throw new VolleyError(
+    "INVALID_DATA",
+    `${path} is in the directory ${name}=${value}, whose value is not of type ${type.sql}, or would change. Pass a schema with a type that holds it`,
+    { details: { path } },
   );
-  for (const [type, form] of CANDIDATE_TYPES) {
-    if (literals.length === 0 || !literals.every((literal) => form.test(literal.slice(1, -1)))) continue;
-    const failures = await analyzer.query(
-      `FROM unnest([${literals.join(", ")}]) t(v) WHERE TRY_CAST(v AS ${type}) IS NULL`,
-    );
-    if (failures.length === 0) return { name, type: type === INSTANT.sql ? INSTANT : scalarType(type) };
-  }
-  return { name, type: scalarType("VARCHAR") };
 }
 
 /** Returns the files whose directories pass the conditions that read only `columns`. */

@@ -154,7 +154,7 @@ async function scanIfValid(
 
 /** Skips `key=value` directories. The conditions see each value as the schema converts it. */
 async function filesThatCanMatch(
-  { format, schema }: RecordSource,
+  { schema }: RecordSource,
   files: readonly InputFile[],
   filtered: readonly { readonly alias: string; readonly column: TableColumn }[],
   conditions: readonly Expression[],
@@ -167,7 +167,6 @@ async function filesThatCanMatch(
     if (byFile !== undefined) literals.set(column.name, byFile);
   }
   if (literals.size === 0 || files.length === 0) return files;
-  for (const name of await format.namesOverDirectories(files[0]!, action)) literals.delete(name);
   const usable = filtered.filter(({ column }) => literals.has(column.name));
   return prunePartitions(files, usable, conditions, action.analyzer, (file, key) => literals.get(key)!.get(file)!);
 }

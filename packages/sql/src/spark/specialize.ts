@@ -24,8 +24,6 @@ export interface TypedQuery {
   readonly columnsOfTable: StandIns["columnsOfTable"];
   /** Binds a query as it is, and throws its error. */
   readonly bind: (sql: string) => Promise<unknown>;
-  /** Receives the type of each value that an operation converts to text. */
-  readonly onText: (type: SqlType) => void;
 }
 
 const PROBE = `${GENERATED_PREFIX}type`;
@@ -80,7 +78,6 @@ class QueryWriter {
   usesStandIns = false;
   readonly #pieces: Pieces;
   readonly #parameters: ReadonlyMap<string, QueryParameter>;
-  readonly #onText: TypedQuery["onText"];
   readonly #timeZone: string;
   readonly #calls = new Map<Placeholder, Call>();
   readonly #textToId = new Map<string, number>();
@@ -88,9 +85,8 @@ class QueryWriter {
   readonly #ambiguous = new Set<string>();
   #types = new Map<string, SqlType>();
 
-  constructor({ sql, parameters, onText, timeZone }: TypedQuery) {
+  constructor({ sql, parameters, timeZone }: TypedQuery) {
     this.#timeZone = timeZone;
-    this.#onText = onText;
     this.#pieces = cutAtCalls(sql, TYPED);
     this.#parameters = new Map(parameters.map((parameter) => [`$${parameter.name}`, parameter]));
   }
@@ -149,7 +145,6 @@ class QueryWriter {
       own.push(probe);
       return { sql: operation.typedBy ? sql : probe, type };
     });
-    for (const { type } of operation.makesText ? operands : []) this.#onText(type);
     const anyIsNull = (values: readonly string[]) => values.map((value) => `${value} IS NULL`).join(" OR ");
     if (operation.isComparison && own.length > 0) return { sql: `(${anyIsNull(own)})`, type: UNKNOWN };
     const standsIn = this.usesStandIns && operation.mayNotBind && own.length > 0 && operands[0]?.type === UNKNOWN;

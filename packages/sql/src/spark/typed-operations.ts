@@ -58,8 +58,6 @@ export interface TypedOperation {
   readonly isComparison?: boolean;
   /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then replaces the result. */
   readonly mayNotBind?: boolean;
-  /** Whether it converts its operands to text. */
-  readonly makesText?: boolean;
 }
 
 const DOUBLE = scalarType("DOUBLE");
@@ -326,7 +324,7 @@ function whole(name: string): TypedOperation {
 
 /** A conversion of one value to text. `provisional` writes it while the type is unknown. */
 function unary(write: (sql: string, type: SqlType) => string, provisional: (sql: string) => string): TypedOperation {
-  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)), makesText: true };
+  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)) };
 }
 
 const plainText = (sql: string) => `CAST(${sql} AS VARCHAR)`;
@@ -386,7 +384,7 @@ export const TYPED_OPERATIONS = {
   "/": arithmetic("/"),
   "%": arithmetic("%"),
   "//": { write: integralDivision },
-  "||": { write: concatenation, makesText: true },
+  "||": { write: concatenation },
   try_divide: {
     write: (left, right) => arithmetic("/").write(left, { ...right, sql: `nullif(${right.sql}, 0)` }),
   },

@@ -69,6 +69,11 @@ async function suspectRows(spec: CheckSpec, part: SplitPart, limit: number, conn
     `SELECT file_row_number FROM ${table} WHERE ${inRun} AND (${tests.join(" OR ")}) LIMIT ${limit}`,
   );
   const rows = (await result.getRows()).map(([row]) => Number(row)).sort((a, b) => a - b);
+  if (rows.length > 0) {
+    // The JavaScript reader warns of a file whose rows are all bad.
+    const [[count] = []] = await (await connection.run(`SELECT count(*) FROM ${table} WHERE ${inRun}`)).getRows();
+    if (Number(count) === rows.length) return undefined;
+  }
   const hidesRowNumbers = stored.some(({ name }) => name.toLowerCase() === "file_row_number");
   return hidesRowNumbers && rows.length > 0 ? undefined : rows;
 }

@@ -1,12 +1,107 @@
-import { VolleyError } from "volley";
-import { reorderedKeys } from "volley/schema";
-import { quoteString } from "../base/sql-text.js";
-import type { Field } from "../types/sql-type.js";
-import type { KernelConnection } from "./kernel.js";
+/** Matches the header of a CSV file with the columns of its table. */
 
-const BY_NAME = "To match columns by name, pass a zod schema";
+import { VolleyError } from "volley";
+import { type InputFile, nearestName, separatorHint, showValue, warnOnce } from "volley/extend";
+import { columnNames, warnOfRepeatedName, warnOfReplacedColumns } from "volley/formats";
+import { reorderedKeys } from "volley/schema";
+import { GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
+import { type Field, scalarType, type TableColumn } from "../types/sql-type.js";
+import { type CsvRecord, csvRecords } from "./csv-records.js";
+import type { CsvLayout, Staging } from "./file-scan.js";
+import type { KernelConnection } from "./kernel.js";
+import { readChunks } from "./pieces.js";
+import { readHead } from "./text-file.js";
+
+export const HEADER_BYTES = 2 ** 20;
+const USUAL_HEADER_BYTES = 2 ** 14;
+const LISTED_NAMES_MAX = 20;
 
 const normalize = (name: string) => name.trim().toLowerCase();
+
+/**
+ * Returns the columns of a staged file in its own order. Those that the table lacks have generated names.
+ *
+ * @throws INVALID_DATA if the header lacks a declared column, and FILE_DAMAGED if it differs from an inferred one
+ */
+export async function columnsOfFile(layout: CsvLayout, header: CsvRecord | undefined, staging: Staging): Promise<readonly TableColumn[]> {
+  const { stored } = staging.spec;
+  const { file } = staging.file.part;
+  if (header === undefined) return stored;
+  const names = columnNames(header.fields);
+  warnOfReplacedColumns(file, names);
+  if (layout.enforceSchema) {
+    checkPositions(stored, names, file);
+    if (layout.isHeaderAssumed) await requireHeader(header.fields, stored, layout, file.path, staging.connection);
+    return stored;
+  }
+  const keyToColumn = new Map(stored.map((column) => [column.name.toLowerCase(), column]));
+  const columns = names.map((name) => keyToColumn.get(name.toLowerCase()));
+  const missing = stored.find((column) => !columns.includes(column));
+  if (layout.isInferred) {
+    warnOfRepeatedName(header.fields, names);
+    if (missing !== undefined || columns.includes(undefined)) {
+      const first = listNames(stored.map(({ name }) => name));
+      const advice = "Read the files separately, or pass a schema with only the columns that they have in common";
+      const message = `${file.path} has the header ${listNames(names)}, but the first file has ${first}. ${advice}`;
+      throw new VolleyError("FILE_DAMAGED", message, { details: { path: file.path } });
+    }
+  } else if (missing !== undefined) {
+    const unmatched = names.filter((_, position) => columns[position] === undefined);
+    const nearest = nearestName(missing.name, unmatched);
+    throw new VolleyError(
+      "INVALID_DATA",
+      `${file.path} has no column ${showValue(missing.name)}. Its header has ${listNames(names)}.` +
+        `${nearest === undefined ? "" : ` Did you mean ${showValue(nearest)}?`} To match the schema by position, pass ` +
+        `enforceSchema: true, or header: false if the first line is a row${separatorHint(header.text, layout.quoting.sep)}`,
+      { details: { path: file.path } },
+    );
+  }
+  return columns.map((column, at) => column ?? { name: `${GENERATED_PREFIX}unused${at}`, type: scalarType("VARCHAR") });
+}
+
+/** Returns undefined if the file has only blank lines. */
+export function readHeader({ quoting }: CsvLayout, { file: { localPath, part } }: Staging): CsvRecord | undefined {
+  let header: CsvRecord | undefined;
+  for (const bytes of [USUAL_HEADER_BYTES, HEADER_BYTES]) {
+    const [head = new Uint8Array()] = part.start === 0 ? readChunks(localPath, bytes) : readHead(bytes, part.file);
+    const text = new TextDecoder().decode(head);
+    for (header of csvRecords(text, quoting)) {
+      if (header.text !== "") break;
+    }
+    const mayBeCut = header === undefined || header.hasStrayQuote || header.start + header.text.length >= text.length;
+    if (head.length < bytes || !mayBeCut) break;
+  }
+  return header?.text === "" ? undefined : header;
+}
+
+function listNames(names: readonly string[]): string {
+  const shown = names.slice(0, LISTED_NAMES_MAX).map((name) => showValue(name));
+  return shown.join(", ") + (names.length > shown.length ? ` and ${names.length - shown.length} more` : "");
+}
+
+function checkPositions(columns: readonly Field[], header: readonly string[], { path }: InputFile): void {
+  const inFile = header.map(normalize);
+  const names = columns.map(({ name }) => name);
+  const renamed = names.filter((name, index) => normalize(name) !== inFile[index]);
+  if (reorderedKeys(names).some((name) => renamed.includes(name))) requireWrittenOrder(names, path);
+  if (renamed.some((name) => inFile.includes(normalize(name))))
+    warnOnce(
+      `A CSV file has the header ${listNames(header)}, but enforceSchema reads its columns as ${listNames(names)}. ` +
+        "Without that option, the columns are matched by name.",
+    );
+}
+
+/** @throws INVALID_DATA if the names of a schema that goes by position may not be in the order in which they were written */
+export function requireWrittenOrder(names: readonly string[], path: string): void {
+  const [key] = reorderedKeys(names);
+  if (key === undefined) return;
+  throw new VolleyError(
+    "INVALID_DATA",
+    `${path} is read by position, and the schema has the order ${names.join(", ")}. ` +
+      `JavaScript moves keys such as "${key}" to the front of an object. Use names such as "y${key}"`,
+    { details: { path } },
+  );
+}
 
 /**
  * Rejects a first line that has none of the schema's names and fits its types. Spark writes no header by default, and the
@@ -14,7 +109,7 @@ const normalize = (name: string) => name.trim().toLowerCase();
  *
  * @throws INVALID_DATA
  */
-export async function requireHeader(
+async function requireHeader(
   fields: readonly string[],
   columns: readonly Field[],
   { formats, nullValue }: { formats: Readonly<Record<string, string | undefined>>; nullValue: string },
@@ -37,35 +132,6 @@ export async function requireHeader(
     "INVALID_DATA",
     `${path} seems to have no header: its first line has none of the schema's names, and fits its types. ` +
       "Pass header: false to read that line as a row, or header: true to skip it",
-    { details: { path } },
-  );
-}
-
-/**
- * Checks the names of a schema that goes by position. They may differ from those of the header, which renames the
- * columns, but they must not suggest that the user had another order in mind.
- *
- * @throws INVALID_DATA, with both orders
- */
-export function requireSchemaOrder(
-  names: readonly string[],
-  header: readonly string[] | undefined,
-  path: string,
-): void {
-  const inFile = (header ?? []).map(normalize);
-  const renamed = names.filter((name, index) => normalize(name) !== inFile[index]);
-  const moved = renamed.filter((name) => inFile.includes(normalize(name)));
-  const reordered = reorderedKeys(names).find((name) => renamed.includes(name));
-  if (moved.length < 2 && reordered === undefined) return;
-
-  const found = header === undefined ? "is read without a header" : `has the columns ${header.join(", ")}`;
-  const advice =
-    reordered === undefined
-      ? `List them in the order of the header. ${BY_NAME}`
-      : `JavaScript moves keys such as "${reordered}" to the front of an object. Use names such as "y${reordered}"${header === undefined ? "" : `. ${BY_NAME}`}`;
-  throw new VolleyError(
-    "INVALID_DATA",
-    `${path} ${found}, but the schema, which goes by position, has the order ${names.join(", ")}. ${advice}`,
     { details: { path } },
   );
 }

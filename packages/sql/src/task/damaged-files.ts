@@ -9,6 +9,7 @@ import type { KernelConnection } from "./kernel.js";
 import { misreadError, misshapenError } from "./misread-line.js";
 import { isConversionError } from "./stored-types.js";
 import { isMisreadError, misreadPrefix } from "./text-conversions.js";
+import { ENCODING_ADVICE, SKIP_ADVICE } from "./text-file.js";
 
 /** Errors of these kinds say nothing about the input. */
 const UNRELATED = ["Out of Memory", "INTERNAL", "FATAL"];
@@ -63,6 +64,8 @@ export function damagedFileError(error: unknown, { part }: StagedFile, staged: r
   const origin = part.start > 0 && /\bline\b/i.test(detail) ? ` (lines are counted from byte ${part.start})` : "";
   // The task of a later part may fail first, and it has not seen that the file begins with an array.
   if (part.start > 0 && /Malformed JSON|Expected OBJECT/.test(detail)) detail += ` ${MULTI_LINE_ADVICE}`;
+  if (/Invalid unicode|invalid UTF-8/i.test(detail)) detail += `\n${ENCODING_ADVICE}`;
+  else if (/Expected Number of Columns|Malformed JSON|Expected OBJECT/.test(detail)) detail += `\n${SKIP_ADVICE}`;
   return new VolleyError(
     "FILE_DAMAGED",
     `cannot read ${part.file.path}${origin}: ${detail}${nullValueHint(detail)}${separatorHint(line, sep)}`,

@@ -1,7 +1,9 @@
 /** Writes the query that reads a task's splits of the user's files, in place or from copies in its scratch directory. */
 
 import { join } from "node:path";
+import type { BadRecordsOption } from "volley";
 import { type FileRange, type InputFile, localPathOf, readFileRange } from "volley/extend";
+import { warnOfReplacedColumns } from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
@@ -21,30 +23,42 @@ import { type StatisticsFilter, statisticsFilter } from "./statistics.js";
 import { type Conversions, conversionsOf } from "./stored-types.js";
 import type { TextCheck } from "./text-conversions.js";
 
-export type FileLayout =
-  | {
-      readonly format: "parquet";
-      /** Whether a file may lack columns of the table, which are then null. */
-      readonly mergesSchemas?: boolean;
-      /** Set if the files belong to a Delta or Iceberg table. */
-      readonly table?: TableLayout;
-    }
-  | { readonly format: "json"; readonly isInferred: boolean; readonly isMultiLine: boolean }
-  | {
-      readonly format: "csv";
-      readonly isInferred: boolean;
-      /** The dialect, as arguments of `read_csv`. */
-      readonly options: string;
-      readonly quoting: Quoting;
-      readonly nullValue: string;
-      /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
-      readonly formats: Readonly<Record<string, string | undefined>>;
-      readonly header: boolean;
-      /** Whether `header` is only the default, so that a first line which looks like a row is an error. */
-      readonly isHeaderAssumed?: boolean | undefined;
-      /** The header from which the columns were inferred. A file with another header is read by name. */
-      readonly headerLine?: string;
-    };
+export type FileLayout = ParquetLayout | TextLayout;
+export type TextLayout = JsonLayout | CsvLayout;
+
+interface ParquetLayout {
+  readonly format: "parquet";
+  /** Whether a file may lack columns of the table, which are then null. */
+  readonly mergesSchemas?: boolean;
+  /** Set if the files belong to a Delta or Iceberg table. */
+  readonly table?: TableLayout;
+}
+
+interface TextSettings {
+  readonly isInferred: boolean;
+  /** Undefined if a bad record fails the scan. */
+  readonly badRecords: Exclude<BadRecordsOption, "fail"> | undefined;
+}
+
+export interface JsonLayout extends TextSettings {
+  readonly format: "json";
+  readonly isMultiLine: boolean;
+}
+
+export interface CsvLayout extends TextSettings {
+  readonly format: "csv";
+  /** The dialect, as arguments of `read_csv`. */
+  readonly options: string;
+  readonly quoting: Quoting;
+  readonly nullValue: string;
+  /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
+  readonly formats: Readonly<Record<string, string | undefined>>;
+  readonly header: boolean;
+  /** Whether `header` is only the default, so that a first line which looks like a row is an error. */
+  readonly isHeaderAssumed?: boolean | undefined;
+  /** Whether the declared columns go by position although there is a header. */
+  readonly enforceSchema?: boolean | undefined;
+}
 
 export interface SelectedColumn {
   /** The generated name. */
@@ -106,6 +120,8 @@ export interface ScanContext {
   readonly triesParallelCsv: boolean;
   /** Whether CSV has a quoted null in a column that is not text, which needs a slower conversion. */
   readonly hasQuotedNulls?: boolean;
+  /** The parts whose bad records the task has reported. It stages them again if it repeats its query. */
+  readonly reportedParts?: Set<SplitPart>;
 }
 
 /** A part that is being staged. */
@@ -173,13 +189,15 @@ export async function stageParts(
       isWhole && !isConverted && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
     const file: StagedFile = { localPath: inPlace ?? scratchPath(`${index}.${layout.format}`), part };
     staged.push(file);
+    if (layout.format === "parquet" && layout.table === undefined && part.file.partitionValues?.length)
+      warnOfReplacedColumns(part.file, spec.stored.map(({ name }) => name));
     const own = {
       file,
       isInPlace: inPlace !== undefined,
       scratchPath: (end: string) => scratchPath(`${index}.${end}`),
     };
     const staging = { ...context, ...own, spec, filter, rowLimit };
-    const reader = await (layout.format === "parquet" ? stageParquet(staging) : stageText(staging));
+    const reader = await (layout.format === "parquet" ? stageParquet(staging) : stageText(layout, staging));
     if (reader.runs?.length === 0) {
       staged.pop();
       continue;

@@ -5,16 +5,14 @@ import { nullValueHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
 import { fileList, NO_HIVE_PARTITIONING } from "../base/sql-text.js";
 import { withText } from "../types/changed-values.js";
-import type { TableColumn } from "../types/sql-type.js";
+import { showSchema } from "../types/show-schema.js";
+import { scalarType, type TableColumn } from "../types/sql-type.js";
 import { NO_QUOTING, recordsOf } from "./csv-scanner.js";
 import type { FileScanSpec, Reader, StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
 import { readChunks } from "./pieces.js";
 import { misreadPrefix } from "./text-conversions.js";
-import { linesOf, placeOf } from "./text-file.js";
-
-/** A longer schema would bury the rest of the message. */
-const SHOWN_COLUMNS_MAX = 30;
+import { linesOf, placeOf, SKIP_ADVICE } from "./text-file.js";
 
 /** `problem` is the text of the error with which the scan of this file has failed. */
 export async function misreadError(
@@ -34,7 +32,8 @@ export async function misreadError(
   const row = Number(found[0]) + (layout.format === "csv" && layout.header && part.start === 0 ? 1 : 0);
   const place = placeOf(part, lineOfRow(row, localPath, spec), layout);
   const message = `cannot read ${place}: ${problem}, such as ${schemaWithText(stored, check.name)}`;
-  return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem), { details: { path: part.file.path } });
+  const skip = layout.format !== "parquet" && !layout.isInferred ? `\n${SKIP_ADVICE}` : "";
+  return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem) + skip, { details: { path: part.file.path } });
 }
 
 /** Names the column in which JSON has something else than the expected list or object, which DuckDB's error does not. */
@@ -74,10 +73,9 @@ function lineOfRow(row: number, localPath: string, { layout, stored }: FileScanS
 }
 
 function schemaWithText(columns: readonly TableColumn[], failed: string, wanted?: string): string {
-  const shown = columns.length > SHOWN_COLUMNS_MAX ? columns.filter(({ name }) => name === failed) : columns;
-  const entries = shown.map(({ name, type }) => {
-    const sql = name === failed ? (wanted ?? withText(type, () => true).sql) : type.sql;
-    return `${JSON.stringify(name)}: ${JSON.stringify(sql)}`;
+  const corrected = columns.map(({ name, type }) => {
+    if (name !== failed) return { name, type };
+    return { name, type: wanted === undefined ? withText(type, () => true) : scalarType("VARCHAR", wanted) };
   });
-  return `{ ${entries.join(", ")}${shown === columns ? "" : ", ..."} }`;
+  return showSchema(corrected, ({ name }) => name === failed);
 }

@@ -103,11 +103,12 @@ export async function runFragment(
   const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
   let triesParallelCsv = spec.whole !== undefined && hasCsv;
   let hasQuotedNulls = false;
+  const reportedParts = new Set<SplitPart>();
   for (;;) {
     const scans: StagedFile[][] = [];
     try {
       if (canCacheFooters(received, connection)) await connection.configure({ parquet_metadata_cache: "true" });
-      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv, hasQuotedNulls });
+      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv, hasQuotedNulls, reportedParts });
       return await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
     } catch (error) {
       if (functionError !== undefined) throw functionError;

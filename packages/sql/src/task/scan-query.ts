@@ -66,6 +66,11 @@ export function partitionValue(files: readonly InputFile[], { name, type }: Tabl
 
 /** Returns the value of a file's `key=value` directory as a string constant. */
 export function partitionLiteral(file: SplitPart["file"], key: string): string {
-  const value = file.partitionValues?.findLast(([name]) => name.toLowerCase() === key.toLowerCase())?.[1];
-  return value === undefined || value === null ? "NULL" : quoteString(value);
+  const value = partitionText(file, key);
+  return value === undefined ? "NULL" : quoteString(value);
+}
+
+/** Returns the value of a file's `key=value` directory, or undefined if it is null. */
+export function partitionText(file: SplitPart["file"], key: string): string | undefined {
+  return file.partitionValues?.findLast(([name]) => name.toLowerCase() === key.toLowerCase())?.[1] ?? undefined;
 }

@@ -3,32 +3,32 @@
 import { truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import { separatorHint } from "volley/extend";
-import { arrayLines } from "volley/formats";
+import { arrayLines, type DeclaredField, FieldSearch } from "volley/formats";
 import { parseError } from "../base/duckdb.js";
 import { fileList, quoteString } from "../base/sql-text.js";
-import { scalarType, structType, type TableColumn } from "../types/sql-type.js";
-import { requireHeader, requireSchemaOrder } from "./csv-header.js";
-import { CsvScanner, headerRecord, NO_QUOTING, type Quoting } from "./csv-scanner.js";
-import type { FileLayout, FileScanSpec, Reader, SplitPart, Staging } from "./file-scan.js";
-import type { KernelConnection } from "./kernel.js";
+import { childType, type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
+import { columnsOfFile, HEADER_BYTES, readHeader } from "./csv-header.js";
+import { CsvScanner, headerRecord, NO_QUOTING } from "./csv-scanner.js";
+import type { CsvLayout, FileScanSpec, JsonLayout, Reader, Staging, TextLayout } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { scanQuery } from "./scan-query.js";
+import { skipBadRecords } from "./skip-bad-records.js";
 import { JSON_HEAD_BYTES, keepLongNumbers, requireJsonLines } from "./stage-json.js";
 import { isMisreadError, textConversions } from "./text-conversions.js";
-import { firstLine, placeOf, readExactRange, readHead, readLinesInRange } from "./text-file.js";
+import { placeOf, readExactRange, readLinesInRange, wholeLines } from "./text-file.js";
 import { PLAIN_VALUES, requireKnownFields } from "./unknown-fields.js";
 
-const HEADER_BYTES = 2 ** 20;
 /** A scan with a limit copies this much text first, and then ever more until it has enough rows. */
 const FIRST_PREFIX_BYTES = 2 ** 20;
 const PREFIX_GROWTH = 8;
+const SEARCH_BYTES = 2 ** 16;
 
-export async function stageText(staging: Staging): Promise<Reader> {
+export async function stageText(layout: TextLayout, staging: Staging): Promise<Reader> {
   const { spec, file, connection, rowLimit } = staging;
-  if (rowLimit === undefined) return stageLines(staging, Number.POSITIVE_INFINITY);
+  if (rowLimit === undefined) return stageLines(layout, staging, Number.POSITIVE_INFINITY);
   // Lines are counted by DuckDB, because some are not rows.
   for (let bytes = FIRST_PREFIX_BYTES; ; bytes *= PREFIX_GROWTH) {
-    const reader = await stageLines(staging, bytes);
+    const reader = await stageLines(layout, staging, bytes);
     const query = scanQuery({ ...spec, selected: [] }, { reader, files: [file] });
     const [row] = await (await connection.run(`SELECT count(*) FROM (${query} LIMIT ${rowLimit})`)).getRows();
     const rows = Number(row![0]);
@@ -37,16 +37,16 @@ export async function stageText(staging: Staging): Promise<Reader> {
 }
 
 /** Stages the whole part, or its records within about `maxBytes`. */
-async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & { isComplete: boolean }> {
-  const { spec, connection, isInPlace } = staging;
-  const { layout, stored } = spec;
+async function stageLines(layout: TextLayout, staging: Staging, maxBytes: number): Promise<Reader & { isComplete: boolean }> {
+  const { isInPlace } = staging;
   const { localPath: path, part } = staging.file;
   const scanner = new CsvScanner(layout.format === "csv" ? layout.quoting : NO_QUOTING);
   const isParallel = isInPlace && staging.triesParallelCsv;
   let isComplete = true;
+  let startOffset = part.start;
   if (!isInPlace) {
     const needsRecords = layout.format === "csv" || Number.isFinite(maxBytes);
-    const bytes = layout.format === "csv" ? readExactRange(part) : readLinesInRange(part);
+    const bytes = layout.format === "csv" ? readExactRange(part) : readLinesInRange(part, (offset) => { startOffset = offset; });
     const chunks = layout.format === "json" && layout.isMultiLine ? arrayLines(bytes, part.file.path) : bytes;
     writeChunks(path, chunks, (chunk) => {
       isComplete = !needsRecords || scanner.push(chunk).lastRecordEnd < maxBytes;
@@ -58,44 +58,76 @@ async function stageLines(staging: Staging, maxBytes: number): Promise<Reader & 
       if (scanner.push(chunk).records > 0 && isParallel) break;
     }
   }
-  if (layout.format !== "csv") return { ...jsonReader(staging), isComplete };
-  const options = [
-    layout.options,
-    // DuckDB would take the first line break as the line end, even one inside quotes.
-    ...(scanner.lineEnd === undefined ? [] : [`new_line = '${scanner.lineEnd === "\n" ? "\\n" : "\\r\\n"}'`]),
-    // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
-    // an unclosed quote: the sequential one silently drops the rest of the file.
-    `parallel = ${isParallel || (isComplete && scanner.isInsideQuotes)}`,
-  ].join(", ");
-  const hasHeader = layout.header && part.start === 0;
-  if (hasHeader) await requireWellFormedHeader(layout.quoting, { options, lineEnd: scanner.lineEnd }, staging);
-  if (hasHeader && layout.headerLine === undefined)
-    await checkHeader(layout, stored, part, { path, options }, connection);
+  if (layout.format === "json") {
+    checkJsonFields(layout, staging);
+    const create = () => jsonReader(layout, staging);
+    const reader = layout.badRecords ? await skipBadRecords(layout, staging, { startOffset, numFields: 0 }, create) : create();
+    return { ...reader, isComplete };
+  }
+  const header = layout.header ? readHeader(layout, staging) : undefined;
+  const inFile = await columnsOfFile(layout, header, staging);
+  // DuckDB would take a blank line for the header, and the header for a row.
+  const skip = `skip = ${header === undefined || part.start > 0 ? 0 : header.line - 1}`;
+  if (layout.badRecords !== undefined) {
+    // The copy has only line feeds, and no quote that is left open.
+    const create = () => csvReader(layout, inFile, `${csvOptions(layout, "\n", false)}, ${skip}`, { ...staging, hasQuotedNulls: true });
+    await requireWellFormedHeader(layout, inFile, csvOptions(layout, scanner.lineEnd, false), scanner.lineEnd, staging);
+    return { ...(await skipBadRecords(layout, staging, { startOffset, numFields: inFile.length }, create)), isComplete };
+  }
+  // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
+  // an unclosed quote: the sequential one silently drops the rest of the file.
+  const options = csvOptions(layout, scanner.lineEnd, isParallel || (isComplete && scanner.isInsideQuotes));
+  await requireWellFormedHeader(layout, inFile, options, scanner.lineEnd, staging);
+  return { ...csvReader(layout, inFile, `${options}, ${skip}`, staging), isComplete };
+}
+
+function csvOptions({ options }: CsvLayout, lineEnd: CsvScanner["lineEnd"], isParallel: boolean): string {
+  // DuckDB would take the first line break as the line end, even one inside quotes.
+  const newLine = lineEnd === undefined ? [] : [`new_line = '${lineEnd === "\n" ? "\\n" : "\\r\\n"}'`];
+  return [options, ...newLine, `parallel = ${isParallel}`].join(", ");
+}
+
+function csvReader(layout: CsvLayout, inFile: readonly TableColumn[], options: string, staging: Staging): Reader {
+  const hasHeader = layout.header && staging.file.part.start === 0;
   // A quoted field of a text column is never null. DuckDB has only one such setting for the columns of all types.
-  const inFile = await csvColumns(layout, staging);
   const quotedNull = staging.hasQuotedNulls ? layout.nullValue : undefined;
   const { columns, ...checked } = textConversions(inFile, { ...layout, quotedNull });
   return {
     options: `, ${options}, header = ${hasHeader}, allow_quoted_nulls = false, ${columnsArgument(columns)}`,
     ...checked,
-    isComplete,
   };
 }
 
 /** Files share a scan only if they are read alike, so after one file that is not plain, a task treats none as plain. */
 const checkedTasks = new WeakSet<Staging["staged"]>();
 
-function jsonReader(staging: Staging): Reader {
-  const { layout, stored, selected } = staging.spec;
-  const { localPath, part } = staging.file;
-  const isInferred = layout.format === "json" && layout.isInferred;
+/** Rejects a file that is not JSON Lines, and warns of declared fields that no record has. */
+function checkJsonFields({ isMultiLine, isInferred }: JsonLayout, { spec, file: { localPath, part } }: Staging): void {
   const [head = new Uint8Array()] = readChunks(localPath, JSON_HEAD_BYTES);
-  if (part.start === 0 && layout.format === "json" && !layout.isMultiLine) requireJsonLines(head, part.file);
+  if (part.start === 0 && !isMultiLine) requireJsonLines(head, part.file);
+  const search = new FieldSearch(part.file, isInferred ? [] : declaredFields(structType(spec.stored)));
+  for (const chunk of wholeLines(readChunks(localPath, SEARCH_BYTES))) {
+    search.search(chunk);
+    if (search.isDone) break;
+  }
+  search.report();
+}
+
+function declaredFields(type: SqlType): DeclaredField[] {
+  if (type.id === "LIST") return declaredFields(childType(type));
+  return type.id === "STRUCT" ? type.children.map((field) => ({ name: field.name, fields: declaredFields(field.type) })) : [];
+}
+
+function jsonReader(layout: JsonLayout, staging: Staging): Reader {
+  const { stored, selected } = staging.spec;
+  const { localPath, part } = staging.file;
+  const { isInferred } = layout;
+  const used = selected.flatMap(({ column, isUnused }) => (isUnused ? [] : column.name));
   // A scan without columns only counts rows.
   const isPlain =
     isInferred &&
     selected.length > 0 &&
-    requireKnownFields(localPath, structType(stored), part.file, (line) => placeOf(part, line, layout)).isPlain;
+    requireKnownFields(localPath, stored, used, part.file, (line) => placeOf(part, line, layout)).isPlain;
   if (!isPlain) {
     checkedTasks.add(staging.staged);
     keepLongNumbers(staging, isInferred);
@@ -118,17 +150,20 @@ const specToHeader = new WeakMap<FileScanSpec, string>();
 
 /** DuckDB returns no rows and no error for a file whose header is malformed, so it has to find a row after that header. */
 async function requireWellFormedHeader(
-  quoting: Quoting,
-  { options, lineEnd }: { options: string; lineEnd: string | undefined },
+  { quoting, header: hasHeader }: CsvLayout,
+  columns: readonly TableColumn[],
+  options: string,
+  lineEnd: string | undefined,
   { spec, file, scratchPath, connection }: Staging,
 ): Promise<void> {
+  if (!hasHeader || file.part.start > 0) return;
   const [head = new Uint8Array()] = readChunks(file.localPath, HEADER_BYTES);
   const header = headerRecord(head, quoting, lineEnd !== undefined);
   const isSuspect = header.includes("\r") || (quoting.quote !== "" && header.includes(quoting.quote));
   if (!isSuspect || specToHeader.get(spec) === options + header) return;
   const path = scratchPath("probe");
-  writeFileSync(path, [header, spec.stored.map(() => "0").join(quoting.sep), ""].join(lineEnd ?? "\n"));
-  const asText = columnsArgument(spec.stored.map(({ name }) => ({ name, type: scalarType("VARCHAR") })));
+  writeFileSync(path, [header, columns.map(() => "0").join(quoting.sep), ""].join(lineEnd ?? "\n"));
+  const asText = columnsArgument(columns.map(({ name }) => ({ name, type: scalarType("VARCHAR") })));
   const result = await connection.run(
     `FROM read_csv(${fileList([path])}, ${options}, header = true, hive_partitioning = false, ${asText})`,
   );
@@ -141,58 +176,6 @@ async function requireWellFormedHeader(
     );
   }
   specToHeader.set(spec, options + header);
-}
-
-/** Compares the header of a staged file with a schema that goes by position. */
-async function checkHeader(
-  layout: FileLayout & { format: "csv" },
-  stored: readonly TableColumn[],
-  { file }: SplitPart,
-  { path, options }: { path: string; options: string },
-  connection: KernelConnection,
-): Promise<void> {
-  const names = stored.map(({ name }) => name);
-  const [head = new Uint8Array()] = readChunks(path, HEADER_BYTES);
-  if (firstLine(head) === names.join(layout.quoting.sep)) return;
-  const asText = columnsArgument(names.map((name) => ({ name, type: scalarType("VARCHAR") })));
-  // Malformed rows are left to the scan, which reports them.
-  const lenient = "header = false, hive_partitioning = false, strict_mode = false, ignore_errors = true";
-  const result = await connection.run(`FROM read_csv(${fileList([path])}, ${options}, ${lenient}, ${asText}) LIMIT 1`);
-  const [header] = await result.getRows();
-  if (header === undefined) return;
-  const fields = header.map((name) => String(name ?? ""));
-  requireSchemaOrder(names, fields, file.path);
-  if (layout.isHeaderAssumed) await requireHeader(fields, stored, layout, file.path, connection);
-}
-
-/** Returns the columns of a CSV file in the order of its header. */
-async function csvColumns(
-  layout: FileLayout & { format: "csv" },
-  {
-    spec: { stored },
-    file: {
-      localPath,
-      part: { file, start },
-    },
-    scratchPath,
-    connection,
-  }: Staging,
-): Promise<readonly TableColumn[]> {
-  if (layout.headerLine === undefined) return stored;
-  const [head = new Uint8Array()] = start === 0 ? readChunks(localPath, HEADER_BYTES) : readHead(HEADER_BYTES, file);
-  const line = firstLine(head);
-  if (line === layout.headerLine || line === "") return stored;
-  const path = scratchPath("header");
-  writeFileSync(path, `${line}\n`);
-  const result = await connection.run(
-    `FROM read_csv(${fileList([path])}, ${layout.options}, header = true, hive_partitioning = false)`,
-  );
-  const columns = result.columnNames().map((name) => stored.find((c) => c.name.toLowerCase() === name.toLowerCase()));
-  if (columns.length === stored.length && columns.every((column) => column !== undefined)) return columns;
-  throw new VolleyError(
-    "FILE_DAMAGED",
-    `${file.path} has the header ${line}, but the first file has ${layout.headerLine}`,
-  );
 }
 
 function columnsArgument(columns: readonly TableColumn[]): string {

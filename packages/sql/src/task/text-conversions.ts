@@ -37,7 +37,7 @@ export function textConversions(
     // DuckDB's reader applies a format to the dates inside a list.
     const isChecked = (scalar: SqlType) =>
       scalar.id === "BLOB" ||
-      (canBeMisread(scalar, isInferred) && formats[scalar.id] === format && !exactIds.includes(scalar.id));
+      (canBeMisread(scalar) && formats[scalar.id] === format && !exactIds.includes(scalar.id));
     const asText = withText(type, isChecked);
     const read = quotedNull === undefined ? asText : scalarType("VARCHAR");
     if (read.sql === type.sql) return { name, type };
@@ -52,7 +52,7 @@ export function textConversions(
     const after = `", which is not of type ${expected.replace(/^BLOB$/, "BLOB in base64")}, or would change. ${ADVICE}`;
     const fail = `error(${quoteString(misreadPrefix(name))} || left(CAST(${field} AS VARCHAR), 200) || ${quoteString(after)})`;
     // The usual column is a scalar, which then is cast only once.
-    if (format === undefined && canBeMisread(type, isInferred))
+    if (format === undefined && canBeMisread(type))
       conversions.set(
         name,
         `coalesce(${exactValue(text, type, isInferred)}, CASE WHEN ${text} IS NOT NULL THEN ${fail} END)`,

@@ -5,6 +5,9 @@ import type { FileLayout } from "./file-scan.js";
 
 const LINE_FEED = 10;
 
+export const SKIP_ADVICE = "To skip or collect such records, set the option badRecords.";
+export const ENCODING_ADVICE = 'Set the option encoding, for example to "windows-1252".';
+
 /** Yields exactly the bytes of a range, or the whole decompressed file. */
 export function* readExactRange({ file, start, length }: FileRange): Generator<Uint8Array> {
   let remaining = length === file.size ? Number.POSITIVE_INFINITY : length;
@@ -15,8 +18,8 @@ export function* readExactRange({ file, start, length }: FileRange): Generator<U
   }
 }
 
-/** Yields the lines that begin in a range. */
-export function* readLinesInRange(range: FileRange): Generator<Uint8Array> {
+/** Yields the lines that begin in a range. `onStart` receives the offset of the first one, unless that is 0. */
+export function* readLinesInRange(range: FileRange, onStart?: (offset: number) => void): Generator<Uint8Array> {
   const { file, start, length } = range;
   if (length === file.size) return yield* readExactRange(range);
   // A line begins after a line feed, so the range's lines follow the line feeds from `start - 1` to `last - 1`.
@@ -25,6 +28,7 @@ export function* readLinesInRange(range: FileRange): Generator<Uint8Array> {
   let hasBegun = start === 0;
   for (const chunk of readFile(file, { start: position, expectedLength: length + 1 })) {
     const from: number = hasBegun ? 0 : chunk.indexOf(LINE_FEED) + 1;
+    if (from > 0) onStart?.(position + from);
     hasBegun ||= from > 0;
     const end = chunk.indexOf(LINE_FEED, Math.max(0, last - position));
     if (hasBegun) yield chunk.subarray(from, end < 0 ? chunk.length : end + 1);
@@ -43,11 +47,6 @@ export function readHead(bytes: number, file: InputFile): Uint8Array[] {
     if (length >= bytes) break;
   }
   return [new Uint8Array(Buffer.concat(chunks, Math.min(length, bytes)))];
-}
-
-/** Returns the first line of a text, without a byte order mark. */
-export function firstLine(head: Uint8Array): string {
-  return /^[^\r\n]*/.exec(new TextDecoder().decode(head.subarray(0, 2 ** 20)))?.[0] ?? "";
 }
 
 /** Cuts chunks again, so that each ends after a line feed or at the end of the text. */

@@ -4,19 +4,24 @@ import { VolleyError } from "volley";
 import { type InputFile, showValue } from "volley/extend";
 import { mayHaveLongNumber } from "volley/formats";
 import { childPath, entriesOf, isRecord, kindOf } from "volley/schema";
-import { childType, type SqlType } from "../types/sql-type.js";
+import { withText } from "../types/changed-values.js";
+import { childType, type Field, type SqlType, structType } from "../types/sql-type.js";
 import { readChunks } from "./pieces.js";
 import { wholeLines } from "./text-file.js";
 
 /** Returns the path of the first field of a value that is not null and that its type lacks. */
 export type UnknownFieldFinder = (value: unknown) => string | undefined;
 
-/** Returns undefined for a type whose values need no check. A field that was always null is as unknown as a missing one. */
-export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder | undefined {
+/**
+ * Returns undefined for a type whose values need no check. A field that was always null is as unknown as a missing one.
+ * The finder also returns a field that has a string, if the id of its type is in `stringless`.
+ */
+export function unknownFieldFinder(type: SqlType, path = "", stringless: readonly string[] = []): UnknownFieldFinder | undefined {
+  if (stringless.includes(type.id)) return (value) => (typeof value === "string" ? path : undefined);
   if (type.id === "SQLNULL" && path !== "")
     return (value) => (value === null || value === undefined ? undefined : path);
   if (type.id === "LIST" || type.id === "MAP") {
-    const find = unknownFieldFinder(childType(type, type.id === "MAP" ? 1 : 0), `${path}[]`);
+    const find = unknownFieldFinder(childType(type, type.id === "MAP" ? 1 : 0), `${path}[]`, stringless);
     if (find === undefined) return undefined;
     return (value) => {
       const items =
@@ -30,7 +35,7 @@ export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder
   }
   if (type.id !== "STRUCT") return undefined;
   const fields = new Map(
-    type.children.map(({ name, type }) => [name, unknownFieldFinder(type, childPath(path, name))]),
+    type.children.map(({ name, type }) => [name, unknownFieldFinder(type, childPath(path, name), stringless)]),
   );
   return (value) => {
     if (!isRecord(value)) return undefined;
@@ -50,13 +55,19 @@ export function unknownFieldFinder(type: SqlType, path = ""): UnknownFieldFinder
  */
 export function requireKnownFields(
   localPath: string,
-  row: SqlType,
+  columns: readonly Field[],
+  usedNames: readonly string[],
   file: InputFile,
   placeOf: (line: number) => string,
 ): { isPlain: boolean } {
-  const find = unknownFieldFinder(row)!;
-  const isPlainLine = lineTest(row, PLAIN_VALUES);
-  const isKnownLine = lineTest(row, {});
+  // A string in a column that the query does not use changes no answer.
+  const row = structType(
+    columns.map(({ name, type }) => ({ name, type: withText(type, ({ id }) => id !== "SQLNULL" && !usedNames.includes(name)) })),
+  );
+  const findUnknown = unknownFieldFinder(row);
+  const find = unknownFieldFinder(row, "", Object.keys(UNQUOTED_VALUES));
+  const isPlainLine = lineTest(structType(columns), PLAIN_VALUES);
+  const isKnownLine = lineTest(row, UNQUOTED_VALUES);
   let isPlain = true;
   let number = 0;
   for (const chunk of wholeLines(readChunks(localPath, CHUNK_BYTES))) {
@@ -66,14 +77,14 @@ export function requireKnownFields(
     for (const line of lines) {
       number++;
       isPlain &&= isPlainLine(line);
-      const field = isPlain || isKnownLine(line) ? undefined : find(parseLine(line.trim()));
+      const value = isPlain || isKnownLine(line) ? undefined : parseLine(line.trim());
+      const field = find?.(value);
       if (field === undefined) continue;
-      throw new VolleyError(
-        "INVALID_DATA",
-        `${placeOf(number)} has the field ${showValue(field)}, which has no value in the rows from which the columns were inferred. ` +
-          "Pass a schema, which names the fields to read",
-        { details: { path: file.path } },
-      );
+      const problem =
+        findUnknown?.(value) === field
+          ? `has the field ${showValue(field)}, which has no value in the rows from which the columns were inferred. Pass a schema, which names the fields to read`
+          : `has a string in the field ${showValue(field)}, which has none in the rows from which the columns were inferred. Pass a schema with a type that holds it, such as VARCHAR`;
+      throw new VolleyError("INVALID_DATA", `${placeOf(number)} ${problem}`, { details: { path: file.path } });
     }
   }
   return { isPlain };
@@ -87,6 +98,11 @@ export const PLAIN_VALUES: Patterns = {
   DOUBLE: String.raw`-?\d{1,15}(?:\.\d+)?(?:[eE][+-]?\d\d?)?|null`,
   BOOLEAN: "true|false|null",
 };
+
+/** The inferred types that DuckDB's reader would also convert a string to, with the values that are not strings. */
+const UNQUOTED_VALUES: Patterns = Object.fromEntries(
+  ["BIGINT", "DOUBLE", "HUGEINT", "DECIMAL", "BOOLEAN"].map((id) => [id, String.raw`[\w.+-]+`]),
+);
 
 function lineTest(row: SqlType, scalars: Patterns): (line: string) => boolean {
   const pattern = knownFieldsPattern(row, scalars);
@@ -121,7 +137,8 @@ function knownFieldsPattern(type: SqlType, scalars: Patterns): string {
 /** A string, or what DuckDB accepts beyond JSON: trailing commas, NaN and infinities. */
 const STRING_OR_EXTENSION = /("[^"\\]*(?:\\.[^"\\]*)*")|(,)(?=\s*[\]}])|-?(?:nan|inf(?:inity)?)/gi;
 
-function parseLine(line: string): unknown {
+/** Returns undefined for a line that DuckDB does not accept. */
+export function parseLine(line: string): unknown {
   if (line === "") return undefined;
   return tryParse(line) ?? tryParse(line.replace(STRING_OR_EXTENSION, (_, text, comma) => text ?? (comma ? "" : "0")));
 }

@@ -17,14 +17,14 @@ export function declaredText(sql: string, { name, type, declared }: Field, isJso
     if (scalar.id === "BLOB") return `to_base64(${value})`;
     // JavaScript's numbers are DOUBLEs, so an id of 7 would otherwise be written as 7.0.
     const number = `regexp_replace(CAST(${value} AS VARCHAR), '[.]0$', '')`;
+    // DuckDB would write "nan" and "inf", which the readers take for text.
+    const word = `CASE WHEN isnan(${value}) THEN 'NaN' WHEN ${value} > 0 THEN 'Infinity' ELSE '-Infinity' END`;
     if (!isJson && isFloat(scalar))
-      return `CASE WHEN ${value} = trunc(${value}) THEN ${number} ELSE CAST(${value} AS VARCHAR) END`;
+      return `CASE WHEN NOT isfinite(${value}) THEN ${word} WHEN ${value} = trunc(${value}) THEN ${number} ELSE CAST(${value} AS VARCHAR) END`;
     if (!isJson) return value;
     if (scalar.id === "TIMESTAMP_TZ") return isoInstant(value);
-    if (isFloat(scalar)) {
-      const word = `CASE WHEN isnan(${value}) THEN '"NaN"' WHEN ${value} > 0 THEN '"Infinity"' ELSE '"-Infinity"' END`;
-      return `CASE WHEN NOT isfinite(${value}) THEN CAST(${word} AS JSON) WHEN ${value} = trunc(${value}) THEN CAST(${number} AS JSON) ELSE to_json(${value}) END`;
-    }
+    if (isFloat(scalar))
+      return `CASE WHEN NOT isfinite(${value}) THEN to_json(${word}) WHEN ${value} = trunc(${value}) THEN CAST(${number} AS JSON) ELSE to_json(${value}) END`;
     if (scalar.sql !== "JSON" && !["VARIANT", "UNION", "TUPLE"].includes(scalar.id)) return value;
     const hasWord = String.raw`regexp_matches(CAST(to_json(${value}) AS VARCHAR), '(?i)^("([^"\\]|\\.)*"|[^"])*(nan|inf)')`;
     const problem = `${INVALID_DATA_MARK}column "${name}" has NaN or an infinity inside a ${scalar.sql} value, which JSON lacks. Replace it with null`;

@@ -1,16 +1,18 @@
 /**
- * The one rule for text: the SQL condition under which a text does not survive the cast to a scalar type. Each condition
- * begins with cheap tests that pass almost all values.
+ * The grammar of the zod readers in SQL: the condition under which a text is not a value of a scalar type, or does not
+ * survive the cast to it. Each condition begins with cheap tests that pass almost all values.
  */
 
+import { ISO_DATE } from "volley/extend";
+import { BOOLEAN_TEXTS, NUMBER_TEXT } from "volley/schema";
 import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";
-import { decimalDigits, isInteger, type SqlType } from "./sql-type.js";
+import { decimalDigits, isFloat, isInteger, type SqlType, scalarType } from "./sql-type.js";
 
-/** A number that is not also a code, as 007, +49, 0x1F and 1_000 are. */
-const PLAIN_NUMBER = String.raw`(?i)^\s*-?(((0|[1-9]\d*)(\.\d*)?|\.\d+)(e[+-]?\d+)?|nan|inf(inity)?)\s*$`;
+/** A number that is never inferred as one, because it would lose a leading zero or the plus of a phone number. */
+export const CODE = "^[+-]?0[0-9]|^[+][0-9]{7,}$";
 /** Matches a time that is followed by an offset or by the name of a zone. */
-export const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
+const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
 const UTC = String.raw`(?i)(z|utc|gmt|[+-]00(:?00)?)\s*$`;
 /** A double keeps every number of this many digits. */
 const DOUBLE_DIGITS = 15;
@@ -21,20 +23,19 @@ const matches = (text: string, pattern: string) => `regexp_matches(${text}, ${qu
 const containsAny = (text: string, ...parts: string[]) =>
   `(${parts.map((part) => `contains(${text}, '${part}')`).join(" OR ")})`;
 
-/** Whether `isMisread` has a condition for a type. A declared DOUBLE asks for the nearest value. */
-export function canBeMisread(type: SqlType, isInferred: boolean): boolean {
-  if (isInteger(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id)) return true;
-  return isInferred && ["DOUBLE", "UUID", "BIGNUM"].includes(type.id);
+/** Whether `isMisread` has a condition for a type. */
+export function canBeMisread(type: SqlType): boolean {
+  return isInteger(type) || isFloat(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id);
 }
 
-/** Whether a text is not a value of a type, or the cast would change it. An inferred type must also keep its form. */
+/** Whether a text is not a value of a type, or the cast would change it. A declared DOUBLE asks for the nearest value. */
 export function isMisread(text: string, type: SqlType, isInferred: boolean): string {
   return `(${exactValue(text, type, isInferred)} IS NULL AND ${text} IS NOT NULL)`;
 }
 
 /** Returns the value of a text, or null if `isMisread`. */
 export function exactValue(text: string, type: SqlType, isInferred: boolean): string {
-  const value = `TRY_CAST(${text} AS ${type.sql})`;
+  const value = isDateOrTimestamp(type) ? parsedTime(text, type) : `TRY_CAST(${text} AS ${type.sql})`;
   return `CASE WHEN ${isChanged(text, value, type, isInferred)} THEN NULL ELSE ${value} END`;
 }
 
@@ -47,17 +48,22 @@ export function isMisreadInFormat(text: string, type: SqlType, format: string): 
   return `(${tests.join(" OR ")})`;
 }
 
+/** ISO 8601 allows a zone after the minutes, where DuckDB needs the seconds. */
+function parsedTime(text: string, type: SqlType): string {
+  const withSeconds = String.raw`regexp_replace(${text}, '^(.{11}\d\d:\d\d)([Z+-])', '\1:00\2')`;
+  return `coalesce(TRY_CAST(${text} AS ${type.sql}), TRY_CAST(${withSeconds} AS ${type.sql}))`;
+}
+
 function isChanged(text: string, value: string, type: SqlType, isInferred: boolean): string {
-  const isCode = isInferred ? `(${mayBeCode(text)} AND NOT ${matches(text, PLAIN_NUMBER)})` : "FALSE";
-  if (isInteger(type) || type.id === "BIGNUM") {
+  const isInvalid = isNotNumber(text, isInferred);
+  if (isInteger(type)) {
     // Among integers, 12E4 is a code. Programs print a number as 1e+05 or 1.2E5.
     const hasLetter = isInferred ? `${containsAny(text, "e", "E")} AND NOT ${containsAny(text, "+", ".")}` : "FALSE";
-    return `${isCode} OR ${hasLetter} OR ${containsAny(text, ".", "-")} AND ${hasMoreDecimals(text, value, 0)}`;
+    return `${isInvalid} OR ${hasLetter} OR ${containsAny(text, ".", "-")} AND ${hasMoreDecimals(text, value, 0)}`;
   }
-  if (type.id === "DECIMAL") return `${isCode} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
-  if (type.id === "DOUBLE") return `${isCode} OR ${isRoundedDouble(text, value)}`;
-  if (type.id === "BOOLEAN") return isInferred ? `lower(${text}) NOT IN ('true', 'false')` : "FALSE";
-  if (type.id === "UUID") return `CAST(${value} AS VARCHAR) <> ${text}`;
+  if (type.id === "DECIMAL") return `${isInvalid} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
+  if (isFloat(type)) return isInferred ? `${isInvalid} OR ${isRoundedDouble(text, value)}` : isInvalid;
+  if (type.id === "BOOLEAN") return `${text} NOT IN (${[...BOOLEAN_TEXTS.keys()].map(quoteString).join(", ")})`;
 
   const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;
   const losses = [`contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${digits},}[1-9]`)}`];
@@ -67,10 +73,8 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   const hasOtherZone = `NOT ends_with(${text}, 'Z') AND ${matches(text, ZONE)} AND NOT ${matches(text, UTC)}`;
   if (!keepsZone) losses.push(`CASE WHEN ${acceptsUtc} THEN ${hasOtherZone} ELSE ${matches(text, ZONE)} END`);
   if (type.id === "TIME") return `strlen(${text}) > 5 AND (contains(${text}, '-') OR ${losses.join(" OR ")})`;
-  if (type.id === "DATE") losses.push(`TRY_CAST(${text} AS TIMESTAMP) <> ${value}`);
-  // DuckDB would read 01-02-03 as a day of the year 1.
-  losses.push(matches(text, String.raw`^\s*\d\d?\D`));
-  if (isInferred) losses.push(matches(text, "(?i)epoch"));
+  if (type.id === "DATE") losses.push(`${parsedTime(text, scalarType("TIMESTAMP"))} <> ${value}`);
+  losses.push(`NOT ${matches(text, ISO_DATE.source)}`);
   const times = ["___:__:__", "___:__:__Z", ...(digits < 3 ? [] : ["___:__:__.___Z"])];
   const forms = (type.id === "DATE" ? [""] : times).map((time) => `____-__-__${time}`);
   const hasForm = (form: string) => `strlen(${text}) = ${form.length} AND ${text} LIKE '${form}'`;
@@ -80,12 +84,14 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   return `CASE WHEN ${isUsual} THEN FALSE ELSE ${losses.join(" OR ")} END`;
 }
 
-/** False for most plain numbers. */
-function mayBeCode(text: string): string {
+/** DuckDB's cast also accepts white space, underscores, other bases and "inf". */
+function isNotNumber(text: string, isInferred: boolean): string {
   const starts = ["", "-"].map(
     (sign) => `${text} >= '${sign}1' AND ${text} < '${sign}:' OR starts_with(${text}, '${sign}0.')`,
   );
-  return `CASE WHEN ${starts.join(" OR ")} OR ${text} = '0' THEN contains(${text}, '_') ELSE TRUE END`;
+  const isSuspect = `contains(${text}, '_') OR ends_with(${text}, ' ')`;
+  const isWrong = `NOT ${matches(text, NUMBER_TEXT.source)}${isInferred ? ` OR ${matches(text, CODE)}` : ""}`;
+  return `CASE WHEN ${starts.join(" OR ")} OR ${text} = '0' THEN ${isSuspect} ELSE ${isWrong} END`;
 }
 
 function hasMoreDecimals(text: string, value: string, scale: number): string {
@@ -104,7 +110,7 @@ function isRoundedDouble(text: string, value: string): string {
   const digits = significantDigits(text);
   const printed = `printf('%.*e', CAST(least(greatest(strlen(${digits}) - 1, 0), 100) AS INTEGER), ${value})`;
   // An integer beyond 2^53 is an identifier, even if a double happens to hold it.
-  const isLongInteger = `abs(${value}) >= ${2 ** 53} AND ${matches(text, String.raw`^\s*-?\d+\s*$`)}`;
+  const isLongInteger = `abs(${value}) >= ${2 ** 53} AND ${matches(text, String.raw`^[+-]?\d+$`)}`;
   const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${significantDigits(printed)}`;
   return `CASE WHEN ${text} IS NULL OR ${isShort} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isLongInteger} OR ${isRounded} END`;
 }

@@ -28,8 +28,6 @@ export interface TableColumn extends Field {
   readonly hasOnlySums?: boolean;
   /** Set if the column has a collation: a query without rows whose only column has the collated type. */
   readonly collatedType?: string;
-  /** Set if Spark would infer this column of JSON differently. It says how, as in "is a VARCHAR". */
-  readonly inSpark?: string;
 }
 
 export function scalarType(id: string, sql = id): SqlType {

@@ -48,6 +48,7 @@ function nonNullToJs(
   if (declared?.kind === "unknown" && declared.isJson === true) return parseJsonColumn;
   if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : decimalReader(type, options);
   if (type.id === "BIGNUM") return (text: string) => toInteger(BigInt(text), options);
+  if (type.id === "STRUCT" && type.children.length === 0) return () => ({});
   switch (transferType(type).id) {
     case "BIGINT":
     case "UBIGINT":

@@ -10,7 +10,7 @@ import { CLOUD_REQUESTS_MAX, type CloudStore } from "../cloud/cloud-store.js";
 import { parseCloudUrl } from "../cloud/cloud-url.js";
 import { abortUpload, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
 import { CloudListing } from "../listing/cloud-listing.js";
-import { rejectLoggedTarget, rejectTablesBelow, tableRoot } from "../listing/table-logs.js";
+import { rejectLoggedTarget, tableRoot } from "../listing/table-logs.js";
 import { basename } from "../paths.js";
 import { outputExists } from "./claim-target.js";
 import { CloudClaim, claimPath } from "./cloud-claim.js";
@@ -18,7 +18,7 @@ import { CloudCommit } from "./cloud-commit.js";
 import { LEASE_WAIT, leaseLost } from "./lease.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
-import { planTableChange, removesFiles } from "./table-change.js";
+import { checkBeforeRemoving, planTableChange, removesFiles } from "./table-change.js";
 import { startWait, type WaitTools } from "./wait.js";
 
 const CLAIM_RETRY_MS = 250;
@@ -53,7 +53,7 @@ export class CloudOutputJob implements Output {
       throw outputExists(target, "it is not a directory");
     if ((!mustBeNew && names.length > 0) || tableRoot(target) !== target || removesFiles(mode))
       await rejectLoggedTarget(target, new CloudListing(store), removesFiles(mode));
-    if (removesFiles(mode) && names.length > 0) rejectTablesBelow(target, await this.#listDeep());
+    if (names.length > 0) await checkBeforeRemoving(mode, this.#existingFiles());
     if (mustBeNew && (await isObject(store, `${target}/${SUCCESS_NAME}`))) throw outputExists(target);
     const cause = mustBeNew ? LEASE_WAIT : "another save to end, or for its lease to expire";
     const pause = startWait(target, cause, this.#options);
@@ -78,7 +78,7 @@ export class CloudOutputJob implements Output {
     const uploads = await mapBounded(files, CLOUD_REQUESTS_MAX, ({ file, name, bytes }) =>
       readUpload(store, this.directory, file, `${target}/${name}`, bytes),
     );
-    const change = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
+    const change = await planTableChange(mode, files, { ...this.#existingFiles(), check });
     // Only objects that have been listed are deleted, because a save to a partition directory may commit in the meantime.
     const removed = change.removed.map((name) => `${target}/${name}`);
     if (mode === "overwrite" && (await isObject(store, target))) removed.push(target);
@@ -99,6 +99,12 @@ export class CloudOutputJob implements Output {
     } finally {
       await this.#claim.release();
     }
+  }
+
+  #existingFiles() {
+    const { store, target } = this.#options;
+    const readSuccess = async () => (await store.readWithVersion(`${target}/${SUCCESS_NAME}`))?.bytes;
+    return { target, list: () => this.#listDeep(), readSuccess };
   }
 
   async #listDeep(): Promise<string[]> {

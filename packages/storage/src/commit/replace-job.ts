@@ -6,14 +6,14 @@
 
 import { appendDirectoryName } from "@volley/engine/runtime/files/output-name.js";
 import { mapBounded } from "../bounded-concurrency.js";
-import { rejectLoggedTarget, rejectTablesBelow } from "../listing/table-logs.js";
+import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { errorCode } from "../local/file-store.js";
 import { dirname, join, resolve } from "../paths.js";
 import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
 import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";
 import { createDirectories } from "./create-directories.js";
 import { requireExactNames } from "./exact-names.js";
-import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
+import { MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
 import { hiddenSibling, isOutputName, jobDirectory } from "./output-names.js";
@@ -21,7 +21,7 @@ import { fencedName } from "./owner.js";
 import { moveParts, OPERATIONS_MAX, outputStep, subdirectoriesOf } from "./part-files.js";
 import { removeTree } from "./remove-tree.js";
 import { discardStaging, NEW_NAME, OLD_NAME, recoverTarget, renameIfPresent, WORK_NAME } from "./staging.js";
-import { type KeepingMode, keepsFiles, planTableChange, removesFiles } from "./table-change.js";
+import { checkBeforeRemoving, type KeepingMode, keepsFiles, planTableChange, removesFiles } from "./table-change.js";
 import type { WaitTools } from "./wait.js";
 
 interface ReplaceJobOptions extends OutputJobOptions, WaitTools {
@@ -48,7 +48,7 @@ export class ReplaceJob implements Output {
       try {
         await recoverTarget(target, this.#options);
         await rejectLoggedTarget(target, store, removesFiles(mode));
-        if (removesFiles(mode)) rejectTablesBelow(target, await this.#listDeep());
+        await checkBeforeRemoving(mode, this.#existingFiles());
         await this.#existingNames();
         await createDirectories(dirname(target), store, this.#createdParents);
         await store.mkdir(this.#staging);
@@ -91,7 +91,7 @@ export class ReplaceJob implements Output {
     await moveParts(files, this.directory, next, store, target);
     await acquireLock(target, EXCLUSIVE_LOCK, this.#options);
     const names = await this.#existingNames();
-    const { removed, success } = await planTableChange(mode, files, { target, list: () => this.#listDeep(), check });
+    const { removed, success } = await planTableChange(mode, files, { ...this.#existingFiles(), check });
     await store.createExclusive(join(next, SUCCESS_NAME), success);
     await store.syncFile(join(next, SUCCESS_NAME));
     const skipped = new Set([SUCCESS_NAME, ...removed].map((name) => resolve(target, name)));
@@ -120,6 +120,16 @@ export class ReplaceJob implements Output {
     const warn = directory === this.#work ? undefined : this.#options.warn;
     await store.copyPermissions(target, directory, warn);
     await store.copyAccessLists?.(target, directory, existing, warn);
+  }
+
+  #existingFiles() {
+    const { target, store } = this.#options;
+    const success = join(target, SUCCESS_NAME);
+    return {
+      target,
+      list: () => this.#listDeep(),
+      readSuccess: async () => ((await store.stat(success))?.kind === "file" ? store.read(success, MANIFEST_BYTES_MAX) : undefined),
+    };
   }
 
   /** Lists the target at any depth. Symbolic links are not followed, because a save removes only the links. */

@@ -1,20 +1,21 @@
 /** Plans a commit to a target that may exist: which of its files are removed, and what `_SUCCESS` holds afterwards. */
 
+import { extname } from "node:path/posix";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { parentOf, partitionOf, partitionValuesOf, selfAndAncestors } from "../listing/partition-directories.js";
 import { rejectTablesBelow } from "../listing/table-logs.js";
+import { type ReplacedFiles, rejectForeignFiles } from "./foreign-files.js";
 import { type ManifestFile, successContents } from "./manifest.js";
 import type { CheckReplaced } from "./output.js";
 
 export type KeepingMode = "append" | "overwritePartitions";
 
-interface ExistingFiles {
-  readonly target: string;
+interface ExistingFiles extends ReplacedFiles {
   /** Returns the paths at any depth in the target, relative to it. That of a directory may end in a slash. */
   list(): Promise<readonly string[]>;
-  readonly check: CheckReplaced | undefined;
+  readonly check?: CheckReplaced | undefined;
 }
 
 interface TableChange {
@@ -32,15 +33,24 @@ export function removesFiles(mode: SaveMode | undefined): boolean {
   return mode === "overwrite" || mode === "overwritePartitions";
 }
 
+/** Rejects with OUTPUT_EXISTS, before anything is computed, if the commit is already certain to do so. */
+export async function checkBeforeRemoving(mode: SaveMode, existing: ExistingFiles): Promise<void> {
+  if (!removesFiles(mode)) return;
+  const names = await existing.list();
+  rejectTablesBelow(existing.target, names);
+  if (mode === "overwrite") await rejectForeignFiles(names, existing);
+}
+
 /**
- * The caller must own the target. Rejects with OUTPUT_EXISTS if an overwrite is above a table that has a log, with
- * OUTPUT_FAILED if it is not certain which partitions the files replace, and with the error of `check`.
+ * The caller must own the target. Rejects with OUTPUT_EXISTS if an overwrite is above a table that has a log or would delete
+ * other files than a dataset's, with OUTPUT_FAILED if it is not certain which partitions the files replace, and with the error of `check`.
  */
 export async function planTableChange(
   mode: SaveMode,
   added: readonly ManifestFile[],
-  { target, list, check }: ExistingFiles,
+  existing: ExistingFiles,
 ): Promise<TableChange> {
+  const { target, list, check } = existing;
   const success = keepsFiles(mode) ? new Uint8Array(0) : successContents(target, added);
   if (!removesFiles(mode)) return { removed: [], success };
   const names = await list();
@@ -55,7 +65,14 @@ export async function planTableChange(
   const isReplaced = (name: string) =>
     partitions === undefined || selfAndAncestors(parentOf(name)).some((directory) => partitions.has(directory));
   await check?.(isReplaced);
-  return { removed: names.filter(isReplaced), success };
+  const removed = names.filter(isReplaced);
+  // The partitions of a table may have been written by any engine, each with its own names for data files.
+  const extensions = new Set(partitions === undefined ? [] : added.map(({ name }) => extname(name)));
+  await rejectForeignFiles(
+    removed.filter((name) => extname(name) === "" || !extensions.has(extname(name))),
+    existing,
+  );
+  return { removed, success };
 }
 
 /** Partitions are compared by their values, because writers escape different characters. */

@@ -60,10 +60,3 @@ export async function identifyAll(files: readonly InputFile[]): Promise<ReadFile
     identified.push(...(await Promise.all(files.slice(at, at + OPEN_FILES_MAX).map(identify))));
   return identified;
 }
-
-/** Whether a file is longer than the one that was read, and begins like it. Of a cloud object, only the size is compared. */
-export async function mayExtend(file: InputFile, read: ReadFile): Promise<boolean> {
-  const size = sizeOf(read);
-  if (!(size < file.size)) return false;
-  return file.path.includes("://") || (await identify({ ...file, size })).contents === read.contents;
-}

@@ -21,7 +21,6 @@ import {
   isSameFile,
   isSampled,
   isUntouched,
-  mayExtend,
   type ReadFile,
 } from "./file-identity.js";
 import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
@@ -306,12 +305,11 @@ class FileReader implements SourceReader<unknown> {
     const isSame = isSameFile(current, read);
     const hasSameContents = isSame || (current.contents !== undefined && current.contents === read.contents);
     if (isReplaced && !hasSameContents) {
-      if (await mayExtend(file, read))
-        this.#warnOfChange(
-          file.path,
-          `reads ${file.path} again from its start. It was replaced by a longer file, so its earlier rows may be ` +
-            "repeated. Write new rows to a file with a new name",
-        );
+      this.#query.warn(
+        `reads ${file.path} again from its start, because the file was replaced. The rows that it had before are ` +
+          "repeated, unless the sink replaces rows by key. To deliver a correction, write only the corrected rows to a " +
+          "file with a new name",
+      );
       return true;
     }
     // The next poll need not look at the file again.

@@ -3,6 +3,7 @@
  * plans, which the event log cannot hold. They name, count, warn and advise, and decide nothing about a job's rows.
  */
 
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
@@ -25,6 +26,7 @@ export interface JobHooks {
   readonly name?: string;
   readonly callTally?: CallTally;
   readonly onKeyTypes?: (stageId: number, types: readonly KeyType[]) => void;
+  readonly onFinding?: (finding: Finding) => void;
   readonly onWarning?: (message: string) => void;
 }
 

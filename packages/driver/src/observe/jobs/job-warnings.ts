@@ -1,18 +1,30 @@
 /** Passes on the warnings of tasks, and warns when a stored result cannot keep the values that made it. */
 
+import { Findings } from "@volley/engine/lib/task-warnings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Warnings } from "../warnings.js";
-import type { JobHooks, JobListener } from "./job-listeners.js";
+import type { JobHooks, JobListener, ObservedJob } from "./job-listeners.js";
 
 export class JobWarnings implements JobListener {
   readonly #warnings: Warnings;
+  /** `take` runs several jobs, and what the first one has refuted stays refuted. */
+  readonly #actionToFindings = new WeakMap<object, Findings>();
 
   constructor(warnings: Warnings) {
     this.#warnings = warnings;
   }
 
-  onJobStart(): JobHooks {
-    return { onWarning: (message) => this.#warnings.once(message) };
+  onJobStart({ action }: ObservedJob): JobHooks {
+    const findings = this.#actionToFindings.get(action) ?? new Findings();
+    this.#actionToFindings.set(action, findings);
+    return { onWarning: (message) => this.#warnings.once(message), onFinding: (finding) => findings.add(finding) };
+  }
+
+  onJobEnd({ action }: ObservedJob, hasSucceeded: boolean): void {
+    if (!hasSucceeded) return;
+    for (const [, warnings] of this.#actionToFindings.get(action)?.list() ?? []) {
+      for (const [, message] of warnings) this.#warnings.once(message);
+    }
   }
 
   onEnvironmentChanged(node: RddNode, name: string): void {

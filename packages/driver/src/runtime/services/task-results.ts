@@ -57,7 +57,7 @@ export class TaskResults {
     frames: readonly Uint8Array[],
   ): QueuedEvent {
     const { executorId, incarnation } = link.identity;
-    const { taskId, mapOutput, runMs, metrics, frequentKey, warnings, keyTypes } = end;
+    const { taskId, mapOutput, runMs, metrics, frequentKey, warnings, findings, keyTypes } = end;
     const accumulators = end.accumulators === undefined ? undefined : frameOf(frames, end.accumulators);
     return {
       event: {
@@ -69,7 +69,7 @@ export class TaskResults {
         runMs,
         now: this.#dependencies.now(),
       },
-      end: { taskId, result, accumulators, runMs, metrics, frequentKey, warnings, keyTypes },
+      end: { taskId, result, accumulators, runMs, metrics, frequentKey, warnings, findings, keyTypes },
     };
   }
 

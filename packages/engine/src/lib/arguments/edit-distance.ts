@@ -14,3 +14,16 @@ export function editDistance(a: string, b: string): number {
   }
   return previous[b.length]!;
 }
+
+/** Returns the candidate that `name` most likely misspells, or undefined if none is similar. */
+export function nearestName(name: string, candidates: Iterable<string>): string | undefined {
+  let nearest: string | undefined;
+  let nearestDistance = Number.POSITIVE_INFINITY;
+  for (const candidate of candidates) {
+    const distance = editDistance(name.toLowerCase(), candidate.slice(0, LENGTH_MAX).toLowerCase());
+    if (distance >= nearestDistance || distance >= name.length || distance > Math.max(2, candidate.length / 3)) continue;
+    nearest = candidate;
+    nearestDistance = distance;
+  }
+  return nearest;
+}

@@ -7,6 +7,7 @@
  * be shared with other threads and must not be modified.
  */
 
+import type { Findings } from "../../lib/task-warnings.js";
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
@@ -180,6 +181,8 @@ export interface TaskIo {
   needsNewThread?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
   warnings?: Set<string> | undefined;
+  /** What was passed to `warnIfTasksAgree`. */
+  findings?: Findings | undefined;
   keyTypes?: KeyType[] | undefined;
   /** Set by the task. Returns an error if a socket that has just connected belongs to its copy of a captured client. */
   checkConnection?: ((socket: object) => VolleyError | undefined) | undefined;

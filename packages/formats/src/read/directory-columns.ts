@@ -1,0 +1,20 @@
+/** The rule for a column that both a `key=value` directory and a file in it have: as in Spark, the directory wins. */
+
+import { type InputFile, showValue, warnOnce } from "volley/extend";
+
+export function isDirectoryColumn({ partitionValues = [] }: InputFile, name: string): boolean {
+  return partitionValues.some(([key]) => key === name);
+}
+
+/**
+ * In a task, warns of each of a file's own columns that a directory replaces.
+ *
+ * @internal
+ */
+export function warnOfReplacedColumns(file: InputFile, namesInFile: readonly string[]): void {
+  for (const name of namesInFile.filter((each) => isDirectoryColumn(file, each)))
+    warnOnce(
+      `Both the files and their directories have a column ${showValue(name)}. Its values come from the directories. ` +
+        "To read those of a file instead, pass the path of the file itself.",
+    );
+}

@@ -1,0 +1,158 @@
+/** Applies the option `badRecords` without zod: DuckDB reads a copy of the staged file that has only the good records. */
+
+import { showValue } from "volley/extend";
+import { BadRecords, Rejection } from "volley/formats";
+import { isRecord } from "volley/schema";
+import { fileList, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
+import { childType, type SqlType, structType } from "../types/sql-type.js";
+import { csvRecords, hasFieldCount } from "./csv-records.js";
+import { CsvScanner, type Quoting } from "./csv-scanner.js";
+import type { Reader, Staging, TextLayout } from "./file-scan.js";
+import { readChunks, writeChunks } from "./pieces.js";
+import { wholeLines } from "./text-file.js";
+import { parseLine } from "./unknown-fields.js";
+
+/** The text has one character per byte, so that indexes are offsets and the copy has the same bytes. */
+interface TextRecord {
+  readonly offset: number;
+  readonly text: string;
+  readonly isHeader?: boolean;
+  readonly problem: string | undefined;
+}
+
+const asBytes = (text: string) => Buffer.from(text).toString("latin1");
+const asText = (bytes: string) => Buffer.from(bytes, "latin1").toString();
+
+/**
+ * Replaces the staged file, and returns its reader. A record is bad if it is malformed, or if a value does not have its
+ * declared type. A value that an inferred type cannot hold still fails the scan, because the type is then the fault.
+ *
+ * @param startOffset the offset in the user's file of the staged bytes
+ * @param numFields the number of fields of a CSV record
+ */
+export async function skipBadRecords(
+  layout: TextLayout,
+  staging: Staging,
+  { startOffset, numFields }: { startOffset: number; numFields: number },
+  createReader: () => Reader,
+): Promise<Reader> {
+  const { file, spec, connection, scratchPath } = staging;
+  const { localPath: original, part } = file;
+  const records = () =>
+    layout.format === "csv"
+      ? csvTextRecords(original, layout.quoting, numFields, layout.header && part.start === 0)
+      : jsonTextRecords(original, structType(spec.stored));
+  // A blank line keeps the numbers of the later lines, but in CSV with one column it is a null.
+  const blankLine = layout.format === "csv" && numFields === 1 ? "" : "\n";
+
+  function copy(rowToProblem: ReadonlyMap<number, string>, onRecord?: (record: TextRecord) => void): Reader {
+    function* chunks() {
+      let row = 0;
+      for (const chunk of records()) {
+        const lines = chunk.map((record) => {
+          const isRow = record.isHeader !== true && (record.text !== "" || blankLine === "");
+          if (!isRow) return `${record.text}\n`;
+          if (record.problem === undefined) row++;
+          const problem = record.problem ?? rowToProblem.get(row);
+          onRecord?.({ ...record, problem });
+          return problem === undefined ? `${record.text}\n` : blankLine;
+        });
+        yield Buffer.from(lines.join(""), "latin1");
+      }
+    }
+    file.localPath = scratchPath("good");
+    writeChunks(file.localPath, chunks());
+    return createReader();
+  }
+
+  const rowToProblem = new Map<number, string>();
+  if (!layout.isInferred) {
+    const { options, checks = [], conversions } = copy(rowToProblem);
+    const nullChecks = spec.stored
+      .filter(({ notNull }) => notNull)
+      .map(({ name }) => ({ name, test: `${conversions?.get(name) ?? quoteName(name)} IS NULL` }));
+    const all = [...checks, ...nullChecks];
+    const failed = `CASE ${all.map(({ test }, index) => `WHEN ${test} THEN ${index}`).join(" ")} END`;
+    const table = `read_${layout.format}(${fileList([file.localPath])}, ${NO_HIVE_PARTITIONING}${options})`;
+    const query = `FROM (SELECT row_number() OVER (), ${failed} AS failed FROM ${table}) WHERE failed IS NOT NULL`;
+    const problems = all.map(({ name }) => `the value of the column ${showValue(name)} does not have its declared type`);
+    for (const [row, index] of all.length === 0 ? [] : await (await connection.run(query)).getRows())
+      rowToProblem.set(Number(row), problems[Number(index)] ?? "");
+  }
+
+  const badRecords = new BadRecords(layout.badRecords ?? "skip");
+  const isReported = staging.reportedParts?.has(part) === true;
+  staging.reportedParts?.add(part);
+  let hasGoodRecord = false;
+  const reader = copy(rowToProblem, ({ offset, text, problem }) => {
+    hasGoodRecord ||= problem === undefined;
+    const position = { path: part.file.path, unit: "byte", offset: startOffset + offset } as const;
+    if (problem !== undefined && !isReported) badRecords.report(position, new Rejection(problem), () => asText(text));
+  });
+  if (!isReported) badRecords.finishRange(part, hasGoodRecord);
+  return reader;
+}
+
+function* csvTextRecords(path: string, given: Quoting, numFields: number, hasHeader: boolean): Generator<TextRecord[]> {
+  const quoting = { sep: asBytes(given.sep), quote: asBytes(given.quote), escape: asBytes(given.escape) };
+  let awaitsHeader = hasHeader;
+  for (const { offset, text } of wholeRecords(path, given)) {
+    yield Array.from(csvRecords(text, quoting), (record) => {
+      const found = { offset: offset + record.start, text: record.text, problem: undefined };
+      if (awaitsHeader) {
+        awaitsHeader = record.text === "";
+        return { ...found, isHeader: true };
+      }
+      if (record.hasStrayQuote) return { ...found, problem: "it has a quote that is not closed at the end of its field" };
+      if (record.text === "" || hasFieldCount(record, numFields)) return found;
+      return { ...found, problem: `expected ${numFields} fields, but found ${record.fields.length}` };
+    });
+  }
+}
+
+function* wholeRecords(path: string, quoting: Quoting): Generator<{ offset: number; text: string }> {
+  const scanner = new CsvScanner(quoting);
+  let offset = 0;
+  let pending = "";
+  for (const chunk of readChunks(path)) {
+    pending += Buffer.from(chunk).toString("latin1");
+    const length = scanner.push(chunk).lastRecordEnd - offset;
+    yield withoutByteOrderMark(offset, pending.slice(0, length));
+    pending = pending.slice(length);
+    offset += length;
+  }
+  yield withoutByteOrderMark(offset, pending);
+}
+
+function withoutByteOrderMark(offset: number, text: string): { offset: number; text: string } {
+  const mark = asBytes("\ufeff");
+  return offset === 0 && text.startsWith(mark) ? { offset: mark.length, text: text.slice(mark.length) } : { offset, text };
+}
+
+function* jsonTextRecords(path: string, row: SqlType): Generator<TextRecord[]> {
+  let offset = 0;
+  for (const chunk of wholeLines(readChunks(path))) {
+    const lines = chunk.toString("latin1").split("\n");
+    if (lines.at(-1) === "") lines.pop();
+    yield lines.map((line) => {
+      const record = { offset, text: line.replace(/\r$|^\s+$/, ""), problem: jsonProblem(asText(line).trim(), row) };
+      offset += line.length + 1;
+      return record;
+    });
+  }
+}
+
+export function jsonProblem(line: string, row?: SqlType): string | undefined {
+  if (line === "") return undefined;
+  const value = parseLine(line);
+  if (!isRecord(value)) return "the line is not a JSON object";
+  return row === undefined || hasShape(value, row) ? undefined : "a value is not the expected list or object";
+}
+
+function hasShape(value: unknown, type: SqlType): boolean {
+  if (value === null || value === undefined) return true;
+  if (type.id === "LIST") return Array.isArray(value) && value.every((item) => hasShape(item, childType(type)));
+  if (type.id === "MAP") return isRecord(value) && Object.values(value).every((item) => hasShape(item, childType(type, 1)));
+  if (type.id !== "STRUCT") return true;
+  return isRecord(value) && type.children.every((field) => !Object.hasOwn(value, field.name) || hasShape(value[field.name], field.type));
+}
