@@ -185,9 +185,9 @@ describe.each(savers("parquet"))("a table (%s)", (_, save) => {
 
   it("does not replace a partition that holds other files than data", async () => {
     const table = await newTable();
-    writeFileSync(`${table}/shop=a%20b/notes.md`, "keep me");
+    writeFileSync(`${table}/shop=a%20b/.env`, "keep me");
     const error = await failureOf(save([{ shop: "a b", id: 3 }], table, "overwritePartitions"));
-    expect(error).toMatchObject({ code: "OUTPUT_EXISTS", message: expect.stringContaining("notes.md") });
+    expect(error).toMatchObject({ code: "OUTPUT_EXISTS", message: expect.stringContaining(".env") });
     expect(await contents(table)).toEqual([FIRST]);
   });
 

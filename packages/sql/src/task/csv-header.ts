@@ -21,12 +21,17 @@ const normalize = (name: string) => name.trim().toLowerCase();
 /**
  * Returns the columns of a staged file in its own order. Those that the table lacks have generated names.
  *
- * @throws INVALID_DATA if the header lacks a declared column, and FILE_DAMAGED if it differs from an inferred one
+ * @throws INVALID_DATA if the header lacks a declared column, and FILE_DAMAGED if it is malformed or differs from an inferred one
  */
 export async function columnsOfFile(layout: CsvLayout, header: CsvRecord | undefined, staging: Staging): Promise<readonly TableColumn[]> {
   const { stored } = staging.spec;
   const { file } = staging.file.part;
   if (header === undefined) return stored;
+  if (header.hasStrayQuote) {
+    const hint = separatorHint(header.text, layout.quoting.sep);
+    const message = `the header of ${file.path} has a quote that is not closed at the end of its field${hint}`;
+    throw new VolleyError("FILE_DAMAGED", message, { details: { path: file.path } });
+  }
   const names = columnNames(header.fields);
   warnOfReplacedColumns(file, names);
   if (layout.enforceSchema) {
