@@ -44,15 +44,16 @@ export async function recommendRoutes(vc: VolleyContext) {
   const [training, heldOut] = routes.randomSplit([0.8, 0.2], 1);
 
   const model = await als({ implicitPrefs: true, rank: 6, alpha: 0.5, maxIter: 8 }).fit(training);
-  const rankings = model
-    .recommendForAllUsers(200)
-    .map(({ id, recommendations }) => [id, recommendations.map((item) => item.id).filter((item) => item !== id)]);
+  // No airport needs a route that it has, or one to itself.
+  const exclude = training.flatMap(({ user, item }) => [{ user, item }, { user, item: user }]);
+  const suggestions = model
+    .recommendForAllUsers(SUGGESTIONS, { exclude })
+    .map(({ id, recommendations }) => [id, recommendations.map((item) => item.id)]);
 
   const routeCounts = await training.map(({ item }) => item).countByValue();
   const popular = [...routeCounts].sort((a, b) => b[1] - a[1]).map(([item]) => item);
   const byPopularity = model.userFactors.map(({ id }) => [id, popular.filter((item) => item !== id)]);
 
-  const suggestions = newDestinations(rankings, training);
   return {
     recall: await recall(suggestions, heldOut),
     baseline: await recall(newDestinations(byPopularity, training), heldOut),

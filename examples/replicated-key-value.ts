@@ -6,11 +6,11 @@ import { type ChildProcess, fork } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type ReplicaOptions, type StateMachine, startReplica } from "volley/consensus";
+import { freeUrls } from "./data/free-urls.ts";
 
 type Store = Map<string, number>;
 type Command = { type: "set"; key: string; value: number } | { type: "increment"; key: string };
@@ -42,15 +42,6 @@ async function ask(server: ChildProcess, request: Request | Options): Promise<un
   server.send(request);
   const [answer] = await once(server, "message");
   return answer;
-}
-
-/** Holds all the ports at once, because the system may hand out a port again as soon as it is closed. */
-async function freeUrls(ids: string[]): Promise<Record<string, string>> {
-  const servers = ids.map(() => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return Object.fromEntries(ids.map((id, index) => [id, `http://127.0.0.1:${ports[index]}`]));
 }
 
 async function demonstrate(protocol: "raft" | "paxos"): Promise<void> {

@@ -67,6 +67,7 @@ export const COMMANDS = {
       learners: command("volley/ml next to Spark", "run bench/ml.ts"),
       boosting: command("boosted trees next to scikit-learn and LightGBM", "run bench/boosting.ts"),
       neighbors: command("the nearest-neighbor join next to faiss", "run bench/neighbors.ts"),
+      recommend: command("the cost of leaving out what users already have", "run bench/recommend.ts"),
       "near-duplicates": command("the recall and the scaling of MinHash", "run bench/near-duplicates.ts"),
     }),
     sql: withParts({

@@ -28,7 +28,7 @@ export function definitionWords(line: string): string[] {
     line
       .slice(line.indexOf(" | ") + 3)
       .toLowerCase()
-      .match(/[a-z]+/g) ?? []
+      .match(/\p{L}+/gu) ?? []
   );
 }
 

@@ -8,6 +8,7 @@ export { type SparseVector, toArray, type Vector, type VectorLike } from "./data
 export {
   type BinaryClassificationEvaluatorParams,
   binaryClassificationEvaluator,
+  type ScoreColumn,
 } from "./evaluation/binary-classification-evaluator.js";
 export type { ClassMetrics } from "./evaluation/class-metrics.js";
 export { type ClassificationReport, classificationReport } from "./evaluation/classification-report.js";
@@ -83,7 +84,7 @@ export {
 export type { FrequentItemset, Item } from "./patterns/frequent-itemsets.js";
 export { type AlsModel, type AlsParams, type AlsStage, als } from "./recommendation/als.js";
 export type { Factor } from "./recommendation/factorize.js";
-export type { Recommendation, Recommendations } from "./recommendation/recommend.js";
+export type { Recommendation, Recommendations, RecommendOptions } from "./recommendation/recommend.js";
 export {
   bucketedRandomProjectionLSH,
   type LshModel,
@@ -134,4 +135,5 @@ export type {
   PipelineModel,
   PipelineOutput,
   RequireColumns,
+  NamedFeatures,
 } from "./workflow/pipeline-types.js";

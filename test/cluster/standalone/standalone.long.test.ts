@@ -90,7 +90,7 @@ describe("the standalone cluster", () => {
     const secret = "another secret of more than 32 characters";
     await expect(VolleyContext.create({ master: cluster.url, secret })).rejects.toMatchObject({ code: "TLS_REFUSED" });
     await expect(VolleyContext.create({ master: cluster.url })).rejects.toMatchObject({ code: "INVALID_OPTION" });
-    for (const path of ["standalone/v1/status", "consensus/v2/messages"]) {
+    for (const path of ["standalone/v1/status", "consensus/v3/messages"]) {
       const options = { method: "POST", agent: false, ...pskClientOptions(pskOf(cluster.secret)) };
       const status = await new Promise((resolve, reject) => {
         const url = `https://${onlyMaster()[0]}/${path}`;

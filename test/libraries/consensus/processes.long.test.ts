@@ -54,3 +54,10 @@ it("the example's store keeps working after its leader is killed", async () => {
   expect(stderr).toBe("");
   expect(stdout).toMatch(/killing the leader, (\w)\n(?!\1)\w leads now.*\n(\w reads visits = 200\n){2}$/);
 });
+
+it.each(["raft", "paxos"])("the example upgrades %s replicas without losing a write", async (protocol) => {
+  const example = join(import.meta.dirname, "../../../examples/rolling-upgrade.ts");
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--import", "tsx", example, protocol]);
+  expect(stderr).toBe("");
+  expect(stdout).toMatch(/^(.*version 1; delete: unknown command\n){2}.*version 2; delete: done\n.* (\d+) visits\n(\w reads visits,\2\n){3}$/);
+});

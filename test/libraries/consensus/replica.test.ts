@@ -245,7 +245,7 @@ describe("peers", () => {
   it("rejects requests without the secret", async () => {
     const replica = await startAlone();
     for (const headers of [{}, { authorization: "Bearer wrong" }]) {
-      const response = await request(`${urls.a}/consensus/v2/messages`, { method: "POST", headers, body: "x" });
+      const response = await request(`${urls.a}/consensus/v3/messages`, { method: "POST", headers, body: "x" });
       expect([response.statusCode, await response.body.text()]).toEqual([401, expect.stringContaining("UNAUTHORIZED")]);
     }
     expect(await replica.propose(1)).toBe(1);

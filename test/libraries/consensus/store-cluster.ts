@@ -30,20 +30,23 @@ export interface StoreClusterOptions {
 
 export class Member {
   readonly id: string;
-  readonly #argument: string;
+  /** The version of the code with which it starts next. */
+  version = 2;
+  readonly #options: object;
   readonly #pool: Pool;
   #child: ChildProcess | undefined;
 
   constructor(id: string, clientPort: number, options: object) {
     this.id = id;
-    this.#argument = JSON.stringify({ id, clientPort, ...options });
+    this.#options = { id, clientPort, ...options };
     this.#pool = new Pool(`http://127.0.0.1:${clientPort}`);
   }
 
   /** `maxFileBlocks` makes writes beyond that file size fail, as they do on a full disk. */
   async start(maxFileBlocks?: number): Promise<void> {
     const limit = maxFileBlocks === undefined ? "" : `ulimit -f ${maxFileBlocks}; `;
-    const command = [process.execPath, join(import.meta.dirname, "store-server.mjs"), this.#argument];
+    const argument = JSON.stringify({ ...this.#options, version: this.version });
+    const command = [process.execPath, join(import.meta.dirname, "store-server.mjs"), argument];
     const child = spawn("sh", ["-c", `${limit}exec "$@"`, "sh", ...command], {
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });

@@ -1,16 +1,19 @@
-/** A key-value server on one replica, as its own process. The argument is JSON: replica options and `clientPort`. */
+/** A key-value server on one replica, as its own process. The argument is JSON: replica options, `clientPort` and `version`. */
 
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { startReplica } from "volley/consensus";
 
-const { clientPort, ...options } = JSON.parse(process.argv[2]);
+const { clientPort, version: own, ...options } = JSON.parse(process.argv[2]);
 
 const replica = await startReplica({
   ...options,
   stateMachine: {
+    version: own,
     initial: () => new Map(),
-    apply(state, { op, key, value }) {
+    apply(state, { op, key, value }, version) {
+      // Version 2 adds "append". A replica that applied it too early or too late would have another value than the others.
+      if (op === "append" && (own < 2 || version < 2)) throw new Error("append is not supported");
       const previous = state.get(key) ?? "";
       state.set(key, op === "append" ? previous + value : value);
       return { state, result: previous };

@@ -110,3 +110,25 @@ it("rejects bad ids, bad ratings and no rows", async () => {
   );
   await expect(train()).rejects.toEqual(errorWith("EMPTY_COLLECTION"));
 });
+
+it("leaves out the excluded pairs, and still recommends n items where there are so many", async () => {
+  const model = await als(SMALL).fit(ratings());
+  const items = [...new Set(RATINGS.map(({ item }) => item))];
+  // One user has every item, and another has all but two.
+  const more = items.flatMap((item, at) => (at < 2 ? [0] : [0, 1]).map((user) => ({ user, item })));
+  const pairs = [...RATINGS.map(({ user, item }) => ({ user, item })), ...more, { user: 999, item: "new" }];
+  const exclude = context().parallelize(pairs, 3);
+  const expected = (await model.recommendForAllUsers(items.length).collect()).map(({ id, recommendations }) => ({
+    id,
+    recommendations: recommendations.filter((one) => !pairs.some(({ user, item }) => user === id && item === one.id)).slice(0, 5),
+  }));
+  const sorted = <Row extends { id: number }>(rows: Row[]) => rows.sort((a, b) => a.id - b.id);
+  expect(sorted(await model.recommendForAllUsers(5, { exclude }).collect())).toEqual(sorted(expected));
+  expect(expected[0]).toEqual({ id: 0, recommendations: [] });
+  for (const users of [[7, 3, 7, 999], [{ user: 3n }, { user: 7 }]]) {
+    const subset = model.recommendForUserSubset(context().parallelize<number | { user: number | bigint }>(users), 5, { exclude });
+    expect(sorted(await subset.collect())).toEqual([expected[3], expected[7]]);
+  }
+  const byItem = await model.recommendForAllItems(60, { exclude }).collect();
+  expect(byItem.flatMap(({ recommendations }) => recommendations)).toHaveLength(60 * 40 - new Set(pairs.map((pair) => JSON.stringify(pair))).size + 1);
+});

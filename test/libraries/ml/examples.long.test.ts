@@ -1,6 +1,9 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { datasetFile } from "../../../examples/data/vega.ts";
 import { classifyPenguins } from "../../../examples/ml-classification.ts";
 import { clusterZipCodes } from "../../../examples/ml-clustering.ts";
+import { explainRatings } from "../../../examples/ml-feature-importance.ts";
 import { readDefinitions, removeNearDuplicates } from "../../../examples/ml-near-duplicates.ts";
 import { recommendRoutes } from "../../../examples/ml-recommendation.ts";
 import { exactSimilarPairs } from "./exact-search.ts";
@@ -12,6 +15,16 @@ it("classifies held-out penguins", async () => {
   const { accuracy, species } = await classifyPenguins(context());
   expect(accuracy).toBeGreaterThan(0.93);
   expect(species).toBe("Gentoo");
+});
+
+it("explains a forest by the names of its features, and scores the films without a rating", async () => {
+  const { auc, importances, unrated } = await explainRatings(context());
+  const names = importances.map(({ name }) => name);
+  expect(auc).toBeGreaterThan(0.8);
+  expect([names.length, names[0]]).toEqual([10, "Rotten Tomatoes Rating"]);
+  expect(names).toEqual(expect.arrayContaining(["Source", "Major Genre=Drama"]));
+  const films: Record<string, unknown>[] = JSON.parse(readFileSync(datasetFile("movies.json"), "utf8"));
+  expect(unrated).toHaveLength(films.filter((film) => film["IMDB Rating"] === null).length);
 });
 
 it("separates the east of the United States from the west", async () => {

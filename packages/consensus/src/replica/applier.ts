@@ -2,7 +2,7 @@ import type { Entry, Snapshot } from "../core/consensus-node.js";
 import type { Client } from "./client.js";
 import { decode, decodeUserValue } from "./codec.js";
 import type { Settings } from "./settings.js";
-import { type SessionCommand, SessionStateMachine } from "./state-machine.js";
+import { type SessionCommand, SessionStateMachine, type VersionEntry } from "./state-machine.js";
 import type { ReplicaEvent, Watchers } from "./watchers.js";
 
 /** Large commands cause a snapshot before `snapshotEvery` does, because the log is kept in memory. */
@@ -33,11 +33,17 @@ export class Applier {
     return this.#machine.state;
   }
 
+  /** The group's version. It is undefined before the first entry. */
+  get version(): number | undefined {
+    return this.#machine.version;
+  }
+
+  /** Throws VERSION_MISMATCH at the first snapshot or entry of a later version than the state machine's. */
   apply(snapshot: Snapshot | undefined, committed: readonly Entry[]): void {
     if (snapshot !== undefined && snapshot.index > this.#appliedIndex) this.#restore(snapshot);
     for (const { index, data } of committed) {
+      if (data !== undefined) this.#applyEntry(index, data);
       this.#appliedIndex = index;
-      if (data !== undefined) this.#applyCommand(index, data);
     }
     this.#client.handleApplied(this.#appliedIndex);
   }
@@ -52,16 +58,17 @@ export class Applier {
     return snapshot;
   }
 
-  #applyCommand(index: number, data: Uint8Array): void {
+  #applyEntry(index: number, data: Uint8Array): void {
     this.#bytesSinceSnapshot += data.length;
-    const sessionCommand = decode<SessionCommand>(data);
-    const outcome = this.#machine.apply(sessionCommand);
+    const entry = decode<SessionCommand | VersionEntry>(data);
+    if ("raiseTo" in entry) return this.#machine.raiseVersion(entry.raiseTo);
+    const outcome = this.#machine.apply(entry);
     if (outcome === undefined) return;
-    this.#client.handleOutcome(sessionCommand, outcome);
+    this.#client.handleOutcome(entry, outcome);
     this.#watchers.emit(() => ({
       type: "command",
       index,
-      command: decodeUserValue(sessionCommand.command),
+      command: decodeUserValue(entry.command),
       ...("result" in outcome
         ? { result: decodeUserValue(outcome.result) }
         : { result: undefined, error: outcome.message }),

@@ -43,12 +43,15 @@ export class Client {
     this.#submit = submit;
   }
 
-  propose(command: Uint8Array, options: RequestOptions): Promise<unknown> {
+  /** `firstVersion` returns undefined once the group has a version. */
+  propose(command: Uint8Array, options: RequestOptions, firstVersion: () => number | undefined): Promise<unknown> {
     const sequence = ++this.#lastSequence;
     const attempt = () => {
       const [firstPending = sequence] = this.#proposals.keys();
       const session = { replicaId: this.#replicaId, incarnation: this.#incarnation };
-      const data = encode({ ...session, sequence, firstPending, command } satisfies SessionCommand);
+      const version = firstVersion();
+      const founding = version === undefined ? undefined : { firstVersion: version };
+      const data = encode({ ...session, sequence, firstPending, command, ...founding } satisfies SessionCommand);
       return TICKS_UNTIL_RETRY[this.#submit({ kind: "propose", data })];
     };
     const cleanUp = () => this.#proposals.delete(sequence);

@@ -15,7 +15,9 @@ import { isVolleyError, messageOf, volleyError } from "../errors.js";
 import { Administrator } from "./administrator.js";
 import { Applier } from "./applier.js";
 import { Client, type Submit } from "./client.js";
+import { CodeVersions, codeOf } from "./code-versions.js";
 import { DirectoryIds } from "./directory-ids.js";
+import type { RequestOptions } from "./options.js";
 import { caveat, RequestQueue } from "./request-queue.js";
 import type { Settings } from "./settings.js";
 import { type Recovered, Storage } from "./storage/storage.js";
@@ -39,6 +41,7 @@ export class Host {
   /** Resolves, with the failure if there was one, once the host has stopped and released everything. */
   readonly stopped: Promise<Error | undefined>;
   readonly #storage: Storage;
+  readonly #versions: CodeVersions;
   readonly #transport: Transport;
   readonly #requests: RequestQueue;
   readonly #administrator: Administrator | undefined;
@@ -48,7 +51,7 @@ export class Host {
   #loop: Promise<void> | undefined;
   #known: { readonly leader: NodeId | undefined; readonly term: number } = { leader: undefined, term: 0 };
 
-  private constructor(settings: Settings, { storage, stored, incarnation, founders }: Recovered) {
+  private constructor(settings: Settings, { storage, stored, incarnation, founders, writer }: Recovered) {
     const { id, peers, protocol, timeoutMs } = settings;
     const membership = membershipOf(founders, new Map([...peers].filter(([peer]) => founders.includes(peer))));
     // The directory's identity guarantees that the stored records are of this protocol.
@@ -58,7 +61,10 @@ export class Host {
     this.node = node;
     this.#storage = storage;
     const directoryIds = new DirectoryIds(id, storage);
-    this.#transport = new Transport({ ...settings, founders, directoryIds, fail: (error) => this.#fail(error) });
+    const versions = new CodeVersions(id, codeOf(settings.stateMachine), node);
+    versions.checkLog(writer);
+    this.#versions = versions;
+    this.#transport = new Transport({ ...settings, founders, directoryIds, versions, fail: (error) => this.#fail(error) });
     this.#requests = new RequestQueue(timeoutMs, () => this.#diagnose());
     this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply) : undefined;
     this.client = new Client(id, incarnation, this.#requests, this.#submit);
@@ -72,7 +78,8 @@ export class Host {
   /** Resolves once the host listens and has applied the entries that its storage shows to be committed. */
   static async start(settings: Settings): Promise<Host> {
     const { id, protocol, peers, dir, join } = settings;
-    const recovered = await Storage.open(dir, { id, protocol, founders: join ? [] : [...peers.keys()].sort() });
+    const founders = join ? [] : [...peers.keys()].sort();
+    const recovered = await Storage.open(dir, { id, protocol, founders, code: codeOf(settings.stateMachine) });
     let host: Host;
     try {
       host = new Host(settings, recovered);
@@ -102,6 +109,12 @@ export class Host {
   checkRunning(): void {
     if (this.#stopping === undefined) return;
     throw this.#stopping.failure ?? volleyError("REPLICA_CLOSED", `replica "${this.settings.id}" is closed`);
+  }
+
+  /** Resolves with the result of a command. A new group begins with the version that its running members support. */
+  propose(command: Uint8Array, options: RequestOptions): Promise<unknown> {
+    const firstVersion = () => (this.applier.version === undefined ? this.#versions.commonVersion : undefined);
+    return this.client.propose(command, options, firstVersion);
   }
 
   handleRequest(request: IncomingMessage, response: ServerResponse): void {
@@ -149,9 +162,14 @@ export class Host {
   #nextBatch(): Batch | undefined {
     this.#transport.setAddresses(this.node.status.membership.addresses);
     this.#observeLeader();
+    this.#raiseVersion();
     this.#requests.admit();
     this.#administrator?.work();
     return this.node.ready();
+  }
+
+  #raiseVersion(): void {
+    this.#versions.raiseIfSupported(this.applier.version ?? 0);
   }
 
   #sendAndApply(ready: Batch): void {
@@ -211,7 +229,11 @@ export class Host {
 
   /** Returns whether the request was taken. Otherwise it is dropped, and its sender tries again. */
   #serve(from: NodeId, request: LeaderRequest): boolean {
-    if (request.kind === "propose") return this.node.propose(request.data);
+    if (request.kind === "propose") {
+      // The first command of the last member to be upgraded already gets the new rules.
+      this.#raiseVersion();
+      return this.node.propose(request.data);
+    }
     if (request.kind === "read") return this.node.requestRead(JSON.stringify([from, request.requestId]));
     if (this.node.status.role !== "leader") return false;
     this.#administrator?.add(from, request.requestId, request.desiredState);

@@ -14,7 +14,7 @@ export interface ReplicaOptions<State, Command, Result> {
   readonly dir: string;
   /** The secret that all replicas share. It is required; the type allows passing an environment variable directly. */
   readonly secret: string | undefined;
-  /** The state machine to replicate, which must be the same on all replicas. */
+  /** The state machine to replicate, which must be the same on all replicas, unless it states a `version`. */
   readonly stateMachine: StateMachine<State, Command, Result>;
   /** The consensus protocol. Default: `"raft"`. */
   readonly protocol?: "raft" | "paxos" | undefined;

@@ -28,6 +28,8 @@ export interface ReplicaStatus {
   readonly commitIndex: number;
   /** The last log index that this replica has applied. */
   readonly appliedIndex: number;
+  /** The group's version of the state machine at `appliedIndex`, which `apply` receives. It is 0 until one is recorded. */
+  readonly version: number;
   /** The sorted ids of all members, including learners. */
   readonly members: readonly string[];
 }
@@ -39,7 +41,8 @@ export interface Replica<State, Command, Result> {
 
   /**
    * Resolves when the replica has been closed. Rejects if the replica stops by itself, for example with STORAGE_FAILED
-   * on a full disk, or with DATA_DIR_MISMATCH if its peers know it with another data directory. All later requests
+   * on a full disk, with VERSION_MISMATCH if its state machine is older than the group's, or with DATA_DIR_MISMATCH
+   * if its peers know it with another data directory. All later requests
    * then reject with the same error.
    */
   readonly closed: Promise<void>;
@@ -134,7 +137,7 @@ export interface Replica<State, Command, Result> {
  * majority of its members are running and connected, and an acknowledged command survives the crash of all of them.
  *
  * Resolves once the replica has recovered its log and is listening; it does not wait for a leader. Rejects with
- * INVALID_OPTION, LISTEN_FAILED, DATA_DIR_IN_USE, DATA_DIR_MISMATCH, LOG_DAMAGED or STORAGE_FAILED.
+ * INVALID_OPTION, LISTEN_FAILED, DATA_DIR_IN_USE, DATA_DIR_MISMATCH, LOG_DAMAGED, STORAGE_FAILED or VERSION_MISMATCH.
  *
  * @example
  * const replica = await startReplica({
@@ -167,7 +170,8 @@ class HostedReplica<State, Command, Result> implements Replica<State, Command, R
   get status(): ReplicaStatus {
     const { settings, node, applier } = this.#host;
     const { membership, ...status } = node.status;
-    return { id: settings.id, ...status, appliedIndex: applier.appliedIndex, members: allMembers(membership) };
+    const { appliedIndex, version = 0 } = applier;
+    return { id: settings.id, ...status, appliedIndex, version, members: allMembers(membership) };
   }
 
   get closed(): Promise<void> {
@@ -176,7 +180,7 @@ class HostedReplica<State, Command, Result> implements Replica<State, Command, R
 
   async propose(command: Command, options: RequestOptions = {}): Promise<Result> {
     const bytes = encodeCommand(command);
-    return (await this.#request(() => this.#host.client.propose(bytes, checkRequestOptions(options)))) as Result;
+    return (await this.#request(() => this.#host.propose(bytes, checkRequestOptions(options)))) as Result;
   }
 
   async read<T>(query: (state: State) => T, options: ReadOptions = {}): Promise<T> {

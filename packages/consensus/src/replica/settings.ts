@@ -25,7 +25,7 @@ const Options = z.strictObject({
   stateMachine: z.custom<StateMachine<unknown, unknown, unknown>>((value) => {
     const { initial, apply } = Object(value);
     return typeof initial === "function" && typeof apply === "function";
-  }, "expected an object with the functions initial and apply"),
+  }, "expected an object with the functions initial and apply").refine((machine) => z.int().min(1).optional().safeParse(Object(machine).version).success, "expected its version to be a positive integer"),
   protocol: z.enum(["raft", "paxos"]).default("raft"),
   join: z.boolean().default(false),
   snapshotEvery: z.int().positive().default(10_000),

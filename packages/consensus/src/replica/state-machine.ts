@@ -10,17 +10,30 @@ import { decode, decodeUserValue, encode, encodeUserValue } from "./codec.js";
 
 /** A deterministic state machine. States, commands and results must be values that `structuredClone` accepts. */
 export interface StateMachine<State, Command, Result> {
+  /**
+   * The version of the rules in `apply`, a positive integer. Raise it whenever they change. The group's version rises once
+   * every member runs the new code, as etcd's cluster version does. Without it, the version is 0.
+   */
+  readonly version?: number | undefined;
   /** Returns the state before the first command. */
   initial(): State;
   /**
    * Returns the next state and the command's result. It may mutate and return `state`. It must be synchronous and
    * depend only on its arguments, not on the time, random numbers or I/O. If it throws, the command's `propose`
    * rejects and the replicas continue; mutations made before the exception remain.
+   *
+   * `version` is the group's version at this command. Follow that version's rules, which are older than the code during an
+   * upgrade, and when a restart applies the log again.
    */
-  apply(state: State, command: Command): { readonly state: State; readonly result?: Result };
+  apply(state: State, command: Command, version: number): { readonly state: State; readonly result?: Result };
 }
 
-/** The data of a log entry. */
+/** The data of a log entry that raises the group's version. */
+export interface VersionEntry {
+  readonly raiseTo: number;
+}
+
+/** The data of any other log entry. */
 export interface SessionCommand {
   readonly replicaId: string;
   readonly incarnation: number;
@@ -28,6 +41,8 @@ export interface SessionCommand {
   /** The replica is no longer waiting for any command with a lower sequence number. */
   readonly firstPending: number;
   readonly command: Uint8Array;
+  /** The version with which the group begins, if this turns out to be its first entry. The default is 0. */
+  readonly firstVersion?: number;
 }
 
 /** A result is serialized immediately, because it may refer to state that later commands mutate. */
@@ -46,6 +61,7 @@ export class SessionStateMachine {
   readonly #machine: StateMachine<unknown, unknown, unknown>;
   #state: unknown;
   #sessions = new Map<string, Session>();
+  #version: number | undefined;
 
   /** Throws USER_FUNCTION_FAILED if `initial` throws or returns a state that cannot be serialized. */
   constructor(machine: StateMachine<unknown, unknown, unknown>) {
@@ -62,12 +78,29 @@ export class SessionStateMachine {
     return this.#state;
   }
 
+  /** The group's version. It is undefined before the first entry. */
+  get version(): number | undefined {
+    return this.#version;
+  }
+
+  /** Throws VERSION_MISMATCH, and changes nothing, if the code is older than the version. */
+  raiseVersion(version: number): void {
+    const own = this.#machine.version ?? 0;
+    if (version > own) {
+      const problem = `the group has the state machine version ${version}, but this replica has the version ${own}`;
+      const advice = `Start it with the code of version ${version} or later. Its data is intact`;
+      throw volleyError("VERSION_MISMATCH", `${problem}. ${advice}`);
+    }
+    this.#version = Math.max(this.#version ?? 0, version);
+  }
+
   sessionOf(replicaId: string): Session | undefined {
     return this.#sessions.get(replicaId);
   }
 
   /** Applies a command. Returns undefined for a duplicate, and for a command that its proposer has abandoned. */
-  apply({ replicaId, incarnation, sequence, firstPending, command }: SessionCommand): Outcome | undefined {
+  apply({ replicaId, incarnation, sequence, firstPending, command, firstVersion = 0 }: SessionCommand): Outcome | undefined {
+    if (this.#version === undefined) this.raiseVersion(firstVersion);
     let session = this.#sessions.get(replicaId);
     if (session === undefined || session.incarnation < incarnation) {
       session = { incarnation, firstPending, outcomes: new Map() };
@@ -85,7 +118,7 @@ export class SessionStateMachine {
   /** Throws USER_FUNCTION_FAILED if the state cannot be serialized. */
   snapshot(): Uint8Array {
     try {
-      return encode([encodeUserValue(this.#state), this.#sessions]);
+      return encode([encodeUserValue(this.#state), this.#sessions, this.#version]);
     } catch (error) {
       const message = `the state must be a value that structuredClone accepts: ${messageOf(error)}`;
       throw volleyError("USER_FUNCTION_FAILED", message, error);
@@ -93,14 +126,15 @@ export class SessionStateMachine {
   }
 
   restore(snapshot: Uint8Array): void {
-    const [state, sessions] = decode<[Uint8Array, Map<string, Session>]>(snapshot);
+    const [state, sessions, version] = decode<[Uint8Array, Map<string, Session>, number | undefined]>(snapshot);
+    if (version !== undefined || sessions.size > 0) this.raiseVersion(version ?? 0);
     this.#state = decodeUserValue(state);
     this.#sessions = sessions;
   }
 
   #run(command: unknown): Outcome {
     try {
-      const next = this.#machine.apply(this.#state, command);
+      const next = this.#machine.apply(this.#state, command, this.#version ?? 0);
       if (isPromise(next)) {
         // The outcome reports the mistake. An unhandled rejection would also end every replica's process.
         next.catch(() => {});

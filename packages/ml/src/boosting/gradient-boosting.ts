@@ -1,3 +1,4 @@
+import { withKnownCategories } from "../trees/known-categories.js";
 import type { RDD } from "volley";
 import { z } from "zod";
 import { columnError, MAX_CLASSES, readIndex, wrongSize } from "../data/columns.js";
@@ -151,9 +152,10 @@ export function gbtRegressor<
 async function boost(
   run: FitRun,
   rows: RDD<unknown>,
-  settings: Settings,
+  given: Settings,
   maxClasses: number | undefined,
 ): Promise<Data> {
+  const settings = await withKnownCategories(run, rows, given);
   const { validationIndicatorCol: indicator, maxDepth } = settings;
   const columns = { ...settings, maxClasses };
   const side = (wanted: number) =>

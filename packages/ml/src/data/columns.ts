@@ -68,6 +68,14 @@ export function readPresent(row: unknown, column: string): unknown {
   return columns[column];
 }
 
+/** Returns the size of the vector in each of these columns, or "number" for any other value. */
+export function sizesInRow(columns: readonly string[], row: unknown): [column: string, size: number | "number"][] {
+  return columns.map((column) => {
+    const value = asRow(row)[column];
+    return [column, isList(value) || hasSparseFields(value) ? sizeOf(value) : "number"];
+  });
+}
+
 /** Reads a finite number. `ifMissing` is the advice for null and NaN. */
 export function readNumber(row: unknown, column: string, ifMissing?: string): number {
   const value = toNumber(asRow(row)[column]);

@@ -19,7 +19,10 @@ export interface BinaryClassificationEvaluatorParams<
   readonly labelCol?: Label | undefined;
   /** The column of row weights. By default, every row has the weight 1. */
   readonly weightCol?: Weight | undefined;
-  /** The column of scores for class 1: numbers, or vectors whose element 1 is the score. Default: "rawPrediction". */
+  /**
+   * The column of scores for class 1: numbers, or vectors whose element 1 is the score. Default: "probability" in the rows
+   * that have it, and otherwise "rawPrediction". Spark always uses the latter, which does not rank the rows of a tree.
+   */
   readonly rawPredictionCol?: Raw | undefined;
 }
 
@@ -27,8 +30,13 @@ const PARAMS = {
   weightCol,
   metricName: z.enum(["areaUnderROC", "areaUnderPR"]).default("areaUnderROC"),
   labelCol: learnerColumns.labelCol,
-  rawPredictionCol: column.default("rawPrediction"),
+  rawPredictionCol: column.optional(),
 };
+
+/** A row with the given column of scores, or else with one of the default ones. */
+export type ScoreColumn<Raw extends string> = [Raw] extends [never]
+  ? Column<"probability", Vector | Numeric> | Column<"rawPrediction", Vector | Numeric>
+  : Column<Raw, Vector | Numeric>;
 
 type Settings = z.output<z.ZodObject<typeof PARAMS>>;
 type Counts = [negatives: number, positives: number];
@@ -42,11 +50,11 @@ type Counts = [negatives: number, positives: number];
  */
 export function binaryClassificationEvaluator<
   Label extends string = "label",
-  Raw extends string = "rawPrediction",
+  Raw extends string = never,
   Weight extends string = never,
 >(
   params?: BinaryClassificationEvaluatorParams<Label, Raw, Weight>,
-): NoInfer<Evaluator<Column<Label | Weight, Numeric> & Column<Raw, Vector | Numeric>>> {
+): NoInfer<Evaluator<Column<Label | Weight, Numeric> & ScoreColumn<Raw>>> {
   const settings = parseParams("binaryClassificationEvaluator", params, PARAMS);
   const { metricName } = settings;
   return createEvaluator("binaryClassificationEvaluator", true, async (run, rows) => {
@@ -71,11 +79,12 @@ export function binaryClassificationEvaluator<
 
 /** Scores may be infinite, as those of a model that was fitted to one class are. */
 function scoreRow({ labelCol, rawPredictionCol, weightCol }: Settings, row: unknown): [score: number, counts: Counts] {
-  const raw = asRow(row)[rawPredictionCol];
+  const scoreCol = rawPredictionCol ?? (asRow(row).probability === undefined ? "rawPrediction" : "probability");
+  const raw = asRow(row)[scoreCol];
   const isPair = typeof raw === "object" && raw !== null && sizeOf(raw as Vector) === 2;
   const score = isPair ? elementAt(raw as Vector, 1) : toNumber(raw);
   if (typeof score !== "number" || Number.isNaN(score))
-    throw wrongValue(asRow(row), rawPredictionCol, "numbers or vectors of two numbers");
+    throw wrongValue(asRow(row), scoreCol, "numbers or vectors of two numbers");
   const label = readIndex(row, labelCol, 2, "classes");
   const weight = readWeight(row, weightCol);
   return [score, [weight * (1 - label), weight * label]];

@@ -1,3 +1,4 @@
+import { singleFeature } from "../model/features.js";
 import { readPresent, toNumber, wrongValue } from "../data/columns.js";
 import { lowerBound } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
@@ -39,7 +40,10 @@ export function bucketizer<In extends string, Out extends string, H extends Hand
 }
 
 export const bucketizerModel = defineModel("bucketizer", PARAMS, {
-  categories: ({ splits, handleInvalid }) => ({ count: splits.length - 1 + Number(handleInvalid === "keep") }),
+  features({ inputCol, splits, handleInvalid }, input) {
+    const labels = splits.slice(1).map((end, index) => `[${splits[index]}, ${end}${index === splits.length - 2 ? "]" : ")"}`);
+    return singleFeature(input(inputCol), { labels, count: labels.length + Number(handleInvalid === "keep"), areStrings: false });
+  },
   step({ inputCol, outputCol, splits, handleInvalid }) {
     const bucketCount = splits.length - 1;
     const first = splits[0]!;

@@ -1,3 +1,4 @@
+import { valueFeatures } from "../model/features.js";
 import { z } from "zod";
 import { compareIds, readStrings } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
@@ -80,6 +81,7 @@ const model = defineModel(
   "countVectorizer",
   { ...PARAMS, vocabulary: z.array(z.string()) },
   {
+features: ({ inputCol, vocabulary }, input) => valueFeatures(input(inputCol), vocabulary.length, (index) => vocabulary[index] ?? ""),
     step({ inputCol, outputCol, vocabulary, binary }) {
       const indices = new Map(vocabulary.map((term, index) => [term, index]));
       return (row) => {

@@ -1,3 +1,4 @@
+import { numberedFeatures } from "../model/features.js";
 import murmurhash from "murmurhash";
 import { z } from "zod";
 import { readStrings } from "../data/columns.js";
@@ -37,6 +38,7 @@ export function hashingTF<In extends string, Out extends string>(
 }
 
 const model = defineModel("hashingTF", PARAMS, {
+features: ({ outputCol, numFeatures }) => numberedFeatures(outputCol, numFeatures),
   step({ inputCol, outputCol, numFeatures, binary }) {
     const indexOf = (term: string) => {
       const hash = murmurhash.v3(Buffer.from(term), SPARK_SEED) | 0;

@@ -1,3 +1,4 @@
+import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { multiplyElements, type Vector, type VectorLike } from "../data/vector.js";
@@ -43,6 +44,7 @@ const model = defineModel(
   "idf",
   { ...PARAMS, idf: numbers },
   {
+features: ({ inputCol, idf }, input) => rescaled(input(inputCol), idf.length),
     step: (data) => (row) => {
       row[data.outputCol] = multiplyElements(readVector(row, data.inputCol, data.idf.length), data.idf);
     },

@@ -1,3 +1,4 @@
+import { singleFeature } from "../model/features.js";
 import type { RDD } from "volley";
 import { z } from "zod";
 import { asRow, columnError, isMissing, readNumber } from "../data/columns.js";
@@ -83,6 +84,8 @@ const model = defineModel(
   "imputer",
   { ...PARAMS, surrogate: z.number() },
   {
+fillsMissing: true,
+features: ({ inputCol }, input) => singleFeature(input(inputCol)),
     step: (data) => (row) => {
       row[data.outputCol] = knownValues(data.inputCol, row)[0] ?? data.surrogate;
     },

@@ -1,6 +1,7 @@
+import { singleFeature, UNKNOWN_LABEL } from "../model/features.js";
 import { z } from "zod";
 import { type Numeric, readIndex } from "../data/columns.js";
-import { categoriesOf } from "../model/categories.js";
+import { categoriesOf } from "../model/column-features.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel, createStage } from "../model/model.js";
 import { featureColumns, invalidOption, parseParams } from "../model/schemas.js";
@@ -21,9 +22,6 @@ export interface IndexToStringModel<In extends string, Out extends string>
 
 const DATA = { ...featureColumns, labels: z.array(z.string()) };
 
-/** Spark's name for the index that `handleInvalid: "keep"` reserves. */
-const UNKNOWN = "__unknown";
-
 /**
  * Replaces indices by strings. With `labels` it is a model already. Without, it is a stage of a pipeline, and takes the
  * labels of the `stringIndexer` that made its input, or that made the label from which its input is predicted.
@@ -41,15 +39,16 @@ export function indexToString(params: object): unknown {
   const { labels, ...columns } = parseParams("indexToString", params, { ...DATA, labels: DATA.labels.optional() });
   if (labels !== undefined) return createModel(model({ ...columns, labels }));
   return createStage("indexToString", async (_run, rows) => {
-    const { labels: known, count } = categoriesOf(rows, columns.inputCol) ?? { count: 0 };
-    if (known !== undefined)
-      return model({ ...columns, labels: count > known.length ? [...known, UNKNOWN] : [...known] });
+    const { labels: known = [], count = 0, areStrings } = categoriesOf(rows, columns.inputCol) ?? {};
+    if (areStrings)
+      return model({ ...columns, labels: count > known.length ? [...known, UNKNOWN_LABEL] : [...known] });
     const problem = `the column "${columns.inputCol}" does not come from a stringIndexer in the same pipeline`;
     throw invalidOption("indexToString", `${problem}, so the parameter labels is required`);
   });
 }
 
 const model = defineModel("indexToString", DATA, {
+features: ({ inputCol }, input) => singleFeature(input(inputCol)),
   step:
     ({ inputCol, outputCol, labels }) =>
     (row) => {

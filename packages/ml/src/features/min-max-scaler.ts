@@ -1,3 +1,4 @@
+import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { toArray, type VectorLike } from "../data/vector.js";
@@ -50,6 +51,7 @@ const model = defineModel(
   "minMaxScaler",
   { ...PARAMS, originalMin: numbers, originalMax: numbers },
   {
+features: ({ inputCol, originalMin }, input) => rescaled(input(inputCol), originalMin.length),
     isConsistent: ({ originalMin, originalMax }) => originalMin.length === originalMax.length,
     step({ inputCol, outputCol, min, max, originalMin, originalMax }) {
       const scale = (value: number, index: number) => {

@@ -1,3 +1,4 @@
+import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { isSparse, type Vector, type VectorLike } from "../data/vector.js";
@@ -36,6 +37,7 @@ function toUnitNorm(values: readonly number[], p: number): number[] {
 }
 
 const model = defineModel("normalizer", PARAMS, {
+features: ({ inputCol }, input) => rescaled(input(inputCol)),
   step:
     ({ inputCol, outputCol, p }) =>
     (row) => {

@@ -1,8 +1,9 @@
+import { UNKNOWN_LABEL, valueFeatures } from "../model/features.js";
 import { INT32_MAX } from "volley/extend";
 import { z } from "zod";
-import { isMissing, type Numeric, readIndex, readPresent, toNumber } from "../data/columns.js";
+import { asRow, columnError, isMissing, type Numeric, readIndex, toNumber } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
-import { categoriesOf } from "../model/categories.js";
+import { categoriesOf } from "../model/column-features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -47,7 +48,8 @@ export function oneHotEncoder<In extends string, Out extends string, H extends "
   const settings = parseParams("oneHotEncoder", params, PARAMS);
   return createStage("oneHotEncoder", async (run, rows) => {
     const { categorySize } = await aggregate(run, rows, categoryRange, settings);
-    if (categorySize === 0) throw noRows(run);
+    if (categorySize === 0)
+      throw (await rows.isEmpty(run.action)) ? noRows(run) : columnError(settings.inputCol, "is missing or null in every row");
     // An indexer may reserve an index that no training row has.
     const reserved = categoriesOf(rows, settings.inputCol)?.count ?? 0;
     return model({ ...settings, categorySize: Math.max(categorySize, reserved) });
@@ -57,22 +59,36 @@ export function oneHotEncoder<In extends string, Out extends string, H extends "
 const categoryRange: Aggregator<{ inputCol: string; handleInvalid: string }, unknown, { categorySize: number }> = {
   zero: () => ({ categorySize: 0 }),
   add(range, row, { inputCol: column, handleInvalid }) {
-    if (handleInvalid === "keep" && isMissing(readPresent(row, column))) return;
+    if (handleInvalid === "keep" && isMissing(asRow(row)[column])) return;
     range.categorySize = Math.max(range.categorySize, readIndex(row, column, MAX_CATEGORIES, "categories") + 1);
   },
   merge: (a, b) => (a.categorySize > b.categorySize ? a : b),
 };
 
+function encodedSize(data: { categorySize: number; handleInvalid: string; dropLast: boolean }): number {
+  return data.categorySize + Number(data.handleInvalid === "keep") - Number(data.dropLast);
+}
+
 const model = defineModel(
   "oneHotEncoder",
   { ...PARAMS, categorySize: z.int().min(1) },
   {
+features(data, input) {
+  const features = input(data.inputCol);
+  const labels = features[0]?.categories?.labels;
+  // Both the indexer and the encoder may reserve an index, and the names must differ.
+  const valueAt = (index: number) => {
+    if (index === data.categorySize) return labels !== undefined && labels.length < index ? "__invalid" : UNKNOWN_LABEL;
+    return labels === undefined ? String(index) : (labels[index] ?? UNKNOWN_LABEL);
+  };
+  return valueFeatures(features, encodedSize(data), valueAt);
+},
     step({ inputCol, outputCol, dropLast, handleInvalid, categorySize }) {
       const keeps = handleInvalid === "keep";
-      const size = categorySize + Number(keeps) - Number(dropLast);
+      const size = encodedSize({ categorySize, handleInvalid, dropLast });
       const advice = 'set handleInvalid of oneHotEncoder to "keep" to allow new categories';
       return (row) => {
-        const value = toNumber(readPresent(row, inputCol));
+        const value = toNumber(row[inputCol]);
         const isKept = keeps && (isMissing(value) || (Number.isInteger(value) && (value as number) >= categorySize));
         const category = isKept
           ? categorySize

@@ -1,3 +1,4 @@
+import { numberedFeatures } from "../model/features.js";
 import { EigenvalueDecomposition } from "ml-matrix";
 import { z } from "zod";
 import { columnError, readVector } from "../data/columns.js";
@@ -65,6 +66,7 @@ const model = defineModel(
   "pca",
   { ...PARAMS, pc: matrix, explainedVariance: numbers },
   {
+features: ({ outputCol, k }) => numberedFeatures(outputCol, k),
     isConsistent: ({ pc, k }) => pc.length === k,
     step: (data) => (row) => {
       const vector = readVector(row, data.inputCol, data.pc[0]!.length);

@@ -1,3 +1,4 @@
+import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { multiplyElements, toArray, type Vector, type VectorLike } from "../data/vector.js";
@@ -46,6 +47,7 @@ const model = defineModel(
   "standardScaler",
   { ...PARAMS, mean: numbers, std: numbers },
   {
+features: ({ inputCol, mean }, input) => rescaled(input(inputCol), mean.length),
     isConsistent: ({ mean, std }) => mean.length === std.length,
     step({ inputCol, outputCol, withMean, withStd, mean, std }) {
       const factors = withStd ? std.map((deviation) => (deviation === 0 ? 0 : 1 / deviation)) : std.map(() => 1);

@@ -1,3 +1,4 @@
+import { singleFeature } from "../model/features.js";
 import { showValue } from "volley/extend";
 import { z } from "zod";
 import {
@@ -28,7 +29,7 @@ import { noRows } from "../tasks/run.js";
 /** The parameters of `stringIndexer`. */
 export interface StringIndexerParams<In extends string, Out extends string, H extends HandleInvalid>
   extends FeatureParams<In, Out> {
-  /** What to do with null and with unknown strings. "keep" uses the index `labels.length`. Default: "error". */
+  /** What to do with null, absent and unknown strings. "keep" uses the index `labels.length`. Default: "error". */
   readonly handleInvalid?: H | undefined;
 }
 
@@ -56,6 +57,8 @@ export function stringIndexer<In extends string, Out extends string, H extends H
     const counts = await aggregate(run, rows, categoryCounts, settings);
     if (counts.size === 0) throw noRows(run);
     const labels = [...counts.keys()].filter((label) => label !== undefined);
+    // Only `fit` can tell a misspelled name from values that are absent.
+    if (labels.length === 0) readPresent(await rows.first(run.action), settings.inputCol);
     labels.sort((a, b) => counts.get(b)! - counts.get(a)! || compareIds(a, b));
     return model({ ...settings, labels });
   });
@@ -66,9 +69,9 @@ interface Settings {
   readonly handleInvalid: HandleInvalid;
 }
 
-/** As in Spark, numbers and booleans are converted to strings. */
+/** As in Spark, numbers and booleans are converted to strings. An absent value counts as null, because JSON often omits those. */
 function readCategory(row: unknown, { inputCol, handleInvalid }: Settings): string | undefined {
-  const value = readPresent(row, inputCol);
+  const value = asRow(row)[inputCol];
   if (typeof value === "string" || Number.isFinite(toNumber(value))) return String(value);
   if (isMissing(value) && handleInvalid !== "error") return undefined;
   throw wrongValue(asRow(row), inputCol, "strings", isMissing(value) ? ADVICE : undefined);
@@ -84,7 +87,7 @@ const model = defineModel(
   "stringIndexer",
   { ...PARAMS, labels: z.array(z.string()) },
   {
-    categories: ({ labels, handleInvalid }) => ({ labels, count: labels.length + Number(handleInvalid === "keep") }),
+    features: ({ inputCol, labels, handleInvalid }, input) => singleFeature(input(inputCol), { labels, count: labels.length + Number(handleInvalid === "keep"), areStrings: true }),
     step(data) {
       const indices = new Map<string | undefined, number>(data.labels.map((label, index) => [label, index]));
       return (row) => {

@@ -16,9 +16,9 @@ const PARAMS = { ...featureColumns, pattern: z.custom<RegExp>(types.isRegExp, "e
 
 /**
  * Converts text to lower case and splits it. As in Spark, adjacent separators yield empty tokens, except at the end of
- * the text. It is a model already, so it needs no `fit`.
+ * the text. It is a model already, so it needs no `fit`. For scripts without spaces, such as Japanese, use `Intl.Segmenter`.
  *
- * @example tokenizer({ inputCol: "text", outputCol: "words", pattern: /\W+/ })
+ * @example tokenizer({ inputCol: "text", outputCol: "words", pattern: /[^\p{L}\p{M}\p{N}]+/u })
  * @see Spark's Tokenizer
  */
 export function tokenizer<In extends string, Out extends string>(
@@ -28,6 +28,7 @@ export function tokenizer<In extends string, Out extends string>(
 }
 
 const model = defineModel("tokenizer", PARAMS, {
+features: ({ inputCol }, input) => input(inputCol),
   step({ inputCol, outputCol, pattern }) {
     // `split` inserts the capture groups of each separator between the tokens.
     const stride = new RegExp(`${pattern.source}|`, pattern.flags).exec("")!.length;

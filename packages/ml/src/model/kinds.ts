@@ -4,12 +4,16 @@ import { type RDD, VolleyError } from "volley";
 import { showValue } from "volley/extend";
 import { z } from "zod";
 import type { Row } from "../data/columns.js";
+import type { ColumnSize, Features } from "./features.js";
 
 /** The data of a model. The optional properties have the same meaning in every kind that has them. */
 export interface ModelData {
   readonly kind: string;
   /** The models that this one applies in turn. */
   readonly stages?: readonly ModelData[];
+  /** For each of `stages`, the sizes of its input columns that only the training rows could tell. */
+  readonly inputSizes?: readonly (readonly (readonly [column: string, size: ColumnSize])[])[] | undefined;
+  readonly handleInvalid?: "error" | "skip" | "keep";
   readonly inputCol?: string;
   readonly inputCols?: readonly string[];
   readonly outputCol?: string;
@@ -18,13 +22,6 @@ export interface ModelData {
   readonly weightCol?: string;
   readonly validationIndicatorCol?: string;
   readonly predictionCol?: string;
-}
-
-/** What is known about a column of category indices. */
-export interface Categories {
-  /** The number of indices, including one that is reserved for invalid values. */
-  readonly count: number;
-  readonly labels?: readonly string[];
 }
 
 /** Adds a model's columns to a row, in place. Returns false to drop the row. */
@@ -38,8 +35,10 @@ export interface ModelKind<Data> {
   transform?(data: Data, rows: RDD<unknown>): RDD<unknown>;
   /** Returns the public fields and methods that the model has in addition to its data. */
   fields?(data: Data): object;
-  /** Describes `outputCol`, if it holds category indices. */
-  categories?(data: Data): Categories;
+  /** Says what becomes of the names and categories of its input in `outputCol`. Every kind with that column has it. */
+  features?(data: Data, input: (column: string) => Features): Features;
+  /** Whether it computes a value for null, even without `handleInvalid: "keep"`. */
+  readonly fillsMissing?: boolean;
   /** Checks what the schema cannot, such as the agreement of lengths. */
   isConsistent?(data: Data): boolean;
 }
@@ -50,7 +49,7 @@ const kinds = new Map<string, ModelKind<ModelData> & { readonly schema: z.ZodTyp
 export function defineModel<Shape extends z.ZodRawShape>(
   kind: string,
   shape: Shape,
-  definition: ModelKind<z.output<z.ZodObject<Shape>>>,
+  definition: ModelKind<z.output<z.ZodObject<Shape>>> & ("outputCol" extends keyof Shape ? { features: object } : unknown),
 ): (data: z.output<z.ZodObject<Shape>>) => ModelData {
   kinds.set(kind, { ...(definition as ModelKind<unknown>), schema: z.object(shape) });
   const names = Object.keys(shape);

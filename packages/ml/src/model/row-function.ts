@@ -1,9 +1,9 @@
 /** Turns a model's data into a function of one row, and into a transformation of an RDD. */
 
 import type { RDD } from "volley";
-import { asRow, type Row } from "../data/columns.js";
+import { asRow, isMissing, type Row } from "../data/columns.js";
 import { withArgs } from "../tasks/kernel.js";
-import { inheritCategories } from "./categories.js";
+import { inheritFeatures } from "./column-features.js";
 import { kindOf, leavesOf, type ModelData, type Step } from "./kinds.js";
 
 /** The prepared steps of each model. They are kept apart from the data, so that closures capture only the data. */
@@ -18,9 +18,9 @@ export function rowFunction(data: ModelData): (row: unknown) => Row | undefined 
 }
 
 export function transformRows(data: ModelData, rows: RDD<unknown>): RDD<unknown> {
-  if (isLocal(data)) return inheritCategories(rows.map(rowFunction(data)).filter(isKept), rows, data);
-  if (data.stages === undefined) return inheritCategories(kindOf(data).transform!(data, rows), rows, data);
-  return data.stages.reduce((result, stage) => transformRows(stage, result), rows);
+  if (isLocal(data)) return inheritFeatures(rows.map(rowFunction(data)).filter(isKept), rows, data);
+  if (data.stages === undefined) return inheritFeatures(kindOf(data).transform!(data, rows), rows, data);
+  return inheritFeatures(data.stages.reduce((result, stage) => transformRows(stage, result), rows), rows, data);
 }
 
 function applyModel(data: ModelData, row: unknown): Row | undefined {
@@ -39,8 +39,9 @@ function isKept(row: Row | undefined): boolean {
 }
 
 /**
- * A stage that only prepares a label or a weight, such as an indexer of class names, is skipped for rows that lack its input.
- * Predictions therefore need no label. `PipelineInput` does the same analysis on types.
+ * A stage that only prepares a label or a weight, such as an indexer of class names, never drops a row, and is
+ * skipped for rows whose input is absent or null. Predictions therefore need no label. `PipelineInput` does the same analysis
+ * on types.
  */
 function prepareSteps(data: ModelData): Step[] {
   const needed = new Set<string | undefined>();
@@ -53,7 +54,12 @@ function prepareSteps(data: ModelData): Step[] {
       const inputs = leaf.inputCols ?? (inputCol === undefined ? [] : [inputCol]);
       if (outputCol !== undefined && labels.has(outputCol) && !needed.has(outputCol)) {
         for (const column of inputs) labels.add(column);
-        return (row) => inputs.some((column) => row[column] === undefined) || step(row);
+        const acceptsNull = leaf.handleInvalid === "keep" || kindOf(leaf).fillsMissing === true;
+        return (row) => {
+          if (inputs.some((column) => row[column] === undefined)) return;
+          const lacksInput = !acceptsNull && inputs.some((column) => isMissing(row[column]));
+          if (lacksInput || step(row) === false) row[outputCol] = null;
+        };
       }
       needed.delete(outputCol);
       for (const column of [featuresCol, ...inputs]) needed.add(column);

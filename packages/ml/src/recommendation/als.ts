@@ -1,5 +1,5 @@
 import { RDD } from "volley";
-import type { RddLike } from "volley/extend";
+import { type RddLike, requireRdd } from "volley/extend";
 import { z } from "zod";
 import { asRow, type Id, idKey, type Numeric, type Row, readId } from "../data/columns.js";
 import { dot } from "../data/vector.js";
@@ -11,7 +11,7 @@ import { withArgs } from "../tasks/kernel.js";
 import type { FitOptions } from "../tasks/run.js";
 import { type Factor, factorize } from "./factorize.js";
 import { layOutRatings } from "./rating-blocks.js";
-import { type Recommendations, recommendForAll } from "./recommend.js";
+import { factorsOfSubset, type Recommendations, type RecommendOptions, recommend } from "./recommend.js";
 
 /** The parameters of `als`. */
 export interface AlsParams<User extends string, Item extends string, Rating extends string, Prediction extends string> {
@@ -48,10 +48,25 @@ export interface AlsModel<User extends string, Item extends string, Prediction e
   readonly userFactors: RDD<Factor<UserId>>;
   /** The factor of each item. */
   readonly itemFactors: RDD<Factor<ItemId>>;
-  /** Returns the `n` items with the highest predicted ratings for each user. It compares every user with every item. */
-  recommendForAllUsers(n: number): RDD<Recommendations<UserId, ItemId>>;
-  /** Returns the `n` users with the highest predicted ratings for each item. */
-  recommendForAllItems(n: number): RDD<Recommendations<ItemId, UserId>>;
+  /**
+   * Returns the `n` items with the highest predicted ratings for each user, or fewer if `exclude` leaves no more. It
+   * compares every user with every item, on the executors.
+   *
+   * @throws INVALID_DATA from the action, if a row of `exclude` lacks an id
+   * @example model.recommendForAllUsers(10, { exclude: ratings })
+   * @see Spark's ALSModel.recommendForAllUsers
+   */
+  recommendForAllUsers(n: number, options?: RecommendOptions<Column<User | Item, Id>>): RDD<Recommendations<UserId, ItemId>>;
+  /**
+   * Like `recommendForAllUsers`, for the users in an RDD of ids or of rows with the users' column. Each has one row in the
+   * result, except that a user whom `fit` has not seen has none.
+   *
+   * @example model.recommendForUserSubset(vc.parallelize([{ user: "ann" }]), 10, { exclude: ratings })
+   * @see Spark's ALSModel.recommendForUserSubset
+   */
+  recommendForUserSubset<Row extends Id | Column<User, Id>>(users: RDD<Row>, n: number, options?: RecommendOptions<Column<User | Item, Id>>): RDD<Recommendations<UserId, ItemId>>;
+  /** Like `recommendForAllUsers`, but returns the `n` users with the highest predicted ratings for each item. */
+  recommendForAllItems(n: number, options?: RecommendOptions<Column<User | Item, Id>>): RDD<Recommendations<ItemId, UserId>>;
 }
 
 /** The stage that `als` returns. */
@@ -111,10 +126,19 @@ const model = defineModel(
   "als",
   { ...MODEL_PARAMS, userFactors: factors, itemFactors: factors },
   {
-    fields: ({ userFactors, itemFactors }) => ({
-      recommendForAllUsers: (n: number) => recommendForAll("recommendForAllUsers", userFactors, itemFactors, n),
-      recommendForAllItems: (n: number) => recommendForAll("recommendForAllItems", itemFactors, userFactors, n),
-    }),
+    fields({ userFactors, itemFactors, userCol, itemCol }) {
+      const forUsers = { own: userFactors, ownCol: userCol, others: itemFactors, otherCol: itemCol };
+      const forItems = { own: itemFactors, ownCol: itemCol, others: userFactors, otherCol: userCol };
+      return {
+        recommendForAllUsers: (n: number, options?: object) => recommend("recommendForAllUsers", forUsers, n, options),
+        recommendForAllItems: (n: number, options?: object) => recommend("recommendForAllItems", forItems, n, options),
+        recommendForUserSubset(users: RDD<unknown>, n: number, options?: object) {
+          const name = "recommendForUserSubset";
+          requireRdd(users, name);
+          return recommend(name, { ...forUsers, own: factorsOfSubset(userFactors, users, userCol) }, n, options);
+        },
+      };
+    },
     transform: ({ userFactors, itemFactors, userCol, itemCol, predictionCol, coldStartStrategy }, rows) =>
       rows
         .map(withArgs(keyByUser, userCol))

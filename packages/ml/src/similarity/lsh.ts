@@ -1,3 +1,4 @@
+import { numberedFeatures } from "../model/features.js";
 import type { ActionOptions, RDD } from "volley";
 import { type RddLike, requireRdd } from "volley/extend";
 import { z } from "zod";
@@ -158,7 +159,8 @@ function byColumn(name: string, a: Row, b: Row): number {
   return (a[name] as number) - (b[name] as number);
 }
 
-const KIND: ModelKind<Data> = {
+const KIND = {
+  features: ({ outputCol, numHashTables }) => numberedFeatures(outputCol, numHashTables),
   fields: (data) => ({ approxSimilarityJoin: withArgs(join, data), approxNearestNeighbors: withArgs(nearest, data) }),
   step(data) {
     const family = familyOf(data);
@@ -167,7 +169,7 @@ const KIND: ModelKind<Data> = {
       row[data.outputCol] = bucketsOf(family.read(row));
     };
   },
-};
+} satisfies ModelKind<Data>;
 
 const minHashModel = defineModel("minHashLSH", PARAMS, KIND);
 const projectionModel = defineModel("bucketedRandomProjectionLSH", PROJECTION_PARAMS, KIND);

@@ -27,7 +27,8 @@ export interface TreeParams<
   readonly maxBins?: number | undefined;
   /**
    * The indices of the features that are categories without an order, numbered from 0 as by `stringIndexer`. A split
-   * sends any subset of them to each side, whatever `maxBins` is. Default: none.
+   * sends any subset of them to each side, whatever `maxBins` is. Default: the features that come from a
+   * `stringIndexer` or a bucketizer. Pass `[]` to treat them as numbers.
    */
   readonly categoricalFeatures?: readonly number[] | undefined;
   /** The smallest number of rows in each child of a split. Default: 1. */
@@ -56,11 +57,11 @@ export interface TreeEnsembleRegressor<Features extends string, Label extends st
   extends Regressor<Features, Label, Prediction>,
     TreeEnsembleFields {}
 
-const categoricalFeatures = z.array(z.int().min(0)).default([]);
+const categoricalFeatures = z.array(z.int().min(0));
 
 const TREE_PARAMS = {
   ...supervisedColumns,
-  categoricalFeatures,
+  categoricalFeatures: categoricalFeatures.optional(),
   maxDepth: z.int().min(0).max(30).default(5),
   maxBins: z.int().min(2).max(65_536).default(32),
   minInstancesPerNode: z.int().min(1).default(1),
@@ -76,7 +77,7 @@ export type TreeSettings = z.output<z.ZodObject<typeof CLASSIFICATION_TREE_PARAM
 
 export const ENSEMBLE_DATA = {
   ...supervisedColumns,
-  categoricalFeatures,
+  categoricalFeatures: categoricalFeatures.default([]),
   trees: z.array(treeSchema).min(1),
   featureImportances: numbers,
 };

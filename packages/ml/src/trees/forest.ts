@@ -8,6 +8,7 @@ import type { FitRun } from "../tasks/run.js";
 import { type EnsembleData, regressionCenter, type TreeSettings, toEnsemble, treeRegressorStep } from "./ensemble.js";
 import { growTrees } from "./grow-trees.js";
 import type { Sampling } from "./histograms.js";
+import { withKnownCategories } from "./known-categories.js";
 import { predictWithTree } from "./tree.js";
 import { prepareRows } from "./tree-input.js";
 
@@ -20,9 +21,10 @@ interface ForestShape {
 export async function fitForest(
   run: FitRun,
   rows: RDD<unknown>,
-  settings: TreeSettings,
+  given: TreeSettings,
   { numTrees, sampling, featuresPerNode }: ForestShape,
 ): Promise<EnsembleData> {
+  const settings = await withKnownCategories(run, rows, given);
   const maxClasses = settings.impurity === "variance" ? undefined : MAX_CLASSES;
   const { dataset, binned } = await prepareRows(run, rows, { ...settings, maxClasses });
   const grown = await growTrees(run, binned, {

@@ -1,18 +1,20 @@
 import { type RDD, VolleyError } from "volley";
 import { showValue } from "volley/extend";
 import { z } from "zod";
-import type { Numeric } from "../data/columns.js";
+import { asRow, type Numeric } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";
 import type { Evaluator } from "../evaluation/evaluator.js";
-import { inheritCategories } from "../model/categories.js";
-import { defineModel } from "../model/kinds.js";
+import { inheritFeatures } from "../model/column-features.js";
+import { defineModel, leavesOf } from "../model/kinds.js";
 import { createModel, createStage, fitPart, isStage } from "../model/model.js";
 import { transformRows } from "../model/row-function.js";
 import { column, invalidOption, nestedModels, numbers, parseParams, seed } from "../model/schemas.js";
 import type { AnyStage, Column, ColumnsOf, CompositeModel, InputOf, ModelOf, Stage } from "../model/types.js";
 import { withArgs } from "../tasks/kernel.js";
 import { type FitRun, noRows } from "../tasks/run.js";
+import { featureNames } from "./feature-names.js";
 import { assignFolds } from "./folds.js";
+import type { NamedFeatures } from "./pipeline-types.js";
 
 /** The values to try for each parameter. */
 export type ParamGrid<Params> = { readonly [Name in keyof Params]: readonly Params[Name][] };
@@ -42,7 +44,7 @@ export interface CrossValidatorParams<
 }
 
 /** The model of `crossValidator`, which works like its `bestModel`. */
-export type CrossValidatorModel<Params, M> = CompositeModel<M, ColumnsOf<M>> & {
+export type CrossValidatorModel<Params, M> = CompositeModel<M, ColumnsOf<M>> & (M extends NamedFeatures ? NamedFeatures : unknown) & {
   /** The mean metric over the folds for each combination. The last name of the grid varies fastest. */
   readonly avgMetrics: number[];
   /** The first combination with the best mean metric. */
@@ -135,14 +137,21 @@ async function crossValidate(
   const totals = zeros(candidates.length);
   for (let fold = 0; fold < numFolds; fold++) {
     const select = (isHeldOut: boolean) =>
-      inheritCategories(assigned.filter(withArgs(isOnSide, { fold, isHeldOut })).values(), rows);
+      inheritFeatures(assigned.filter(withArgs(isOnSide, { fold, isHeldOut })).values(), rows);
     for (const [index, stage] of candidates.entries()) {
       const fitted = await fitPart(run, stage, select(false));
-      totals[index]! += await evaluator.evaluate(transformRows(fitted, select(true)), run.action);
+      // The rows whose label training has skipped get a prediction too, but cannot be scored.
+      const labels = leavesOf(fitted).flatMap(({ labelCol, weightCol }) => [labelCol ?? [], weightCol ?? []].flat());
+      const scored = transformRows(fitted, select(true)).filter(withArgs(hasColumns, labels));
+      totals[index]! += await evaluator.evaluate(scored, run.action);
     }
   }
   await run.unpersist(assigned);
   return totals.map((total) => total / numFolds);
+}
+
+function hasColumns(columns: readonly string[], row: unknown): boolean {
+  return columns.every((column) => (asRow(row)[column] ?? null) !== null);
 }
 
 function isOnSide({ fold, isHeldOut }: { fold: number; isHeldOut: boolean }, assigned: [number, unknown]): boolean {
@@ -152,5 +161,5 @@ function isOnSide({ fold, isHeldOut }: { fold: number; isHeldOut: boolean }, ass
 const model = defineModel(
   "crossValidator",
   { stages: nestedModels.length(1), avgMetrics: numbers, bestParams: z.record(z.string(), z.unknown()) },
-  { fields: ({ stages }) => ({ bestModel: createModel(stages[0]!) }) },
+  { fields: ({ stages }) => ({ bestModel: createModel(stages[0]!), featureNames: withArgs(featureNames, stages[0]!) }) },
 );

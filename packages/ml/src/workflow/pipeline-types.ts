@@ -33,6 +33,20 @@ export type PipelineInput<Models, Needed = never, Labels = never> = Models exten
       >
   : Needed;
 
+/** A model that knows which features its vectors have. */
+export interface NamedFeatures {
+  /**
+   * Returns the name of each feature in a column, in the order of `coefficients` and `featureImportances`. A feature keeps
+   * the name of the column that it came from, as in `age`, `home=rent` for a category, or `embedding_0` for an element.
+   *
+   * @param column Default: "features".
+   * @throws INVALID_ARGUMENT if the model neither adds nor reads such a column
+   * @example model.featureNames() // ["age", "home=rent", "home=own"]
+   * @see scikit-learn's get_feature_names_out
+   */
+  featureNames(column?: string): string[];
+}
+
 /** The model of a pipeline. It reads only the columns of `Row` that predictions need. */
 export type PipelineModel<Row, Models extends readonly unknown[]> = CompositeModel<
   Models[number],
@@ -42,7 +56,7 @@ export type PipelineModel<Row, Models extends readonly unknown[]> = CompositeMod
     ColumnsOf<Models[number]>["label"],
     ColumnsOf<Models[number]>["dropped"]
   >
-> & {
+> & NamedFeatures & {
   /** The model of each stage. */
   readonly stages: Models;
 };

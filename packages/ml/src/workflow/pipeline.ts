@@ -1,9 +1,13 @@
 import { VolleyError } from "volley";
 import { showValue } from "volley/extend";
+import { z } from "zod";
+import type { ColumnSize } from "../model/features.js";
 import { defineModel, type ModelData } from "../model/kinds.js";
 import { createModel, createStage, fitPart, isStage } from "../model/model.js";
 import { transformRows } from "../model/row-function.js";
 import { nestedModels } from "../model/schemas.js";
+import { withArgs } from "../tasks/kernel.js";
+import { featureNames, measureInputs } from "./feature-names.js";
 import type { Pipeline } from "./pipeline-types.js";
 
 /**
@@ -26,8 +30,14 @@ export function pipeline<Row extends object>(...none: []): Pipeline<Row> {
 function pipelineOf(stages: readonly unknown[]): object {
   const stage = createStage<object>("pipeline", async (run, rows) => {
     const fitted: ModelData[] = [];
-    for (const next of stages) fitted.push(await fitPart(run, next, transformRows(model({ stages: fitted }), rows)));
-    return model({ stages: fitted });
+    const inputSizes: [string, ColumnSize][][] = [];
+    for (const next of stages) {
+      const input = transformRows(model({ stages: [...fitted], inputSizes }), rows);
+      const data = await fitPart(run, next, input);
+      inputSizes.push(await measureInputs(run, data, input));
+      fitted.push(data);
+    }
+    return model({ stages: fitted, inputSizes });
   });
   return {
     ...stage,
@@ -40,6 +50,6 @@ function pipelineOf(stages: readonly unknown[]): object {
 
 const model = defineModel(
   "pipeline",
-  { stages: nestedModels },
-  { fields: ({ stages }) => ({ stages: stages.map((stage) => createModel(stage)) }) },
+  { stages: nestedModels, inputSizes: z.array(z.array(z.tuple([z.string(), z.union([z.int().min(0), z.literal("number")])]))).optional() },
+  { fields: (data) => ({ stages: data.stages.map((stage) => createModel(stage)), featureNames: withArgs(featureNames, { kind: "pipeline", ...data }) }) },
 );

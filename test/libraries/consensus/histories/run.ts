@@ -1,7 +1,7 @@
 /**
  * [SEEDS=1-5] npm run stress consensus-histories -- [--seconds=20] [--protocol=raft|paxos]
  *
- * Records what clients of a replicated key-value store observe while its processes are killed, suspended and cut off,
+ * Records what clients of a replicated key-value store observe while its processes are killed, suspended, cut off and upgraded,
  * and has Porcupine check that each history is linearizable. It needs Go. The seed fixes the sequence of faults, but
  * not their timing. A control run with stale reads must be judged illegal, which shows that the check can fail.
  */
@@ -52,6 +52,8 @@ class Recorder {
       return true;
     } catch (error) {
       const { code = "" } = error as NodeJS.ErrnoException;
+      // An append is refused, and has no effect, until every member has been upgraded.
+      if (op === "append" && code === "USER_FUNCTION_FAILED") return true;
       if (!EXPECTED_ERRORS.has(code)) throw error;
       // A failed read has no effect, and neither has a write that was never sent.
       if (op !== "get" && code !== "ECONNREFUSED") this.history.push({ ...input, return: now() });
@@ -87,6 +89,7 @@ async function record(protocol: string, seed: number, seconds: number) {
   const recorder = new Recorder(false);
   const faults: string[] = [];
   try {
+    for (const member of cluster.members) member.version = 1;
     await cluster.start();
     const end = performance.now() + seconds * 1000;
     // Each member has clients that only read. They are not stuck in a write while the member is cut off.
@@ -99,6 +102,13 @@ async function record(protocol: string, seed: number, seconds: number) {
       }
     });
     const nemesis = async () => {
+      for (const member of cluster.members) {
+        await member.kill();
+        member.version = 2;
+        await member.start();
+        faults.push(`upgrade ${member.id}`);
+        if (random.next() < 0.5) faults.push(await injectFault(cluster, random));
+      }
       for (; performance.now() < end; await sleep(800)) faults.push(await injectFault(cluster, random));
     };
     await Promise.all([...clients, nemesis()]);
@@ -108,6 +118,7 @@ async function record(protocol: string, seed: number, seconds: number) {
           throw new Error(`${member.id} did not recover`);
       }
     }
+    await cluster.members[0]?.request({ op: "append", key: "upgraded", value: "yes", timeoutMs: RECOVERY_TIMEOUT_MS });
     return { history: recorder.history, faults };
   } finally {
     await cluster.close();

@@ -141,6 +141,8 @@ export class ConsensusStore implements MetadataStore {
 }
 
 const STATE_MACHINE: StateMachine<Replicated, Entry, Outcome> = {
+  // Raise it with any change to `reduce` or to the state, and keep the earlier rules for the earlier versions.
+  version: 1,
   initial: () => ({ epoch: 0, cluster: initialState() }),
   apply({ epoch, cluster }, entry) {
     if (entry.type === "takeOver") return { state: { epoch: epoch + 1, cluster }, result: { epoch: epoch + 1 } };

@@ -36,6 +36,8 @@ export interface Recovered {
   readonly incarnation: number;
   /** The founders that the stored data belongs to. */
   readonly founders: readonly string[];
+  /** The code of the last start, if there is stored data. */
+  readonly writer: Identity["code"];
 }
 
 export class Storage implements DirectoryIdStorage {
@@ -147,7 +149,7 @@ export class Storage implements DirectoryIdStorage {
     const directoryIds = last?.directoryIds ?? [[identity.id, randomUUID()]];
     this.#identity = { ...identity, founders, incarnation, directoryIds };
     await writeIdentity(this.#dir, this.#identity);
-    return { storage: this, stored, incarnation, founders };
+    return { storage: this, stored, incarnation, founders, writer: this.isUnused ? undefined : last?.code };
   }
 
   async #replay(log: Buffer): Promise<Stored<unknown, Snapshot>> {

@@ -7,7 +7,7 @@ import { z } from "zod";
 import type { Addressed } from "../../core/consensus-node.js";
 
 /** The version in the path changes with any incompatible change to these messages or those of the protocols. */
-export const MESSAGES_PATH = "/consensus/v2/messages";
+export const MESSAGES_PATH = "/consensus/v3/messages";
 /** The status with which a replica refuses a sender that it knows with another data directory. */
 export const DIRECTORY_REFUSED = 409;
 export const CONTENT_TYPE = "application/octet-stream";
@@ -50,6 +50,8 @@ export const Envelope = z.object({
   to: z.string(),
   /** The ids of the data directories that the sender knows, including its own. */
   directoryIds: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly(),
+  /** The version of the sender's state machine, or the hash of its source. */
+  code: z.union([z.int(), z.string()]),
   messages: z.array(Bytes),
 });
 export type Envelope = z.infer<typeof Envelope>;

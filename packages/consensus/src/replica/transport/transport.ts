@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyInstance } from "fastify";
 import type { NodeId } from "../../core/membership.js";
 import { volleyError } from "../../errors.js";
+import type { CodeVersions } from "../code-versions.js";
 import type { DirectoryIds } from "../directory-ids.js";
 import { DIRECTORY_REFUSED, type Envelope, type PeerMessage } from "./messages.js";
 import { PeerLink } from "./peer-link.js";
@@ -17,6 +18,7 @@ export interface TransportOptions {
   readonly listen: boolean;
   readonly dir: string;
   readonly directoryIds: DirectoryIds;
+  readonly versions: Pick<CodeVersions, "own" | "learn">;
   /** Stops the replica. */
   fail(error: unknown): void;
 }
@@ -52,6 +54,7 @@ export class Transport {
         const refusal = await this.#admit(sender);
         if (refusal !== undefined) return refusal;
         this.#announced.set(sender.from, sender.fromUrl);
+        this.#options.versions.learn(sender.from, sender.code);
         for (const message of messages) receive(sender.from, message);
         return undefined;
       },
@@ -123,8 +126,8 @@ export class Transport {
     const known = this.#links.get(to);
     if (known?.url === url) return known;
     void known?.close();
-    const { id, protocol, founders, security, directoryIds } = this.#options;
-    const header = () => ({ protocol, founders, from: id, fromUrl: this.#ownUrl, to, directoryIds: directoryIds.list });
+    const { id, protocol, founders, security, directoryIds, versions } = this.#options;
+    const header = () => ({ protocol, founders, from: id, fromUrl: this.#ownUrl, to, directoryIds: directoryIds.list, code: versions.own });
     const link = new PeerLink(url, { header, refused: () => this.#refusedBy(to) }, security);
     this.#links.set(to, link);
     return link;
