@@ -1,7 +1,7 @@
 /** Lists the variables that each captured function uses, with their serialized sizes, for the web UI. */
 
 import { types } from "node:util";
-import { type CaptureGraph, type GraphNode, isReferent } from "./graph.js";
+import { type CaptureGraph, type GraphNode, isReferent } from "./graph/graph.js";
 
 const SOURCE_CHARS_MAX = 600;
 /** Only the largest variables are listed. */

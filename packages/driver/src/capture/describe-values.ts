@@ -2,8 +2,8 @@
 
 import { types } from "node:util";
 import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "@volley/engine/analysis/function-info.js";
-import type { Binding, FunctionCapture } from "./functions/function-capture.js";
-import type { CaptureGraph } from "./graph.js";
+import type { Binding, FunctionCapture } from "./graph/function-capture.js";
+import type { CaptureGraph } from "./graph/graph.js";
 import { isModuleValue, readMember } from "./modules/module-values.js";
 
 /** A captured value with more parts than this is not inspected, and counts as unknown. */

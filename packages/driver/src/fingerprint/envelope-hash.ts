@@ -7,7 +7,7 @@ import { createHash, type Hash } from "node:crypto";
 import { basename, isAbsolute } from "node:path";
 import { NODE, type Template } from "@volley/engine/closure/envelope-format.js";
 import { type EnvelopeReader, type NodeRecord, NodeRef, type Slot } from "@volley/engine/closure/envelope-reader.js";
-import { NAME_HELPER, syntaxOf } from "../capture/functions/function-syntax.js";
+import { NAME_HELPER, syntaxOf } from "../capture/source/function-syntax.js";
 import { isPackageFile } from "../capture/modules/module-refs.js";
 
 /** These fields of listed files and directories are valid for one application, or differ in a restored directory. */

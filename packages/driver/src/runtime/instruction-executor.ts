@@ -5,7 +5,7 @@
 import { unreachable } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
-import { withOriginalPlace } from "../capture/watched-variables.js";
+import { withOriginalPlace } from "../capture/warnings/watched-variables.js";
 import type { Instruction } from "../core/events.js";
 import { callbackFailed } from "../errors/job-errors.js";
 import type { EventLog } from "../observe/event-log.js";

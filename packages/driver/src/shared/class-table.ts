@@ -5,7 +5,7 @@
 
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { classesOf } from "../capture/packages/package-classes.js";
+import { classesOf } from "../capture/modules/package-classes.js";
 
 /**
  * Publishes the definition of a class, or of all classes in a package, for executors to fetch when they first see an

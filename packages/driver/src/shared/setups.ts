@@ -3,7 +3,7 @@
 import { types } from "node:util";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
-import { type SetupState, setupChangeWarning, setupStateOf } from "../capture/setup-changes.js";
+import { type SetupState, setupChangeWarning, setupStateOf } from "../capture/warnings/setup-changes.js";
 import type { Warnings } from "../observe/warnings.js";
 
 /** Large results are tables of data, whose inner objects can be copied. */

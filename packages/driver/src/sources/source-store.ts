@@ -12,7 +12,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { sliceOf } from "@volley/engine/operators/sources/parallelize.js";
-import { SHARED_MEMORY_ADVICE } from "../capture/capture-warnings.js";
+import { SHARED_MEMORY_ADVICE } from "../capture/warnings/capture-warnings.js";
 import type { Driver } from "../runtime/driver.js";
 import type { ClassTable } from "../shared/class-table.js";
 import { SliceEncoder } from "./slice-encoder.js";

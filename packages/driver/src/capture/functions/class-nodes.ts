@@ -1,7 +1,7 @@
 /** Matches the members in a class's source, including computed and static ones, to the class at run time. */
 
 import { MEMBER } from "@volley/engine/closure/envelope-format.js";
-import type { ClassMember, ClassOutline } from "./class-source.js";
+import type { ClassMember, ClassOutline } from "../factories/class-source.js";
 
 /** A function defined by the class's source: the value, getter or setter of `holder[key]`. */
 export interface SourceMember {

@@ -7,14 +7,14 @@ import type { Template } from "@volley/engine/closure/envelope-format.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { EnvelopeWriter, NodeDescription } from "@volley/engine/closure/envelope-writer.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode, Referent } from "../graph.js";
-import { isReferent } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode, Referent } from "../graph/graph.js";
+import { isReferent } from "../graph/graph.js";
 import { parentOf } from "./class-nodes.js";
-import type { ClassMember } from "./class-source.js";
-import { classFactory } from "./class-source.js";
-import { type FactoryRequest, factoryTemplate, functionFactory, PLACEHOLDER } from "./factory-source.js";
-import type { Binding, ClassDetails, FunctionCapture, FunctionExtras } from "./function-capture.js";
+import type { ClassMember } from "../factories/class-source.js";
+import { classFactory } from "../factories/class-source.js";
+import { type FactoryRequest, factoryTemplate, functionFactory, PLACEHOLDER } from "../factories/factory-source.js";
+import type { Binding, ClassDetails, FunctionCapture, FunctionExtras } from "../graph/function-capture.js";
 
 /** A value that must exist when the factory is called, and the name of its parameter. */
 interface FactoryArgument {

@@ -2,19 +2,19 @@
 
 import { types } from "node:util";
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
-import { memoizePerCapture } from "../capture-memo.js";
-import type { CaptureRun } from "../capture-run.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
+import type { CaptureRun } from "../graph/capture-run.js";
 import { FunctionSnapshots } from "../inspector/function-snapshots.js";
 import { cachedUrl, cacheUrl } from "../inspector/function-urls.js";
 import type { FunctionSnapshot } from "../inspector/inspector.js";
 import type { Script, SourceLocation } from "../inspector/scripts.js";
 import { scriptOf } from "../inspector/scripts.js";
 import { isPackageFile, nearestPackage } from "../modules/module-refs.js";
-import { isConstantGlobal } from "../values/globals.js";
+import { isConstantGlobal } from "../modules/globals.js";
 import { findVariable, readVariable } from "./bindings.js";
-import type { FunctionCapture } from "./function-capture.js";
+import type { FunctionCapture } from "../graph/function-capture.js";
 import { recordSource, trustedSource } from "./function-source-cache.js";
-import { isDeclaredAt } from "./named-functions.js";
+import { isDeclaredAt } from "../source/named-functions.js";
 
 const functionToString = Function.prototype.toString;
 

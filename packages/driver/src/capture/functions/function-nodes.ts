@@ -7,21 +7,21 @@ import { analyzeFunction, inSloppyCode } from "@volley/engine/analysis/function-
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { EnvelopeWriter, NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { ownPrivateMemberOf } from "@volley/engine/columnar/values/row-classes.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode, Step } from "../graph.js";
-import { isReferent } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode, Step } from "../graph/graph.js";
+import { isReferent } from "../graph/graph.js";
 import { cachedUrl, urlOf } from "../inspector/function-urls.js";
 import { builtinRef, isPackageFile } from "../modules/module-refs.js";
-import { symbolRefs } from "../packages/package-classes.js";
+import { symbolRefs } from "../modules/package-classes.js";
 import {
   checkForAdditions,
   exportOf,
   isSerializedByName,
   requestHiddenStateByValue,
   requestPackageByValue,
-} from "../packages/package-state.js";
+} from "../configuration/package-state.js";
 import { integrityLevel, ownProperties } from "../values/data-nodes.js";
-import { foreignPath, globalPath, globalRoot, isGlobalName } from "../values/globals.js";
+import { foreignPath, globalPath, globalRoot, isGlobalName } from "../modules/globals.js";
 import {
   isNative,
   unserializableFunction,
@@ -30,11 +30,11 @@ import {
 } from "../values/unserializable.js";
 import { expandUtilFunction } from "../values/util-functions.js";
 import { bindNames } from "./bindings.js";
-import { boundParts } from "./bound-functions.js";
+import { boundParts } from "../inspector/bound-functions.js";
 import { isFunctionPrototype, isUnchanged, parentOf, type SourceMember, sourceMembers } from "./class-nodes.js";
-import type { ClassOutline } from "./class-source.js";
-import { classOutline } from "./class-source.js";
-import { type ClassDetails, type FunctionCapture, type FunctionExtras, hasOwnName } from "./function-capture.js";
+import type { ClassOutline } from "../factories/class-source.js";
+import { classOutline } from "../factories/class-source.js";
+import { type ClassDetails, type FunctionCapture, type FunctionExtras, hasOwnName } from "../graph/function-capture.js";
 import { describeFunction, setDependencies } from "./function-descriptions.js";
 import { enclosingClass, homeOf } from "./function-homes.js";
 import { inspectWithCache, isOwnNameReassigned } from "./function-inspection.js";

@@ -3,9 +3,9 @@
  */
 
 import { types } from "node:util";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode } from "../graph.js";
-import { requestPackageByValue } from "../packages/package-state.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode } from "../graph/graph.js";
+import { requestPackageByValue } from "../configuration/package-state.js";
 import { originalPrototypeOf } from "../values/linked-prototypes.js";
 import { unserializableInstance } from "../values/unserializable.js";
 import type { FunctionCapturer } from "./function-nodes.js";

@@ -10,14 +10,14 @@
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { CaptureGraph, GraphNode } from "../graph.js";
+import type { CaptureGraph, GraphNode } from "../graph/graph.js";
 import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
-import { needsCell } from "../watched-variables.js";
+import { needsCell } from "../warnings/watched-variables.js";
 import { readVariable } from "./bindings.js";
 import { sourceMembers } from "./class-nodes.js";
-import { classOutline } from "./class-source.js";
-import type { Binding, VariableScope } from "./function-capture.js";
-import { isDeclaredAt } from "./named-functions.js";
+import { classOutline } from "../factories/class-source.js";
+import type { Binding, VariableScope } from "../graph/function-capture.js";
+import { isDeclaredAt } from "../source/named-functions.js";
 
 interface Use {
   readonly node: GraphNode;

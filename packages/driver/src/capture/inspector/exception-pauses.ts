@@ -4,7 +4,7 @@
  */
 
 import type { Session } from "node:inspector";
-import { mainGlobal } from "../values/global-objects.js";
+import { mainGlobal } from "./global-objects.js";
 import { connectedSession, postSync } from "./inspector-session.js";
 import { isInspectorOpen } from "./is-debugged.js";
 

@@ -3,7 +3,7 @@
  * and one request per function takes three times as long.
  */
 
-import type { GraphNode } from "../graph.js";
+import type { GraphNode } from "../graph/graph.js";
 import type { FunctionSnapshot, Inspector } from "./inspector.js";
 
 /**

@@ -1,6 +1,6 @@
 /** Maps functions to the URLs of the scripts that define them. */
 
-import type { CaptureRun } from "../capture-run.js";
+import type { CaptureRun } from "../graph/capture-run.js";
 import { scriptOf } from "./scripts.js";
 
 /** Cached because a function's script never changes, and inspecting a function copies every variable in its scopes. */

@@ -1,7 +1,7 @@
 /** Converts between values in this process and the inspector's remote object ids. */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import { globalOf, mainGlobal } from "../values/global-objects.js";
+import { globalOf, mainGlobal } from "./global-objects.js";
 
 export interface RemoteObject {
   readonly objectId?: string;

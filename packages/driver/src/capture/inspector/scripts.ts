@@ -7,11 +7,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isFilePath } from "@volley/engine/lib/call-sites/call-site.js";
-import { memoizePerCapture } from "../capture-memo.js";
-import { NamedFunctions } from "../functions/named-functions.js";
-import { ScriptVariables } from "../functions/script-variables.js";
-import type { ImportTable } from "../modules/import-table.js";
-import { importTable, outermostFunctions } from "../modules/import-table.js";
+import { memoizePerCapture } from "./capture-memo.js";
+import { NamedFunctions } from "../source/named-functions.js";
+import { ScriptVariables } from "../source/script-variables.js";
+import type { ImportTable } from "../source/import-table.js";
+import { importTable, outermostFunctions } from "../source/import-table.js";
 import { type Inspector, type ParsedScript, parsedScripts } from "./inspector.js";
 import { countedScripts } from "./script-counts.js";
 

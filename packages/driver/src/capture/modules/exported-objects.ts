@@ -6,7 +6,7 @@
 import { createRequire } from "node:module";
 import { types } from "node:util";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
-import { memoizePerCapture } from "../capture-memo.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { parsedFilesIn } from "./loaded-files.js";
 import { entryOf, esmEntryOf, isEsm, isPackageFile, type ModuleRef, namespaceOf, packageRoot } from "./module-refs.js";
 import { isVolleyFile, scanLiveScripts } from "./user-sources.js";

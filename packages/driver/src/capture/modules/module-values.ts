@@ -7,7 +7,7 @@ import { createRequire, Module } from "node:module";
 import { types } from "node:util";
 import { functionInfo } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
-import { memoizePerCapture } from "../capture-memo.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
 import type { Script } from "../inspector/scripts.js";
 
 const ownRequire = createRequire(import.meta.url);

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { tsPlugin } from "@sveltejs/acorn-typescript";
 import { Parser, type Program } from "acorn";
-import { memoizePerCapture } from "../capture-memo.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { scriptPath, userScriptCount } from "../inspector/scripts.js";
-import { parseProgram } from "./import-table.js";
+import { parseProgram } from "../source/import-table.js";
 import { forEachLiveScript, requiredFiles } from "./loaded-files.js";
 import { isPackageFile } from "./module-refs.js";
 

@@ -5,7 +5,7 @@
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
-import type { CaptureGraph, GraphNode } from "../graph.js";
+import type { CaptureGraph, GraphNode } from "../graph/graph.js";
 
 /** Links nodes that were described separately. May add nodes that still need to be expanded. */
 export function linkAliasedViews(graph: CaptureGraph): void {

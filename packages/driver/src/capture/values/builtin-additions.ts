@@ -4,8 +4,8 @@
  * captures the additions whose names appear in its source.
  */
 
-import type { FunctionCapture } from "../functions/function-capture.js";
-import { isGlobalName } from "./globals.js";
+import type { FunctionCapture } from "../graph/function-capture.js";
+import { isGlobalName } from "../modules/globals.js";
 import { isNative } from "./unserializable.js";
 
 export interface Addition {

@@ -6,8 +6,8 @@ import type { NodeDescription, SpecialDescription } from "@volley/engine/closure
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
 import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import { DURATION_UNITS } from "@volley/engine/lib/values/temporal.js";
-import type { Step } from "../graph.js";
-import { foreignPath } from "./globals.js";
+import type { Step } from "../graph/graph.js";
+import { foreignPath } from "../modules/globals.js";
 
 /** Called for every child of the value being described. */
 export type Reach = (value: unknown, step: Step) => void;

@@ -8,9 +8,9 @@
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { encodePlain } from "@volley/engine/closure/plain-data.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode } from "../graph.js";
-import { globalRoot } from "./globals.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode } from "../graph/graph.js";
+import { globalRoot } from "../modules/globals.js";
 import { type NamedProperties, scanPlain } from "./plain-scan.js";
 
 /** The minimum number of values for which a plain subgraph is worthwhile. */

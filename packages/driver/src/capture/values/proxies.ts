@@ -4,9 +4,9 @@
  */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode } from "../graph.js";
-import { isReferent } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode } from "../graph/graph.js";
+import { isReferent } from "../graph/graph.js";
 
 export function expandProxy(run: CaptureRun, node: GraphNode, proxy: object): void {
   const parts = run.inspector.internal(proxy, "[[Target]]", "[[Handler]]").filter(isReferent);

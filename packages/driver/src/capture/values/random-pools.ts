@@ -7,8 +7,8 @@ import { randomBytes, randomFillSync, webcrypto } from "node:crypto";
 import type { AnyNode } from "@volley/engine/analysis/syntax.js";
 import { childrenOf } from "@volley/engine/analysis/syntax.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import type { FunctionCapture } from "../functions/function-capture.js";
-import type { CaptureGraph } from "../graph.js";
+import type { FunctionCapture } from "../graph/function-capture.js";
+import type { CaptureGraph } from "../graph/graph.js";
 
 const FILLERS: readonly unknown[] = ["randomFillSync", "getRandomValues", randomFillSync, webcrypto.getRandomValues];
 

@@ -2,9 +2,9 @@
 
 import { types } from "node:util";
 import { resolveGlobalPath } from "@volley/engine/closure/global-paths.js";
-import type { CaptureProblem } from "../capture-error.js";
+import type { CaptureProblem } from "../graph/capture-error.js";
 import { builtinRef } from "../modules/module-refs.js";
-import { globalPath, globalRoot } from "./globals.js";
+import { globalPath, globalRoot } from "../modules/globals.js";
 
 const OPEN_ON_EXECUTOR = "Create it in vc.setup(() => ...), or in vc.resource if the driver must not create it.";
 const COLLECT = "Collect it into an array first, and capture that.";

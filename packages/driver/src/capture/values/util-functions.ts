@@ -1,6 +1,6 @@
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import type { CaptureRun } from "../capture-run.js";
-import { type GraphNode, isReferent } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import { type GraphNode, isReferent } from "../graph/graph.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { builtinPromisedBy } from "../modules/module-refs.js";
 

@@ -5,11 +5,11 @@
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { zodRegistry } from "@volley/engine/closure/zod-schemas.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { entryRef, exportsOfFile, type ModuleRef } from "../modules/module-refs.js";
-import { namedClass } from "../packages/package-state.js";
+import { namedClass } from "../configuration/package-state.js";
 
 interface Internals {
   readonly constr: Function;

@@ -5,15 +5,15 @@
 
 import { IMPLICIT_METHODS } from "@volley/engine/closure/implicit-methods.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { withInspector } from "../inspector/inspector.js";
 import { scriptPath } from "../inspector/scripts.js";
 import { isUserFile } from "../modules/user-sources.js";
-import { isClass } from "../packages/package-classes.js";
-import { type Addition, HOLDERS } from "./builtin-additions.js";
-import { isNative } from "./unserializable.js";
+import { isClass } from "../modules/package-classes.js";
+import { type Addition, HOLDERS } from "../values/builtin-additions.js";
+import { isNative } from "../values/unserializable.js";
 
 interface Change {
   readonly holder: object;

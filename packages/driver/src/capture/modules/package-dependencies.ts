@@ -2,9 +2,9 @@
 
 import { createRequire } from "node:module";
 import { basename } from "node:path";
-import { isPackageFile, nearestPackage, packageDirectory, packageRoot } from "../modules/module-refs.js";
-import { isVolleyPackage } from "../modules/user-sources.js";
-import { reachable } from "./package-accesses.js";
+import { isPackageFile, nearestPackage, packageDirectory, packageRoot } from "./module-refs.js";
+import { isVolleyPackage } from "./user-sources.js";
+import { reachable } from "../configuration/package-accesses.js";
 
 const { cache } = createRequire(import.meta.url);
 const rootToDirect = new Map<string, readonly string[]>();

@@ -7,7 +7,7 @@ import type { Span } from "@volley/engine/analysis/name-use.js";
 import { analyzeScopes, blockFunctionsOf } from "@volley/engine/analysis/scopes.js";
 import { type AnyNode, childrenOf } from "@volley/engine/analysis/syntax.js";
 import type { Reference, Scope, Variable } from "eslint-scope";
-import { parseProgram } from "../modules/import-table.js";
+import { parseProgram } from "./import-table.js";
 
 const LOOP = /^(For|ForIn|ForOf|While|DoWhile)Statement$/;
 

@@ -6,7 +6,7 @@ import { packageDirectory } from "../modules/module-refs.js";
 import { readSourceFile } from "../modules/user-sources.js";
 import { type PackageAccess, packageAccesses, SourceSet } from "./package-accesses.js";
 import { type Configuration, isMainImport, type ProgramConfiguration, rootOf } from "./package-configuration.js";
-import { nameOfPackage, withDependencies } from "./package-dependencies.js";
+import { nameOfPackage, withDependencies } from "../modules/package-dependencies.js";
 
 /** What a closure and the functions of `vc.setup` bring to executors. */
 export interface SentCode {

@@ -8,8 +8,8 @@ import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { withInspector } from "../inspector/inspector.js";
 import { scriptByUrl } from "../inspector/scripts.js";
-import type { ModuleRef } from "../modules/module-refs.js";
-import { entryRef, exportsOf, exportsOfFile } from "../modules/module-refs.js";
+import type { ModuleRef } from "./module-refs.js";
+import { entryRef, exportsOf, exportsOfFile } from "./module-refs.js";
 import { isNative } from "../values/unserializable.js";
 
 /** The maximum number of exported functions to inspect. Packages with many small files have too many to be worth it. */

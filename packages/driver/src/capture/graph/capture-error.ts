@@ -3,13 +3,13 @@
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { ErrorCode, UserPlace } from "@volley/engine/lib/errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { PLACEHOLDER } from "./functions/factory-source.js";
+import { PLACEHOLDER } from "../factories/factory-source.js";
 import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
-import { mapPosition } from "./inspector/source-position.js";
-import { isPackageFile } from "./modules/module-refs.js";
-import { isBundle } from "./modules/user-sources.js";
-import { descriptorOf } from "./values/partial-objects.js";
+import { mapPosition } from "../inspector/source-position.js";
+import { isPackageFile } from "../modules/module-refs.js";
+import { isBundle } from "../modules/user-sources.js";
+import { descriptorOf } from "../values/partial-objects.js";
 
 export interface CaptureProblem {
   readonly code?: ErrorCode;

@@ -1,6 +1,6 @@
 /** Reads the internals of functions created by `bind`. */
 
-import type { Inspector } from "../inspector/inspector.js";
+import type { Inspector } from "./inspector.js";
 
 /** Cached because the parts never change, and a single object from a package can hold dozens of bound functions. */
 const functionToBound = new WeakMap<Function, readonly unknown[]>();

@@ -3,14 +3,14 @@
 import { createRequire } from "node:module";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import type { CaptureRun } from "../capture-run.js";
-import type { GraphNode, Step } from "../graph.js";
-import { isReferent } from "../graph.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode, Step } from "../graph/graph.js";
+import { isReferent } from "../graph/graph.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { capturePartially } from "../values/partial-objects.js";
-import { exportUsedBySetup } from "./exported-objects.js";
-import type { ModuleRef } from "./module-refs.js";
-import { isModuleValue, memberNames, readMember, usedMembers } from "./module-values.js";
+import { capturePartially } from "./partial-objects.js";
+import { exportUsedBySetup } from "../modules/exported-objects.js";
+import type { ModuleRef } from "../modules/module-refs.js";
+import { isModuleValue, memberNames, readMember, usedMembers } from "../modules/module-values.js";
 
 const ownRequire = createRequire(import.meta.url);
 

@@ -15,16 +15,16 @@ import { memberName } from "@volley/engine/analysis/member-names.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { AnyNode } from "@volley/engine/analysis/syntax.js";
 import { nodesOf } from "@volley/engine/analysis/syntax.js";
-import { boundParts } from "../functions/bound-functions.js";
-import { isScratch } from "../functions/scratch-variables.js";
+import { boundParts } from "../inspector/bound-functions.js";
+import { isScratch } from "../source/scratch-variables.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { type Inspector, type ScopeSnapshot, withInspector } from "../inspector/inspector.js";
 import { scriptPath } from "../inspector/scripts.js";
 import { isPackageFile, loadedExports, packageRoot } from "../modules/module-refs.js";
 import { readMember } from "../modules/module-values.js";
-import { isGlobalName } from "../values/globals.js";
+import { isGlobalName } from "../modules/globals.js";
 import type { PackageAccess } from "./package-accesses.js";
-import { hasAddon, withDependencies } from "./package-dependencies.js";
+import { hasAddon, withDependencies } from "../modules/package-dependencies.js";
 import { isDropped } from "./source-facts.js";
 
 export interface PackageChange {

@@ -2,7 +2,7 @@
 
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { CaptureWarning } from "./capture-warnings.js";
-import type { GraphNode } from "./graph.js";
+import type { GraphNode } from "../graph/graph.js";
 
 const SLOW_CAPTURE_MS = 3000;
 /** With fewer functions, the cause is something else, such as large data or a busy machine. */

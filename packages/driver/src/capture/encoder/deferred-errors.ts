@@ -6,9 +6,9 @@
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { VolleyError } from "@volley/engine/lib/errors.js";
-import type { CaptureRun } from "./capture-run.js";
-import type { GraphNode, Step } from "./graph.js";
-import { isPackageFile } from "./modules/module-refs.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { GraphNode, Step } from "../graph/graph.js";
+import { isPackageFile } from "../modules/module-refs.js";
 
 /**
  * Replaces an unserializable node with a placeholder. Returns false if a function may use the value, in which case the

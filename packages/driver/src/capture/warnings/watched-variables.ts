@@ -9,14 +9,14 @@ import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js"
 import { isPackageFile } from "@volley/engine/closure/value-origins.js";
 import { isOwnFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
-import type { CaptureRun } from "./capture-run.js";
-import { PLACEHOLDER } from "./functions/factory-source.js";
-import type { Binding, FunctionCapture } from "./functions/function-capture.js";
-import { isOverwritten } from "./functions/overwritten-variables.js";
-import { isAssignedFromCall, isLazilyInitialized, isScratch } from "./functions/scratch-variables.js";
-import type { CaptureGraph, GraphNode } from "./graph.js";
-import { scriptPath } from "./inspector/scripts.js";
-import { mapPosition } from "./inspector/source-position.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import { PLACEHOLDER } from "../factories/factory-source.js";
+import type { Binding, FunctionCapture } from "../graph/function-capture.js";
+import { isOverwritten } from "../source/overwritten-variables.js";
+import { isAssignedFromCall, isLazilyInitialized, isScratch } from "../source/scratch-variables.js";
+import type { CaptureGraph, GraphNode } from "../graph/graph.js";
+import { scriptPath } from "../inspector/scripts.js";
+import { mapPosition } from "../inspector/source-position.js";
 
 /** Limits the variables of one envelope, and the variables of package functions for each. The nearest ones come first. */
 const VARIABLES_MAX = 100;

@@ -5,7 +5,7 @@
 
 import type { Inspector } from "../inspector/inspector.js";
 import { scriptOf, scriptPath } from "../inspector/scripts.js";
-import { entriesOf, packageRoot } from "../modules/module-refs.js";
+import { entriesOf, packageRoot } from "./module-refs.js";
 
 /** Larger sources are bundles, which are slow to parse and define their classes in the same file. */
 const SOURCE_MAX = 1 << 20;

@@ -12,7 +12,7 @@ import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js"
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
-import type { ModuleLoad } from "../modules/import-table.js";
+import type { ModuleLoad } from "../source/import-table.js";
 import { requiredFiles } from "../modules/loaded-files.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import {
@@ -36,10 +36,10 @@ import {
   unseenConfigurationWarning,
 } from "./configuration-check.js";
 import { hasGlobalState, readsAddedGlobal } from "./global-state.js";
-import { isAddedByLoading } from "./loaded-additions.js";
-import { innerClassRef } from "./package-classes.js";
+import { isAddedByLoading } from "../modules/loaded-additions.js";
+import { innerClassRef } from "../modules/package-classes.js";
 import { programConfiguration } from "./package-configuration.js";
-import { familyOf, nameOfPackage } from "./package-dependencies.js";
+import { familyOf, nameOfPackage } from "../modules/package-dependencies.js";
 
 /** A package, identified by its directory, or one of its classes. */
 type PackageOrClass = string | Function;

@@ -2,11 +2,11 @@
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
-import type { GraphNode } from "../graph.js";
+import type { GraphNode } from "./graph.js";
 import type { FunctionSnapshot, ScopeSnapshot } from "../inspector/inspector.js";
 import type { Script, SourceLocation } from "../inspector/scripts.js";
-import type { SourceMember } from "./class-nodes.js";
-import type { ClassOutline } from "./class-source.js";
+import type { SourceMember } from "../functions/class-nodes.js";
+import type { ClassOutline } from "../factories/class-source.js";
 
 /** A captured variable. */
 export interface Binding {

@@ -3,7 +3,7 @@
 import { types } from "node:util";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
-import type { GraphNode } from "./graph.js";
+import type { GraphNode } from "../graph/graph.js";
 
 export interface CaptureWarning {
   readonly variable: string;

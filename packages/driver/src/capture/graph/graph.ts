@@ -5,7 +5,7 @@
 
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { FunctionCapture } from "./functions/function-capture.js";
+import type { FunctionCapture } from "./function-capture.js";
 
 export type Referent = object | symbol;
 

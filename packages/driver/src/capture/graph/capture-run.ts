@@ -10,13 +10,13 @@ import type { CaptureProblem } from "./capture-error.js";
 import { captureError } from "./capture-error.js";
 import type { GraphNode, Referent, Step } from "./graph.js";
 import { CaptureGraph, isReferent } from "./graph.js";
-import { Inspector } from "./inspector/inspector.js";
-import { scriptPath } from "./inspector/scripts.js";
-import type { ModuleRef } from "./modules/module-refs.js";
-import { directoryOf } from "./modules/module-refs.js";
-import { isClass } from "./packages/package-classes.js";
-import { isCopiedClass } from "./packages/package-state.js";
-import { type Addition, currentAdditions } from "./values/builtin-additions.js";
+import { Inspector } from "../inspector/inspector.js";
+import { scriptPath } from "../inspector/scripts.js";
+import type { ModuleRef } from "../modules/module-refs.js";
+import { directoryOf } from "../modules/module-refs.js";
+import { isClass } from "../modules/package-classes.js";
+import { isCopiedClass } from "../configuration/package-state.js";
+import { type Addition, currentAdditions } from "../values/builtin-additions.js";
 
 /** Exports of Node modules that hold the startup state of the driver's process or thread, and are captured by value. */
 const STARTUP_STATE_EXPORTS = new Set([

@@ -5,12 +5,12 @@
 
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
-import { importTable } from "../modules/import-table.js";
+import { importTable } from "../source/import-table.js";
 import { loadedFile, packageDirectory, recordEntryFile } from "../modules/module-refs.js";
 import { isVolleyPackage, readSourceFile, type SourceFile, userSources } from "../modules/user-sources.js";
 import { type PackageAccess, packageAccesses, reachable, SourceSet } from "./package-accesses.js";
 import { changeOf, type PackageChange } from "./package-changes.js";
-import { directDependencies, nameOfPackage, peersOf, withDependencies } from "./package-dependencies.js";
+import { directDependencies, nameOfPackage, peersOf, withDependencies } from "../modules/package-dependencies.js";
 import { type LoadSite, moduleKey, type SourceFacts } from "./source-facts.js";
 
 export interface Configuration extends PackageChange {
