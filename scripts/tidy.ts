@@ -1,5 +1,5 @@
 /**
- * Checks the project's rules that Biome does not have: layers, clocks and promises in pure code, the lock file, and
+ * Checks the project's rules that Biome does not have: layers, cycles, clocks and promises in pure code, the lock file, and
  * machine-specific paths. `npm run lint tidy` prints the findings, and `test/package/tidy.test.ts` fails if there are any.
  */
 import { readFileSync } from "node:fs";
@@ -22,6 +22,12 @@ const LAYERS: Readonly<Record<string, string>> = {
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
   sql: "base types logical planner task analysis spark sources execution api",
   streaming: "core checkpoint state operators sources sinks records kafka query",
+};
+
+/** The same rule for the subdirectories of these directories. Files directly in one may import from all of them. */
+const INNER_LAYERS: Readonly<Record<string, string>> = {
+  "packages/driver/src/capture/":
+    "source factories inspector modules references graph values functions encoder configuration warnings",
 };
 
 /** Libraries import `volley` and `volley/extend`. This lists the other libraries that some of them may import. */
@@ -94,8 +100,7 @@ function withoutCommentsAndStrings(path: string, text: string): string {
 
 /** Biome checks that a package imports only the packages that it declares. */
 function importProblem(path: string, specifier: string): string | undefined {
-  const locate = (file: string) => /^packages\/([^/]+)\/src\/(?:([^/]+)\/)?/.exec(file)?.slice(1) ?? [];
-  const [name = "", directory] = locate(path);
+  const [, name = ""] = path.split("/");
   if (/^@volley\/\w+\/internal\//.test(specifier)) return `only tests and benchmarks may import ${specifier}`;
   if (specifier.startsWith("volley/") && LIBRARIES.includes(name)) {
     const isAllowed = ["extend", ...(MAY_IMPORT_LIBRARY[name] ?? [])].includes(specifier.slice("volley/".length));
@@ -104,11 +109,34 @@ function importProblem(path: string, specifier: string): string | undefined {
   if (!specifier.startsWith(".")) return undefined;
   const target = posix.join(posix.dirname(path), specifier);
   if (!target.startsWith(`packages/${name}/`)) return `${specifier} leaves the package`;
-  const layers = LAYERS[name]?.split(" ");
+  const inner = Object.entries(INNER_LAYERS).find(([root]) => path.startsWith(root) && target.startsWith(root));
+  const [root, order] = inner ?? [`packages/${name}/src/`, LAYERS[name]];
+  const directoryOf = (file: string) => /^([^/]+)\//.exec(file.slice(root.length))?.[1];
+  const directory = directoryOf(path);
+  const layers = order?.split(" ");
   if (layers === undefined || directory === undefined) return undefined;
-  if (!layers.includes(directory)) return `add the directory ${directory} to LAYERS in scripts/tidy.ts`;
-  const isLower = layers.slice(0, layers.indexOf(directory) + 1).includes(locate(target)[1] ?? "");
+  if (!layers.includes(directory)) return `add the directory ${directory} to the layers in scripts/tidy.ts`;
+  const isLower = layers.slice(0, layers.indexOf(directory) + 1).includes(directoryOf(target) ?? "");
   return isLower ? undefined : `${directory}/ may not import ${specifier}, which is in a higher layer`;
+}
+
+/** Finds cycles of imports that exist at run time. `pathToText` has TypeScript files by their paths from the root. */
+export function checkCycles(pathToText: ReadonlyMap<string, string>): string[] {
+  const findings: string[] = [];
+  const finished = new Set<string>();
+  const visit = (path: string, trail: readonly string[]): void => {
+    if (trail.includes(path)) {
+      findings.push(`${path}: a cycle of imports, through ${trail.slice(trail.indexOf(path) + 1).join(", ")}`);
+    } else if (!finished.has(path)) {
+      const imports = (pathToText.get(path) ?? "").matchAll(
+        /^(?:import|export) (?!type )(?:[^";]*from )?"(\.[^"]+)\.[jt]s"/gm,
+      );
+      for (const [, name = ""] of imports) visit(posix.join(posix.dirname(path), `${name}.ts`), [...trail, path]);
+      finished.add(path);
+    }
+  };
+  for (const path of pathToText.keys()) visit(path, []);
+  return findings;
 }
 
 /** The lock file names no hosts, every package has a hash, and no shipped package has an install script. */
@@ -133,9 +161,10 @@ function checkLock(text: string): string[] {
 }
 
 export function tidy(): string[] {
-  return listRepositoryFiles(ROOT)
-    .filter((path) => TEXT_FILE.test(path))
-    .flatMap((path) => checkFile(path, readFileSync(join(ROOT, path), "utf8")));
+  const paths = listRepositoryFiles(ROOT).filter((path) => TEXT_FILE.test(path));
+  const files = paths.map((path) => [path, readFileSync(join(ROOT, path), "utf8")] as const);
+  const modules = files.filter(([path]) => path.endsWith(".ts") && !path.includes("/fixtures/"));
+  return [...files.flatMap(([path, text]) => checkFile(path, text)), ...checkCycles(new Map(modules))];
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

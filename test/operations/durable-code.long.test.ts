@@ -19,7 +19,7 @@ const ORIGINAL = {
   broadcast: "1",
   argument: "1",
   variable: SECRET,
-  computedVariable: "1",
+  aliasedVariable: "1",
   addedFile: "1",
   importedModule: "1",
   packageVersion: "1.0.0",
@@ -50,10 +50,10 @@ async function run(version: Version): Promise<{ row: string; log: string }> {
       const prepared = await vc.setup(() => ({ value: ${version.setup} }));
       const shared = vc.broadcast({ value: ${version.broadcast} });
       const rates = vc.addFile("rates.txt");
-      const setting = (name) => process.env[name];
+      const mode = () => { const settings = process.env; return settings.NIGHT_MODE; };
       const rows = vc.parallelize([500]).mapAsync(async (total) => [
         Small.safeParse(total).success, Settings.field, config.value, prepared.value, shared.value.value, process.argv[2],
-        process.env.NIGHT_TOKEN.length, setting("NIGHT_MODE"), readFileSync(rates, "utf8"), (await import("./rules.mjs")).rule, release(),
+        process.env.NIGHT_TOKEN.length, mode(), readFileSync(rates, "utf8"), (await import("./rules.mjs")).rule, release(),
       ].join());
       console.log(await (await rows.durable(${JSON.stringify(scratch)})).first());
       await vc.stop();`,
@@ -64,8 +64,8 @@ async function run(version: Version): Promise<{ row: string; log: string }> {
   }
   symlinkSync(resolve("packages/volley"), join(project, "node_modules/volley"));
   symlinkSync(resolve("node_modules/zod"), join(project, "node_modules/zod"));
-  const { variable, computedVariable, otherVariable } = version;
-  const env = { ...process.env, NIGHT_TOKEN: variable, NIGHT_MODE: computedVariable, NIGHT_OTHER: otherVariable };
+  const { variable, aliasedVariable, otherVariable } = version;
+  const env = { ...process.env, NIGHT_TOKEN: variable, NIGHT_MODE: aliasedVariable, NIGHT_OTHER: otherVariable };
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["main.mjs", version.argument], {
     cwd: project,
     env,
@@ -93,7 +93,7 @@ it.each<[keyof Version, string, RegExp]>([
   ["argument", "2", /because mapAsync/],
   ["setup", "2", /because a function of vc.setup/],
   ["variable", `${SECRET}-2`, /NIGHT_TOKEN has changed/],
-  ["computedVariable", "2", /NIGHT_MODE has changed/],
+  ["aliasedVariable", "2", /NIGHT_MODE has changed/],
   ["addedFile", "2", /the added file rates.txt has changed/],
   ["importedModule", "2", /the module rules.mjs has changed/],
   ["packageVersion", "1.0.1", /the package tiny has changed/],

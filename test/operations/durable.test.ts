@@ -14,6 +14,7 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -146,18 +147,43 @@ describe("durable", () => {
   });
 
   const Rates = z.object({ DURABLE_RATE_EUR: z.string() });
-  it.each<[string, (currency: string) => string | undefined, number]>([
-    ["builds its name", (currency) => process.env[`DURABLE_RATE_${currency}`], 2],
-    ["parses the environment", () => Rates.parse(process.env).DURABLE_RATE_EUR, 2],
-    ["has no trace of its name", (currency) => process.env[`durable_rate_${currency}`.toUpperCase()], 3],
-  ])("sees a changed variable in a function that %s", async (_, read, directories) => {
+  const variables = process.env;
+  it.each<[string, (currency: string) => string | undefined, "known" | "unknown"]>([
+    ["names it", () => process.env["DURABLE_RATE_EUR"], "known"],
+    ["names it through an alias", () => variables["DURABLE_RATE_EUR"], "known"],
+    ["builds its name", (currency) => process.env[`DURABLE_RATE_${currency}`], "unknown"],
+    ["builds its name for an alias", (currency) => variables[`DURABLE_RATE_${currency}`], "unknown"],
+    ["parses the environment", () => Rates.parse(process.env).DURABLE_RATE_EUR, "unknown"],
+  ])("sees a changed variable in a function that %s", async (_, read, name) => {
     onTestFinished(() => void vi.unstubAllEnvs());
     const path = newPath();
+    const warnings = warningsOf(vc);
     for (const [index, rate] of ["1", "1", "2"].entries()) {
       vi.stubEnv("DURABLE_RATE_EUR", rate).stubEnv("DURABLE_OTHER", String(index));
       expect(await (await vc.parallelize(["EUR"]).map(read).durable(path)).collect()).toEqual([rate]);
     }
-    expect(readdirSync(path)).toHaveLength(directories);
+    expect(readdirSync(path)).toHaveLength(name === "known" ? 2 : 3);
+    expect(warnings[0]).toMatch(name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/);
+  });
+
+  it("sees a change in what a loaded module imports or reads", async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const path = newPath();
+    const module = join(root, "convert.cjs");
+    const code =
+      'exports.inputs = `in/*.csv`; exports.rate = require("./rate.cjs") * process.env.DURABLE_FEE; /** Done. */';
+    writeFileSync(module, code);
+    const convert = new Function("require", `return () => require(${JSON.stringify(module)}).rate`)(
+      createRequire(module),
+    );
+    const counts: number[] = [];
+    for (const [rate, fee] of ["11", "11", "21", "22"]) {
+      writeFileSync(join(root, "rate.cjs"), `module.exports = ${rate};`);
+      vi.stubEnv("DURABLE_FEE", fee);
+      await vc.range(0, 1).map(convert).durable(path);
+      counts.push(readdirSync(path).length);
+    }
+    expect(counts).toEqual([1, 1, 2, 3]);
   });
 
   it("warns that it stores the results of onError", async () => {
@@ -210,6 +236,35 @@ describe("durable", () => {
     expect(await runWith("a")).toEqual([["a"], 1]);
     expect(await runWith("a")).toEqual([["a"], 1]);
     expect(await runWith("b")).toEqual([["b"], 2]);
+  });
+
+  it.each([2 ** 20, 2 ** 28 + 1])("sees a correction of one byte in a file of %i bytes", async (size) => {
+    const [input, path] = [newPath(), newPath()];
+    for (const letter of "ab") {
+      writeFileSync(input, `${"x\n".repeat(10_000)}${letter}\n`);
+      truncateSync(input, size);
+      utimesSync(input, 1000, 1000);
+      const firstLines = vc.textFile(input, 1).mapPartitions(() => [0]);
+      await firstLines.durable(path, { revision: "v1" });
+    }
+    expect(readdirSync(path)).toHaveLength(2);
+  });
+
+  it("sees that a path is listed twice", async () => {
+    const input = `${newPath()}.csv`;
+    writeFileSync(input, "n\n1\n");
+    const session = await SqlSession.create(vc);
+    const routes = [
+      async (paths: string[]) => vc.textFile(paths).repartition(1),
+      (paths: string[]) => session.read.csv(paths).rdd(),
+    ];
+    for (const read of routes) {
+      const path = newPath();
+      for (const paths of [[input], [input, input]]) {
+        const rows: RDD<unknown> = await read(paths);
+        expect(await (await rows.durable(path, { revision: "v1" })).count()).toBe(await rows.count());
+      }
+    }
   });
 
   it("tells apart other rows, other splits and swapped inputs, even with the same revision", async () => {
@@ -300,6 +355,8 @@ describe("durable", () => {
     ["current_date in a filter", (session) => session.sql`from range(1) where current_date > date '2020-01-01'`],
     ["Spark's unix_timestamp()", (session) => session.sparkSql`select unix_timestamp() + 1 t`],
     ["currentDate", (session) => session.range(1).select(() => ({ t: currentDate() }))],
+    ["random()", (session) => session.sql`select random() t`],
+    ["a sample without a seed", (session) => session.sql`from range(100) using sample 5`],
     ["now() behind a cache", (session) => session.sql`select year(now()) t`.cache()],
   ])("reuses the rows of a query with %s only with a revision", async (_, query) => {
     const runTwice = async (revision?: string) => {

@@ -1,8 +1,15 @@
 import { expect, it } from "vitest";
-import { checkFile, tidy } from "../../scripts/tidy.ts";
+import { checkCycles, checkFile, tidy } from "../../scripts/tidy.ts";
 
 it("the repository is tidy", () => {
   expect(tidy()).toEqual([]);
+});
+
+it("reports a cycle of imports, unless it is one of types", () => {
+  const withImport = (line: string) =>
+    checkCycles(new Map(Object.entries({ "a.ts": 'import {\n  b,\n} from "./b.js";', "b.ts": line })));
+  expect(withImport('export { a } from "./a.js";')).toEqual(["a.ts: a cycle of imports, through b.ts"]);
+  expect(withImport('import type { A } from "./a.js";')).toEqual([]);
 });
 
 const PURE = "packages/driver/src/core/a.ts";
@@ -10,6 +17,9 @@ const PURE = "packages/driver/src/core/a.ts";
 it.each([
   ["packages/engine/src/lib/a.ts", 'import { x } from "../wire/b.js";'],
   ["packages/engine/src/columnar/ipc/a.ts", 'import type { X } from "../../kernels/b.js";'],
+  ["packages/driver/src/capture/values/a.ts", 'import { x } from "../configuration/b.js";'],
+  ["packages/driver/src/capture/source/a.ts", 'import { x } from "../capture.js";'],
+  ["packages/driver/src/capture/source/a.ts", 'import { x } from "../../job/b.js";'],
   ["packages/engine/src/unlisted/a.ts", 'import "./b.js";'],
   ["packages/driver/src/a.ts", 'const b = await import("../../engine/src/b.js");'],
   ["packages/driver/src/a.ts", 'import {\n  b,\n} from "@volley/engine/internal/kernels/b.js";'],

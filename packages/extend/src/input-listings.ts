@@ -24,8 +24,8 @@ export function declareListings(
     /** The files that the query scans, as `listFiles` returns them. */
     readonly files: readonly object[];
     readonly inputs: readonly RDD<unknown>[];
-    /** Whether its rows depend on the time at which it runs, so that they cannot be compared between runs. */
-    readonly readsClock?: boolean;
+    /** Whether its rows depend on the time at which it runs or on random numbers, so that they cannot be compared between runs. */
+    readonly variesBetweenRuns?: boolean;
   },
 ): void {
   if (query !== undefined)

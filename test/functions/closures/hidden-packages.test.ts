@@ -73,6 +73,13 @@ it.each([
     const get = (id) => { const e = {}; table[id](e); return e.exports; };
     const money = get(7);`,
   ],
+  [
+    "a table of modules that wraps it",
+    `const table = { 7: (a, e) => { e.exports = { default: a.x("money", () => require("money")) }; } };
+    const get = (id) => { const e = {}; table[id]({ x: (_, load) => load() }, e); return e.exports; };
+    const money = get(7).default;`,
+  ],
+  ["a Map", `const registry = new Map().set("a", require("money")); const money = registry.get("a");`],
 ])("warns once of a package behind %s", (_, load) => {
   const { warnings } = run(`${load} await inTask(() => money.mode()); await inTask(() => money.mode() + 1);`);
   expect(warnings).toEqual([expect.stringMatching(/money.*vc\.setup.*unconfiguredPackages/)]);
@@ -92,6 +99,13 @@ it("lets vc.setup configure hidden packages, also through the objects that they 
 it("accepts an import for side effects that vc.setup repeats", () => {
   const outcome = run(`import money from "money"; import "money/even.js";
     await vc.setup(() => import("money/even.js"));
+    await inTask(() => money.mode());`);
+  expect(outcome).toEqual({ results: ["even"], warnings: [] });
+});
+
+it("does not take an unused import of a package for its configuration", () => {
+  const outcome = run(`import money from "money"; import unused from "money"; const leftOver = require("money");
+    await vc.setup(() => { money.setMode("even"); });
     await inTask(() => money.mode());`);
   expect(outcome).toEqual({ results: ["even"], warnings: [] });
 });

@@ -16,12 +16,16 @@ const VERSIONS = `
   ramda@0.32.0 semver@7.8.6 sharp@0.35.6 slugify@1.6.9 sql.js@1.17.0 tiktoken@1.0.22 undici@7.30.5 uuid@14.0.3
   validator@13.15.35 yup@1.7.1 zod@4.6.7`;
 
+/** Returns the directory `node_modules` that has the packages. */
+export function installPackages(): string {
+  const script = 'mkdir "$DIR"; cd "$DIR"; echo "{}" > package.json; npm install --silent --ignore-scripts "$@"';
+  return join(installOnce("npm-popular", script, ...VERSIONS.trim().split(/\s+/)), "node_modules");
+}
+
 /** Runs `main.mjs` in a project that has the packages, and returns the JSON that it prints. */
 export async function runWithPackages(files: Record<string, string>): Promise<unknown> {
-  const script = 'mkdir "$DIR"; cd "$DIR"; echo "{}" > package.json; npm install --silent --ignore-scripts "$@"';
-  const tools = installOnce("npm-popular", script, ...VERSIONS.trim().split(/\s+/));
   const cwd = temporaryDirectory();
-  symlinkSync(join(tools, "node_modules"), join(cwd, "node_modules"));
+  symlinkSync(installPackages(), join(cwd, "node_modules"));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   const { NODE_OPTIONS: _options, VITEST: _vitest, ...env } = process.env;
   return JSON.parse((await promisify(execFile)(process.execPath, ["main.mjs"], { cwd, env })).stdout);

@@ -26,8 +26,8 @@ export interface Runner {
   readonly isPlain?: boolean;
   /** The major version of Node that runs the program, if the current one may not support it. */
   readonly nodeVersion?: number;
-  /** Builds the program and returns Node's arguments. */
-  prepare(): Promise<readonly string[]> | readonly string[];
+  /** Builds the program whose entry is `main.ts` in a directory, and returns Node's arguments. */
+  prepare(project: string): Promise<readonly string[]> | readonly string[];
 }
 
 const bundleOptions = {
@@ -59,7 +59,7 @@ export async function buildTools(): Promise<void> {
 
 /** Captures the fixtures under one runner and deserializes them in another process. */
 export async function runCases(runner: Runner): Promise<Outcome[]> {
-  const args = await runner.prepare();
+  const args = await runner.prepare(fixtures);
   const file = join(out, `${runner.name.replace(/\W+/g, "-")}.bin`);
   const node = runner.nodeVersion === undefined ? process.execPath : installNode(runner.nodeVersion);
   const ran = spawnSync(node, [...args, file, join(out, "capture.mjs")], {
@@ -87,15 +87,16 @@ export function deserializeInChild(file: string): Outcome[] {
     .map((line) => JSON.parse(line) as Outcome);
 }
 
-function cleanEnv(): NodeJS.ProcessEnv {
+export function cleanEnv(): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: _options, VITEST: _vitest, ...env } = process.env;
   return env;
 }
 
-const sources = readdirSync(fixtures).filter((name) => name.endsWith(".ts") && name !== "child.ts");
+const sourcesOf = (project: string) =>
+  readdirSync(project).filter((name) => name.endsWith(".ts") && name !== "child.ts");
 
-function directory(name: string, type: "module" | "commonjs"): string {
-  const path = join(out, name);
+function directory(project: string, name: string, type: "module" | "commonjs"): string {
+  const path = join(project === fixtures ? out : project, name);
   mkdirSync(path, { recursive: true });
   writeFileSync(join(path, "package.json"), JSON.stringify({ type }));
   return path;
@@ -103,13 +104,14 @@ function directory(name: string, type: "module" | "commonjs"): string {
 
 /** Transpiles each file separately, like a compiler without a bundler. */
 function transpiled(
+  project: string,
   name: string,
   type: "module" | "commonjs",
   options: Parameters<typeof transformSync>[1],
 ): readonly string[] {
-  const path = directory(name, type);
-  for (const source of sources) {
-    const { code } = transformSync(readFileSync(join(fixtures, source), "utf8"), {
+  const path = directory(project, name, type);
+  for (const source of sourcesOf(project)) {
+    const { code } = transformSync(readFileSync(join(project, source), "utf8"), {
       loader: "ts",
       sourcefile: source,
       ...options,
@@ -120,11 +122,16 @@ function transpiled(
 }
 
 /** TypeScript's own compiler. */
-function compiled(name: string, type: "module" | "commonjs", args: readonly string[]): readonly string[] {
-  const path = directory(name, type);
+function compiled(
+  project: string,
+  name: string,
+  type: "module" | "commonjs",
+  args: readonly string[],
+): readonly string[] {
+  const path = directory(project, name, type);
   const tsc = join(dirname(require.resolve("typescript/package.json")), "bin/tsc");
-  copied(name, type);
-  const given = sources.map((source) => join(path, source));
+  copied(project, name, type);
+  const given = sourcesOf(project).map((source) => join(path, source));
   const flags = [
     "--ignoreConfig",
     "--outDir",
@@ -141,20 +148,30 @@ function compiled(name: string, type: "module" | "commonjs", args: readonly stri
   return [join(path, "main.js")];
 }
 
-async function bundled(name: string, file: string, options: object): Promise<readonly string[]> {
-  const outfile = join(directory(name, "module"), file);
-  await build({ ...bundleOptions, entryPoints: [join(fixtures, "main.ts")], outfile, ...options });
+async function bundled(project: string, name: string, file: string, options: object): Promise<readonly string[]> {
+  const outfile = join(directory(project, name, "module"), file);
+  await build({
+    ...bundleOptions,
+    entryPoints: [join(project, "main.ts")],
+    outfile,
+    external: ["volley", "dayjs"],
+    ...options,
+  });
   return [outfile];
 }
 
 /** Returns the arguments for `node --eval`, under which script arguments start one position earlier. */
-async function evaluated(name: string): Promise<readonly string[]> {
-  const [file] = await bundled(name, "main.mjs", { format: "esm", packages: "external", minifyWhitespace: true });
+async function evaluated(project: string, name: string): Promise<readonly string[]> {
+  const [file] = await bundled(project, name, "main.mjs", {
+    format: "esm",
+    packages: "external",
+    minifyWhitespace: true,
+  });
   return ["--input-type=module", "--eval", readFileSync(file as string, "utf8"), "main"];
 }
 
-async function builtWithVite(name: string): Promise<readonly string[]> {
-  const root = dirname(erasable(name));
+async function builtWithVite(project: string, name: string): Promise<readonly string[]> {
+  const root = dirname(erasable(project, name));
   await buildWithVite({
     root,
     logLevel: "error",
@@ -166,9 +183,9 @@ async function builtWithVite(name: string): Promise<readonly string[]> {
 const tsxCli = join(dirname(require.resolve("tsx/package.json")), "dist/cli.mjs");
 
 /** Copies the fixtures to a directory whose package.json sets the module type. */
-function copied(name: string, type: "module" | "commonjs"): string {
-  const path = directory(name, type);
-  for (const source of sources) writeFileSync(join(path, source), readFileSync(join(fixtures, source)));
+function copied(project: string, name: string, type: "module" | "commonjs"): string {
+  const path = directory(project, name, type);
+  for (const source of sourcesOf(project)) writeFileSync(join(path, source), readFileSync(join(project, source)));
   return join(path, "main.ts");
 }
 
@@ -176,9 +193,9 @@ function copied(name: string, type: "module" | "commonjs"): string {
 const TRANSFORM = "--experimental-transform-types";
 
 /** Rewrites imports to use the `.ts` extension, and omits decorators, which are not JavaScript yet. */
-function erasable(name: string): string {
-  const main = copied(name, "module");
-  for (const source of sources) {
+function erasable(project: string, name: string): string {
+  const main = copied(project, name, "module");
+  for (const source of sourcesOf(project)) {
     const path = join(dirname(main), source);
     const text = readFileSync(path, "utf8").replace(/from "(\.\/[\w-]+)\.js"/g, 'from "$1.ts"');
     writeFileSync(path, source === "decorated.ts" ? "export const decoratedCases = {};" : text);
@@ -192,56 +209,67 @@ export const RUNNERS: readonly Runner[] = [
   {
     name: "type stripping",
     nodeVersion: 22,
-    prepare: () => ["--disable-warning=ExperimentalWarning", TRANSFORM, erasable("stripped")],
+    prepare: (project) => ["--disable-warning=ExperimentalWarning", TRANSFORM, erasable(project, "stripped")],
   },
-  { name: "plain ES modules", prepare: () => transpiled("esm", "module", { target: "node20", format: "esm" }) },
+  {
+    name: "plain ES modules",
+    prepare: (project) => transpiled(project, "esm", "module", { target: "node20", format: "esm" }),
+  },
   {
     name: "plain ES modules under --inspect",
-    prepare: () => ["--inspect=0", ...transpiled("esm-inspect", "module", { target: "node20", format: "esm" })],
+    prepare: (project) => [
+      "--inspect=0",
+      ...transpiled(project, "esm-inspect", "module", { target: "node20", format: "esm" }),
+    ],
   },
   {
     name: "plain ES modules with frozen intrinsics",
-    prepare: () => [
+    prepare: (project) => [
       "--disable-warning=ExperimentalWarning",
       "--frozen-intrinsics",
-      ...transpiled("esm-frozen", "module", { target: "node20", format: "esm" }),
+      ...transpiled(project, "esm-frozen", "module", { target: "node20", format: "esm" }),
     ],
   },
   {
     name: "esbuild to CommonJS",
-    prepare: () => transpiled("cjs", "commonjs", { target: "es2022", format: "cjs" }),
+    prepare: (project) => transpiled(project, "cjs", "commonjs", { target: "es2022", format: "cjs" }),
   },
   {
     name: "esbuild to ES2020",
-    prepare: () => transpiled("es2020", "module", { target: "es2020", format: "esm" }),
+    prepare: (project) => transpiled(project, "es2020", "module", { target: "es2020", format: "esm" }),
   },
   {
     name: "tsc to ES modules",
-    prepare: () => compiled("tsc-esm", "module", ["--module", "nodenext", "--target", "es2022"]),
+    prepare: (project) => compiled(project, "tsc-esm", "module", ["--module", "nodenext", "--target", "es2022"]),
   },
   {
     name: "tsc to CommonJS",
-    prepare: () => compiled("tsc-cjs", "commonjs", ["--module", "nodenext", "--target", "es2022"]),
+    prepare: (project) => compiled(project, "tsc-cjs", "commonjs", ["--module", "nodenext", "--target", "es2022"]),
   },
   {
     name: "tsc to CommonJS of ES2020",
-    prepare: () => compiled("tsc-2020", "commonjs", ["--module", "nodenext", "--target", "es2020", "--importHelpers"]),
+    prepare: (project) =>
+      compiled(project, "tsc-2020", "commonjs", ["--module", "nodenext", "--target", "es2020", "--importHelpers"]),
   },
-  { name: "tsx, ES modules", prepare: () => [tsxCli, copied("tsx-esm", "module")] },
-  { name: "tsx, CommonJS", prepare: () => [tsxCli, copied("tsx-cjs", "commonjs")] },
-  { name: "node --eval", prepare: () => evaluated("eval") },
-  { name: "vite build --ssr", prepare: () => builtWithVite("vite") },
-  { name: "bundle", prepare: () => bundled("bundle", "main.mjs", { format: "esm", packages: "external" }) },
+  { name: "tsx, ES modules", prepare: (project) => [tsxCli, copied(project, "tsx-esm", "module")] },
+  { name: "tsx, CommonJS", prepare: (project) => [tsxCli, copied(project, "tsx-cjs", "commonjs")] },
+  { name: "node --eval", prepare: (project) => evaluated(project, "eval") },
+  { name: "vite build --ssr", prepare: (project) => builtWithVite(project, "vite") },
+  {
+    name: "bundle",
+    prepare: (project) => bundled(project, "bundle", "main.mjs", { format: "esm", packages: "external" }),
+  },
   {
     name: "bundle as CommonJS",
-    prepare: () => bundled("bundle-cjs", "main.cjs", { format: "cjs" }),
+    prepare: (project) => bundled(project, "bundle-cjs", "main.cjs", { format: "cjs" }),
   },
   {
     name: "minified bundle",
-    prepare: () => bundled("minified", "main.cjs", { format: "cjs", minify: true, keepNames: true }),
+    prepare: (project) => bundled(project, "minified", "main.cjs", { format: "cjs", minify: true, keepNames: true }),
   },
   {
     name: "minified bundle without names",
-    prepare: () => bundled("nameless", "main.mjs", { format: "esm", packages: "external", minify: true }),
+    prepare: (project) =>
+      bundled(project, "nameless", "main.mjs", { format: "esm", packages: "external", minify: true }),
   },
 ];

@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type AnyNode, isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
+import { isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
 import { parse } from "acorn";
 import { transformSync } from "esbuild";
 
@@ -36,7 +36,7 @@ function isSource(path: string): boolean {
 }
 
 function* functionSourcesIn(source: string): Iterable<string> {
-  for (const node of nodesOf(parse(source, { ecmaVersion: "latest", sourceType: "module" }) as unknown as AnyNode)) {
+  for (const node of nodesOf(parse(source, { ecmaVersion: "latest", sourceType: "module" }))) {
     if (!isFunctionNode(node) || node.async || ![1, 2].includes(node.params.length)) continue;
     const text = source.slice(node.start, node.end);
     const isMethod = node.type === "FunctionExpression" && text.startsWith("(");

@@ -12,8 +12,8 @@ import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js"
 import type { DeserializeHost } from "@volley/engine/closure/types.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type GraphNode, isSynthetic } from "./graph/graph.js";
+import { isClass } from "./inspector/reflection.js";
 import { scriptPath } from "./inspector/scripts.js";
-import { isClass } from "./modules/package-classes.js";
 import { linkToOriginal } from "./values/linked-prototypes.js";
 
 const COPIED_KINDS: ReadonlySet<NodeKind> = new Set([

@@ -5,6 +5,7 @@ import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { JoinRequest } from "@volley/engine/wire/cluster.js";
 import { referencesOf } from "../capture/references/references.js";
+import { evenIfIncomplete } from "../capture/source/answer.js";
 import { executorVariables } from "../config/executor-variables.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { ClusterServices } from "../net/cluster-services.js";
@@ -91,8 +92,9 @@ export class RemoteHosts implements ClusterSupport {
 
   captured(envelope: Uint8Array): void {
     const { modules, variables } = referencesOf(envelope);
-    for (const reference of modules) this.#code.allow(reference);
-    for (const name of variables) this.#namedVariables.add(name);
+    // Executors get only what the code names. The rest needs addFile, addPackage or executorEnv.
+    for (const reference of evenIfIncomplete(modules)) this.#code.allow(reference);
+    for (const name of evenIfIncomplete(variables)) this.#namedVariables.add(name);
   }
 
   addFile(path: string): void {

@@ -47,7 +47,8 @@ export async function describeCode(root: RddNode, capture: JobCapture, parts: Fi
 function incomparableRows(nodes: readonly RddNode[]): string | undefined {
   for (const node of nodes) {
     if (isSource(node) && !isStableSource(node)) return `the rows of ${node.site}`;
-    if (queryOf(node)?.readsClock) return `the rows of ${node.site}, whose query reads the clock`;
+    if (queryOf(node)?.variesBetweenRuns)
+      return `the rows of ${node.site}, whose query reads the clock or draws random numbers`;
   }
   return undefined;
 }

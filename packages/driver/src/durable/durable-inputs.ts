@@ -1,19 +1,24 @@
 /** Describes the files and the rows that an RDD reads, and how they are split. */
 
 import { createHash } from "node:crypto";
+import { stat } from "node:fs/promises";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { encodeValue } from "@volley/engine/columnar/values/value-codec.js";
 import { bindingsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
+import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
-import { hashContents } from "@volley/storage/local/contents-hash.js";
 import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
+import { hashOfFile } from "../fingerprint/loaded-code.js";
 import type { SourceStore } from "../sources/source-store.js";
 import { isSource, isStableSource, REGROUPING_KINDS } from "./durable-lineage.js";
 
 /** A presigned URL has another query in each run. */
 const IGNORED_FIELDS = [...VOLATILE_FIELDS, "url", "modifiedMs"];
+
+/** The driver hashes this much local input in about a second. */
+const HASHED_BYTES_MAX = 2 ** 28;
 
 interface InputParts {
   readonly metadata: PlanMetadata;
@@ -60,10 +65,33 @@ export async function describeInputs(
       }
     }
   }
-  // A corrected local file can have the size and the modification time of the earlier one.
-  for (const [path, size] of pathToSize) add(path, (await hashContents({ path, size })) ?? "");
+  for (const { files } of readers.flatMap(listingsOf)) {
+    const pathToCount = new Map<string, number>();
+    for (const { path } of files) pathToCount.set(path, (pathToCount.get(path) ?? 0) + 1);
+    for (const [path, count] of pathToCount) {
+      if (count > 1 && nameToVersions.has(path)) add(path, `listed ${count} times`);
+    }
+  }
+  const isSmall = [...pathToSize.values()].reduce((sum, size) => sum + size, 0) <= HASHED_BYTES_MAX;
+  for (const path of pathToSize.keys()) add(path, await identifyLocalFile(path, isSmall));
   const inputs = Array.from(nameToVersions, ([name, versions]): [string, string] => [name, [...versions].join()]);
   return inputs.sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/**
+ * A corrected local file can have the size and the modification time of the earlier one. Its inode and its change time, which
+ * no writer can set, always differ, but so do those of a copy that has been restored. Only the contents tell the two apart.
+ */
+async function identifyLocalFile(path: string, readsContents: boolean): Promise<string> {
+  try {
+    if (readsContents) return (await hashOfFile(systemPath(path))).slice(0, 22);
+    const { ino, ctimeNs } = await stat(systemPath(path), { bigint: true });
+    return `${ino} ${ctimeNs}`;
+  } catch (error) {
+    // The task that reads such a file reports the error.
+    if (error instanceof Error && "code" in error) return "";
+    throw error;
+  }
 }
 
 /** Describes the rows or the splits that the program has given to a source. Returns undefined for any other source. */

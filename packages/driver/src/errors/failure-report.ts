@@ -8,6 +8,7 @@ import {
   fileNameOf,
   isFilePath,
   isOwnFile,
+  isPackageFile,
   locationOfFrame,
   locationTextOf,
 } from "@volley/engine/lib/call-sites/call-site.js";
@@ -86,12 +87,7 @@ function locationOf(
   const isUsers = failure.details.site !== undefined || failure.code === "SLOT_LOST";
   for (const line of isUsers ? framesOf(failure.cause) : []) {
     const place = locationOfFrame(line);
-    if (
-      place !== undefined &&
-      isFilePath(place.file) &&
-      !/[\\/]node_modules[\\/]/.test(place.file) &&
-      !isOwnFile(place.file)
-    )
+    if (place !== undefined && isFilePath(place.file) && !isPackageFile(place.file) && !isOwnFile(place.file))
       return mapLocation(place);
   }
   return site === undefined || site.file === "" ? undefined : mapSite(site);

@@ -6,19 +6,22 @@
 
 import { createHash } from "node:crypto";
 import { basename, sep } from "node:path";
+import { nameOf } from "@volley/engine/analysis/member-names.js";
 import { EnvelopeReader } from "@volley/engine/closure/envelope-reader.js";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { scriptPath } from "../capture/inspector/scripts.js";
 import { SOURCE_FILE } from "../capture/modules/loaded-files.js";
 import { type ModuleReference, referencesOf } from "../capture/references/references.js";
+import { type Answer, evenIfIncomplete } from "../capture/source/answer.js";
+import { SourceCode } from "../capture/source/source-code.js";
 import type { Driver } from "../runtime/driver.js";
 import type { AddedCode } from "../shared/added-code.js";
 import type { Closures } from "../shared/closures.js";
 import { type HashContext, hashOfRoot } from "./envelope-hash.js";
 import { describeLoadedCode } from "./loaded-code.js";
-import { ReadVariables } from "./read-variables.js";
 
 export interface FingerprintParts {
   readonly driver: Driver;
@@ -53,14 +56,16 @@ export class CodeFingerprint implements HashContext {
   readonly #bytesToReader = new Map<Uint8Array, EnvelopeReader>();
   readonly #broadcastToHash = new Map<number, string>();
   readonly #modules: ModuleReference[] = [];
-  readonly #variables: ReadVariables;
+  readonly #environment: Readonly<Record<string, string | undefined>>;
+  /** The variables that the code reads. The others differ between shells and hosts. Every Date depends on the time zone. */
+  readonly #variables = new Set(["TZ"]);
   /** The start of `process.argv`, which only says where the program is. */
   readonly #locations = process.argv.slice(0, SOURCE_FILE.test(process.argv[1] ?? "") ? 2 : 1);
 
   /** `environment` has the variables that tasks see. */
   constructor(parts: FingerprintParts, environment: Readonly<Record<string, string | undefined>>) {
     this.#parts = parts;
-    this.#variables = new ReadVariables(environment);
+    this.#environment = environment;
   }
 
   add(key: string, name: string, value: string): void {
@@ -89,11 +94,14 @@ export class CodeFingerprint implements HashContext {
     const { closures, addedCode, volleyVersion } = this.#parts;
     for (const [index, id] of closures.setups.ids.entries())
       this.add(`setup ${index}`, `a function of vc.setup, or a value that it captures,`, this.broadcast(id));
-    if (this.#variables.areUnknown) this.lostCode ??= "the environment variables whose names the code computes";
-    const shared = this.#variables
-      .values()
-      .map(([name, value]): [string, string] => [`the environment variable ${name}`, value]);
-    shared.push(["the version of Volley", volleyVersion()], ...(await describeLoadedCode(this.#modules, addedCode)));
+    const loaded = await describeLoadedCode(this.#modules, addedCode);
+    this.lostCode ??= loaded.unknown;
+    this.#addVariables(SourceCode.environmentReads(loaded.sources.map((code) => ({ code }))), loaded.sources);
+    const shared = [...this.#variables].flatMap((name): [string, string][] => {
+      const value = this.#environment[name];
+      return value === undefined ? [] : [[`the environment variable ${name}`, value]];
+    });
+    shared.push(["the version of Volley", volleyVersion()], ...loaded.versions);
     // They come first, because a function that has captured a changed variable or package has changed too.
     this.#added.unshift(...shared.sort().map(([name, value]) => ({ key: name, name, value })));
     return {
@@ -109,9 +117,33 @@ export class CodeFingerprint implements HashContext {
     this.#bytesToReader.set(bytes, reader);
     const { modules, variables } = referencesOf(bytes);
     // The file that imports a package is not itself loaded by executors.
-    this.#modules.push(...modules.filter(({ specifier, from }) => scriptPath(specifier) !== from));
-    this.#variables.addCode(reader.templates, variables);
+    this.#modules.push(...this.#takeAnswer(modules).filter(({ specifier, from }) => scriptPath(specifier) !== from));
+    const own = reader.templates.filter(({ file }) => !isPackageFile(file));
+    this.#addVariables(
+      variables,
+      own.map(({ text }) => SourceCode.ofFunction(text)),
+    );
     return reader;
+  }
+
+  #addVariables(named: Answer<string>, sources: readonly SourceCode[]): void {
+    for (const name of this.#takeAnswer(named)) this.#variables.add(name);
+    if (sources.some((code) => this.#usesLocale(code))) this.#variables.add("LANG").add("LC_ALL");
+  }
+
+  #usesLocale(code: SourceCode): boolean {
+    if (!/ocale|Intl/.test(code.text)) return false;
+    const members = code.collect((node) => (node.type === "MemberExpression" ? nameOf(node) : undefined));
+    const usesMethod = this.#takeAnswer(members).some(
+      (name) => name.startsWith("toLocale") || name === "localeCompare",
+    );
+    return usesMethod || this.#takeAnswer(code.freeNames()).includes("Intl");
+  }
+
+  /** What cannot be determined counts as changed. */
+  #takeAnswer<T>(answer: Answer<T>): readonly T[] {
+    if (!("all" in answer)) this.lostCode ??= answer.unknown;
+    return evenIfIncomplete(answer);
   }
 
   // --- HashContext ----------------------------------------------------------------------------------------------------
@@ -139,7 +171,6 @@ export class CodeFingerprint implements HashContext {
 
   portable(text: string): string {
     const { closures, addedCode } = this.#parts;
-    this.#variables.addString(text);
     if (this.#locations.includes(text)) return "";
     if (text.startsWith(SETUP_PREFIX))
       return text.replace(/\d+/, (id) => String(closures.setups.ids.indexOf(Number(id))));

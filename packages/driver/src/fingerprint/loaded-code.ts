@@ -13,6 +13,7 @@ import {
   readManifest,
 } from "../capture/references/package-contents.js";
 import type { ModuleReference } from "../capture/references/references.js";
+import type { SourceCode } from "../capture/source/source-code.js";
 import type { AddedCode } from "../shared/added-code.js";
 
 /** A process cannot load another version of a package, so each is read once. */
@@ -20,11 +21,16 @@ const directoryToPackage = new Map<string, PackageContents & { readonly name: st
 /** The hash of each file, and the size and the change time that it had then. */
 const pathToHash = new Map<string, { readonly version: string; readonly hash: string }>();
 
-/** Resolves with a name for messages, and a version or a hash, for each package and file. The same name may repeat. */
-export async function describeLoadedCode(
-  modules: readonly ModuleReference[],
-  added: AddedCode,
-): Promise<[name: string, version: string][]> {
+interface LoadedCode {
+  /** A name for messages, and a version or a hash, for each package and file. The same name may repeat. */
+  readonly versions: readonly [name: string, version: string][];
+  /** The user's own modules. */
+  readonly sources: readonly SourceCode[];
+  /** Names further modules that executors may load. */
+  readonly unknown: string | undefined;
+}
+
+export async function describeLoadedCode(modules: readonly ModuleReference[], added: AddedCode): Promise<LoadedCode> {
   const graph = new ModuleGraph(packageAt);
   const workingFile = join(process.cwd(), "volley-eval.js");
   for (const { specifier, from } of modules) graph.addModule(specifier, from === "" ? workingFile : from);
@@ -40,7 +46,7 @@ export async function describeLoadedCode(
     const { name, version, files } = packageAt(directory);
     described.push([`the package ${name}`, `${version} ${await hashOfFiles(directory, files)}`]);
   }
-  return described;
+  return { versions: described, sources: graph.sources, unknown: graph.unknown };
 }
 
 /** An installed package is known by its version. One that is linked from a workspace changes without a new version. */
@@ -65,14 +71,15 @@ async function hashOfFiles(directory: string, files: readonly string[]): Promise
   return hash.digest("hex");
 }
 
-async function hashOfFile(path: string): Promise<string> {
-  const { size, ctimeNs } = await stat(path, { bigint: true });
-  const version = `${size} ${ctimeNs}`;
-  const known = pathToHash.get(path);
+/** Reads the whole file, unless this process has hashed it since its last change. */
+export async function hashOfFile(path: string | Buffer): Promise<string> {
+  const { size, ino, ctimeNs } = await stat(path, { bigint: true });
+  const version = `${size} ${ino} ${ctimeNs}`;
+  const known = pathToHash.get(String(path));
   if (known?.version === version) return known.hash;
   const contents = createHash("sha256");
   for await (const chunk of createReadStream(path)) contents.update(chunk as Buffer);
   const hash = contents.digest("hex");
-  pathToHash.set(path, { version, hash });
+  pathToHash.set(String(path), { version, hash });
   return hash;
 }

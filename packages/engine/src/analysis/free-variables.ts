@@ -6,12 +6,13 @@
  * is an arrow function and only arrow functions enclose the use.
  */
 
+import type { AnyNode } from "acorn";
 import type { Reference, Scope, Variable } from "eslint-scope";
 import { describeUse } from "./describe-use.js";
 import type { FreeVariables, NameUse, Span } from "./name-use.js";
 import type { ParsedFunction } from "./parse-function.js";
 import { analyzeScopes, blockFunctionsOf } from "./scopes.js";
-import type { AnyNode, ClassNode } from "./syntax.js";
+import type { ClassNode } from "./syntax.js";
 import { childrenOf, isClassNode } from "./syntax.js";
 
 /** The implicit bindings that are visible at a node. */
@@ -83,18 +84,17 @@ class Analysis {
 
   #visitClass(node: ClassNode, context: Context): void {
     const isRoot = node === this.#root;
-    if (node.superClass !== null && !isRoot) this.#visit(node.superClass, context);
+    if (node.superClass && !isRoot) this.#visit(node.superClass, context);
     const privates = new Set(context.privates);
     for (const member of node.body.body) {
-      const key = member["key"] as AnyNode | undefined;
-      if (key?.type === "PrivateIdentifier") privates.add(key["name"] as string);
+      if (member.type !== "StaticBlock" && member.key.type === "PrivateIdentifier") privates.add(member.key.name);
     }
     for (const member of node.body.body) {
       const isStaticBlock = member.type === "StaticBlock";
-      if (isRoot && (isStaticBlock || (member.type === "PropertyDefinition" && member["static"] === true))) continue;
-      if (!isRoot && member["computed"] === true) this.#visit(member["key"] as AnyNode, { ...context, privates });
-      const code = isStaticBlock ? member : (member["value"] as AnyNode | null);
-      if (code !== null) this.#visit(code, { lexicalThis: false, ownSuper: false, privates });
+      if (isRoot && (isStaticBlock || (member.type === "PropertyDefinition" && member.static))) continue;
+      if (!isRoot && !isStaticBlock && member.computed) this.#visit(member.key, { ...context, privates });
+      const code = isStaticBlock ? member : member.value;
+      if (code) this.#visit(code, { lexicalThis: false, ownSuper: false, privates });
     }
   }
 
@@ -111,14 +111,14 @@ class Analysis {
         if (ownSuper) found.superUses.push(this.#span(node));
         break;
       case "MetaProperty":
-        if ((node["meta"] as AnyNode)["name"] === "import") found.importMetas.push(this.#span(node));
+        if (node.meta.name === "import") found.importMetas.push(this.#span(node));
         else if (lexicalThis) found.newTargetUses.push(this.#span(node));
         break;
       case "ImportExpression":
         found.dynamicImports.push(this.#span({ start: node.start, end: node.start + "import".length }));
         break;
       case "PrivateIdentifier":
-        if (!privates.has(node["name"] as string)) found.privateNames.add(node["name"] as string);
+        if (!privates.has(node.name)) found.privateNames.add(node.name);
         break;
       default:
     }

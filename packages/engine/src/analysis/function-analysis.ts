@@ -3,13 +3,14 @@
  * the stage compiler to learn how a function behaves.
  */
 
+import type { AnyNode } from "acorn";
 import { findFreeVariables } from "./free-variables.js";
-import { memberName } from "./member-names.js";
+import { keyOf } from "./member-names.js";
 import type { FreeVariables, NameUse } from "./name-use.js";
 import type { ParsedFunction } from "./parse-function.js";
 import { parseFunctionSource } from "./parse-function.js";
-import type { AnyNode, FunctionNode } from "./syntax.js";
-import { childrenOf, isClassNode } from "./syntax.js";
+import type { FunctionNode } from "./syntax.js";
+import { childrenOf, identifierName, isClassNode } from "./syntax.js";
 
 export interface FunctionInfo {
   /** `native` has no source (built-ins, bound functions). `unknown` means that the source could not be parsed. */
@@ -129,9 +130,7 @@ function describe(parsed: ParsedFunction, free: FreeVariables): FunctionInfo {
     kind: parsed.kind,
     isAsync: !isClass && node.async,
     isGenerator: !isClass && node.generator,
-    params: isClass
-      ? []
-      : node.params.map((param) => (param.type === "Identifier" ? (param["name"] as string) : undefined)),
+    params: isClass ? [] : node.params.map(identifierName),
     freeNames: names,
     assignedNames: names.filter((name) => free.names.get(name)?.some((use) => use.access !== "read")),
     mutatedNames: names.filter((name) => free.names.get(name)?.some(isMutation)),
@@ -176,7 +175,7 @@ function ownUses(root: FunctionNode): OwnUses {
       found.usesThis = true;
       escapes = true;
     }
-    if (node.type === "Identifier" && node["name"] === "arguments") found.usesArguments = true;
+    if (identifierName(node) === "arguments") found.usesArguments = true;
     if (node.type === "MetaProperty") found.usesNewTarget = true;
     if (node.type === "FunctionExpression" || node.type === "FunctionDeclaration" || isClassNode(node)) continue;
     pending.push(...childrenOf(node));
@@ -185,7 +184,6 @@ function ownUses(root: FunctionNode): OwnUses {
 }
 
 function memberOfThis(node: AnyNode): string | undefined {
-  if (node.type !== "MemberExpression" || node["computed"] === true) return undefined;
-  if ((node["object"] as AnyNode).type !== "ThisExpression") return undefined;
-  return memberName(node["property"] as AnyNode);
+  const isMember = node.type === "MemberExpression" && !node.computed && node.object.type === "ThisExpression";
+  return isMember ? String(keyOf(node)) : undefined;
 }

@@ -47,7 +47,7 @@ export class FunctionTree {
   static parse(source: string): FunctionTree | undefined {
     const { parsed } = analyzeFunction(source);
     if (parsed === undefined || parsed.kind === "class") return undefined;
-    const tree = new FunctionTree(parsed.node as unknown as FunctionNode);
+    const tree = new FunctionTree(parsed.node as FunctionNode);
     return tree.#hasBlockFunctions || tree.nodes.some(isDynamic) ? undefined : tree;
   }
 
@@ -55,7 +55,7 @@ export class FunctionTree {
     this.root = root;
     this.nodes.push(root as AnyNode);
     for (const node of this.nodes) {
-      for (const child of childrenOf(node as never) as unknown as AnyNode[]) {
+      for (const child of childrenOf(node)) {
         this.#parents.set(child, node);
         this.nodes.push(child);
       }

@@ -4,8 +4,8 @@
  * kept relative to the original text.
  */
 
-import { type Options, parse } from "acorn";
-import type { AnyNode, ClassNode, FunctionNode } from "./syntax.js";
+import { type AnyNode, type Options, type Program, parse } from "acorn";
+import type { ClassNode, FunctionNode } from "./syntax.js";
 
 export interface ParsedFunction {
   readonly text: string;
@@ -56,9 +56,9 @@ export function parseFunctionSource(text: string): ParsedFunction | undefined {
   return undefined;
 }
 
-function tryParse(source: string, options: Options): AnyNode | undefined {
+function tryParse(source: string, options: Options): Program | undefined {
   try {
-    return parse(source, options) as unknown as AnyNode;
+    return parse(source, options);
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;
@@ -66,41 +66,36 @@ function tryParse(source: string, options: Options): AnyNode | undefined {
 }
 
 function unwrap(
-  program: AnyNode,
+  program: Program,
   text: string,
   base: number,
   wrapped: (typeof WRAPPERS)[number]["form"],
 ): ParsedFunction | undefined {
-  const form = wrapped === "nested" ? "expression" : wrapped;
-  const body = program["body"] as AnyNode[];
-  let expression = body.length === 1 ? (body[0]?.["expression"] as AnyNode | undefined) : undefined;
-  if (wrapped === "nested" && expression !== undefined) {
-    expression = ((expression["body"] as AnyNode)["body"] as AnyNode[])[0]?.["argument"] as AnyNode | undefined;
+  const [statement, ...others] = program.body;
+  if (statement?.type !== "ExpressionStatement" || others.length > 0) return undefined;
+  const { expression } = statement;
+  if (wrapped === "expression") return asExpression(expression, text, base);
+  if (wrapped === "nested") {
+    const [returned] = expression.type === "FunctionExpression" ? expression.body.body : [];
+    return returned?.type === "ReturnStatement" ? asExpression(returned.argument, text, base) : undefined;
   }
-  if (expression === undefined) return undefined;
-  if (form === "expression") {
-    const kind = EXPRESSION_KINDS[expression.type];
-    return kind === undefined ? undefined : { text, base, form, kind, node: expression as FunctionNode | ClassNode };
-  }
-  const members = (form === "method" ? expression["properties"] : (expression["body"] as AnyNode)["body"]) as AnyNode[];
-  const member = members.length === 1 ? members[0] : undefined;
-  if (member === undefined) return undefined;
-  const value = member["value"] as AnyNode | undefined;
-  if (value?.type !== "FunctionExpression") return undefined;
-  const memberKind = member["kind"] as string;
-  const kind = memberKind === "get" || memberKind === "set" ? memberKind : "method";
-  const keyNode = member["key"] as AnyNode;
-  const key = {
-    start: keyNode.start - base,
-    end: keyNode.end - base,
-    computed: member["computed"] === true,
-    node: keyNode,
-  };
-  return { text, base, form, kind, node: value as FunctionNode, key };
+  const [member, ...siblings] = membersOf(expression);
+  if ((member?.type !== "Property" && member?.type !== "MethodDefinition") || siblings.length > 0) return undefined;
+  if (member.value.type !== "FunctionExpression") return undefined;
+  const kind = member.kind === "get" || member.kind === "set" ? member.kind : "method";
+  const { start, end } = member.key;
+  const key = { start: start - base, end: end - base, computed: member.computed, node: member.key };
+  return { text, base, form: wrapped, kind, node: member.value, key };
 }
 
-const EXPRESSION_KINDS: Readonly<Record<string, "function" | "arrow" | "class">> = {
-  FunctionExpression: "function",
-  ArrowFunctionExpression: "arrow",
-  ClassExpression: "class",
-};
+function membersOf(node: AnyNode): readonly AnyNode[] {
+  if (node.type === "ObjectExpression") return node.properties;
+  return node.type === "ClassExpression" ? node.body.body : [];
+}
+
+function asExpression(node: AnyNode | null | undefined, text: string, base: number): ParsedFunction | undefined {
+  const parsed = { text, base, form: "expression" } as const;
+  if (node?.type === "FunctionExpression") return { ...parsed, kind: "function", node };
+  if (node?.type === "ArrowFunctionExpression") return { ...parsed, kind: "arrow", node };
+  return node?.type === "ClassExpression" ? { ...parsed, kind: "class", node } : undefined;
+}

@@ -1,41 +1,21 @@
-/** A minimal subset of ESTree. Nodes are traversed by field, so unknown syntax is still visited. */
+/** Walks acorn's syntax trees. Children are found by field, so the nodes of TypeScript and JSX are visited too. */
 
-export interface AnyNode {
-  readonly type: string;
-  readonly start: number;
-  readonly end: number;
-  readonly [field: string]: unknown;
-}
+import type { AnyNode } from "acorn";
 
-export interface IdentifierNode extends AnyNode {
-  readonly name: string;
-}
-
-export interface FunctionNode extends AnyNode {
-  readonly id: IdentifierNode | null;
-  readonly params: readonly AnyNode[];
-  readonly body: AnyNode;
-  readonly async: boolean;
-  readonly generator: boolean;
-  /** An arrow's body is an expression. */
-  readonly expression: boolean;
-}
-
-export interface ClassNode extends AnyNode {
-  readonly id: IdentifierNode | null;
-  readonly superClass: AnyNode | null;
-  readonly body: AnyNode & { readonly body: readonly AnyNode[] };
-}
+export type FunctionNode = Extract<
+  AnyNode,
+  { type: "FunctionExpression" | "FunctionDeclaration" | "ArrowFunctionExpression" }
+>;
+export type ClassNode = Extract<AnyNode, { type: "ClassExpression" | "ClassDeclaration" }>;
 
 export function isNode(value: unknown): value is AnyNode {
-  return typeof value === "object" && value !== null && typeof (value as AnyNode).type === "string";
+  return typeof value === "object" && value !== null && "type" in value && typeof value.type === "string";
 }
 
 /** All nodes directly below a node, in source order of their fields. */
 export function childrenOf(node: AnyNode): AnyNode[] {
   const found: AnyNode[] = [];
-  for (const field of Object.keys(node)) {
-    const value = node[field];
+  for (const value of Object.values(node)) {
     if (isNode(value)) {
       found.push(value);
     } else if (Array.isArray(value)) {
@@ -57,11 +37,17 @@ export function isClassNode(node: AnyNode): node is ClassNode {
   return node.type === "ClassExpression" || node.type === "ClassDeclaration";
 }
 
+/** Returns the name of an identifier, and undefined for any other node. */
+export function identifierName(node: AnyNode | null | undefined): string | undefined {
+  return node?.type === "Identifier" ? node.name : undefined;
+}
+
 /** Yields a node and all of its descendants. */
 export function* nodesOf(root: AnyNode): Iterable<AnyNode> {
   const pending = [root];
   for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
     yield node;
-    pending.push(...childrenOf(node));
+    // A table of data may have more elements than a call can have arguments.
+    for (const child of childrenOf(node)) pending.push(child);
   }
 }

@@ -41,7 +41,3 @@ export function importMeta([url = "", filename = "", dirname = ""]: readonly str
   const resolve = host.resolveFrom(filename || url);
   return Object.assign(Object.create(null) as object, { url, filename, dirname, resolve });
 }
-
-export function isPackageFile(path: string): boolean {
-  return /[\\/]node_modules[\\/]/.test(path);
-}

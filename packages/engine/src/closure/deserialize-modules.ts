@@ -1,7 +1,8 @@
 /** Resolves references to module exports and package internals in the deserializing process. */
 
+import { isPackageFile } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
-import { isPackageFile, memberOf } from "./deserialize-members.js";
+import { memberOf } from "./deserialize-members.js";
 import { VARIABLE_STEP } from "./envelope-format.js";
 import type { NodeRecord } from "./envelope-reader.js";
 import type { DeserializeHost } from "./types.js";

@@ -9,6 +9,7 @@
  */
 
 import { assert } from "../lib/assert.js";
+import { isPackageFile } from "../lib/call-sites/call-site.js";
 import { createBuiltin } from "./deserialize-builtins.js";
 import { createInstance, registerDeserializedClass, resolveClassMember } from "./deserialize-classes.js";
 import { addElement, applyIntegrityLevel, define, importMeta, setEntry } from "./deserialize-members.js";
@@ -22,7 +23,7 @@ import { resolveGlobalPath } from "./global-paths.js";
 import { rememberImplicitMethod } from "./implicit-methods.js";
 import { ReusedCode } from "./reused-code.js";
 import type { DeserializeHost } from "./types.js";
-import { isPackageFile, recordOrigin } from "./value-origins.js";
+import { recordOrigin } from "./value-origins.js";
 import type { UnfinishedSchemas } from "./zod-schemas.js";
 import { finishSchema } from "./zod-schemas.js";
 

@@ -1,5 +1,6 @@
 /** Remembers where deserialized values come from, which decides whether a task's change to them is worth a warning. */
 
+import { isPackageFile } from "../lib/call-sites/call-site.js";
 import { NODE, type NodeKind } from "./envelope-format.js";
 
 /**
@@ -19,11 +20,6 @@ const SHARED_KINDS: ReadonlySet<NodeKind> = new Set([
 ]);
 
 const valueToOrigin = new WeakMap<object, Origin>();
-
-/** Whether a script belongs to an installed package. */
-export function isPackageFile(file: string): boolean {
-  return /[\\/]node_modules[\\/]/.test(file);
-}
 
 /** `file` is the script of a function or class. */
 export function recordOrigin(value: unknown, kind: NodeKind, file: string | undefined): void {

@@ -61,8 +61,8 @@ export interface QueryDefinition {
   readonly files: readonly object[];
   /** The RDDs that it reads. */
   readonly inputs: readonly RddNode[];
-  /** Whether its rows depend on the time at which it runs, so that they cannot be compared between runs. */
-  readonly readsClock?: boolean;
+  /** Whether its rows depend on the time at which it runs or on random numbers, so that they cannot be compared between runs. */
+  readonly variesBetweenRuns?: boolean;
 }
 
 const nodeToQuery = new WeakMap<RddNode, QueryDefinition>();

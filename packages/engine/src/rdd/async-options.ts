@@ -159,8 +159,7 @@ function takesSignal(f: Function, source: string): boolean {
   const second = node.params[1];
   return (
     second !== undefined &&
-    (second.type !== "AssignmentPattern" ||
-      ((second["right"] as typeof second).type === "ObjectExpression" && source.includes("signal")))
+    (second.type !== "AssignmentPattern" || (second.right.type === "ObjectExpression" && source.includes("signal")))
   );
 }
 

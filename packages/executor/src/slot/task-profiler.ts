@@ -4,6 +4,7 @@ import type * as Inspector from "node:inspector";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { type CallNode, CallTree, FRAME_TEXT_MAX, type FrameKind } from "@volley/engine/lib/call-tree.js";
 
 const SAMPLING_INTERVAL_MICROSECONDS = 2_000;
@@ -107,7 +108,7 @@ function kindOf(name: string, file: string, caller: CallNode | undefined): Frame
   if (file.startsWith(OWN_DIRECTORY)) return name === "ask" ? "waiting" : "volley";
   if (file === STAGE_FILE) return "volley";
   if (file === "" || /^(?:node|wasm):|@duckdb/.test(file)) return caller?.kind ?? "volley";
-  if (!/[\\/]node_modules[\\/]/.test(file)) return "user";
+  if (!isPackageFile(file)) return "user";
   // A package's function can be passed to an operator, or be the continuation of an asynchronous call.
   return caller === undefined || caller.file === STAGE_FILE ? "user" : caller.kind;
 }

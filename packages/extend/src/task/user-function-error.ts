@@ -1,4 +1,4 @@
-import { isOwnFile, locationOfFrame } from "@volley/engine/lib/call-sites/call-site.js";
+import { isOwnFile, isPackageFile, locationOfFrame } from "@volley/engine/lib/call-sites/call-site.js";
 import { type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { describeThrown } from "@volley/engine/lineage/describe-thrown.js";
 import { TaskContext } from "@volley/engine/runtime/task/task-context.js";
@@ -32,6 +32,7 @@ function firstUserFrame(thrown: unknown): UserPlace | undefined {
     .filter((line) => /^\s+at /.test(line))
     .map(locationOfFrame)
     .find(
-      (place) => place !== undefined && !/^node:|[\\/]node_modules[\\/]/.test(place.file) && !isOwnFile(place.file),
+      (place) =>
+        place !== undefined && !place.file.startsWith("node:") && !isPackageFile(place.file) && !isOwnFile(place.file),
     );
 }

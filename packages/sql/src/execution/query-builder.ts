@@ -15,7 +15,6 @@ import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
-import { findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
 import { inferenceWarning } from "../sources/spark-json-types.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import { withSparkExpressions } from "../spark/operators.js";
@@ -32,6 +31,7 @@ import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import type { FunctionDefinition } from "./user-function.js";
+import { variesBetweenRuns } from "./varying-queries.js";
 
 /** A query, and the names of its columns. */
 export interface Resolved {
@@ -105,7 +105,7 @@ export class QueryBuilder {
   readonly #warnings = new Set<string>();
   #readsCache = false;
   /** Whether a query that has been bound depends on the current time. */
-  #readsClock = false;
+  #variesBetweenRuns = false;
   #reused: Reuse | undefined;
   /** The queries that are computed once for all of their uses, by name. Each may read the earlier ones. */
   readonly #shared = new Map<string, string>();
@@ -393,7 +393,12 @@ export class QueryBuilder {
       tables.map((table) => [table.columns.map(({ name, type }) => [name, type.sql]), table.definition]),
     ];
     const inputs = tables.flatMap(({ origin }) => origin ?? []);
-    return { definition, files: [...this.action.scannedFiles.values()], inputs, readsClock: this.#readsClock };
+    return {
+      definition,
+      files: [...this.action.scannedFiles.values()],
+      inputs,
+      variesBetweenRuns: this.#variesBetweenRuns,
+    };
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */
@@ -433,7 +438,7 @@ export class QueryBuilder {
     const { analyzer } = this.action;
     const tree = await analyzer.parse(sql);
     checkQuery(tree, { generated: true });
-    this.#readsClock ||= findAll(tree, isExpression).some(readsClock);
+    this.#variesBetweenRuns ||= variesBetweenRuns(tree, analyzer.functions.volatile);
     if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
     const { values, types } = this.#parametersOf(sql);
     return analyzer.withConnection(async (connection) => {

@@ -6,7 +6,7 @@ import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import type { ScanNode } from "../logical/nodes.js";
-import { type ExpressionTree, findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
+import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { type Key, type Origin, substitute, traceKey } from "../logical/trace-key.js";
 import { unabridged } from "../sources/snapshot-table.js";
 import type { Action } from "../sources/table.js";
@@ -14,6 +14,7 @@ import { tableSqlType } from "../types/delta-types.js";
 import type { BoundQuery } from "./bound-query.js";
 import { ROWS } from "./delta-changes.js";
 import { rowColumn } from "./files-with-keys.js";
+import { varies } from "./varying-queries.js";
 
 /** The types whose equal values can be told apart, like 0 and -0, or a month and 30 days. */
 const INEXACT_TYPES = /\b(FLOAT|DOUBLE|INTERVAL|VARIANT|TIME WITH TIME ZONE)\b/;
@@ -80,11 +81,6 @@ export async function describeQuery(
   const types = query.columns.map(({ name, type }) => [name, type.sql]);
   const definition = unabridged([text, types, parameters, settings.timeZone, partitionBy, revision, sources]);
   return { inputs, definition, unversioned, callsFunction };
-}
-
-function varies(node: ExpressionTree, volatile: ReadonlySet<string>) {
-  const name = node.function_name?.toLowerCase() ?? "";
-  return readsClock(node) || (volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX));
 }
 
 /** An expression over the rows of an input. */

@@ -1,16 +1,17 @@
 /** Finds state that packages keep in the global object, as monitoring SDKs do. Neither a copy nor a fresh load has it. */
 
 import { types } from "node:util";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { withInspector } from "../inspector/inspector.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { parsedFilesIn, requiredFiles } from "../modules/loaded-files.js";
-import { isPackageFile, packageRoot } from "../modules/module-refs.js";
-import { isVolleyFile, readSourceFile } from "../modules/user-sources.js";
 import { isGlobalName } from "../modules/globals.js";
-import { type ProgramConfiguration, programConfiguration } from "./package-configuration.js";
+import { parsedFilesIn, requiredFiles } from "../modules/loaded-files.js";
+import { packageRoot } from "../modules/module-refs.js";
 import { familyOf, nameOfPackage } from "../modules/package-dependencies.js";
+import { isVolleyFile, readSourceFile } from "../modules/user-sources.js";
+import { type ProgramConfiguration, programConfiguration } from "./package-configuration.js";
 
 /** A registered client is near the top of the state. */
 const VALUES_MAX = 200;

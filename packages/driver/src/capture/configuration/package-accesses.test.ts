@@ -10,7 +10,7 @@ function accessesOf(source: string, others: Record<string, string> = {}): Packag
   return packageAccesses(new SourceSet((specifier) => !specifier.startsWith(".")).factsOf(files));
 }
 
-const MARKS = { write: "=", argument: " passed", import: " imported", decorator: " decorates" };
+const MARKS = { write: "=", argument: " passed", import: " imported", decorator: " decorates", escape: " escapes" };
 
 /** `=` marks a write into the member, and `;` marks a call whose result is dropped. */
 function touched(source: string, others?: Record<string, string>): string[] {
@@ -36,6 +36,17 @@ it.each([
   [`import d from "d"; plugins.forEach(d.extend); words.map(d.trim);`, ["d.extend;"]],
   [`import a from "axios"; import retry from "retry"; retry(a, {});`, ["retry;", "axios passed"]],
   [`import "moment/locale/de"; require("other");`, ["moment/locale/de imported", "other imported"]],
+  [
+    `var import_de = require("dayjs/locale/de"), b = __toESM(require("b"), 1);`,
+    ["dayjs/locale/de imported", "b imported"],
+  ],
+  [`import de from "de"; const a = require("a"); export const b = require("b"); export { a };`, ["de imported"]],
+  [`import { Type } from "types"; let a: Type;`, []],
+  [
+    `import a from "a"; import b from "b"; table[id] = a; registry.set("b", b); table[id] = a.trim;`,
+    ["a escapes", "b escapes"],
+  ],
+  [`const get = once(() => require("a")); get().config(); vc.setup(() => require("b"));`, ["a escapes"]],
   [`import { z } from "zod"; const schema: z.ZodType = other; z.config<A>(b as B);`, ["zod.z.config;"]],
   [`import A from "amounts"; const one = new A(1); one.n = 2; one.add(1);`, []],
   [`import { own } from "./own.js"; own.start();`, []],

@@ -1,8 +1,12 @@
 /** Finds what a program's files do with packages, under any alias. package-changes.ts decides what that changes. */
 
-import { parseSourceFile, type SourceFile } from "../modules/user-sources.js";
+import { MUTATORS } from "@volley/engine/analysis/function-analysis.js";
+import type { SourceFile } from "../modules/user-sources.js";
+import { reachable } from "../source/reachable.js";
+import { SourceCode } from "../source/source-code.js";
 import {
   type CallSite,
+  COMPUTED_MEMBER,
   type Constants,
   isDropped,
   type LoadSite,
@@ -11,7 +15,7 @@ import {
   type Site,
   SourceFacts,
 } from "./source-facts.js";
-import { type Callable, type Cell, type Origin, ValueFlow } from "./value-flow.js";
+import { type Callable, type Cell, type Origin, type Term, termsOf, ValueFlow } from "./value-flow.js";
 
 /**
  * When a statement runs: while its file loads, at another time on the driver, only in tasks, or in `either` a task or
@@ -20,8 +24,8 @@ import { type Callable, type Cell, type Origin, ValueFlow } from "./value-flow.j
 export type Runs = "load" | "driver" | "either" | "task";
 
 export interface PackageAccess extends Origin {
-  /** `path` leads to the called function, to the object that is written, or to the value that is passed to a package. */
-  readonly kind: "call" | "write" | "argument" | "import" | "decorator";
+  /** `path` leads to the called function, to the object that is written, or to the value that is passed to a package. An `escape` hands a whole package to code or to a table in which it cannot be followed. */
+  readonly kind: "call" | "write" | "argument" | "import" | "decorator" | "escape";
   /** The name of the called function, or of the assigned member. */
   readonly name: string;
   readonly result: Exclude<ResultUse, "returned">;
@@ -34,6 +38,8 @@ export interface PackageAccess extends Origin {
   readonly constants?: Constants;
   /** The call has the shape of `plugin(instance)`, where another package has made the instance. */
   readonly isPlugin?: boolean;
+  /** See `LoadSite`. */
+  readonly isUnusedBinding?: boolean;
   readonly runs: Runs;
   readonly text: string;
   readonly start: number;
@@ -62,9 +68,9 @@ export class SourceSet {
   factsOf(files: readonly SourceFile[]): SourceFacts[] {
     for (const file of files) {
       if (this.#fileToFacts.has(file)) continue;
-      const program = parseSourceFile(file);
+      const { tree } = SourceCode.ofLoadedModule(file.source);
       const isPackage = (specifier: string) => this.#isPackage(specifier, file.path);
-      this.#fileToFacts.set(file, program && new SourceFacts(file, program, this.#properties, isPackage));
+      this.#fileToFacts.set(file, tree && new SourceFacts(file, tree, this.#properties, isPackage));
     }
     return files.flatMap((file) => this.#fileToFacts.get(file) ?? []);
   }
@@ -83,15 +89,22 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
         if (origin.specifier !== "") accesses.push({ ...shared, ...origin, runs: runsOf(within), ...own });
       }
     };
-    for (const { specifier, isPackage, isForEffects, ...site } of facts.loads) {
+    for (const { specifier, isPackage, isForEffects, isUnusedBinding, ...site } of facts.loads) {
       if (isPackage && isForEffects && !isBoundElsewhere(specifier, facts, files))
-        add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import" });
+        add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import", isUnusedBinding });
     }
-    for (const write of facts.writes)
+    const addEscape = (site: Site, terms: readonly Term[]) => {
+      const wholePackages = flow.origins(terms).filter(({ path, isIndirect }) => path.length === 0 && !isIndirect);
+      add(site, wholePackages, { kind: "escape" });
+    };
+    for (const write of facts.writes) {
       add(write, flow.origins(write.holder), { kind: "write", name: write.name, constants: write.constants });
+      if (write.name === COMPUTED_MEMBER) addEscape(write, write.values);
+    }
     for (const call of facts.calls) {
       const { name, args, literal, subject, constants } = call;
       const callees = flow.origins(call.callee);
+      if (flow.callables(call.callee).length === 0 && callees.length === 0) addEscape(call, keptBy(call, flow, runsOf));
       const result = call.result !== "returned" ? call.result : ignored.has(call.within) ? "dropped" : "used";
       const hasTarget = args.length > 1 && literal === undefined;
       const isPlugin =
@@ -120,6 +133,13 @@ export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] 
     }
   }
   return accesses;
+}
+
+/** Returns what a call of an unknown function may keep: the element of a collection, or the result of a loader. */
+function keptBy({ name, args }: CallSite, flow: ValueFlow, runsOf: (callable: Callable) => Runs): Term[] {
+  if (MUTATORS.has(name)) return args.flat();
+  const loaders = name === "then" ? [] : flow.callables(args.flat()).filter((one) => runsOf(one) === "driver");
+  return loaders.flatMap(({ result }) => termsOf(result));
 }
 
 /** Finds where each function runs, and the functions whose result is `ignored`. */
@@ -157,14 +177,6 @@ function callGraph(files: readonly SourceFacts[], calls: readonly CallSite[], fl
 function append<K, V>(map: Map<K, V[]>, key: K, values: readonly V[]): void {
   if (!map.has(key)) map.set(key, []);
   map.get(key)?.push(...values);
-}
-
-export function reachable<T>(starts: Iterable<T>, next: (from: T) => Iterable<T>): Set<T> {
-  const found = new Set(starts);
-  for (const from of found) {
-    for (const to of next(from)) found.add(to);
-  }
-  return found;
 }
 
 /** Rollup repeats the imports of a chunk in the chunks that import it, without their names, only so that they load earlier. */

@@ -11,20 +11,21 @@ import {
   isMutation,
   MUTATORS,
 } from "@volley/engine/analysis/function-analysis.js";
-import { memberName } from "@volley/engine/analysis/member-names.js";
+import { nameOf } from "@volley/engine/analysis/member-names.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
-import type { AnyNode } from "@volley/engine/analysis/syntax.js";
-import { nodesOf } from "@volley/engine/analysis/syntax.js";
+import { type ClassNode, type FunctionNode, identifierName, nodesOf } from "@volley/engine/analysis/syntax.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import type { AnyNode } from "acorn";
 import { boundParts } from "../inspector/bound-functions.js";
-import { isScratch } from "../source/scratch-variables.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { type Inspector, type ScopeSnapshot, withInspector } from "../inspector/inspector.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { isPackageFile, loadedExports, packageRoot } from "../modules/module-refs.js";
-import { readMember } from "../modules/module-values.js";
 import { isGlobalName } from "../modules/globals.js";
-import type { PackageAccess } from "./package-accesses.js";
+import { loadedExports, packageRoot } from "../modules/module-refs.js";
+import { readMember } from "../modules/module-values.js";
 import { hasAddon, withDependencies } from "../modules/package-dependencies.js";
+import { isScratch } from "../source/scratch-variables.js";
+import type { PackageAccess } from "./package-accesses.js";
 import { isDropped } from "./source-facts.js";
 
 export interface PackageChange {
@@ -57,6 +58,7 @@ export function changeOf(access: PackageAccess, root: string): PackageChange | u
 
 function findChange(access: PackageAccess, root: string): PackageChange | undefined {
   const { kind, path, name, result, isIndirect, hasTarget } = access;
+  if (kind === "escape") return undefined;
   const certain = { isDeliberate: true, isGuess: false, isCopyable: true };
   // `import "moment-timezone"` modifies moment, and inversify's decorators modify packages three levels down.
   if (kind === "import" || kind === "decorator")
@@ -225,9 +227,8 @@ function callOf(use: NameUse): readonly string[] | undefined {
 /** Returns the member path of a call such as `this.classes.register(x)`. */
 function calledOnThis(call: AnyNode): string[][] {
   const path: string[] = [];
-  let at = call.type === "CallExpression" ? (call["callee"] as AnyNode) : undefined;
-  for (; at?.type === "MemberExpression"; at = at["object"] as AnyNode)
-    path.unshift(memberName(at["property"] as AnyNode));
+  let at = call.type === "CallExpression" ? call.callee : undefined;
+  for (; at?.type === "MemberExpression"; at = at.object) path.unshift(nameOf(at));
   return at?.type === "ThisExpression" && path.length > 1 ? [path] : [];
 }
 
@@ -272,63 +273,73 @@ function isBasePrototype(value: object): boolean {
 /** Whether a function contains `globalThis[key] = value` or `Object.defineProperty(globalThis, key, ...)`. */
 function writesToGlobalObject({ parsed }: FunctionAnalysis): boolean {
   return [...(parsed === undefined ? [] : nodesOf(parsed.node))].some((node) => {
-    const left =
-      node.type === "AssignmentExpression" && node["operator"] === "=" ? (node["left"] as AnyNode) : undefined;
-    const isDefined = calledMember(node) === "defineProperty";
-    const [object, key] = (
-      isDefined ? node["arguments"] : left?.["computed"] === true ? [left["object"], left["property"]] : []
-    ) as AnyNode[];
-    return (object?.["name"] === "globalThis" || object?.["name"] === "global") && key?.type !== "Literal";
+    const [object, key] = definedMember(node);
+    return (identifierName(object) === "globalThis" || identifierName(object) === "global") && key?.type !== "Literal";
   });
+}
+
+/** Returns the object and the key of `object[key] = value` or of `defineProperty(object, key)`. */
+function definedMember(node: AnyNode): readonly AnyNode[] {
+  if (node.type === "CallExpression") return calledMember(node) === "defineProperty" ? node.arguments : [];
+  if (node.type !== "AssignmentExpression" || node.operator !== "=") return [];
+  return node.left.type === "MemberExpression" && node.left.computed ? [node.left.object, node.left.property] : [];
 }
 
 /** Returns the name of the method that a node calls. */
 function calledMember(node: AnyNode): string | undefined {
-  const callee = node.type === "CallExpression" ? (node["callee"] as AnyNode) : undefined;
-  return callee?.type === "MemberExpression" ? memberName(callee["property"] as AnyNode) : undefined;
+  return node.type === "CallExpression" && node.callee.type === "MemberExpression" ? nameOf(node.callee) : undefined;
 }
 
-const ADDERS: ReadonlySet<string | undefined> = new Set(["push", "unshift", "splice", "set", "add"]);
+const ADDERS: ReadonlySet<string> = new Set(["push", "unshift", "splice", "set", "add"]);
 
 /** Whether a function writes to a member of `this`, also under an alias (`var self = this`), or of itself. */
-function writesToReceiver(fn: AnyNode, isArrow: boolean): boolean {
+function writesToReceiver(fn: FunctionNode | ClassNode): boolean {
   const nodes = [...nodesOf(fn)];
-  const isThis = (node: unknown) => !isArrow && (node as AnyNode | null | undefined)?.type === "ThisExpression";
-  const aliases = nodes.filter(({ init, right }) => isThis(init ?? right)).map(({ id, left }) => id ?? left);
-  const names = new Set([fn["id"], ...aliases].map((node) => (node as AnyNode | null | undefined)?.["name"] ?? ""));
-  return nodes.some((node) => {
-    const added = ADDERS.has(calledMember(node)) ? (node["callee"] as AnyNode)["object"] : undefined;
-    let at = (node.type === "AssignmentExpression" ? node["left"] : added) as AnyNode | undefined;
-    if (at?.type !== "MemberExpression") return false;
-    while (at.type === "MemberExpression") at = at["object"] as AnyNode;
-    return isThis(at) || names.has(at["name"] as string);
+  const isThis = (node: AnyNode | null | undefined) =>
+    fn.type !== "ArrowFunctionExpression" && node?.type === "ThisExpression";
+  const aliases = nodes.map((node) => {
+    if (node.type === "VariableDeclarator" && isThis(node.init)) return node.id;
+    return "right" in node && isThis(node.right) ? node.left : undefined;
   });
+  const names = new Set([fn.id, ...aliases].map(identifierName));
+  return nodes.some((node) => {
+    let at = changedBy(node);
+    if (at?.type !== "MemberExpression") return false;
+    while (at.type === "MemberExpression") at = at.object;
+    return isThis(at) || (at.type === "Identifier" && names.has(at.name));
+  });
+}
+
+/** Returns the target of an assignment, or the collection to which a call adds. */
+function changedBy(node: AnyNode): AnyNode | undefined {
+  if (node.type === "AssignmentExpression") return node.left;
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
+  return ADDERS.has(nameOf(node.callee)) ? node.callee.object : undefined;
 }
 
 /** Whether a function assigns to or mutates an outer variable, or passes one to a callback parameter. */
 function writesOutside(analysis: FunctionAnalysis): boolean {
-  const { free, parsed, info } = analysis;
+  const { free, parsed } = analysis;
   if (free === undefined || parsed === undefined) return false;
-  if (writesToReceiver(parsed.node, info.kind === "arrow")) return true;
+  if (writesToReceiver(parsed.node)) return true;
   for (const [name, uses] of free.names) {
     if (isGlobalName(name)) continue;
     if (uses.some(isMutation)) return true;
     if (uses.some(({ access }) => access === "write") && !isScratch(analysis, name)) return true;
   }
   const isOutside = (node: AnyNode | undefined): boolean =>
-    node?.type === "Identifier" && free.names.has(node["name"] as string) && !isGlobalName(node["name"] as string);
+    node?.type === "Identifier" && free.names.has(node.name) && !isGlobalName(node.name);
   // Compiled CommonJS has `exports.config` for an exported variable `config`.
   const isBelowOutside = (node: AnyNode | undefined): boolean =>
-    node?.type === "MemberExpression" ? isBelowOutside(node["object"] as AnyNode) : isOutside(node);
+    node?.type === "MemberExpression" ? isBelowOutside(node.object) : isOutside(node);
   return [...nodesOf(parsed.node)].some((node) => {
     if (node.type !== "CallExpression") return false;
-    const callee = node["callee"] as AnyNode;
-    const args = node["arguments"] as AnyNode[];
-    if (callee.type === "Identifier") return free.parameterUses.has(callee["name"] as string) && args.some(isOutside);
+    const { callee, arguments: args } = node;
+    if (callee.type === "Identifier") return free.parameterUses.has(callee.name) && args.some(isOutside);
     return (
       callee.type === "MemberExpression" &&
-      (callee["object"] as AnyNode)["name"] === "Object" &&
-      /^(assign|define)/.test(String((callee["property"] as AnyNode)["name"])) &&
+      identifierName(callee.object) === "Object" &&
+      /^(assign|define)/.test(nameOf(callee)) &&
       isBelowOutside(args[0])
     );
   });

@@ -5,12 +5,13 @@
 
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
-import { importTable } from "../source/import-table.js";
 import { loadedFile, packageDirectory, recordEntryFile } from "../modules/module-refs.js";
-import { isVolleyPackage, readSourceFile, type SourceFile, userSources } from "../modules/user-sources.js";
-import { type PackageAccess, packageAccesses, reachable, SourceSet } from "./package-accesses.js";
-import { changeOf, type PackageChange } from "./package-changes.js";
 import { directDependencies, nameOfPackage, peersOf, withDependencies } from "../modules/package-dependencies.js";
+import { isVolleyPackage, readSourceFile, type SourceFile, userSources } from "../modules/user-sources.js";
+import { reachable } from "../source/reachable.js";
+import { SourceCode } from "../source/source-code.js";
+import { type PackageAccess, packageAccesses, SourceSet } from "./package-accesses.js";
+import { changeOf, type PackageChange } from "./package-changes.js";
 import { type LoadSite, moduleKey, type SourceFacts } from "./source-facts.js";
 
 export interface Configuration extends PackageChange {
@@ -95,6 +96,8 @@ export class ProgramConfiguration {
   /** Whether the program may reach a package in a way that the analysis cannot follow. */
   isHidden(root: string): boolean {
     if (nameOfPackage(root) === TEST_RUNNER) return false;
+    if (this.accesses.some((access) => access.kind === "escape" && access.runs !== "task" && rootOf(access) === root))
+      return true;
     const name = `${nameOfPackage(root)}/`;
     return this.files.some(({ hiddenLoads }) =>
       hiddenLoads.some((prefix) => name.startsWith(prefix) || prefix.startsWith(name)),
@@ -112,6 +115,8 @@ export class ProgramConfiguration {
     return this.accesses.flatMap((access) => {
       const root = rootOf(access);
       if (access.runs === "task" || isVolleyPackage(root) || nameOfPackage(root) === TEST_RUNNER) return [];
+      // Loading the package on an executor repeats this.
+      if (root === target && isMainImport(access)) return [];
       if (root !== target && (access.result === "used" || !withDependencies(root).has(target))) return [];
       // A decorator may keep its state in an internal package, but not in one that the user has chosen, such as rxjs.
       if (root !== target && access.kind === "decorator" && this.isChosen(target)) return [];
@@ -175,7 +180,7 @@ function recordEntries(facts: SourceFacts): void {
   recorded.add(facts);
   const { path, source } = facts.file;
   if (source.length > PARSED_MAX || !facts.loads.some((load) => load.isPackage)) return;
-  for (const load of importTable(source).names.values()) recordEntryFile(load, path);
+  for (const load of SourceCode.ofLoadedModule(source).importTable.names.values()) recordEntryFile(load, path);
 }
 
 /** Returns what a package's entry point, and the files that it imports, do with other packages while they load. */

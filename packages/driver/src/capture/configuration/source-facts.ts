@@ -5,15 +5,33 @@
 
 import { isBuiltin } from "node:module";
 import { basename, dirname, extname, resolve } from "node:path";
-import { literalKey, memberName } from "@volley/engine/analysis/member-names.js";
-import { analyzeScopes } from "@volley/engine/analysis/scopes.js";
-import { type AnyNode, childrenOf, isClassNode, isFunctionNode, isNode } from "@volley/engine/analysis/syntax.js";
-import type { Program } from "acorn";
+import { soleReturnValue } from "@volley/engine/analysis/function-tree.js";
+import { calleeOf, type KeyedNode, keyOf, literalKey, nameOf } from "@volley/engine/analysis/member-names.js";
+import {
+  type ClassNode,
+  childrenOf,
+  type FunctionNode,
+  identifierName,
+  isClassNode,
+  isFunctionNode,
+} from "@volley/engine/analysis/syntax.js";
+import type {
+  AnyNode,
+  AssignmentExpression,
+  CallExpression,
+  ExportAllDeclaration,
+  ExportNamedDeclaration,
+  ImportDeclaration,
+  NewExpression,
+  VariableDeclarator,
+} from "acorn";
 import { isBundle, type SourceFile } from "../modules/user-sources.js";
+import { type Load, loadAt } from "../source/module-loads.js";
+import { decoratorsOf, isTypeOnly, type SyntaxTree, unwrapped } from "../source/syntax-tree.js";
 import { type Call, Callable, Cell, type Term, termsOf } from "./value-flow.js";
 
 /** Stands for a computed key in a member path. */
-const COMPUTED_MEMBER = "*";
+export const COMPUTED_MEMBER = "*";
 
 /**
  * What happens to the value of an expression. `awaited` is dropped after `await`, `chained` is the receiver of a dropped
@@ -46,6 +64,7 @@ export type Constants = readonly (readonly [path: string, value: string])[];
 export interface WriteSite extends Site {
   /** The object whose property is assigned or deleted. */
   readonly holder: readonly Term[];
+  readonly values: readonly Term[];
   readonly name: string;
   readonly constants: Constants;
 }
@@ -53,9 +72,11 @@ export interface WriteSite extends Site {
 export interface LoadSite extends Site {
   readonly specifier: string;
   readonly isPackage: boolean;
-  readonly kind: "import" | "require" | "dynamic";
+  readonly kind: Load["kind"];
   /** The module is loaded only for its side effects. */
   readonly isForEffects: boolean;
+  /** That is only known because no code reads its variable. Compilers bind every import, and authors leave unused ones. */
+  readonly isUnusedBinding: boolean;
 }
 
 /** Identifies one of the program's modules by its base name, which is the same for every loader and path alias. */
@@ -64,17 +85,6 @@ export function moduleKey(specifier: string, from: string): string {
   const name = basename(path, extname(path));
   return name === "index" ? basename(dirname(path)) : name;
 }
-
-/** These wrap an expression without changing its value. */
-const WRAPPERS = new Set([
-  "ChainExpression",
-  "TSAsExpression",
-  "TSNonNullExpression",
-  "TSSatisfiesExpression",
-  "TSTypeAssertion",
-]);
-const VITE_IMPORT = "__vite_ssr_import_";
-const VITE_DYNAMIC_IMPORT = "__vite_ssr_dynamic_import__";
 
 export class SourceFacts {
   readonly file: SourceFile;
@@ -89,83 +99,106 @@ export class SourceFacts {
   /** Some call is passed a prototype, so any call may have returned a decorator: `type(Animal.prototype, "legs")`. */
   passesPrototype = false;
 
-  readonly #properties: Map<string, Cell>;
-  readonly #isBundle: boolean;
-  readonly #isPackage: (specifier: string) => boolean;
-  readonly #identifierToCell = new Map<unknown, Cell>();
-  /** The variables that are never read. */
-  readonly #unused = new Set<unknown>();
-  readonly #nodeToCall = new Map<AnyNode, CallSite>();
-  /** The cells of the program's own modules. */
-  readonly #modules = new Set<Cell>();
-  #within = this.top;
-  /** The value of `this` in the enclosing function that is not an arrow. */
-  #receiver = this.top.receiver;
-
   /** `properties` maps the names of properties and exports to their values. A program's files share it. */
   constructor(
     file: SourceFile,
-    program: Program,
+    tree: SyntaxTree,
     properties: Map<string, Cell>,
     isPackage: (specifier: string) => boolean,
   ) {
     this.file = file;
-    this.#isBundle = isBundle(file.source);
-    if (this.#isBundle) this.hiddenLoads.push("");
+    new FactReader(this, tree, properties, isPackage).read();
+  }
+}
+
+/** Walks the tree once. The facts outlive it, and do not refer to the tree. */
+class FactReader {
+  readonly #facts: SourceFacts;
+  readonly #tree: SyntaxTree;
+  readonly #properties: Map<string, Cell>;
+  readonly #isBundle: boolean;
+  readonly #isPackage: (specifier: string) => boolean;
+  readonly #identifierToCell = new Map<unknown, Cell>();
+  /** The declarations of the variables that are never read. */
+  readonly #unused = new Set<unknown>();
+  /** The calls that load a module into such a variable. */
+  readonly #unusedLoads = new Set<AnyNode>();
+  readonly #nodeToCall = new Map<AnyNode, CallSite>();
+  /** The cells of the program's own modules. */
+  readonly #modules = new Set<Cell>();
+  /** The functions that assign to the `exports` of a parameter, as the entries in a bundler's table of modules do. */
+  readonly #tableEntries = new Set<Callable>();
+  #within: Callable;
+  /** The value of `this` in the enclosing function that is not an arrow. */
+  #receiver: Cell;
+
+  constructor(
+    facts: SourceFacts,
+    tree: SyntaxTree,
+    properties: Map<string, Cell>,
+    isPackage: (specifier: string) => boolean,
+  ) {
+    this.#facts = facts;
+    this.#tree = tree;
+    this.#isBundle = isBundle(tree.text);
     this.#properties = properties;
     this.#isPackage = isPackage;
-    for (const { type, variables } of analyzeScopes(program).scopes) {
+    this.#within = facts.top;
+    this.#receiver = facts.top.receiver;
+  }
+
+  read(): void {
+    if (this.#isBundle) this.#facts.hiddenLoads.push("");
+    for (const { type, variables } of this.#tree.scopes.scopes) {
       for (const { name, identifiers, references } of variables) {
         // A class declares its name twice, inside and outside of its body.
         const declared = this.#identifierToCell.get(identifiers[0]);
         const cell = declared ?? (type === "module" || type === "global" ? this.#topLevel(name) : new Cell());
         for (const node of [...identifiers, ...references.map(({ identifier }) => identifier)])
           this.#identifierToCell.set(node, cell);
-        if (references.length === 1) this.#unused.add(identifiers[0]);
+        if (this.#tree.isJavaScript && !references.some((reference) => reference.isRead()))
+          this.#unused.add(identifiers[0]);
       }
     }
-    this.#visit(program as unknown as AnyNode);
-    for (const held of [this.#identifierToCell, this.#unused, this.#nodeToCall]) held.clear();
+    this.#visit(this.#tree.root);
   }
 
   /** Records the facts in a node, and returns the values that it may have. */
-  #visit(node: unknown, use: ResultUse = "used"): Term[] {
-    if (!isNode(node)) return [];
-    if (WRAPPERS.has(node.type)) return this.#visit(node["expression"], use);
+  #visit(wrapped: AnyNode | null | undefined, use: ResultUse = "used"): Term[] {
+    if (!wrapped) return [];
+    const node = unwrapped(wrapped);
     if (isFunctionNode(node)) return this.#function(node);
     if (isClassNode(node)) return this.#class(node);
     switch (node.type) {
       case "Identifier":
-        return this.#variable(node);
+        return this.#variable(node.name, node);
       case "ThisExpression":
         return termsOf(this.#receiver);
       case "MemberExpression":
-        if (node["computed"] === true) this.#visit(node["property"]);
-        return this.#member(this.#visit(node["object"], use === "chained" ? use : "used"), keyOf(node));
+        if (node.computed) this.#visit(node.property);
+        return this.#member(this.#visit(node.object, use === "chained" ? use : "used"), keyText(node));
       case "CallExpression":
       case "NewExpression":
         return this.#call(node, use);
       case "ImportExpression":
-        this.#findComputedLoad(node["source"] as AnyNode);
-        return this.#load(node, node["source"] as AnyNode, "dynamic", isDropped(use));
+        return this.#load(node, isDropped(use));
       case "AwaitExpression":
-        return this.#visit(node["argument"], use === "dropped" ? "awaited" : use);
+        return this.#visit(node.argument, use === "dropped" ? "awaited" : use);
       case "SequenceExpression":
-        return listIn(node, "expressions")
-          .map((item, index, all) => this.#visit(item, index === all.length - 1 ? use : "dropped"))
-          .at(-1)!;
+        for (const item of node.expressions.slice(0, -1)) this.#visit(item, "dropped");
+        return this.#visit(node.expressions.at(-1), use);
       case "LogicalExpression":
-        return [...this.#visit(node["left"]), ...this.#visit(node["right"], use)];
+        return [...this.#visit(node.left), ...this.#visit(node.right, use)];
       case "ConditionalExpression":
-        this.#visit(node["test"]);
-        return [...this.#visit(node["consequent"], use), ...this.#visit(node["alternate"], use)];
+        this.#visit(node.test);
+        return [...this.#visit(node.consequent, use), ...this.#visit(node.alternate, use)];
       case "ArrayExpression":
-        return listIn(node, "elements").flatMap((item) => indirect(this.#visit(item)));
+        return node.elements.flatMap((item) => indirect(this.#visit(item)));
       case "AssignmentExpression": {
-        const values = this.#visit(node["right"]);
+        const values = this.#visit(node.right);
         this.#findTableEntry(node);
-        if (use === "dropped") this.#findDecorator(node["right"] as AnyNode);
-        return this.#assign(node["left"], values, node);
+        if (use === "dropped") this.#findDecorator(node.right);
+        return this.#assign(node.left, values, node);
       }
       default:
         this.#visitForEffects(node, use);
@@ -174,51 +207,47 @@ export class SourceFacts {
   }
 
   #visitForEffects(node: AnyNode, use: ResultUse): void {
-    const { type, operator, argument } = node;
-    if (type === "ExpressionStatement") {
-      this.#visit(node["expression"], "dropped");
-    } else if (type === "UpdateExpression" || operator === "delete") {
-      this.#assign(argument, [], node);
-    } else if (type === "UnaryExpression") {
-      this.#visit(argument, operator === "void" ? "dropped" : use);
-    } else if (type === "ReturnStatement") {
-      this.#within.result.sources.push(...this.#visit(argument, "returned"));
-    } else if (type === "VariableDeclarator") {
+    if (node.type === "ExpressionStatement") {
+      this.#visit(node.expression, "dropped");
+    } else if (node.type === "UpdateExpression" || (node.type === "UnaryExpression" && node.operator === "delete")) {
+      this.#assign(node.argument, [], node);
+    } else if (node.type === "UnaryExpression") {
+      this.#visit(node.argument, node.operator === "void" ? "dropped" : use);
+    } else if (node.type === "ReturnStatement") {
+      this.#within.result.sources.push(...this.#visit(node.argument, "returned"));
+    } else if (node.type === "VariableDeclarator") {
       this.#declare(node);
-    } else if (type === "ImportDeclaration") {
+    } else if (node.type === "ImportDeclaration") {
       this.#import(node);
-    } else if (type.startsWith("Export")) {
+    } else if (node.type === "ExportDefaultDeclaration") {
+      this.#store("default", this.#visit(node.declaration));
+    } else if (node.type === "ExportNamedDeclaration" || node.type === "ExportAllDeclaration") {
       this.#export(node);
-    } else if (type === "Property" || type === "PropertyDefinition" || type === "MethodDefinition") {
-      this.#define(node);
-    } else if (type === "Decorator") {
-      this.#decorator(node["expression"] as AnyNode);
-    } else if (type === "ForOfStatement") {
-      const left = node["left"] as AnyNode;
-      this.#assign(listIn(left, "declarations")[0]?.["id"] ?? left, indirect(this.#visit(node["right"])), left);
-      this.#visit(node["body"]);
+    } else if (node.type === "Property" || node.type === "PropertyDefinition" || node.type === "MethodDefinition") {
+      this.#decorate(node);
+      const values = this.#visit(node.value);
+      this.#store(keyText(node), "kind" in node && node.kind === "get" ? resultsOf(values) : values);
+    } else if (node.type === "ForOfStatement") {
+      const target = node.left.type === "VariableDeclaration" ? node.left.declarations[0]?.id : node.left;
+      this.#assign(target, indirect(this.#visit(node.right)), node.left);
+      this.#visit(node.body);
     } else {
       for (const child of childrenOf(node)) this.#visit(child);
     }
   }
 
-  /** Finds an external package in a bundler's table of modules: `(module) => { module.exports = require("x"); }`. */
-  #findTableEntry(assignment: AnyNode): void {
-    if (this.#within === this.top || nameOf(assignment["left"]) !== "exports") return;
-    const load = this.loads.at(-1);
-    if (load?.start === (assignment["right"] as AnyNode).start) this.hiddenLoads.push(`${load.specifier}/`);
-  }
-
-  #findComputedLoad(source: AnyNode | undefined): void {
-    if (source !== undefined && literalKey(source) === undefined) this.hiddenLoads.push(prefixOf(source));
+  #findTableEntry({ left }: AssignmentExpression): void {
+    if (left.type !== "MemberExpression" || keyOf(left) !== "exports") return;
+    const module = this.#identifierToCell.get(left.object);
+    const isParameter = module?.sources.some(({ cell }) => this.#within.parameters.includes(cell));
+    if (isParameter === true) this.#tableEntries.add(this.#within);
   }
 
   #site(node: AnyNode): Site {
-    return { text: this.file.source.slice(node.start, node.end), start: node.start, within: this.#within };
+    return { text: this.#tree.text.slice(node.start, node.end), start: node.start, within: this.#within };
   }
 
-  #variable(node: AnyNode): Term[] {
-    const name = node["name"] as string;
+  #variable(name: string, node: AnyNode): Term[] {
     const cell = this.#identifierToCell.get(node);
     if (cell !== undefined) return termsOf(cell);
     if (name !== "Object" && name !== "Reflect") return termsOf(this.#topLevel(name));
@@ -227,7 +256,7 @@ export class SourceFacts {
 
   /** These are found by name, because the scope analysis does not resolve the names in decorators. */
   #topLevel(name: string): Cell {
-    return this.#property(`${this.file.path} ${name}`);
+    return this.#property(`${this.#facts.file.path} ${name}`);
   }
 
   #property(name: string): Cell {
@@ -256,161 +285,175 @@ export class SourceFacts {
 
   #store(name: string, values: readonly Term[]): void {
     const isModule = name === "default" || name === "exports";
-    this.#property(isModule ? `module ${moduleKey(this.file.path, "")}` : name).sources.push(...values);
+    this.#property(isModule ? `module ${moduleKey(this.#facts.file.path, "")}` : name).sources.push(...values);
   }
 
-  #define(node: AnyNode): void {
-    for (const decorator of listIn(node, "decorators")) this.#visit(decorator);
-    const values = this.#visit(node["value"]);
-    this.#store(keyOf(node), node["kind"] === "get" ? resultsOf(values) : values);
+  #declare({ id, init }: VariableDeclarator): void {
+    let call: AnyNode | null | undefined = this.#unused.has(id) ? init : undefined;
+    if (call?.type === "AwaitExpression") call = call.argument;
+    // The load may be the first argument of an interop helper, which a minifier renames.
+    if (call?.type === "CallExpression" && loadAt(call, this.#tree) === undefined) [call] = call.arguments;
+    if (call) this.#unusedLoads.add(call);
+    this.#assign(id, this.#visit(init), id);
   }
 
-  #declare(node: AnyNode): void {
-    const id = node["id"] as AnyNode;
-    // Vite gives a name even to a module that is imported for its side effects.
-    const isForEffects = String(id["name"]).startsWith(VITE_IMPORT) && this.#unused.has(id);
-    this.#assign(id, this.#visit(node["init"], isForEffects ? "dropped" : "used"), node);
-  }
-
-  #assign(target: unknown, values: Term[], statement: AnyNode): Term[] {
-    if (!isNode(target)) return values;
+  #assign(wrapped: AnyNode | null | undefined, values: Term[], statement: AnyNode): Term[] {
+    if (!wrapped) return values;
+    const target = unwrapped(wrapped);
     if (target.type === "Identifier") {
-      this.#variable(target)[0]?.cell.sources.push(...values);
+      this.#variable(target.name, target)[0]?.cell.sources.push(...values);
     } else if (target.type === "MemberExpression") {
-      const name = keyOf(target);
-      const constants = constantsOf(statement["right"], "");
-      this.writes.push({ ...this.#site(statement), holder: this.#visit(target["object"]), name, constants });
+      const name = keyText(target);
+      const constants = statement.type === "AssignmentExpression" ? constantsOf(statement.right, "") : [];
+      this.#facts.writes.push({
+        ...this.#site(statement),
+        holder: this.#visit(target.object),
+        name,
+        constants,
+        values,
+      });
       this.#store(name, values);
     } else if (target.type === "AssignmentPattern") {
-      this.#assign(target["left"], [...values, ...this.#visit(target["right"])], statement);
+      this.#assign(target.left, [...values, ...this.#visit(target.right)], statement);
     } else if (target.type === "ObjectPattern") {
-      for (const item of listIn(target, "properties"))
-        this.#assign(item["value"] ?? item["argument"], this.#member(values, keyOf(item)), statement);
+      for (const item of target.properties) {
+        if (item.type === "RestElement") this.#assign(item, this.#member(values, COMPUTED_MEMBER), statement);
+        else this.#assign(item.value, this.#member(values, keyText(item)), statement);
+      }
     } else if (target.type === "ArrayPattern") {
-      for (const item of listIn(target, "elements")) this.#assign(item, indirect(values), statement);
-    } else {
-      this.#assign(target["expression"] ?? target["argument"] ?? target["parameter"], values, statement);
+      for (const item of target.elements) this.#assign(item, indirect(values), statement);
+    } else if (target.type === "RestElement") {
+      this.#assign(target.argument, values, statement);
     }
     return values;
   }
 
-  #function(node: AnyNode): Term[] {
+  #function(node: FunctionNode): Term[] {
+    const { loads, hiddenLoads } = this.#facts;
     const outer = this.#within;
     const callable = new Callable();
     outer.inner.push(callable);
     this.#within = callable;
     const outerReceiver = this.#receiver;
     if (node.type !== "ArrowFunctionExpression") this.#receiver = callable.receiver;
-    for (const parameter of listIn(node, "params")) {
+    for (const parameter of node.params) {
       const cell = new Cell();
       callable.parameters.push(cell);
       this.#assign(parameter, termsOf(cell), parameter);
     }
-    callable.result.sources.push(...this.#visit(node["body"], "returned"));
+    const firstLoad = loads.length;
+    callable.result.sources.push(...this.#visit(node.body, "returned"));
+    // Other entries get these exports by a number, which cannot be followed.
+    if (this.#tableEntries.has(callable))
+      hiddenLoads.push(...loads.slice(firstLoad).map(({ specifier }) => `${specifier}/`));
     this.#within = outer;
     this.#receiver = outerReceiver;
-    return this.#assign(node["id"], termsOf(new Cell(callable)), node);
+    return this.#assign(node.id, termsOf(new Cell(callable)), node);
   }
 
-  #class(node: AnyNode): Term[] {
+  #class(node: ClassNode): Term[] {
     const constructors: Term[] = [];
-    for (const item of [node["superClass"], ...listIn(node, "decorators")]) this.#visit(item);
-    for (const member of listIn(node["body"] as AnyNode, "body")) {
-      if (member["kind"] === "constructor") constructors.push(...this.#visit(member["value"]));
+    this.#visit(node.superClass);
+    this.#decorate(node);
+    for (const member of node.body.body) {
+      if (member.type === "MethodDefinition" && member.kind === "constructor")
+        constructors.push(...this.#visit(member.value));
       else this.#visit(member);
     }
-    return this.#assign(node["id"], constructors, node);
+    return this.#assign(node.id, constructors, node);
   }
 
-  #load(node: AnyNode, source: AnyNode, kind: LoadSite["kind"], isForEffects: boolean): Term[] {
-    const specifier = String(literalKey(source) ?? "");
+  #load(node: AnyNode, isDroppedResult: boolean, isUnusedBinding = this.#unusedLoads.has(node)): Term[] {
+    const load = loadAt(node, this.#tree);
+    if (load === undefined) return [];
+    const { kind, specifier = "", argument } = load;
+    if (load.specifier === undefined) this.#facts.hiddenLoads.push(prefixOf(argument));
     if (isBuiltin(specifier)) return [];
     const isPackage = this.#isPackage(specifier);
-    const file = this.file.path;
-    this.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects });
+    const file = this.#facts.file.path;
+    const isForEffects = isDroppedResult || isUnusedBinding;
+    this.#facts.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects, isUnusedBinding });
     if (isPackage) return termsOf(new Cell({ specifier, file, path: [], isIndirect: false }));
     const module = this.#property(`module ${moduleKey(specifier, file)}`);
     this.#modules.add(module);
     return termsOf(module);
   }
 
-  #import(node: AnyNode): void {
-    if (node["importKind"] === "type") return;
-    const items = listIn(node, "specifiers");
-    const module = this.#load(node, node["source"] as AnyNode, "import", items.length === 0);
-    for (const { local, imported } of items)
-      this.#assign(local, isNode(imported) ? this.#member(module, nameOf(imported)) : module, node);
+  #import(node: ImportDeclaration): void {
+    const { specifiers } = node;
+    const isUnused = specifiers.length > 0 && specifiers.every(({ local }) => this.#unused.has(local));
+    const module = this.#load(node, specifiers.length === 0, isUnused);
+    for (const item of specifiers)
+      this.#assign(
+        item.local,
+        item.type === "ImportSpecifier" ? this.#member(module, nameOf(item.imported)) : module,
+        node,
+      );
   }
 
-  #export(node: AnyNode): void {
-    const { source, declaration, exported } = node;
-    if (node["exportKind"] === "type") return;
-    const module = isNode(source) ? this.#load(node, source, "import", false) : undefined;
-    if (node.type === "ExportAllDeclaration")
-      this.#store(isNode(exported) ? nameOf(exported) : "default", module ?? []);
-    for (const item of listIn(node, "specifiers")) {
-      const local = item["local"] as AnyNode;
-      this.#store(nameOf(item["exported"]), module ? this.#member(module, nameOf(local)) : this.#visit(local));
+  #export(node: ExportNamedDeclaration | ExportAllDeclaration): void {
+    if (isTypeOnly(node)) return;
+    const module = this.#load(node, false);
+    if (node.type === "ExportAllDeclaration") {
+      this.#store(node.exported ? nameOf(node.exported) : "default", module);
+      return;
     }
-    if (!isNode(declaration)) return;
-    const values = this.#visit(declaration);
-    if (node.type === "ExportDefaultDeclaration") {
-      this.#store("default", values);
-    } else {
-      for (const { id } of [declaration, ...listIn(declaration, "declarations")]) {
-        for (const name of isNode(id) ? [id, ...listIn(id, "properties").map(({ value }) => value)] : []) {
-          if (isNode(name) && name.type === "Identifier") this.#store(nameOf(name), this.#variable(name));
-        }
-      }
-    }
+    for (const { local, exported } of node.specifiers)
+      this.#store(nameOf(exported), node.source ? this.#member(module, nameOf(local)) : this.#visit(local));
+    const names = declaredNames(node.declaration);
+    for (const name of names) this.#unused.delete(name);
+    this.#visit(node.declaration);
+    for (const name of names) this.#store(nameOf(name), this.#visit(name));
   }
 
-  #call(node: AnyNode, use: ResultUse): Term[] {
+  #call(node: CallExpression | NewExpression, use: ResultUse): Term[] {
+    const { calls, callbacks } = this.#facts;
     let target = calleeOf(node);
-    let list = listIn(node, "arguments");
-    const method = target.type === "MemberExpression" ? keyOf(target) : "";
+    let list: readonly AnyNode[] = node.arguments;
+    const method = target.type === "MemberExpression" ? keyText(target) : "";
     const first = list[0];
     // esbuild wraps functions to keep their names.
     if (nameOf(target).startsWith("__name")) return this.#visit(first);
-    if (target["name"] === "require" || target["name"] === VITE_DYNAMIC_IMPORT) this.#findComputedLoad(first);
-    const kind = loadKind(node);
-    if (kind !== undefined) return this.#load(node, first!, kind, isDropped(use) && list.length === 1);
+    if (loadAt(node, this.#tree) !== undefined) return this.#load(node, isDropped(use) && list.length === 1);
     let self: Term[] = [];
-    if (method === "bind" || method === "call" || method === "apply") {
+    if (target.type === "MemberExpression" && (method === "bind" || method === "call" || method === "apply")) {
       self = this.#visit(first);
-      if (method !== "call") {
-        for (const item of list.slice(1)) this.#visit(item);
-      }
-      [target, list] = [target["object"] as AnyNode, method === "call" ? list.slice(1) : []];
+      for (const item of method === "call" ? [] : list.slice(1)) this.#visit(item);
+      target = target.object;
+      list = method === "call" ? list.slice(1) : [];
       if (method === "bind") {
         const bound = this.#visit(target);
-        this.callbacks.push({ callee: bound, args: [], receiver: self });
+        callbacks.push({ callee: bound, args: [], receiver: self });
         return bound;
       }
     }
-    const name = nameOf(target);
-    const chained = use === "used" || use === "returned" ? "used" : "chained";
     const isMethod = target.type === "MemberExpression";
-    const receiver = this.#visit(isMethod ? target["object"] : target, chained);
-    const callee = method === "then" ? [] : isMethod ? this.#member(receiver, name) : receiver;
+    const name = target.type === "MemberExpression" ? keyText(target) : nameOf(target);
+    const chained = use === "used" || use === "returned" ? "used" : "chained";
+    const receiver = this.#visit(target.type === "MemberExpression" ? target.object : target, chained);
+    let callee = receiver;
+    if (isMethod) callee = method === "then" ? [] : this.#member(receiver, name);
     const args = list.map((item) => this.#visit(item));
     const isNew = node.type === "NewExpression";
-    const literal = list[0] && literalKey(list[0]);
+    const literal = literalKey(list[0]);
     const result = isNew ? "used" : use;
     const constants = list.flatMap((item, index) => constantsOf(item, String(index)));
     const facts = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };
     const call: CallSite = { ...this.#site(node), ...facts, receiver: self, isDecorator: false };
     this.#nodeToCall.set(node, call);
-    this.calls.push(call);
+    calls.push(call);
     if (isDropped(use)) this.#findDecorator(node);
     this.#readHelper(name, list, args);
     if (method === "forEach" || method === "map" || method === "then")
-      this.callbacks.push({ callee: args[0] ?? [], args: [method === "then" ? receiver : indirect(receiver)] });
+      callbacks.push({ callee: args[0] ?? [], args: [method === "then" ? receiver : indirect(receiver)] });
     if (method === "forEach" || method === "map")
-      this.callbacks.push({ callee: args[0] ?? [], args: [], receiver: args[1] ?? [] });
+      callbacks.push({ callee: args[0] ?? [], args: [], receiver: args[1] ?? [] });
     if (method === "then") return resultsOf(args[0] ?? []);
     // Interop helpers, such as `__toESM(require("x"))`, and `Promise.all` return what they are given.
-    const isInterop = first !== undefined && loadKind(first) !== undefined && (!isMethod || name.startsWith("_"));
+    const isInterop =
+      first?.type === "CallExpression" &&
+      loadAt(first, this.#tree) !== undefined &&
+      (!isMethod || name.startsWith("_"));
     return isInterop || method === "all" ? (args[0] ?? []) : resultsOf(callee);
   }
 
@@ -418,42 +461,45 @@ export class SourceFacts {
   #readHelper(name: string, list: readonly AnyNode[], args: readonly Term[][]): void {
     const [first, second, third] = list;
     if (first === undefined || second === undefined) return;
-    if (name === "__vite_ssr_exportName__") this.#store(nameOf(first), resultsOf(args[1]!));
+    if (name === "__vite_ssr_exportName__") this.#store(nameOf(first), resultsOf(args[1] ?? []));
     if (name === "__export") this.#readGetters(second);
     if (name === "defineProperty" && third !== undefined) this.#readGetters(third, nameOf(second));
-    else if (nameOf(first) === "prototype") this.passesPrototype = true;
+    else if (nameOf(first) === "prototype") this.#facts.passesPrototype = true;
     const isApplied = third === undefined ? second.type === "Identifier" : nameOf(second) === "prototype";
     // A minifier renames the helper, and Vite imports it as a default export.
     const isHelper = first.type === "ArrayExpression" && isApplied && (name.length <= 2 || name === "default");
-    if (isHelper || name.includes("decorate")) {
-      for (const item of first.type === "ArrayExpression" ? listIn(first, "elements") : [first]) {
-        for (const decorator of [item, ...listIn(item, "arguments")]) this.#markDecorator(decorator);
-      }
+    if (!isHelper && !name.includes("decorate")) return;
+    for (const item of first.type === "ArrayExpression" ? first.elements : [first]) {
+      for (const decorator of item?.type === "CallExpression" ? [item, ...item.arguments] : [])
+        this.#markDecorator(decorator);
     }
   }
 
   /** Reads `{ name: () => value }`, or the descriptor `{ get() { return value; } }` of the export `exported`. */
   #readGetters(object: AnyNode, exported?: string): void {
-    for (const property of listIn(object, "properties")) {
-      const body = (property["value"] as AnyNode | undefined)?.["body"];
-      const value = isNode(body) ? (listIn(body, "body")[0]?.["argument"] ?? body) : undefined;
-      if (isNode(value) && (value.type === "Identifier" || value.type === "MemberExpression"))
-        this.#store(exported ?? keyOf(property), this.#visit(value));
+    for (const property of propertiesOf(object)) {
+      if (!isFunctionNode(property.value)) continue;
+      const value = soleReturnValue(property.value);
+      if (value?.type === "Identifier" || value?.type === "MemberExpression")
+        this.#store(exported ?? keyText(property), this.#visit(value));
     }
   }
 
   /** Finds a decorator that is applied by a plain call: `Type(() => Leg)(Animal.prototype, "legs")`, `Entity()(Animal)`. */
   #findDecorator(call: AnyNode): void {
-    const [target] = listIn(call, "arguments");
+    if (call.type !== "CallExpression") return;
+    const [target] = call.arguments;
     // By convention, the name of a class is capitalized. A minifier shortens it.
     const name = nameOf(target);
     const isClass = target?.type === "Identifier" && (name.length <= 2 || name[0] !== name[0]?.toLowerCase());
-    if (isClass || name === "prototype") this.#markDecorator(call["callee"] as AnyNode);
+    if (isClass || name === "prototype") this.#markDecorator(call.callee);
   }
 
-  #decorator(node: AnyNode): void {
-    this.#visit(node);
-    this.#markDecorator(node);
+  #decorate(node: AnyNode): void {
+    for (const decorator of decoratorsOf(node)) {
+      this.#visit(decorator);
+      this.#markDecorator(decorator);
+    }
   }
 
   #markDecorator(node: AnyNode): void {
@@ -474,68 +520,49 @@ function resultsOf(callee: readonly Term[]): Term[] {
   return termsOf(new Cell(undefined, callee));
 }
 
-function listIn(node: AnyNode, field: string): AnyNode[] {
-  const list = node[field];
-  return Array.isArray(list) ? list.filter(isNode) : [];
+function keyText(node: KeyedNode): string {
+  return String(keyOf(node) ?? COMPUTED_MEMBER);
 }
 
-/** Compilers write `(0, module.f)(x)` to call a function without a receiver. */
-function calleeOf(call: AnyNode): AnyNode {
-  const callee = call["callee"] as AnyNode;
-  return listIn(callee, "expressions").at(-1) ?? callee;
+/** Returns the properties of an object literal or a pattern, without a spread or a rest. */
+function propertiesOf(node: AnyNode) {
+  const all = node.type === "ObjectExpression" || node.type === "ObjectPattern" ? [...node.properties] : [];
+  return all.filter((property) => property.type === "Property");
 }
 
-/** Returns the key of a member expression or of a property. */
-function keyOf(node: AnyNode): string {
-  const key = node["property"] ?? node["key"];
-  if (!isNode(key)) return COMPUTED_MEMBER;
-  return String(literalKey(key) ?? (node["computed"] === true ? COMPUTED_MEMBER : memberName(key)));
-}
-
-/** Returns the name of a variable or a member, or the value of a string. */
-function nameOf(node: unknown): string {
-  if (!isNode(node)) return "";
-  return node.type === "MemberExpression" ? keyOf(node) : String(node["name"] ?? literalKey(node) ?? "");
+/** Returns the identifiers that an exported declaration binds. */
+function declaredNames(declaration: ExportNamedDeclaration["declaration"]): AnyNode[] {
+  if (!declaration) return [];
+  const targets =
+    declaration.type === "VariableDeclaration" ? declaration.declarations.map(({ id }) => id) : [declaration.id];
+  const names = targets.flatMap((id) => (id ? [id, ...propertiesOf(id).map(({ value }) => value)] : []));
+  return names.filter((name) => identifierName(name) !== undefined);
 }
 
 /** Summarizes a first argument: the name of a variable or a member, the keys of an object, or undefined if there is none. */
 function subjectOf(node: AnyNode | undefined): string | undefined {
   if (node === undefined) return undefined;
-  if (node.type === "ObjectExpression") return `{${listIn(node, "properties").map(keyOf).sort()}}`;
+  if (node.type === "ObjectExpression")
+    return `{${node.properties.map((item) => (item.type === "Property" ? keyText(item) : COMPUTED_MEMBER)).sort()}}`;
   // Compilers turn a default import into a member.
   return nameOf(node) === "default" ? "" : nameOf(node);
 }
 
-function constantsOf(node: unknown, path: string): Constants {
-  if (!isNode(node)) return [];
-  if (node.type === "Literal") return [[path, String(node["value"])]];
-  return listIn(node, "properties").flatMap((item) => constantsOf(item["value"], `${path}.${keyOf(item)}`));
+function constantsOf(node: AnyNode, path: string): Constants {
+  if (node.type === "Literal") return [[path, String(node.value)]];
+  return propertiesOf(node).flatMap((item) => constantsOf(item.value, `${path}.${keyText(item)}`));
 }
 
 /** Returns the constant beginning of a computed specifier. A path or URL that a call builds names a file, as "/" does. */
-function prefixOf(node: AnyNode): string {
-  if (node.type === "BinaryExpression") return prefixOf(node["left"] as AnyNode);
-  if (node.type === "TemplateLiteral") {
-    const head = (listIn(node, "quasis")[0]?.["value"] as { raw: string } | undefined)?.raw;
-    return head || prefixOf(listIn(node, "expressions")[0] ?? { ...node, type: "Literal" });
-  }
-  const made = node.type === "MemberExpression" ? (node["object"] as AnyNode) : node;
+function prefixOf(node: AnyNode | undefined): string {
+  if (node?.type === "BinaryExpression") return prefixOf(node.left);
+  if (node?.type === "TemplateLiteral") return node.quasis[0]?.value.raw || prefixOf(node.expressions[0]);
+  const made = node?.type === "MemberExpression" ? node.object : node;
   const isPath =
-    made.type === "NewExpression" || (made.type === "CallExpression" && buildsPath(nameOf(calleeOf(made))));
+    made?.type === "NewExpression" || (made?.type === "CallExpression" && buildsPath(nameOf(calleeOf(made))));
   return isPath ? "/" : String(literalKey(node) ?? "");
 }
 
 function buildsPath(name: string): boolean {
   return name === "join" || name === "pathToFileURL";
-}
-
-/** Recognizes `require("x")`, also under a longer name or as `createRequire(file)("x")`, and the imports of Vite. */
-function loadKind(node: AnyNode): LoadSite["kind"] | undefined {
-  if (node.type !== "CallExpression" || typeof listIn(node, "arguments")[0]?.["value"] !== "string") return undefined;
-  const callee = calleeOf(node);
-  const name = nameOf(callee.type === "CallExpression" ? calleeOf(callee) : callee);
-  if (name === `${VITE_IMPORT}_`) return "import";
-  if (name === VITE_DYNAMIC_IMPORT) return "dynamic";
-  if (name === "createRequire") return callee.type === "CallExpression" ? "require" : undefined;
-  return callee.type === "Identifier" && name.toLowerCase().includes("require") ? "require" : undefined;
 }

@@ -5,10 +5,10 @@
  */
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode, Step } from "../graph/graph.js";
-import { isPackageFile } from "../modules/module-refs.js";
 
 /**
  * Replaces an unserializable node with a placeholder. Returns false if a function may use the value, in which case the

@@ -7,7 +7,9 @@
  */
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
-import type { AnyNode, ClassNode, FunctionNode } from "@volley/engine/analysis/syntax.js";
+import { keyOf } from "@volley/engine/analysis/member-names.js";
+import type { ClassNode } from "@volley/engine/analysis/syntax.js";
+import type { AnyNode, ClassBody } from "acorn";
 import type { FactoryRequest, FactorySource } from "./factory-source.js";
 import { assemble, commonEdits, PLACEHOLDER } from "./factory-source.js";
 import type { Edit } from "./source-edits.js";
@@ -26,7 +28,7 @@ export interface ClassMember {
   readonly end: number;
   /** The result of `toString()` on the member's function. */
   readonly functionSource: string;
-  readonly node: AnyNode;
+  readonly node: ClassBody["body"][number];
 }
 
 export interface ClassOutline {
@@ -59,7 +61,7 @@ export function classOutline(analysis: FunctionAnalysis, text: string): ClassOut
   return outline;
 }
 
-function memberOf(member: AnyNode, base: number, text: string): ClassMember {
+function memberOf(member: ClassMember["node"], base: number, text: string): ClassMember {
   const start = member.start - base;
   const end = member.end - base;
   if (member.type === "StaticBlock") {
@@ -75,12 +77,10 @@ function memberOf(member: AnyNode, base: number, text: string): ClassMember {
       node: member,
     };
   }
-  const key = member["key"] as AnyNode;
+  const { key, computed: isComputed, static: isStatic } = member;
   const isPrivate = key.type === "PrivateIdentifier";
-  const isComputed = member["computed"] === true;
-  const isStatic = member["static"] === true;
-  const kind = member.type === "MethodDefinition" ? (member["kind"] as ClassMember["kind"]) : "field";
-  const name = isComputed ? undefined : isPrivate ? `#${key["name"] as string}` : String(key["name"] ?? key["value"]);
+  const kind = member.type === "MethodDefinition" ? member.kind : "field";
+  const name = isComputed ? undefined : String(keyOf(member) ?? (key.type === "Literal" && key.value));
   return {
     kind,
     isStatic,
@@ -187,13 +187,13 @@ function memberEdits(member: ClassMember, request: ClassRequest): Edit[] {
   const edits: Edit[] = [];
   const key = request.computedKeys.get(member);
   if (member.computed !== undefined && key !== undefined) edits.push({ ...member.computed, text: key });
-  const value = member.node["value"] as AnyNode | null;
-  if (member.kind !== "field" || value === null) return edits;
+  if (member.node.type !== "PropertyDefinition" || !member.node.value) return edits;
+  const { value } = member.node;
   const base = (request.analysis.parsed as NonNullable<FunctionAnalysis["parsed"]>).base;
   const start = value.start - base;
   const end = member.end;
   if (member.isStatic) {
-    const key = member.node["key"] as AnyNode;
+    const { key } = member.node;
     edits.push({ start: key.end - base, end, text: `${blankOf(text.slice(key.end - base, end - 1))};` });
   } else if (outline.hasPrivateMembers) {
     edits.push({ start, end: start, text: "$volleyQuiet.on?undefined:(" });
@@ -219,17 +219,15 @@ function openingParens(before: string): number {
 function constructorEdits(node: ClassNode, base: number, outline: ClassOutline): Edit[] {
   const quiet = outline.hasHeritage ? "if($volleyQuiet.on){super();return;}" : "if($volleyQuiet.on)return;";
   const found = outline.members.find((member) => member.kind === "constructor");
-  if (found === undefined) {
+  if (found?.node.type !== "MethodDefinition") {
     if (!outline.hasHeritage) return [];
     const open = node.body.start - base + 1;
     return [{ start: open, end: open, text: `constructor(...$a){${quiet}super(...$a);}` }];
   }
-  const value = found.node["value"] as FunctionNode;
+  const { value } = found.node;
   const open = value.body.start - base + 1;
   const isSimple = value.params.every(
-    (param) =>
-      param.type === "Identifier" ||
-      (param.type === "RestElement" && (param["argument"] as AnyNode).type === "Identifier"),
+    (param) => param.type === "Identifier" || (param.type === "RestElement" && param.argument.type === "Identifier"),
   );
   if (isSimple) return [{ start: open, end: open, text: quiet }];
   // Default values and destructuring would run before the early return, so they are moved after it.

@@ -10,9 +10,7 @@
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse, Span } from "@volley/engine/analysis/name-use.js";
 import { SPREAD_PREFIX, spreadRewriteOffset } from "@volley/engine/analysis/spread-rewrite.js";
-import type { Template } from "@volley/engine/closure/envelope-format.js";
-import { isInspectorOpen } from "../inspector/is-debugged.js";
-import { scriptByUrl } from "../inspector/scripts.js";
+import type { FunctionNode } from "@volley/engine/analysis/syntax.js";
 import type { Edit } from "./source-edits.js";
 import { applyEdits, blankOf } from "./source-edits.js";
 
@@ -54,7 +52,9 @@ export interface FactorySource {
 
 export function functionFactory(request: FactoryRequest, rewritesSpread = false): FactorySource {
   const { analysis, text } = request;
-  const offset = rewritesSpread ? spreadRewriteOffset(analysis.parsed?.node as never, text) : undefined;
+  const offset = rewritesSpread
+    ? spreadRewriteOffset(analysis.parsed?.node as FunctionNode | undefined, text)
+    : undefined;
   const spread = offset === undefined ? [] : [{ start: offset, end: offset, text: SPREAD_PREFIX }];
   const body = applyEdits(text, [...functionEdits(request), ...spread]);
   const [before, after] = wrapFunction(request, analysis);
@@ -163,25 +163,4 @@ function cellEdit(name: string, use: NameUse): Edit {
   const value = `${name}.v`;
   if (use.shorthand === true) return replaced(use, `${name}:${value}`);
   return replaced(use, use.called === true ? `(0,${value})` : value);
-}
-
-/** Builds the template, deriving the position of the factory's first character from that of the function. */
-export function factoryTemplate(
-  factorySource: FactorySource,
-  definedAt: { readonly file: string; readonly line: number; readonly column: number },
-  names: readonly string[],
-  lateCount: number,
-  attributes: Pick<Template, "kind" | "assignsNothing">,
-): Template {
-  // The factory keeps the function's position, so a debugger can use the source map of its file.
-  const map = isInspectorOpen() ? scriptByUrl(definedAt.file)?.sourceMapURL : undefined;
-  return {
-    text: map ? `${factorySource.text}\n//# sourceMappingURL=${map}\n` : factorySource.text,
-    file: definedAt.file,
-    line: definedAt.line,
-    column: definedAt.column - factorySource.bodyStart,
-    names,
-    lateCount,
-    ...attributes,
-  };
 }

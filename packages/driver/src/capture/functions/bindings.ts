@@ -4,23 +4,22 @@ import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { types } from "node:util";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
-import type { AnyNode } from "@volley/engine/analysis/syntax.js";
 import { nodesOf } from "@volley/engine/analysis/syntax.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import type { CaptureRun } from "../graph/capture-run.js";
+import { PLACEHOLDER } from "../factories/factory-source.js";
+import type { Addition, CaptureRun } from "../graph/capture-run.js";
+import type { Binding, FunctionCapture, VariableScope } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { WRAPPERS_MAX } from "../source/import-table.js";
-import { captureModule } from "../values/module-nodes.js";
+import { isGlobalName } from "../modules/globals.js";
 import { isInstance, isModuleValue } from "../modules/module-values.js";
 import { typeScriptLoader } from "../modules/typescript-loader.js";
-import { nameOfModule } from "../configuration/package-state.js";
-import { type Addition, additionsIn, processMembers } from "../values/builtin-additions.js";
-import { isGlobalName } from "../modules/globals.js";
+import { WRAPPERS_MAX } from "../source/import-table.js";
+import { VITE_DYNAMIC_IMPORT } from "../source/module-loads.js";
+import { additionsIn, processMembers } from "../values/builtin-additions.js";
+import { captureModule } from "../values/module-nodes.js";
 import { capturePartially } from "../values/partial-objects.js";
-import { PLACEHOLDER } from "../factories/factory-source.js";
-import type { Binding, FunctionCapture, VariableScope } from "../graph/function-capture.js";
 
 interface ResolvedVariable {
   readonly value: unknown;
@@ -46,9 +45,10 @@ export function bindNames(run: CaptureRun, node: GraphNode, capture: FunctionCap
 /** Binds the variables that `eval("rate * x")` may use: identifiers in the function's own or captured strings. */
 function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
   const { free, parsed } = capture.analysis;
-  const written = [...nodesOf(parsed?.node as AnyNode)].map(({ type, value }) =>
-    type === "TemplateElement" ? (value as { raw: string }).raw : value,
-  );
+  const written = [...(parsed === undefined ? [] : nodesOf(parsed.node))].map((node) => {
+    if (node.type === "TemplateElement") return node.value.raw;
+    return node.type === "Literal" ? node.value : undefined;
+  });
   const strings = [...written, ...capture.bindings.map(({ value }) => value)].filter(
     (text) => typeof text === "string",
   );
@@ -64,7 +64,7 @@ function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCaptur
 /** Captures the built-in objects that the program has extended, along with the additions that the function uses. */
 function bindAdditions(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
   const implicit = run.implicit.length > 0 && !capture.isClass && isOutermost(node) ? run.implicit : [];
-  for (const addition of [...additionsIn(capture.text, run.added), ...implicit, ...processMembers(capture)])
+  for (const addition of [...additionsIn(capture), ...implicit, ...processMembers(capture)])
     bindAddition(run, node, capture, addition);
 }
 
@@ -160,7 +160,7 @@ export function findVariable(capture: FunctionCapture, name: string): ResolvedVa
 function isImported({ script }: FunctionCapture, name: string, height: number | undefined): boolean {
   // Reading the imports of a large bundle takes a second.
   if (script === undefined || (height ?? 0) > TOP_HEIGHT + WRAPPERS_MAX) return false;
-  const { names, wrappers } = script.imports;
+  const { names, wrappers } = script.code.importTable;
   const specifier = names.get(name)?.specifier;
   if (specifier === undefined) return false;
   // The user's own ES modules are recognized by their values instead.
@@ -198,7 +198,7 @@ function resolveEnclosingFunctionName(
 
 function isInFunctionOfName({ script, text, definedAt }: FunctionCapture, name: string): boolean {
   const start = script?.startOf(text, definedAt.line, definedAt.column);
-  return start !== undefined && script?.namedFunctions.encloses(name, start.offset) === true;
+  return start !== undefined && script?.code.namedFunctions.encloses(name, start.offset) === true;
 }
 
 /** Whether `value` is the function that encloses `text`. In minified code, an outer function may have the same name. */
@@ -230,9 +230,9 @@ function valueToSerialize(
   const special = captureFileRelative(run, node, capture, name, value);
   if (special !== undefined) return special;
   const isKnown = isReferent(value) && typeof value !== "symbol" && run.options.known(value) !== undefined;
-  const imported = found.isTop && !isKnown ? script?.imports.names.get(name) : undefined;
+  const imported = found.isTop && !isKnown ? script?.code.importTable.names.get(name) : undefined;
   if (imported !== undefined && script !== undefined) {
-    const specifier = nameOfModule(imported, script.url);
+    const specifier = run.packages.nameOfModule(imported, script.url);
     const ref = specifier === undefined ? undefined : { specifier, file: script.url, path: imported.path };
     if (ref !== undefined && !imported.isModule) return run.addModuleReference(value, ref, node, step);
     if (typeof value === "object" && value !== null && !isInstance(value))
@@ -264,7 +264,7 @@ function captureFileRelative(
   const step = { kind: "variable", name } as const;
   if (typeof value === "function" && isRequire(value))
     return run.graph.addSynthetic({ kind: NODE.require, strings: [file, typeScriptLoader()] }, node, step);
-  if (name === "__vite_ssr_dynamic_import__")
+  if (name === VITE_DYNAMIC_IMPORT)
     return run.graph.addSynthetic({ kind: NODE.importer, strings: [file, typeScriptLoader()] }, node, step);
   if (name === "__vite_ssr_import_meta__") return importMeta(run, node, file, (value as { env?: unknown }).env);
   return undefined;

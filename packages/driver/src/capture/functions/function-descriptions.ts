@@ -5,16 +5,35 @@
 
 import type { Template } from "@volley/engine/closure/envelope-format.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import type { EnvelopeWriter, NodeDescription } from "@volley/engine/closure/envelope-writer.js";
+import type { EnvelopeWriter, NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { assert } from "@volley/engine/lib/assert.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import type { ClassMember, ClassOutline } from "../factories/class-source.js";
+import { classFactory } from "../factories/class-source.js";
+import { type FactoryRequest, type FactorySource, functionFactory, PLACEHOLDER } from "../factories/factory-source.js";
 import type { CaptureRun } from "../graph/capture-run.js";
+import type { Binding, FunctionCapture } from "../graph/function-capture.js";
 import type { GraphNode, Referent } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
-import { parentOf } from "./class-nodes.js";
-import type { ClassMember } from "../factories/class-source.js";
-import { classFactory } from "../factories/class-source.js";
-import { type FactoryRequest, factoryTemplate, functionFactory, PLACEHOLDER } from "../factories/factory-source.js";
-import type { Binding, ClassDetails, FunctionCapture, FunctionExtras } from "../graph/function-capture.js";
+import { isInspectorOpen } from "../inspector/is-debugged.js";
+import { scriptByUrl } from "../inspector/scripts.js";
+import { parentOf, type SourceMember } from "./class-nodes.js";
+
+/** The additional information needed to describe a class. */
+export interface ClassDetails {
+  readonly outline: ClassOutline;
+  readonly members: readonly SourceMember[];
+  readonly staticPrivates: readonly unknown[];
+  /** Functions that must be created inside the class body. */
+  readonly nested: GraphNode[];
+}
+
+export interface FunctionExtras {
+  readonly special: readonly SpecialDescription[];
+  readonly prototype: object | null | undefined;
+  readonly closed: number | undefined;
+  readonly details: ClassDetails | undefined;
+}
 
 /** A value that must exist when the factory is called, and the name of its parameter. */
 interface FactoryArgument {
@@ -188,9 +207,7 @@ function factoryInputsOf(
 
 /** Whether a function is a class of the program itself, and not of a package that is copied. */
 export function isOwnClass(run: CaptureRun, { fn, isClass, nestedIn, definedAt }: FunctionCapture): boolean {
-  return (
-    (isClass || isInstantiated(run, fn)) && nestedIn === undefined && !/[\\/]node_modules[\\/]/.test(definedAt.file)
-  );
+  return (isClass || isInstantiated(run, fn)) && nestedIn === undefined && !isPackageFile(definedAt.file);
 }
 
 /** Detects an ES5-style class: a function whose prototype is captured. */
@@ -249,4 +266,25 @@ function requestOf(capture: FunctionCapture, inputs: FactoryInputs, strict: bool
 function nameOf(fn: Function): string {
   const name: unknown = Object.getOwnPropertyDescriptor(fn, "name")?.value;
   return typeof name === "string" ? name : "";
+}
+
+/** Builds the template, deriving the position of the factory's first character from that of the function. */
+function factoryTemplate(
+  factorySource: FactorySource,
+  definedAt: { readonly file: string; readonly line: number; readonly column: number },
+  names: readonly string[],
+  lateCount: number,
+  attributes: Pick<Template, "kind" | "assignsNothing">,
+): Template {
+  // The factory keeps the function's position, so a debugger can use the source map of its file.
+  const map = isInspectorOpen() ? scriptByUrl(definedAt.file)?.sourceMapURL : undefined;
+  return {
+    text: map ? `${factorySource.text}\n//# sourceMappingURL=${map}\n` : factorySource.text,
+    file: definedAt.file,
+    line: definedAt.line,
+    column: definedAt.column - factorySource.bodyStart,
+    names,
+    lateCount,
+    ...attributes,
+  };
 }

@@ -1,11 +1,11 @@
 /** Finds the original class or object of a detached function that uses `super` or private names. */
 
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
-import type { CaptureRun } from "../graph/capture-run.js";
-import { isReferent } from "../graph/graph.js";
-import { isNative } from "../values/unserializable.js";
 import { classOutline } from "../factories/class-source.js";
+import type { CaptureRun } from "../graph/capture-run.js";
 import type { FunctionCapture } from "../graph/function-capture.js";
+import { isReferent } from "../graph/graph.js";
+import { isNative } from "../inspector/reflection.js";
 
 const functionToString = Function.prototype.toString;
 

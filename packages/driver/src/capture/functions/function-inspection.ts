@@ -2,19 +2,20 @@
 
 import { types } from "node:util";
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
-import { memoizePerCapture } from "../inspector/capture-memo.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { CaptureRun } from "../graph/capture-run.js";
+import type { FunctionCapture } from "../graph/function-capture.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { FunctionSnapshots } from "../inspector/function-snapshots.js";
 import { cachedUrl, cacheUrl } from "../inspector/function-urls.js";
 import type { FunctionSnapshot } from "../inspector/inspector.js";
 import type { Script, SourceLocation } from "../inspector/scripts.js";
 import { scriptOf } from "../inspector/scripts.js";
-import { isPackageFile, nearestPackage } from "../modules/module-refs.js";
 import { isConstantGlobal } from "../modules/globals.js";
-import { findVariable, readVariable } from "./bindings.js";
-import type { FunctionCapture } from "../graph/function-capture.js";
-import { recordSource, trustedSource } from "./function-source-cache.js";
+import { nearestPackage } from "../modules/module-refs.js";
 import { isDeclaredAt } from "../source/named-functions.js";
+import { findVariable, readVariable } from "./bindings.js";
+import { recordSource, trustedSource } from "./function-source-cache.js";
 
 const functionToString = Function.prototype.toString;
 
@@ -94,7 +95,7 @@ function isEffectivelyFinal(
     const scope = snapshot.scopes.find(({ object }) => Object.hasOwn(object, name));
     if (scope === undefined || scope.description === "Global") return true;
     const value = readVariable(scope.object, name);
-    const { variables } = script;
+    const { variables } = script.code;
     return (
       variables.isEffectivelyFinal(name, range, value === undefined) ||
       (variables.isImported(name) && isNeverReplaced(value, name))

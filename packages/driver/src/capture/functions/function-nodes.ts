@@ -7,35 +7,25 @@ import { analyzeFunction, inSloppyCode } from "@volley/engine/analysis/function-
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { EnvelopeWriter, NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { ownPrivateMemberOf } from "@volley/engine/columnar/values/row-classes.js";
-import type { CaptureRun } from "../graph/capture-run.js";
-import type { GraphNode, Step } from "../graph/graph.js";
-import { isReferent } from "../graph/graph.js";
-import { cachedUrl, urlOf } from "../inspector/function-urls.js";
-import { builtinRef, isPackageFile } from "../modules/module-refs.js";
-import { symbolRefs } from "../modules/package-classes.js";
-import {
-  checkForAdditions,
-  exportOf,
-  isSerializedByName,
-  requestHiddenStateByValue,
-  requestPackageByValue,
-} from "../configuration/package-state.js";
-import { integrityLevel, ownProperties } from "../values/data-nodes.js";
-import { foreignPath, globalPath, globalRoot, isGlobalName } from "../modules/globals.js";
-import {
-  isNative,
-  unserializableFunction,
-  unserializableInstance,
-  unserializableNative,
-} from "../values/unserializable.js";
-import { expandUtilFunction } from "../values/util-functions.js";
-import { bindNames } from "./bindings.js";
-import { boundParts } from "../inspector/bound-functions.js";
-import { isFunctionPrototype, isUnchanged, parentOf, type SourceMember, sourceMembers } from "./class-nodes.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { ClassOutline } from "../factories/class-source.js";
 import { classOutline } from "../factories/class-source.js";
-import { type ClassDetails, type FunctionCapture, type FunctionExtras, hasOwnName } from "../graph/function-capture.js";
-import { describeFunction, setDependencies } from "./function-descriptions.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import { type FunctionCapture, hasOwnName } from "../graph/function-capture.js";
+import type { GraphNode, Step } from "../graph/graph.js";
+import { isReferent } from "../graph/graph.js";
+import { boundParts } from "../inspector/bound-functions.js";
+import { cachedUrl, urlOf } from "../inspector/function-urls.js";
+import { isNative } from "../inspector/reflection.js";
+import { foreignPath, globalPath, globalRoot, isGlobalName } from "../modules/globals.js";
+import { builtinRef } from "../modules/module-refs.js";
+import { symbolRefs } from "../modules/package-classes.js";
+import { integrityLevel, ownProperties } from "../values/data-nodes.js";
+import { unserializableFunction, unserializableInstance, unserializableNative } from "../values/unserializable.js";
+import { expandUtilFunction } from "../values/util-functions.js";
+import { bindNames } from "./bindings.js";
+import { isFunctionPrototype, isUnchanged, parentOf, type SourceMember, sourceMembers } from "./class-nodes.js";
+import { type ClassDetails, describeFunction, type FunctionExtras, setDependencies } from "./function-descriptions.js";
 import { enclosingClass, homeOf } from "./function-homes.js";
 import { inspectWithCache, isOwnNameReassigned } from "./function-inspection.js";
 
@@ -115,13 +105,13 @@ export class FunctionCapturer {
 
   /** Serializes Node's built-in functions and package exports by reference. */
   #expandReference(node: GraphNode, fn: Function, url: string): boolean {
-    if (!url.startsWith("node:") && !isSerializedByName(fn, url)) return false;
+    if (!url.startsWith("node:") && !this.#run.packages.isImported(fn, url)) return false;
     const path = url.startsWith("node:") ? globalPath(fn, true) : undefined;
     if (path !== undefined) {
       node.description = { kind: NODE.global, strings: path };
       return true;
     }
-    const ref = url.startsWith("node:") ? builtinRef(fn) : exportOf(fn, url);
+    const ref = url.startsWith("node:") ? builtinRef(fn) : this.#run.packages.exportOf(fn, url);
     if (ref !== undefined) {
       this.#run.describeAsModule(node, ref);
       return true;
@@ -145,7 +135,10 @@ export class FunctionCapturer {
     // A partially captured value may still be needed in full later.
     if (node?.description !== undefined && node.fn === undefined && node.onReached === undefined) return true;
     const url = this.urlOf(fn);
-    return url.startsWith("node:") || (isSerializedByName(fn, url) && exportOf(fn, url) !== undefined);
+    return (
+      url.startsWith("node:") ||
+      (this.#run.packages.isImported(fn, url) && this.#run.packages.exportOf(fn, url) !== undefined)
+    );
   }
 
   urlOf(fn: Function): string {
@@ -253,7 +246,7 @@ export class FunctionCapturer {
     node.hard = [constructor];
     node.description = { kind: NODE.prototypeOf, slots: [constructor] };
     if (this.#isReferenceNow(constructor)) {
-      checkForAdditions(prototype, constructor, this.urlOf(constructor), false, this.#run.inspector);
+      this.#run.packages.checkForAdditions(prototype, constructor, this.urlOf(constructor), false, this.#run.inspector);
       return;
     }
     const analysis = analyzeFunction(functionToString.call(constructor));
@@ -300,9 +293,15 @@ export class FunctionCapturer {
     this.#rejectBuiltinInstance(node, prototype);
     const { constructor } = prototype;
     if (typeof constructor === "function" && this.isByReference(constructor)) {
-      requestHiddenStateByValue(node.value, constructor);
+      this.#run.packages.checkForHiddenState(node.value as object, constructor);
       if (constructor.prototype === prototype && this.#run.graph.get(constructor)?.description === undefined)
-        checkForAdditions(prototype, constructor, this.urlOf(constructor), true, this.#run.inspector);
+        this.#run.packages.checkForAdditions(
+          prototype,
+          constructor,
+          this.urlOf(constructor),
+          true,
+          this.#run.inspector,
+        );
       this.#referToSymbols(node, constructor);
     }
     let inner = this.#prototypeToInner.get(prototype);
@@ -311,7 +310,7 @@ export class FunctionCapturer {
       this.#prototypeToInner.set(prototype, inner);
     }
     if (inner === null) return;
-    requestPackageByValue(this.urlOf(prototype.constructor));
+    this.#run.packages.requestPackage(this.urlOf(prototype.constructor));
     throw this.#run.captureError(node, {
       what: `an instance of ${inner}, a class that its package does not export,`,
       hint: "Create it inside the function, or at the top level of one of your modules that the function imports.",
@@ -321,7 +320,8 @@ export class FunctionCapturer {
   /** Serializes the class's symbols by reference, because the executor's copy of the class only recognizes its own. */
   #referToSymbols(node: GraphNode, constructor: Function): void {
     const url = this.urlOf(constructor);
-    const ref = isPackageFile(url) && this.isByReference(constructor) ? exportOf(constructor, url) : undefined;
+    const ref =
+      isPackageFile(url) && this.isByReference(constructor) ? this.#run.packages.exportOf(constructor, url) : undefined;
     if (ref === undefined) return;
     for (const [symbol, found] of symbolRefs(node.value as object, constructor, ref))
       this.#run.addModuleReference(symbol, found, node, { kind: "silent" });

@@ -5,7 +5,6 @@
 import { types } from "node:util";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
-import { requestPackageByValue } from "../configuration/package-state.js";
 import { originalPrototypeOf } from "../values/linked-prototypes.js";
 import { unserializableInstance } from "../values/unserializable.js";
 import type { FunctionCapturer } from "./function-nodes.js";
@@ -39,7 +38,7 @@ export class InstancePrivates {
         const url = this.#functions.urlOf(constructor);
         const problem = url.startsWith("node:") ? unserializableInstance(constructor) : undefined;
         if (problem !== undefined) throw this.#run.captureError(node, problem);
-        requestPackageByValue(url);
+        this.#run.packages.requestPackage(url);
         throw this.#run.captureError(node, {
           what: `an instance of the package's class ${constructor.name}, which has private fields`,
           hint: "Create the instance inside the function, in vc.setup(() => ...), or in vc.resource if the driver must not create it.",

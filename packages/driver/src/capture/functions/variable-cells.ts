@@ -10,14 +10,16 @@
 
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { CaptureGraph, GraphNode } from "../graph/graph.js";
-import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
-import { needsCell } from "../warnings/watched-variables.js";
-import { readVariable } from "./bindings.js";
-import { sourceMembers } from "./class-nodes.js";
 import { classOutline } from "../factories/class-source.js";
 import type { Binding, VariableScope } from "../graph/function-capture.js";
+import { type FunctionCapture, isOfProgram } from "../graph/function-capture.js";
+import type { CaptureGraph, GraphNode } from "../graph/graph.js";
+import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
 import { isDeclaredAt } from "../source/named-functions.js";
+import { isOverwritten } from "../source/overwritten-variables.js";
+import { isLazilyInitialized, isScratch } from "../source/scratch-variables.js";
+import { readVariable } from "./bindings.js";
+import { sourceMembers } from "./class-nodes.js";
 
 interface Use {
   readonly node: GraphNode;
@@ -34,6 +36,15 @@ export function shareVariables(graph: CaptureGraph, inspector: () => Inspector):
       if (group.length > 1 || needsCell(writer.node.fn, writer.binding)) createCell(group, graph);
     }
   }
+}
+
+/** Whether a variable that one function assigns to needs a cell, because executors cannot look into a closure. */
+function needsCell(fn: FunctionCapture, { name, value }: Binding): boolean {
+  if (fn.analysis.info.usesEval || typeof value === "function") return false;
+  const isUnset = value === undefined || value === null;
+  if (isScratch(fn.analysis, name)) return isUnset && isOfProgram(fn) && isLazilyInitialized(fn.analysis, name);
+  if (!isOfProgram(fn) && typeof value !== "number" && typeof value !== "bigint") return false;
+  return !isOverwritten(fn.analysis, name, value);
 }
 
 /** Groups the uses of assigned variables by everything that can be compared without writing a marker. */

@@ -1,15 +1,15 @@
 /** Builds the error for an unserializable value, with the variable, path, source line and a hint on how to fix it. */
 
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { ErrorCode, UserPlace } from "@volley/engine/lib/errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { PLACEHOLDER } from "../factories/factory-source.js";
+import { descriptorOf } from "../inspector/reflection.js";
+import { mapPosition } from "../inspector/source-position.js";
+import { isBundle } from "../modules/user-sources.js";
 import type { GraphNode } from "./graph.js";
 import { isReferent } from "./graph.js";
-import { mapPosition } from "../inspector/source-position.js";
-import { isPackageFile } from "../modules/module-refs.js";
-import { isBundle } from "../modules/user-sources.js";
-import { descriptorOf } from "../values/partial-objects.js";
 
 export interface CaptureProblem {
   readonly code?: ErrorCode;

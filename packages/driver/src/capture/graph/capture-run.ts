@@ -6,17 +6,16 @@ import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js"
 import { isLibraryName, SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { VolleyError } from "@volley/engine/lib/errors.js";
-import type { CaptureProblem } from "./capture-error.js";
-import { captureError } from "./capture-error.js";
-import type { GraphNode, Referent, Step } from "./graph.js";
-import { CaptureGraph, isReferent } from "./graph.js";
 import { Inspector } from "../inspector/inspector.js";
+import { isClass } from "../inspector/reflection.js";
 import { scriptPath } from "../inspector/scripts.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import { directoryOf } from "../modules/module-refs.js";
-import { isClass } from "../modules/package-classes.js";
-import { isCopiedClass } from "../configuration/package-state.js";
-import { type Addition, currentAdditions } from "../values/builtin-additions.js";
+import type { CaptureProblem } from "./capture-error.js";
+import { captureError } from "./capture-error.js";
+import type { CopiedPackages } from "./copied-packages.js";
+import type { GraphNode, Referent, Step } from "./graph.js";
+import { CaptureGraph, isReferent } from "./graph.js";
 
 /** Exports of Node modules that hold the startup state of the driver's process or thread, and are captured by value. */
 const STARTUP_STATE_EXPORTS = new Set([
@@ -31,9 +30,16 @@ const STARTUP_STATE_EXPORTS = new Set([
  */
 export type PartialCaptureMode = "none" | "members" | "values";
 
+/** A property that the program has added to a built-in object. */
+export interface Addition {
+  readonly holder: object;
+  readonly key: string;
+}
+
 export class CaptureRun {
   readonly graph = new CaptureGraph();
   readonly options: CaptureOptions;
+  readonly packages: CopiedPackages;
   /** The program's additions to built-in objects that this capture includes. */
   readonly additions = new Map<object, Set<string>>();
   /**
@@ -43,7 +49,6 @@ export class CaptureRun {
   readonly accessedMembers = new Map<Referent, Set<string> | undefined>();
   /** The directories of the packages that executors load by name. */
   readonly namedPackages = new Set<string>();
-  #added: readonly Addition[] | undefined;
   #inspector: Inspector | undefined;
 
   /** Whether objects may be captured partially. See partial-objects.ts. */
@@ -53,17 +58,17 @@ export class CaptureRun {
   /** The changes to built-in objects that are sent although no function names them. */
   readonly implicit: readonly Addition[];
 
-  constructor(options: CaptureOptions, parts: PartialCaptureMode = "none", implicit: readonly Addition[] = []) {
+  constructor(
+    options: CaptureOptions,
+    packages: CopiedPackages,
+    parts: PartialCaptureMode,
+    implicit: readonly Addition[],
+  ) {
+    this.packages = packages;
     this.implicit = implicit;
     this.options = options;
     this.allowsPartial = parts !== "none";
     this.evaluatesAccessors = parts === "values";
-  }
-
-  /** The program's additions to built-in objects. Read once per capture, because they can change between actions. */
-  get added(): readonly Addition[] {
-    this.#added ??= currentAdditions();
-    return this.#added;
   }
 
   /** Opened lazily, because most functions do not need it. */
@@ -94,7 +99,7 @@ export class CaptureRun {
     }
     if (!isReferent(value))
       return this.graph.addSynthetic({ kind: NODE.module, strings, numbers: [-1, -1] }, from, step);
-    if (this.graph.has(value) || isCopiedClass(value)) this.graph.reach(value, from, step);
+    if (this.graph.has(value) || this.packages.copiesClass(value)) this.graph.reach(value, from, step);
     else this.describeAsModule(this.graph.add(value, from, step), ref);
     return value;
   }

@@ -1,12 +1,10 @@
 /** The information collected about a function or class that is serialized by value. */
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
-import type { SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
-import type { GraphNode } from "./graph.js";
+import { isOwnFile, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { FunctionSnapshot, ScopeSnapshot } from "../inspector/inspector.js";
 import type { Script, SourceLocation } from "../inspector/scripts.js";
-import type { SourceMember } from "../functions/class-nodes.js";
-import type { ClassOutline } from "../factories/class-source.js";
+import { scriptPath } from "../inspector/scripts.js";
 
 /** A captured variable. */
 export interface Binding {
@@ -51,26 +49,15 @@ export interface FunctionCapture {
   isClass: boolean;
 }
 
-/** The additional information needed to describe a class. */
-export interface ClassDetails {
-  readonly outline: ClassOutline;
-  readonly members: readonly SourceMember[];
-  readonly staticPrivates: readonly unknown[];
-  /** Functions that must be created inside the class body. */
-  readonly nested: GraphNode[];
-}
-
-export interface FunctionExtras {
-  readonly special: readonly SpecialDescription[];
-  readonly prototype: object | null | undefined;
-  readonly closed: number | undefined;
-  readonly details: ClassDetails | undefined;
-}
-
 /** Whether the source (or the factory, if the source is anonymous) already produces the function's current `name`. */
 export function hasOwnName({ fn, analysis, dropOwnName }: FunctionCapture): boolean {
   const descriptor = Object.getOwnPropertyDescriptor(fn, "name");
   const written = dropOwnName ? undefined : analysis.parsed?.node.id?.name;
   if (written !== undefined && written !== descriptor?.value) return false;
   return typeof descriptor?.value === "string" && descriptor.configurable === true && descriptor.enumerable === false;
+}
+
+/** Whether a function is the user's own, and neither a package's nor Volley's. */
+export function isOfProgram({ definedAt: { file } }: FunctionCapture): boolean {
+  return !isPackageFile(file) && !isOwnFile(scriptPath(file));
 }

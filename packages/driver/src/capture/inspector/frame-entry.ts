@@ -42,6 +42,6 @@ function untilBody({ text, base, kind, node }: ParsedFunction): string {
   const { id, params, body } = node as FunctionNode;
   const bodyStart = body.start - base;
   if (kind === "arrow") return text.slice(0, text.lastIndexOf("=>", bodyStart));
-  const start = kind === "function" ? text.indexOf("(", id === null ? 0 : id.end - base) : node.start - base;
+  const start = kind === "function" ? text.indexOf("(", id ? id.end - base : 0) : node.start - base;
   return params.length === 0 ? "" : text.slice(start, bodyStart);
 }

@@ -3,7 +3,6 @@
  * and one request per function takes three times as long.
  */
 
-import type { GraphNode } from "../graph/graph.js";
 import type { FunctionSnapshot, Inspector } from "./inspector.js";
 
 /**
@@ -23,7 +22,7 @@ export class FunctionSnapshots {
   of(
     fn: Function,
     inspector: Inspector,
-    upcoming: Iterable<GraphNode>,
+    upcoming: Iterable<{ readonly value: unknown }>,
     isWanted: (fn: Function) => boolean,
   ): FunctionSnapshot {
     const known = this.#snapshots.get(fn);

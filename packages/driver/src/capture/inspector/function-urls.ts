@@ -1,6 +1,6 @@
 /** Maps functions to the URLs of the scripts that define them. */
 
-import type { CaptureRun } from "../graph/capture-run.js";
+import type { Inspector } from "./inspector.js";
 import { scriptOf } from "./scripts.js";
 
 /** Cached because a function's script never changes, and inspecting a function copies every variable in its scopes. */
@@ -11,7 +11,7 @@ export function cachedUrl(fn: Function): string | undefined {
 }
 
 /** Returns "node:..." for Node's built-in functions and for native functions. */
-export function urlOf(run: Pick<CaptureRun, "inspector">, fn: Function): string {
+export function urlOf(run: { readonly inspector: Inspector }, fn: Function): string {
   const known = functionToUrl.get(fn);
   if (known !== undefined) return known;
   const { location } = run.inspector.functionSnapshot(fn);

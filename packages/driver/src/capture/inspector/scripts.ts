@@ -6,12 +6,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isFilePath } from "@volley/engine/lib/call-sites/call-site.js";
+import { isFilePath, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { SourceCode } from "../source/source-code.js";
 import { memoizePerCapture } from "./capture-memo.js";
-import { NamedFunctions } from "../source/named-functions.js";
-import { ScriptVariables } from "../source/script-variables.js";
-import type { ImportTable } from "../source/import-table.js";
-import { importTable, outermostFunctions } from "../source/import-table.js";
 import { type Inspector, type ParsedScript, parsedScripts } from "./inspector.js";
 import { countedScripts } from "./script-counts.js";
 
@@ -29,10 +26,7 @@ export class Script {
   readonly sourceMapURL: string;
   readonly source: string;
   #lineStarts: number[] | undefined;
-  #imports: ImportTable | undefined;
-  #variables: ScriptVariables | undefined;
-  #namedFunctions: NamedFunctions | undefined;
-  #outermostEnds: ReadonlySet<number> | undefined;
+  #code: SourceCode | undefined;
 
   constructor(notice: ParsedScript, source: string) {
     this.url = notice.url;
@@ -45,30 +39,9 @@ export class Script {
     return scriptPath(this.url);
   }
 
-  get imports(): ImportTable {
-    const table = this.#imports ?? importTable(this.source);
-    this.#imports = table;
-    return table;
-  }
-
-  /** Takes a second for a large bundle, as `imports` does. */
-  get variables(): ScriptVariables {
-    this.#variables ??= new ScriptVariables(this.source);
-    return this.#variables;
-  }
-
-  get namedFunctions(): NamedFunctions {
-    this.#namedFunctions ??= new NamedFunctions(this.source);
-    return this.#namedFunctions;
-  }
-
-  /**
-   * Whether a function is not nested in another, and so is created when the script loads. `end` is the end offset of
-   * its source.
-   */
-  isOutermost(end: number): boolean {
-    this.#outermostEnds ??= new Set(outermostFunctions(this.source).map((node) => node.end));
-    return this.#outermostEnds.has(end);
+  get code(): SourceCode {
+    this.#code ??= SourceCode.ofLoadedModule(this.source);
+    return this.#code;
   }
 
   /**
@@ -142,13 +115,9 @@ export function scriptOf(located: LocatedFunction, inspector: Inspector): Script
   const script = plainFile(located) ?? listedFile(located, inspector) ?? debuggedScript(located.scriptId, inspector);
   if (script === undefined) return undefined;
   scripts.set(located.scriptId, script);
-  if (!script.url.startsWith("node:") && !isPackageUrl(script.url)) userScripts++;
+  if (!script.url.startsWith("node:") && !isPackageFile(script.url)) userScripts++;
   urlToScript.set(script.url, script);
   return script;
-}
-
-function isPackageUrl(url: string): boolean {
-  return /[\\/]node_modules[\\/]/.test(url);
 }
 
 /**
@@ -158,7 +127,7 @@ function isPackageUrl(url: string): boolean {
 function plainFile({ scriptId, line, column, text }: LocatedFunction): Script | undefined {
   const notice = parsedScripts.get(scriptId);
   // Loaders transform user files, and may leave this function's position unchanged.
-  if (notice !== undefined && !isPackageUrl(notice.url)) return undefined;
+  if (notice !== undefined && !isPackageFile(notice.url)) return undefined;
   if (notice === undefined && !urls.has(scriptId)) {
     for (const script of scriptNames()) urls.set(script.scriptId, script.url);
   }

@@ -6,9 +6,10 @@
 import { createRequire } from "node:module";
 import { types } from "node:util";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { parsedFilesIn } from "./loaded-files.js";
-import { entryOf, esmEntryOf, isEsm, isPackageFile, type ModuleRef, namespaceOf, packageRoot } from "./module-refs.js";
+import { entryOf, esmEntryOf, isEsm, type ModuleRef, namespaceOf, packageRoot } from "./module-refs.js";
 import { isVolleyFile, scanLiveScripts } from "./user-sources.js";
 
 const { cache } = createRequire(import.meta.url);

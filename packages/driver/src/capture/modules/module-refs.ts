@@ -9,6 +9,7 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, sep } from "node:path";
 import { promisify, types } from "node:util";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { scriptPath } from "../inspector/scripts.js";
 import type { ModuleLoad } from "../source/import-table.js";
@@ -118,10 +119,6 @@ function tryRead(object: object, key: string): unknown {
   } catch {
     return undefined; // an export that is not initialized yet cannot have been captured
   }
-}
-
-export function isPackageFile(url: string): boolean {
-  return /[\\/]node_modules[\\/]/.test(url);
 }
 
 const packageRefs = new Map<string, Map<object, ModuleRef>>();

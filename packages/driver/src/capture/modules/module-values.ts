@@ -26,7 +26,7 @@ export function isModuleValue(name: string, value: object, script: Script | unde
   if (/^__(vite_ssr_(import_\d+|exports)|vi_import_\d+)__$/.test(name)) return true;
   if (name === "exports" || (name === "module" && value instanceof Module)) return true;
   if (types.isProxy(value) || isInstance(value)) return false;
-  if (script?.imports.names.get(name)?.isModule === true) return true;
+  if (script?.code.importTable.names.get(name)?.isModule === true) return true;
   return isMarkedModule(value) || allExports().has(value);
 }
 

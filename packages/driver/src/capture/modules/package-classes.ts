@@ -7,10 +7,10 @@
 import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { withInspector } from "../inspector/inspector.js";
+import { isClass, isNative } from "../inspector/reflection.js";
 import { scriptByUrl } from "../inspector/scripts.js";
 import type { ModuleRef } from "./module-refs.js";
 import { entryRef, exportsOf, exportsOfFile } from "./module-refs.js";
-import { isNative } from "../values/unserializable.js";
 
 /** The maximum number of exported functions to inspect. Packages with many small files have too many to be worth it. */
 const INSPECTIONS_MAX = 200;
@@ -20,21 +20,6 @@ const NEIGHBOURS_MAX = 8;
 const innerRefs = new WeakMap<object, ModuleRef>();
 const unnamed = new WeakSet<object>();
 const directoryToClasses = new Map<string, readonly Function[]>();
-
-/** Whether a function is meant to create instances: it is written as a class, or its prototype has methods. */
-export function isClass(value: unknown): value is Function {
-  if (typeof value !== "function" || isNative(value)) return false;
-  const prototype: unknown = Object.getOwnPropertyDescriptor(value, "prototype")?.value;
-  if (typeof prototype !== "object" || prototype === null) return false;
-  // A constructor without methods is recognized by its capitalized name.
-  if (/^(class\b|function [A-Z])/.test(Function.prototype.toString.call(value))) return true;
-  const isOwn = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value === value;
-  return Reflect.ownKeys(prototype).length > (isOwn ? 1 : 0) || (isOwn && !isPlain(prototype));
-}
-
-function isPlain(prototype: object): boolean {
-  return Object.getPrototypeOf(prototype) === Object.prototype;
-}
 
 /** Returns all classes in the loaded files of a package. */
 export function classesOf(directory: string): readonly Function[] {

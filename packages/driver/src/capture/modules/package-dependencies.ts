@@ -2,9 +2,10 @@
 
 import { createRequire } from "node:module";
 import { basename } from "node:path";
-import { isPackageFile, nearestPackage, packageDirectory, packageRoot } from "./module-refs.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { reachable } from "../source/reachable.js";
+import { nearestPackage, packageDirectory, packageRoot } from "./module-refs.js";
 import { isVolleyPackage } from "./user-sources.js";
-import { reachable } from "../configuration/package-accesses.js";
 
 const { cache } = createRequire(import.meta.url);
 const rootToDirect = new Map<string, readonly string[]>();

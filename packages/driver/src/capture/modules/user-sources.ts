@@ -2,13 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
-import { tsPlugin } from "@sveltejs/acorn-typescript";
-import { Parser, type Program } from "acorn";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { scriptPath, userScriptCount } from "../inspector/scripts.js";
-import { parseProgram } from "../source/import-table.js";
 import { forEachLiveScript, requiredFiles } from "./loaded-files.js";
-import { isPackageFile } from "./module-refs.js";
 
 export interface SourceFile {
   readonly path: string;
@@ -82,19 +79,6 @@ export function readSourceFile(path: string): SourceFile {
     return { path, source: readFileSync(path, "utf8") };
   } catch (error) {
     if (error instanceof Error && "code" in error) return { path, source: "" }; // the script has no file
-    throw error;
-  }
-}
-
-/** Parses JavaScript, TypeScript or JSX. Returns undefined for any other language. */
-export function parseSourceFile({ path, source }: SourceFile): Program | undefined {
-  const program = parseProgram(source);
-  if (program !== undefined) return program;
-  const parser = Parser.extend(tsPlugin({ jsx: !path.endsWith("ts") }));
-  try {
-    return parser.parse(source, { ecmaVersion: "latest", sourceType: "module", ranges: true, locations: true });
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
     throw error;
   }
 }

@@ -7,19 +7,30 @@ import { fileURLToPath } from "node:url";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { SOURCE_FILE } from "../modules/loaded-files.js";
 import { typeScriptLoader } from "../modules/typescript-loader.js";
-import { PACKAGE_NAME, type PackageContents, RELATIVE_SPECIFIER, readManifest } from "./package-contents.js";
-import { assetsIn, importsIn } from "./references.js";
+import { evenIfIncomplete } from "../source/answer.js";
+import { SourceCode } from "../source/source-code.js";
+import {
+  ancestors,
+  INSTALLED_PACKAGE,
+  installedAt,
+  type PackageContents,
+  packageNameOf,
+  RELATIVE_SPECIFIER,
+  readManifest,
+} from "./package-contents.js";
 
 const EXTENSIONS = [".js", ".json", ".node", ".ts", ".tsx", ".mjs", ".cjs", ".jsx"];
 const TYPESCRIPT_FILE = /\.([cm]?ts|[jt]sx)$/;
-/** Captures the directory of the innermost installed package that contains a path. Tools keep caches there too. */
-const INSTALLED_PACKAGE = /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?(?!@|\.(?:bin|cache|pnpm|store|vite))[^\\/]+)/;
 
 export class ModuleGraph {
   /** The real paths of package directories. */
   readonly packages = new Set<string>();
   /** Files outside of packages. */
   readonly files = new Set<string>();
+  /** The code of those files. */
+  readonly sources: SourceCode[] = [];
+  /** Set if those files may load others that the graph lacks. An executor of a cluster then fails to find them. */
+  unknown: string | undefined;
   readonly links: Record<string, string> = {};
   /** The fields of the project's package.json files that affect module resolution, and no others. */
   readonly manifests: Record<string, string> = {};
@@ -53,31 +64,32 @@ export class ModuleGraph {
     this.#addManifest(dirname(file));
     if (TYPESCRIPT_FILE.test(file)) this.addModule(typeScriptLoader() || "tsx", file);
     if (!SOURCE_FILE.test(file)) return;
-    const source = readFileSync(file, "utf8");
-    for (const each of importsIn(source)) this.addModule(each, file);
-    this.#addAssets(source, dirname(file));
+    const code = SourceCode.ofModule(readFileSync(file, "utf8"));
+    this.sources.push(code);
+    const imports = code.imports();
+    if (!("all" in imports)) this.unknown ??= `${imports.unknown}, in ${file}`;
+    for (const each of evenIfIncomplete(imports)) this.addModule(each, file);
+    this.#addAssets(code, dirname(file));
   }
 
   /**
    * A client that is generated into the project has a package.json of its own, and reads the files next to it, such as a
    * schema or a native engine. The files that the project's own modules read stay on the driver.
    */
-  #addAssets(source: string, directory: string): void {
+  #addAssets(code: SourceCode, directory: string): void {
     const hasManifest = (path: string) => existsSync(join(path, "package.json"));
     const isNested = hasManifest(directory) && ancestors(dirname(directory)).some(hasManifest);
     if (!isNested || (process.cwd() + sep).startsWith(directory + sep)) return;
-    for (const path of assetsIn(source).map((name) => join(directory, name))) {
+    for (const path of evenIfIncomplete(code.assets()).map((name) => join(directory, name))) {
       if (path.startsWith(directory + sep) && !path.includes(`${sep}.`, directory.length) && isFile(path))
         this.files.add(path);
     }
   }
 
-  /** Looks for a package in the node_modules directories above `directory`, as Node does. Returns whether it exists. */
+  /** Returns whether the package is installed. */
   #addDependency(specifier: string, directory: string): boolean {
-    const name = PACKAGE_NAME.exec(specifier)?.[0] ?? specifier;
-    const location = ancestors(directory)
-      .map((ancestor) => join(ancestor, "node_modules", name))
-      .find((path) => INSTALLED_PACKAGE.exec(path)?.[1] === path && existsSync(path));
+    const name = packageNameOf(specifier);
+    const location = installedAt(name, directory);
     if (location !== undefined) this.#addPackage(this.#realPath(location));
     return location !== undefined;
   }
@@ -127,8 +139,4 @@ function tryResolve(specifier: string, from: string): string | undefined {
     // The executor reports the missing module, with Node's own error.
     return undefined;
   }
-}
-
-function ancestors(directory: string): string[] {
-  return dirname(directory) === directory ? [directory] : [directory, ...ancestors(dirname(directory))];
 }

@@ -1,11 +1,18 @@
 /** Lists the files of a package, and the other packages that it needs. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { importsIn } from "./references.js";
+import { evenIfIncomplete } from "../source/answer.js";
+import { SourceCode } from "../source/source-code.js";
 
-export const PACKAGE_NAME = /^(?:@[^/]+\/)?[^/]+/;
+const PACKAGE_NAME = /^(?:@[^/]+\/)?[^/]+/;
 export const RELATIVE_SPECIFIER = /^\.\.?(\/|$)/;
+/** Captures the directory of the innermost installed package that contains a path. Tools keep caches there too. */
+export const INSTALLED_PACKAGE =
+  /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?(?!@|\.(?:bin|cache|pnpm|store|vite))[^\\/]+)/;
+/** Matches every string that may be a specifier, also in comments. It only spares the parsing of files without a new one. */
+const MAY_BE_SPECIFIER = /(?:from|import|require[$\d]*|resolve)\s*\(?\s*(?:\/\*[^*]*\*\/\s*)?["'`]([^"'`\n]+)/gi;
 const JAVASCRIPT_FILE = /\.[cm]?js$/;
 /** Executors have no use for source maps and for the code cache of another process. */
 const NOT_PACKED = /^\.code-cache$|\.[cm]?js\.map$/;
@@ -22,6 +29,10 @@ export interface PackageContents {
   readonly dependencies: readonly string[];
   /** The absolute paths outside the package that it imports. */
   readonly outsidePaths: readonly string[];
+}
+
+export function packageNameOf(specifier: string): string {
+  return PACKAGE_NAME.exec(specifier)?.[0] ?? specifier;
 }
 
 export function readManifest(directory: string): Manifest | undefined {
@@ -50,19 +61,42 @@ export function packageContents(directory: string): PackageContents {
   const dependencies = new Set(declared("dependencies", "optionalDependencies", "peerDependencies"));
   const forDevelopment = new Set(declared("devDependencies"));
   const outsidePaths = new Set<string>();
-  // No manifest declares generated code, such as the `.prisma/client` that `@prisma/client` requires.
-  for (const file of files.filter((path) => JAVASCRIPT_FILE.test(path))) {
-    for (const specifier of importsIn(readFileSync(file, "latin1"))) {
-      const name = PACKAGE_NAME.exec(specifier)?.[0];
-      if (RELATIVE_SPECIFIER.test(specifier)) outsidePaths.add(resolve(dirname(file), specifier));
-      // The tests and scripts in a working directory import tools that no task needs.
-      else if (name !== undefined && !forDevelopment.has(name) && (!isLinked || name.startsWith(".")))
-        dependencies.add(name);
-    }
-  }
+  const isNewDependency = (name: string) =>
+    !dependencies.has(name) &&
+    name !== manifest.name &&
+    !isBuiltin(name) &&
+    // The tests and scripts in a working directory import tools that no task needs.
+    !forDevelopment.has(name) &&
+    (!isLinked || name.startsWith(".")) &&
+    installedAt(name, directory) !== undefined;
   const isOtherPackage = (path: string) =>
     !(path + sep).startsWith(directory + sep) || path.includes(join(directory, "node_modules"));
-  return { files, dependencies: [...dependencies], outsidePaths: [...outsidePaths].filter(isOtherPackage) };
+  // No manifest declares generated code, such as the `.prisma/client` that `@prisma/client` requires.
+  for (const file of files.filter((path) => JAVASCRIPT_FILE.test(path))) {
+    const isNew = (specifier: string) =>
+      RELATIVE_SPECIFIER.test(specifier)
+        ? isOtherPackage(resolve(dirname(file), specifier))
+        : isNewDependency(packageNameOf(specifier));
+    const candidates = readFileSync(file, "latin1").matchAll(MAY_BE_SPECIFIER);
+    if (!Array.from(candidates, ([, specifier = ""]) => specifier).some(isNew)) continue;
+    // A package that computes a name has declared that dependency, or fails to load it on the executor.
+    for (const specifier of evenIfIncomplete(SourceCode.ofModule(readFileSync(file, "utf8")).imports()).filter(isNew)) {
+      if (RELATIVE_SPECIFIER.test(specifier)) outsidePaths.add(resolve(dirname(file), specifier));
+      else dependencies.add(packageNameOf(specifier));
+    }
+  }
+  return { files, dependencies: [...dependencies], outsidePaths: [...outsidePaths] };
+}
+
+/** Looks for a package in the node_modules directories above `directory`, as Node does. */
+export function installedAt(name: string, directory: string): string | undefined {
+  return ancestors(directory)
+    .map((ancestor) => join(ancestor, "node_modules", name))
+    .find((path) => INSTALLED_PACKAGE.exec(path)?.[1] === path && existsSync(path));
+}
+
+export function ancestors(directory: string): string[] {
+  return dirname(directory) === directory ? [directory] : [directory, ...ancestors(dirname(directory))];
 }
 
 /** Returns the files at or under `path`, without the entries that `skips` names. Links to directories are skipped. */

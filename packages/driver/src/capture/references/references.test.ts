@@ -3,18 +3,8 @@ import nodeProcess, { env as importedEnv } from "node:process";
 import { captureOptions } from "@volley/testkit/driver/round-trip.js";
 import { expect, it } from "vitest";
 import { captureEnvelope } from "../capture.js";
-import { importsIn, referencesOf } from "./references.js";
-
-it.each([
-  ['import a, { b } from "./a.js"; export * from \'b\'; import "c";', ["./a.js", "b", "c"]],
-  ["const a = require(`a`), b = await import( './b.json', { with: { type: 'json' } });", ["a", "./b.json"]],
-  ['// import "./secret.js"\n/* require("./secret.js") */ const text = "import \'./secret.js\'";', []],
-  ['const url = "http://host"; require("a");', ["a"]],
-  ['require.resolve("a"); import.meta.resolve("./b.js"); path.resolve("./secret.json");', ["a", "./b.js"]],
-  ["require(name); import(`./` + name);", ["./"]],
-])("finds the imports in %s", (source, expected) => {
-  expect(importsIn(source)).toEqual(expected);
-});
+import { evenIfIncomplete } from "../source/answer.js";
+import { referencesOf } from "./references.js";
 
 const referencesIn = (f: unknown) => referencesOf(captureEnvelope([f], captureOptions()).bytes);
 const evaluate = (source: string): unknown => new Function(`return ${source}`)();
@@ -37,12 +27,37 @@ it.each([
   ["((env) => () => env.A + process.env.PATH)({ A: 1 })", ["PATH"]],
   ['() => /* process.env.A */ "process.env.B"', []],
 ])("finds the variables that %s names", (source, expected) => {
-  expect(referencesIn(evaluate(source)).variables.toSorted()).toEqual(expected);
+  expect(evenIfIncomplete(referencesIn(evaluate(source)).variables).toSorted()).toEqual(expected);
+});
+
+it.each([
+  "(name) => process.env[name]",
+  "(name) => { const variables = process.env; return variables[name]; }",
+  "((variables) => (name) => variables[name])(process.env)",
+  "((all) => () => all[0].A)([process.env])",
+  "(name) => { const { [name]: value } = process.env; }",
+  "(name) => { const { A, ...others } = process.env; return others[name]; }",
+  "(name) => name in process.env || process.env.hasOwnProperty(name)",
+  "(schema) => schema.parse(process.env)",
+  "() => Object.keys(process.env)",
+  "() => ({ ...process.env })",
+  "() => { for (const name in process.env) return name; }",
+])("cannot tell which variables %s reads", (source) => {
+  expect(referencesIn(evaluate(source)).variables).toHaveProperty("unknown");
+});
+
+it.each([
+  '() => (typeof process.env === "object" && process.env && process.env.A ? 1 : 2)',
+  "() => { const { env } = globalThis.process; return env.A.trim(); }",
+  "((config) => () => ((settings) => settings.vars.A)(config))({ vars: process.env })",
+  "(row, name) => [row.env[name], process.env.A]",
+])("knows all the variables that %s reads", (source) => {
+  expect(referencesIn(evaluate(source)).variables).toEqual({ all: ["A"] });
 });
 
 it("finds the variables that a function reads through an import", () => {
   const { variables } = referencesIn(() => [nodeProcess.env["A"], importedEnv["B"]]);
-  expect(variables.toSorted()).toEqual(["A", "B"]);
+  expect(variables).toEqual({ all: ["A", "B"] });
 });
 
 it("takes a path for a module only if it is imported", () => {
@@ -51,5 +66,6 @@ it("takes a path for a module only if it is imported", () => {
     [load("./a.js"), load.resolve("./b.js")],
     [read("./private.key"), read("/etc/passwd"), read("acorn/../../.env")],
   ]);
-  expect(modules.map(({ specifier }) => specifier)).toEqual(["./a.js", "./b.js"]);
+  expect(modules).toMatchObject({ all: [{ specifier: "./a.js" }, { specifier: "./b.js" }] });
+  expect(referencesIn((name: string) => load(name)).modules).toHaveProperty("unknown");
 });

@@ -1,9 +1,20 @@
-/** Finds the modules and environment variables that source code names. The text is scanned, never run. */
+/** Finds the modules and the environment variables that the functions and values of an envelope refer to. */
 
+import { calleeOf, nameOf } from "@volley/engine/analysis/member-names.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { EnvelopeReader, NodeRef, type Slot } from "@volley/engine/closure/envelope-reader.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { PLACEHOLDER } from "../factories/factory-source.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { type CapturedSource, namedVariables } from "./named-variables.js";
+import { type Answer, answerOf, evenIfIncomplete } from "../source/answer.js";
+import {
+  builtinMember,
+  type EnvironmentValue,
+  PROCESS_MODULE,
+  UNNAMED_VARIABLES,
+} from "../source/environment-reads.js";
+import { stringOf } from "../source/module-loads.js";
+import { COMPUTED_MODULES, SourceCode } from "../source/source-code.js";
 
 /** A module as a file names it. `from` is a path, or "" for code without a file. */
 export interface ModuleReference {
@@ -11,25 +22,42 @@ export interface ModuleReference {
   readonly specifier: string;
 }
 
+/** What the copied functions of a package compute does not make an answer incomplete. The package is not the user's to change. */
 export interface EnvelopeReferences {
-  readonly modules: readonly ModuleReference[];
-  readonly variables: readonly string[];
+  readonly modules: Answer<ModuleReference>;
+  readonly variables: Answer<string>;
 }
 
-/** A call whose first argument is a string literal. The first group is the name that the callee starts with. */
-const LITERAL_CALL = /(?:(?<![\w$])([\w$]+)(?:\.resolve)?\)?\s*)?\(\s*(?:\/\*.*?\*\/\s*)?(["'`])([^"'`\n]+)\2\s*[,)]/g;
+/** The factory of a function, and the values that each of its captured variables has in an envelope. */
+interface Factory {
+  readonly code: SourceCode;
+  readonly isOfPackage: boolean;
+  readonly bindings: [name: string, value: Slot][];
+}
+
 /** A path, or a package name followed by a path that leaves the package. */
 const PATH_SPECIFIER = /^(\/|file:)|(^|\/)\.\.?(\/|$)/;
 const LOADER_KINDS: ReadonlySet<number> = new Set([NODE.require, NODE.importer, NODE.importMeta]);
-/** Comments and other strings are matched too, so that their contents are skipped. */
-const IMPORT =
-  /\/\/.*|\/\*[\s\S]*?\*\/|(?:\bfrom|\bimport\s*\(?|require\s*\(|(?:require|meta)\.resolve\s*\()\s*(["'`])([^"'`\n]+)\1|"[^"\\\n]*(?:\\.[^"\\\n]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*'/g;
-/** A file next to a module: `join(__dirname, "name")` or `new URL("name", import.meta.url)`. */
-const ASSET = /\b__dirname\s*,\s*["'`]([^"'`\n]+)["'`]\s*\)|\bURL\(\s*["'`]([^"'`\n]+)["'`]\s*,\s*import\.meta\.url/g;
 
-/** Returns what the functions and values in a closure envelope refer to. */
 export function referencesOf(envelope: Uint8Array): EnvelopeReferences {
   const reader = new EnvelopeReader(envelope);
+  const factories = reader.templates.map(
+    ({ text, file }): Factory => ({
+      code: SourceCode.ofFunction(text),
+      isOfPackage: isPackageFile(file),
+      bindings: [],
+    }),
+  );
+  for (let id = 0; id < reader.nodeCount; id++) {
+    const { kind, numbers: [template = 0] = [], slots } = reader.record(id);
+    if (kind !== NODE.function && kind !== NODE.class) continue;
+    for (const [index, name] of reader.templates[template]?.names.entries() ?? [])
+      factories[template]?.bindings.push([name, slots[index]]);
+  }
+  return { modules: modulesOf(reader, factories), variables: variablesOf(reader, factories) };
+}
+
+function modulesOf(reader: EnvelopeReader, factories: readonly Factory[]): Answer<ModuleReference> {
   const modules: ModuleReference[] = [];
   const loadingFiles = new Set<string>();
   for (let id = 0; id < reader.nodeCount; id++) {
@@ -42,43 +70,66 @@ export function referencesOf(envelope: Uint8Array): EnvelopeReferences {
       loadingFiles.add(scriptPath(first));
     }
   }
-  const sources = capturedSources(reader);
-  const isLoader = (slot: Slot) => slot instanceof NodeRef && LOADER_KINDS.has(reader.record(slot.id).kind);
-  for (const { text, nameToSlots } of loadingFiles.size > 0 ? sources : []) {
-    for (const [, callee = "", , specifier = ""] of text.matchAll(LITERAL_CALL)) {
-      // `require` can be passed on under any name, so any call may name a package. Only a real import names a file,
-      // or else `readFileSync("./private.key")` would let executors fetch it.
-      const isImport = /^(require|\$impor)$/.test(callee) || nameToSlots.get(callee)?.some(isLoader);
-      // A captured `require` may come from another file than the function that calls it.
-      if (isImport || !PATH_SPECIFIER.test(specifier)) {
-        for (const from of loadingFiles) modules.push({ from, specifier });
-      }
+  let unknown: string | undefined;
+  for (const factory of loadingFiles.size > 0 ? factories : []) {
+    const specifiers = specifiersIn(factory, reader);
+    if (!("all" in specifiers) && !factory.isOfPackage) unknown = specifiers.unknown;
+    // A captured `require` may come from another file than the function that calls it.
+    for (const specifier of evenIfIncomplete(specifiers)) {
+      for (const from of loadingFiles) modules.push({ from, specifier });
     }
   }
-  return { modules, variables: namedVariables(reader, sources) };
+  return answerOf(modules, unknown);
 }
 
-function capturedSources(reader: EnvelopeReader): CapturedSource[] {
-  const sources = reader.templates.map(({ text, names }) => ({
-    text,
-    nameToSlots: new Map(names.map((name) => [name, [] as Slot[]])),
-  }));
+/** Unlike in a module, the captured values tell which names are loaders. */
+function specifiersIn({ code, bindings }: Factory, reader: EnvelopeReader): Answer<string> {
+  const isLoader = (slot: Slot) => slot instanceof NodeRef && LOADER_KINDS.has(reader.record(slot.id).kind);
+  const loaders = ["require", PLACEHOLDER.import, ...bindings.flatMap(([name, slot]) => (isLoader(slot) ? name : []))];
+  let unknown: string | undefined;
+  const found = code.collect((node) => {
+    if (node.type !== "CallExpression") return undefined;
+    const callee = calleeOf(node);
+    const specifier = stringOf(node.arguments[0]);
+    const loads = loaders.includes(nameOf(callee));
+    if (loads && specifier === undefined) unknown = COMPUTED_MODULES;
+    const resolves = callee.type === "MemberExpression" && loaders.includes(nameOf(callee.object));
+    // `require` can be passed on under any name, so any call may name a package. Only a real import names a file,
+    // or else `readFileSync("./private.key")` would let executors fetch it.
+    return loads || resolves || !PATH_SPECIFIER.test(specifier ?? "") ? specifier || undefined : undefined;
+  });
+  return "all" in found ? answerOf(found.all, unknown) : found;
+}
+
+function variablesOf(reader: EnvelopeReader, factories: readonly Factory[]): Answer<string> {
+  const named = (pairs: readonly (readonly [string, Slot])[]) =>
+    pairs.flatMap(([name, slot]) => valuesOf(reader, slot).map((value) => [name, value] as const));
+  const properties: (readonly [string, EnvironmentValue])[] = [];
+  let isInCollection = false;
   for (let id = 0; id < reader.nodeCount; id++) {
-    const { kind, numbers, slots } = reader.record(id);
-    if (kind !== NODE.function && kind !== NODE.class) continue;
-    const template = numbers[0]!;
-    for (const [index, name] of reader.templates[template]!.names.entries())
-      sources[template]!.nameToSlots.get(name)!.push(slots[index]);
+    const { kind, keys, values, slots } = reader.record(id);
+    // The source reads a cell as `name.v`.
+    if (kind === NODE.cell) properties.push(...named([["v", slots[0]]]));
+    for (const [index, key] of keys.entries()) properties.push(...named([[key, values[index]]]));
+    if (kind === NODE.array || kind === NODE.map)
+      isInCollection ||= slots.some((slot) => valuesOf(reader, slot).includes("env"));
   }
-  return sources;
+  const readsOf = (some: readonly Factory[]) =>
+    SourceCode.environmentReads(
+      some.map(({ code, bindings }) => ({ code, captured: named(bindings) })),
+      properties,
+    );
+  const all = readsOf(factories);
+  const own = "all" in all ? all : readsOf(factories.filter(({ isOfPackage }) => !isOfPackage));
+  if (isInCollection) return answerOf(evenIfIncomplete(all), UNNAMED_VARIABLES);
+  return answerOf(evenIfIncomplete(all), "all" in own ? undefined : own.unknown);
 }
 
-/** Returns the specifiers that a JavaScript or TypeScript module imports or requires by a literal name. */
-export function importsIn(source: string): string[] {
-  return [...source.matchAll(IMPORT)].flatMap((match) => match[2] ?? []);
-}
-
-/** Returns the paths, relative to a module, of the files that it names for reading. */
-export function assetsIn(source: string): string[] {
-  return [...source.matchAll(ASSET)].map((match) => match[1] ?? match[2]!);
+function valuesOf(reader: EnvelopeReader, slot: Slot): readonly EnvironmentValue[] {
+  if (!(slot instanceof NodeRef)) return [];
+  const { kind, strings } = reader.record(slot.id);
+  const follow = (start: EnvironmentValue, path: readonly string[]) =>
+    path.reduce((values, key) => values.flatMap((value) => builtinMember(value, key)), [start]);
+  if (kind === NODE.global) return follow("global", strings);
+  return kind === NODE.module && PROCESS_MODULE.test(strings[0] ?? "") ? follow("process", strings.slice(2)) : [];
 }

@@ -1,7 +1,9 @@
 /** Describes a function's source without its layout. */
 
+import { literalKey } from "@volley/engine/analysis/member-names.js";
 import { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
-import { isNode } from "@volley/engine/analysis/syntax.js";
+import { identifierName, isNode } from "@volley/engine/analysis/syntax.js";
+import type { AnyNode } from "acorn";
 
 /** The fields of a syntax tree that depend on the layout of the source. */
 const LAYOUT_FIELDS: ReadonlySet<string> = new Set(["start", "end", "loc", "range", "raw", "shorthand"]);
@@ -17,15 +19,15 @@ export function syntaxOf(source: string): string {
     if (Array.isArray(value)) return value.filter((item) => !isAddedByLoader(item));
     if (typeof value === "bigint") return String(value);
     if (!isNode(value)) return value;
-    if (value["operator"] === "void" && Object(value["argument"]).value === 0) return "undefined";
-    return value.type === "Identifier" ? value["name"] : (namedFunction(value) ?? value);
+    if (value.type === "UnaryExpression" && value.operator === "void" && literalKey(value.argument) === 0)
+      return "undefined";
+    return value.type === "Identifier" ? value.name : (namedFunction(value) ?? value);
   });
 }
 
 /** Returns `f` for the expression `__name(f, "f")`. */
-function namedFunction(node: unknown): unknown {
-  const isHelperCall = isNode(node) && Object(node["callee"]).name === NAME_HELPER;
-  return isHelperCall ? (node["arguments"] as unknown[])[0] : undefined;
+function namedFunction(node: AnyNode): AnyNode | undefined {
+  return node.type === "CallExpression" && identifierName(node.callee) === NAME_HELPER ? node.arguments[0] : undefined;
 }
 
 /**
@@ -34,6 +36,9 @@ function namedFunction(node: unknown): unknown {
  */
 function isAddedByLoader(node: unknown): boolean {
   if (!isNode(node)) return false;
-  if (node.type === "Identifier") return node["name"] === NAME_HELPER;
-  return node.type === "EmptyStatement" || namedFunction(node["expression"]) !== undefined;
+  if (node.type === "Identifier") return node.name === NAME_HELPER;
+  return (
+    node.type === "EmptyStatement" ||
+    (node.type === "ExpressionStatement" && namedFunction(node.expression) !== undefined)
+  );
 }

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { importTable } from "./import-table.js";
+import { SourceCode } from "./source-code.js";
+
+const importTable = (source: string) => SourceCode.ofModule(source).importTable;
 
 const names = (source: string) =>
   Object.fromEntries(
@@ -38,12 +40,15 @@ it("finds imports inside a loader's wrapper function", () => {
   expect([...table.names.keys()]).toEqual(["a"]);
 });
 
-it("recognizes Vitest's import variables", () => {
-  expect(names('const __vite_ssr_import_0__ = await __vite_ssr_import__("node:path", {});')).toEqual({
+it("recognizes Vitest's import variables, but not in a string", () => {
+  const source = `'use strict';async (__vite_ssr_import__) => {{
+    const __vite_ssr_import_0__ = await __vite_ssr_import__("node:path", {});
+    const text = 'const __vite_ssr_import_1__ = await __vite_ssr_import__("other")'; }}`;
+  expect(names(source)).toEqual({
     __vite_ssr_import_0__: ["node:path", "", true],
   });
 });
 
 it("returns no imports for source that cannot be parsed", () => {
-  expect(names("import a from 'x'; const b: number = 1;")).toEqual({});
+  expect(names("import a from 'x'; const = 1;")).toEqual({});
 });

@@ -5,7 +5,8 @@
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
-import { type AnyNode, childrenOf, nodesOf } from "@volley/engine/analysis/syntax.js";
+import { childrenOf, nodesOf } from "@volley/engine/analysis/syntax.js";
+import type { AnyNode } from "acorn";
 
 /** Methods that discard what their receiver holds. */
 const RESETTING_METHOD = /^(?:clear|fill|reset|seed|setSeed|reseed)$/;
@@ -30,7 +31,7 @@ export function isOverwritten(
   if (parsed === undefined || first === undefined) return false;
   const contains = (node: AnyNode, use: NameUse) =>
     node.start <= parsed.base + use.start && parsed.base + use.end <= node.end;
-  const path = [parsed.node as AnyNode];
+  const path: AnyNode[] = [parsed.node];
   for (const node of path)
     path.push(
       ...childrenOf(node)
@@ -54,7 +55,7 @@ function overwrites(
   contains: (node: AnyNode, use: NameUse) => boolean,
 ): boolean {
   if (write.type === "AssignmentExpression") {
-    if (write["operator"] !== "=" || !contains(write["left"] as AnyNode, use)) return false;
+    if (write.operator !== "=" || !contains(write.left, use)) return false;
     // `table[key] = x` adds to what earlier calls have stored.
     return use.access === "write" || (use.memberWritten === true && (use.member !== undefined || hasFixedSize(value)));
   }

@@ -4,8 +4,8 @@
  */
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
-import type { AnyNode } from "@volley/engine/analysis/syntax.js";
-import { nodesOf } from "@volley/engine/analysis/syntax.js";
+import { identifierName, isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
+import type { AnyNode } from "acorn";
 
 export function isScratch(analysis: FunctionAnalysis, name: string): boolean {
   return isTemporary(analysis, name) || isLazilyInitialized(analysis, name);
@@ -26,15 +26,15 @@ export function isLazilyInitialized({ parsed }: FunctionAnalysis, name: string):
   const fills = new Set<AnyNode>();
   const writes: AnyNode[] = [];
   for (const node of nodesOf(parsed.node)) {
-    if (node.type === "LogicalExpression" && isName(node["left"], name)) fills.add(node["right"] as AnyNode);
-    if (node.type === "IfStatement" && testsForAbsence(node["test"] as AnyNode, name)) {
-      for (const inner of nodesOf(node["consequent"] as AnyNode)) fills.add(inner);
+    if (node.type === "LogicalExpression" && isName(node.left, name)) fills.add(node.right);
+    if (node.type === "IfStatement" && testsForAbsence(node.test, name)) {
+      for (const inner of nodesOf(node.consequent)) fills.add(inner);
     }
-    if (node.type === "UpdateExpression" && isName(node["argument"], name)) return false;
+    if (node.type === "UpdateExpression" && isName(node.argument, name)) return false;
     if (node.type !== "AssignmentExpression") continue;
-    if (node["operator"] === "??=" || node["operator"] === "||=") fills.add(node);
-    if (isName(node["left"], name)) writes.push(node);
-    else if (/Pattern$/.test((node["left"] as AnyNode).type)) return false;
+    if (node.operator === "??=" || node.operator === "||=") fills.add(node);
+    if (isName(node.left, name)) writes.push(node);
+    else if (/Pattern$/.test(node.left.type)) return false;
   }
   return writes.length > 0 && writes.every((node) => fills.has(node));
 }
@@ -44,14 +44,15 @@ export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: str
   if (parsed === undefined) return false;
   const nodes = [...nodesOf(parsed.node)];
   const outerNames = new Set([...(free?.names.keys() ?? [])]);
-  const namesIn = (node: unknown) =>
-    [...nodesOf(node as AnyNode)].flatMap((part) => (part.type === "Identifier" ? String(part["name"]) : []));
-  const declared = (node: AnyNode) =>
-    (node["params"] as unknown[] | undefined) ?? (node.type === "VariableDeclarator" ? [node["id"]] : []);
+  const namesIn = (node: AnyNode) => [...nodesOf(node)].flatMap((part) => identifierName(part) ?? []);
+  const declared = (node: AnyNode) => {
+    if (isFunctionNode(node)) return node.params;
+    return node.type === "VariableDeclarator" ? [node.id] : [];
+  };
   // The names that exist only to compute the value are declared within the statement that tests the variable.
-  const guards = nodes.filter((node) => node.type === "IfStatement" && testsForAbsence(node["test"] as AnyNode, name));
+  const guards = nodes.filter((node) => node.type === "IfStatement" && testsForAbsence(node.test, name));
   return nodes.some((node) => {
-    if (node.type !== "AssignmentExpression" || !isName(node["left"], name)) return false;
+    if (node.type !== "AssignmentExpression" || !isName(node.left, name)) return false;
     const isWithin = (part: AnyNode, whole: AnyNode) => part.start >= whole.start && part.end <= whole.end;
     const fill = guards.find((guard) => isWithin(node, guard)) ?? node;
     const outside = new Set(
@@ -60,17 +61,18 @@ export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: str
         .flatMap(declared)
         .flatMap(namesIn),
     );
-    return namesIn(node["right"]).some((used) => outside.has(used) && !outerNames.has(used));
+    return namesIn(node.right).some((used) => outside.has(used) && !outerNames.has(used));
   });
 }
 
 /** `!name`, or a comparison of it with null or undefined. */
-function testsForAbsence({ operator, argument, left, right }: AnyNode, name: string): boolean {
-  if (operator === "!") return isName(argument, name);
-  if (operator !== "==" && operator !== "===") return false;
-  return isName(left, name) && (isName(right, "undefined") || (right as AnyNode)["raw"] === "null");
+function testsForAbsence(test: AnyNode, name: string): boolean {
+  if (test.type === "UnaryExpression") return test.operator === "!" && isName(test.argument, name);
+  if (test.type !== "BinaryExpression" || (test.operator !== "==" && test.operator !== "===")) return false;
+  const { left, right } = test;
+  return isName(left, name) && (isName(right, "undefined") || (right.type === "Literal" && right.raw === "null"));
 }
 
-function isName(node: unknown, name: string): boolean {
-  return (node as AnyNode).type === "Identifier" && (node as AnyNode)["name"] === name;
+function isName(node: AnyNode, name: string): boolean {
+  return identifierName(node) === name;
 }

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { ScriptVariables } from "./script-variables.js";
+import { SourceCode } from "./source-code.js";
 
 /** Returns the names that are never reassigned after the first arrow function in `source` is created. */
 function settled(source: string, ...names: readonly string[]): string[] {
-  const variables = new ScriptVariables(source);
+  const { variables } = SourceCode.ofModule(source);
   const start = source.indexOf("() =>");
   return names.filter((name) => variables.isEffectivelyFinal(name, { start, end: source.indexOf(";", start) }, false));
 }
@@ -47,7 +47,7 @@ test("no variable is stable in a script that uses eval", () => {
 
 test("an undefined variable may still be assigned, but an undefined parameter is stable", () => {
   const source = "function make(a) { let b; return () => [a, b]; }";
-  const variables = new ScriptVariables(source);
+  const { variables } = SourceCode.ofModule(source);
   const range = { start: source.indexOf("() =>"), end: source.indexOf("; }") };
   expect([variables.isEffectivelyFinal("a", range, true), variables.isEffectivelyFinal("b", range, true)]).toEqual([
     true,

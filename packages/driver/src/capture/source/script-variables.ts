@@ -4,10 +4,11 @@
  */
 
 import type { Span } from "@volley/engine/analysis/name-use.js";
-import { analyzeScopes, blockFunctionsOf } from "@volley/engine/analysis/scopes.js";
-import { type AnyNode, childrenOf } from "@volley/engine/analysis/syntax.js";
+import { blockFunctionsOf } from "@volley/engine/analysis/scopes.js";
+import { childrenOf } from "@volley/engine/analysis/syntax.js";
+import type { AnyNode } from "acorn";
 import type { Reference, Scope, Variable } from "eslint-scope";
-import { parseProgram } from "./import-table.js";
+import type { SyntaxTree } from "./syntax-tree.js";
 
 const LOOP = /^(For|ForIn|ForOf|While|DoWhile)Statement$/;
 
@@ -18,10 +19,9 @@ export class ScriptVariables {
   readonly #hoisted: readonly Variable[] = [];
   readonly #isDynamic: boolean;
 
-  constructor(source: string) {
-    const program = parseProgram(source);
-    if (program !== undefined) {
-      const manager = analyzeScopes(program);
+  constructor(tree: SyntaxTree | undefined) {
+    if (tree !== undefined) {
+      const manager = tree.scopes;
       this.#scopes = manager.scopes;
       this.#hoisted = blockFunctionsOf(manager).filter(({ scope }) => !scope.isStrict);
     }

@@ -4,14 +4,16 @@
  * captures the additions whose names appear in its source.
  */
 
+import { keyOf, nameOf } from "@volley/engine/analysis/member-names.js";
+import type { AnyNode } from "acorn";
+import type { Addition } from "../graph/capture-run.js";
 import type { FunctionCapture } from "../graph/function-capture.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
+import { isNative } from "../inspector/reflection.js";
 import { isGlobalName } from "../modules/globals.js";
-import { isNative } from "./unserializable.js";
-
-export interface Addition {
-  readonly holder: object;
-  readonly key: string;
-}
+import { evenIfIncomplete } from "../source/answer.js";
+import { stringOf } from "../source/module-loads.js";
+import { SourceCode } from "../source/source-code.js";
 
 /** Built-in classes. Both the constructors and their prototypes are checked. */
 const CLASSES = [
@@ -38,39 +40,48 @@ export const HOLDERS: readonly object[] = [
 
 /** V8 and Node properties that configure this process's stack traces. */
 const OWN = /^(stackTraceLimit|prepareStackTrace|captureStackTrace)$/;
-/** Matches member accesses on the global object, which libraries alias as `globalScope`, `_global` and so on. */
-const GLOBAL_MEMBER = /\b(?:[\w$]*[gG]lobal[\w$]*|window|self)\s*(?:\?\.|\.)\s*([\w$]+)/g;
+/** The names of the global object, which libraries alias as `globalScope`, `_global` and so on. */
+const GLOBAL_ALIAS = /[gG]lobal|^(window|self)$/;
 
-/** Returns all current additions, except those to `globalThis`. */
-export function currentAdditions(): readonly Addition[] {
-  return HOLDERS.flatMap((holder) => addedKeys(holder).map((key) => ({ holder, key })));
+/** All additions except those to `globalThis`. They can change between actions. */
+const currentAdditions = memoizePerCapture(() =>
+  HOLDERS.flatMap((holder) => addedKeys(holder).map((key): Addition => ({ holder, key }))),
+);
+const addedGlobals = memoizePerCapture(() =>
+  Object.getOwnPropertyNames(globalThis)
+    .filter((key) => !isGlobalName(key))
+    .map((key): Addition => ({ holder: globalThis, key })),
+);
+
+/** Returns the additions that a function names, as a member or in a string. */
+export function additionsIn({ text }: FunctionCapture): Addition[] {
+  const ofGlobal = /[gG]lobal|window|self/.test(text) ? addedGlobals() : [];
+  const candidates = [...currentAdditions(), ...ofGlobal].filter(({ key }) => text.includes(key));
+  if (candidates.length === 0) return [];
+  const found = SourceCode.ofFunction(text).collect(
+    (node) => candidates.find((addition) => isNamedBy(addition, node)) && node,
+  );
+  // Capture has already rejected a function that cannot be parsed.
+  const nodes = evenIfIncomplete(found);
+  return candidates.filter((addition) => nodes.some((node) => isNamedBy(addition, node)));
 }
 
-/** Returns the additions that a function's source mentions. */
-export function additionsIn(text: string, added: readonly Addition[]): Addition[] {
-  const mentioned = added.filter(({ key }) => text.includes(`.${key}`) || text.includes(`"${key}"`));
-  for (const [, key = ""] of text.matchAll(GLOBAL_MEMBER)) {
-    if (Object.hasOwn(globalThis, key) && !isGlobalName(key)) mentioned.push({ holder: globalThis, key });
-  }
-  return mentioned;
+function isNamedBy({ holder, key }: Addition, node: AnyNode): boolean {
+  if (node.type !== "MemberExpression") return holder !== globalThis && stringOf(node) === key;
+  return keyOf(node) === key && (holder !== globalThis || GLOBAL_ALIAS.test(nameOf(node.object)));
 }
 
 /**
  * Returns `process.argv` and the environment variables that a function reads by name, so that it sees the driver's
- * values rather than the executor's.
+ * values rather than the executor's. Tasks get the other variables with their stage.
  */
-export function processMembers({ analysis, bindings }: Pick<FunctionCapture, "analysis" | "bindings">): Addition[] {
-  const names = analysis.free?.names;
-  const ofProcess = names?.get("process") ?? [];
+export function processMembers({ text, analysis, bindings }: FunctionCapture): Addition[] {
+  const ofProcess = analysis.free?.names.get("process") ?? [];
   const { env } = process; // a getter
-  const ofEnvironment = [
-    ...ofProcess.filter(({ member }) => member === "env").map(({ below }) => below?.member),
-    ...bindings
-      .filter(({ value }) => value === env)
-      .flatMap(({ name }) => names?.get(name)?.map(({ member }) => member)),
-  ];
-  const read = ofEnvironment.map(String).filter((key) => Object.hasOwn(env, key));
-  const found = read.map((key): Addition => ({ holder: env, key }));
+  const captured = bindings.flatMap(({ name, value }) => (value === env ? [[name, "env"] as const] : []));
+  if (ofProcess.length === 0 && captured.length === 0) return [];
+  const names = evenIfIncomplete(SourceCode.environmentReads([{ code: SourceCode.ofFunction(text), captured }]));
+  const found = names.filter((key) => Object.hasOwn(env, key)).map((key): Addition => ({ holder: env, key }));
   if (ofProcess.some(({ member }) => member === "argv")) found.push({ holder: process, key: "argv" });
   return found;
 }

@@ -6,11 +6,12 @@ import { Stream } from "node:stream";
 import { types } from "node:util";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
-import { builtinRef, isPackageFile } from "../modules/module-refs.js";
+import { builtinRef } from "../modules/module-refs.js";
 import { channelByName } from "./channels.js";
 
 /**

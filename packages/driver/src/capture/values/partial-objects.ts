@@ -11,14 +11,14 @@
 import { types } from "node:util";
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { CaptureRun } from "../graph/capture-run.js";
 import { classOutline } from "../factories/class-source.js";
+import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode, Step } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
-import { isPackageFile } from "../modules/module-refs.js";
-import { isNative } from "./unserializable.js";
+import { descriptorOf, isNative } from "../inspector/reflection.js";
 
 const nodeToMembers = new WeakMap<GraphNode, Map<string, unknown>>();
 
@@ -214,12 +214,4 @@ function sourceOf(fn: unknown): string {
 /** A proxy may return anything for a member. A wrapped object or bound function still counts as the same member. */
 function isLike(read: unknown, member: unknown): boolean {
   return Object.is(read, member) || (isReferent(read) && typeof read === typeof member && member !== null);
-}
-
-export function descriptorOf(value: object, name: string): PropertyDescriptor | undefined {
-  for (let at: object | null = value; at !== null; at = Object.getPrototypeOf(at) as object | null) {
-    const descriptor = Object.getOwnPropertyDescriptor(at, name);
-    if (descriptor !== undefined) return descriptor;
-  }
-  return undefined;
 }

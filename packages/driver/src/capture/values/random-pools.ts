@@ -4,9 +4,10 @@
  */
 
 import { randomBytes, randomFillSync, webcrypto } from "node:crypto";
-import type { AnyNode } from "@volley/engine/analysis/syntax.js";
-import { childrenOf } from "@volley/engine/analysis/syntax.js";
+import { calleeOf, nameOf } from "@volley/engine/analysis/member-names.js";
+import { identifierName, nodesOf } from "@volley/engine/analysis/syntax.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
+import type { AnyNode } from "acorn";
 import type { FunctionCapture } from "../graph/function-capture.js";
 import type { CaptureGraph } from "../graph/graph.js";
 
@@ -41,23 +42,20 @@ function valueOf({ bindings }: FunctionCapture, name: unknown): unknown {
 /** `randomFillSync(pool)` and `pool = randomBytes(size)`. */
 function filledNames(fn: FunctionCapture, graph: CaptureGraph): unknown[] {
   const names: unknown[] = [];
-  const pending = fn.analysis.parsed === undefined ? [] : [fn.analysis.parsed.node as AnyNode];
-  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-    pending.push(...childrenOf(node));
+  for (const node of fn.analysis.parsed === undefined ? [] : nodesOf(fn.analysis.parsed.node)) {
     if (node.type === "CallExpression" && FILLERS.includes(calledBy(fn, node)))
-      names.push((node["arguments"] as AnyNode[])[0]?.["name"]);
-    if (node.type === "AssignmentExpression" && returnsRandomBytes(calledBy(fn, node["right"] as AnyNode), graph))
-      names.push((node["left"] as AnyNode)["name"]);
+      names.push(identifierName(node.arguments[0]));
+    if (node.type === "AssignmentExpression" && returnsRandomBytes(calledBy(fn, node.right), graph))
+      names.push(identifierName(node.left));
   }
   return names;
 }
 
 /** Returns the name of the called member, or the value of the called variable. */
 function calledBy(fn: FunctionCapture, call: AnyNode): unknown {
-  let callee = call["callee"] as AnyNode | undefined;
-  if (callee?.type === "SequenceExpression") callee = (callee["expressions"] as AnyNode[]).at(-1);
-  if (callee?.type === "MemberExpression") return (callee["property"] as AnyNode)["name"];
-  return callee && valueOf(fn, callee["name"]);
+  if (call.type !== "CallExpression" && call.type !== "NewExpression") return undefined;
+  const callee = calleeOf(call);
+  return callee.type === "MemberExpression" ? nameOf(callee) : valueOf(fn, identifierName(callee));
 }
 
 /** Whether `called` is Node's `randomBytes` or a wrapper around it. */

@@ -4,11 +4,11 @@ import { createRequire } from "node:module";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription } from "@volley/engine/closure/envelope-writer.js";
 import { wellKnownSymbol } from "@volley/engine/closure/global-paths.js";
-import { memoizePerCapture } from "../inspector/capture-memo.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
+import { memoizePerCapture } from "../inspector/capture-memo.js";
 import type { ModuleRef } from "../modules/module-refs.js";
-import { isPackageFile } from "../modules/module-refs.js";
 
 const { cache } = createRequire(import.meta.url);
 

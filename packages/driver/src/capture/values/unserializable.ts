@@ -3,8 +3,9 @@
 import { types } from "node:util";
 import { resolveGlobalPath } from "@volley/engine/closure/global-paths.js";
 import type { CaptureProblem } from "../graph/capture-error.js";
-import { builtinRef } from "../modules/module-refs.js";
+import { isNative } from "../inspector/reflection.js";
 import { globalPath, globalRoot } from "../modules/globals.js";
+import { builtinRef } from "../modules/module-refs.js";
 
 const OPEN_ON_EXECUTOR = "Create it in vc.setup(() => ...), or in vc.resource if the driver must not create it.";
 const COLLECT = "Collect it into an array first, and capture that.";
@@ -130,10 +131,6 @@ export function unserializableFunction(fn: Function): CaptureProblem | undefined
     what: "a mock function, whose calls on executors the test would not see,",
     hint: "Pass a plain function to the RDD, and assert on the returned rows.",
   };
-}
-
-export function isNative(fn: Function): boolean {
-  return Function.prototype.toString.call(fn).endsWith("{ [native code] }");
 }
 
 /** A native function that is neither a global, an export of a built-in module, nor a bound function. */

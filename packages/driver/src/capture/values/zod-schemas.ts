@@ -9,7 +9,6 @@ import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { entryRef, exportsOfFile, type ModuleRef } from "../modules/module-refs.js";
-import { namedClass } from "../configuration/package-state.js";
 
 interface Internals {
   readonly constr: Function;
@@ -26,7 +25,7 @@ export function captureZodSchema(run: CaptureRun, node: GraphNode, value: object
   const internals = internalsOf(value);
   if (internals === undefined) return false;
   const { constr, def, bag, check } = internals;
-  const ref = namedClass(constr, urlOf(run, constr));
+  const ref = run.packages.namedClass(constr, urlOf(run, constr));
   if (ref === undefined) return false;
   const schemaClass = run.graph.addSynthetic(run.moduleDescription(ref), node, { kind: "silent" });
   run.graph.reach(def, node, { kind: "silent" });

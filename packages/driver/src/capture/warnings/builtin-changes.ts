@@ -5,15 +5,14 @@
 
 import { IMPLICIT_METHODS } from "@volley/engine/closure/implicit-methods.js";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
-import type { CaptureRun } from "../graph/capture-run.js";
+import type { Addition, CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { withInspector } from "../inspector/inspector.js";
+import { isClass, isNative } from "../inspector/reflection.js";
 import { scriptPath } from "../inspector/scripts.js";
 import { isUserFile } from "../modules/user-sources.js";
-import { isClass } from "../modules/package-classes.js";
-import { type Addition, HOLDERS } from "../values/builtin-additions.js";
-import { isNative } from "../values/unserializable.js";
+import { HOLDERS } from "../values/builtin-additions.js";
 
 interface Change {
   readonly holder: object;

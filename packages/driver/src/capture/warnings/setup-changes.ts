@@ -6,17 +6,17 @@
 import { types } from "node:util";
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { registeredName } from "@volley/engine/closure/known-values.js";
+import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
-import { readVariable } from "../functions/bindings.js";
-import { NAME_HELPER } from "../source/function-syntax.js";
-import { urlOf } from "../inspector/function-urls.js";
-import { type Inspector, withInspector } from "../inspector/inspector.js";
-import { mapPosition } from "../inspector/source-position.js";
-import { isPackageFile } from "../modules/module-refs.js";
-import { readMember } from "../modules/module-values.js";
 import { programConfiguration } from "../configuration/package-configuration.js";
 import type { CallSite, Site, WriteSite } from "../configuration/source-facts.js";
-import { isNative } from "../values/unserializable.js";
+import { readVariable } from "../functions/bindings.js";
+import { urlOf } from "../inspector/function-urls.js";
+import { type Inspector, withInspector } from "../inspector/inspector.js";
+import { isNative } from "../inspector/reflection.js";
+import { mapPosition } from "../inspector/source-position.js";
+import { readMember } from "../modules/module-values.js";
+import { NAME_HELPER } from "../source/function-syntax.js";
 
 /** Settings are near the top of a client. What lies beyond these limits is data or internal state. */
 const VALUES_MAX = 2_000;

@@ -6,17 +6,15 @@
 import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js";
-import { isPackageFile } from "@volley/engine/closure/value-origins.js";
-import { isOwnFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
-import type { CaptureRun } from "../graph/capture-run.js";
 import { PLACEHOLDER } from "../factories/factory-source.js";
+import type { CaptureRun } from "../graph/capture-run.js";
 import type { Binding, FunctionCapture } from "../graph/function-capture.js";
+import { isOfProgram } from "../graph/function-capture.js";
+import type { CaptureGraph, GraphNode } from "../graph/graph.js";
+import { mapPosition } from "../inspector/source-position.js";
 import { isOverwritten } from "../source/overwritten-variables.js";
 import { isAssignedFromCall, isLazilyInitialized, isScratch } from "../source/scratch-variables.js";
-import type { CaptureGraph, GraphNode } from "../graph/graph.js";
-import { scriptPath } from "../inspector/scripts.js";
-import { mapPosition } from "../inspector/source-position.js";
 
 /** Limits the variables of one envelope, and the variables of package functions for each. The nearest ones come first. */
 const VARIABLES_MAX = 100;
@@ -129,19 +127,6 @@ function selfNamingFunctions(functions: readonly ProgramFunction[], graph: Captu
     if (name === undefined || fn.text.indexOf(name) === fn.text.lastIndexOf(name)) return [];
     return { ...UNNAMED, label: `\`${name}\``, place: placeAt(fn, 0), node: graph.numberOf(fn.fn) };
   });
-}
-
-/** Whether a variable that one function assigns to needs a cell, because executors cannot look into a closure. */
-export function needsCell(fn: FunctionCapture, { name, value }: Binding): boolean {
-  if (fn.analysis.info.usesEval || typeof value === "function") return false;
-  const isUnset = value === undefined || value === null;
-  if (isScratch(fn.analysis, name)) return isUnset && isOfProgram(fn) && isLazilyInitialized(fn.analysis, name);
-  if (!isOfProgram(fn) && typeof value !== "number" && typeof value !== "bigint") return false;
-  return !isOverwritten(fn.analysis, name, value);
-}
-
-function isOfProgram({ definedAt: { file } }: FunctionCapture): boolean {
-  return !isPackageFile(file) && !isOwnFile(scriptPath(file));
 }
 
 /** The value of the program's variable through which a package's function was reached. */

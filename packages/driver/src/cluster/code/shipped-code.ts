@@ -11,9 +11,9 @@ import { SOURCE_FILE } from "../../capture/modules/loaded-files.js";
 import { ModuleGraph } from "../../capture/references/module-graph.js";
 import {
   listTree,
-  PACKAGE_NAME,
   type PackageContents,
   packageContents,
+  packageNameOf,
   readManifest,
 } from "../../capture/references/package-contents.js";
 import type { ModuleReference } from "../../capture/references/references.js";
@@ -96,7 +96,7 @@ export class ShippedCode {
     const dist = join(distDirectory(), sep);
     const manifest = from.startsWith(dist) ? readManifest(dirname(dist)) : undefined;
     const own = { ...(manifest?.["dependencies"] as object), ...(manifest?.["peerDependencies"] as object) };
-    const name = PACKAGE_NAME.exec(specifier)?.[0] ?? "";
+    const name = packageNameOf(specifier);
     return Object.hasOwn(own, name) ? { from: join(dist, "index.js"), specifier: name } : undefined;
   }
 

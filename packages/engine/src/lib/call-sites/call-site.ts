@@ -80,6 +80,11 @@ export function locationTextOf(frame: string): string {
   return location.startsWith("eval at ") ? location.slice(location.lastIndexOf("), ") + 3) : location;
 }
 
+/** Whether a path or a URL is inside an installed package. */
+export function isPackageFile(file: string): boolean {
+  return /[\\/]node_modules[\\/]/.test(file);
+}
+
 /** True for a file of Volley itself (not its tests). */
 export function isOwnFile(file: string): boolean {
   const path = comparable(file);

@@ -1,5 +1,6 @@
+import type { AnyNode } from "acorn";
 import { parseFunctionSource } from "../../analysis/parse-function.js";
-import { type AnyNode, childrenOf, type IdentifierNode, isFunctionNode } from "../../analysis/syntax.js";
+import { childrenOf, isFunctionNode } from "../../analysis/syntax.js";
 import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
@@ -47,13 +48,12 @@ function readsOnlyWithForAwait(f: PartitionFunction): boolean {
   if (root === undefined || !isFunctionNode(root)) return false;
   const [parameter] = root.params;
   if (parameter?.type !== "Identifier") return false;
-  const names = [(parameter as IdentifierNode).name, "arguments", "eval"];
+  const names = [parameter.name, "arguments", "eval"];
   const allowed = new Set<AnyNode>([parameter]);
   const stack: AnyNode[] = [root];
   for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
-    const loop = node as AnyNode & { readonly await?: boolean; readonly right: AnyNode };
-    if (node.type === "ForOfStatement" && loop.await === true) allowed.add(loop.right);
-    if (node.type === "Identifier" && names.includes((node as IdentifierNode).name) && !allowed.has(node)) return false;
+    if (node.type === "ForOfStatement" && node.await) allowed.add(node.right);
+    if (node.type === "Identifier" && names.includes(node.name) && !allowed.has(node)) return false;
     for (const child of childrenOf(node)) stack.push(child);
   }
   return true;

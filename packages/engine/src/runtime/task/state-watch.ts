@@ -25,13 +25,15 @@ const CLOSURE_COST = 500;
 /** The functions of one value whose variables are read. A generator has one function, or a few that share its state. */
 const CLOSURES_MAX = 2;
 
-type Purpose = WatchedVariable["purpose"] | "first";
+type Purpose = WatchedVariable["purpose"] | "first" | "package";
 
 const ADVICE: Readonly<Record<Purpose, string>> = {
   first: "Each task keeps its own first value. Compute the value before the job, for example with first()",
   total: "For a count or a list, use longAccumulator or collectionAccumulator",
   generator:
     "A generator repeats its numbers in every partition: create one in mapPartitionsWithIndex, with a seed per partition",
+  package:
+    "The change is in a package that was copied with the function. Configure the package in vc.setup(() => ...), so that tasks import it instead. If it draws random numbers, use a seed per partition in mapPartitionsWithIndex",
   table:
     "To keep a table of remembered results between tasks, create it with vc.resource. To count, use an accumulator",
 };
@@ -155,8 +157,9 @@ export class StateWatch {
     for (const watch of this.#watches) {
       watch.refresh?.();
       const changed = watch.snapshot.findChange(watch.variable.isWritten);
-      if (changed !== undefined)
-        warnOnce(warningOf(watch, changed === "package" ? "generator" : watch.variable.purpose));
+      if (changed === undefined) continue;
+      const { purpose } = watch.variable;
+      warnOnce(warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
     }
   }
 }

@@ -1,12 +1,12 @@
 /** Finds configuration that a closure depends on, but that would not reach the executors. */
 
 import { basename } from "node:path";
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { ConfigurationError } from "../graph/copied-packages.js";
 import { packageDirectory } from "../modules/module-refs.js";
+import { nameOfPackage, withDependencies } from "../modules/package-dependencies.js";
 import { readSourceFile } from "../modules/user-sources.js";
 import { type PackageAccess, packageAccesses, SourceSet } from "./package-accesses.js";
 import { type Configuration, isMainImport, type ProgramConfiguration, rootOf } from "./package-configuration.js";
-import { nameOfPackage, withDependencies } from "../modules/package-dependencies.js";
 
 /** What a closure and the functions of `vc.setup` bring to executors. */
 export interface SentCode {
@@ -98,9 +98,6 @@ function hasSameConstants(a: PackageAccess, b: PackageAccess): boolean {
 }
 
 const QUOTE_CHARS_MAX = 200;
-
-/** No other way of capturing avoids this error. */
-export class ConfigurationError extends VolleyError {}
 
 export function configurationError(lost: LostConfiguration, program: ProgramConfiguration) {
   const { text, start, source, kind, specifier } = asWritten(lost.access, program);

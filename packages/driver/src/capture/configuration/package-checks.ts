@@ -1,0 +1,135 @@
+/**
+ * The entry to this directory. It tells the encoders which packages the program has configured, and checks afterwards that
+ * executors will have that configuration.
+ */
+
+import type { CaptureOptions } from "@volley/engine/closure/types.js";
+import type { CaptureRun } from "../graph/capture-run.js";
+import type { PackageConfiguration } from "../graph/copied-packages.js";
+import type { FunctionCapture } from "../graph/function-capture.js";
+import type { GraphNode } from "../graph/graph.js";
+import { requiredFiles } from "../modules/loaded-files.js";
+import { familyOf } from "../modules/package-dependencies.js";
+import { isVolleyPackage } from "../modules/user-sources.js";
+import { VITE_DYNAMIC_IMPORT } from "../source/module-loads.js";
+import { hasGlobalState, readsAddedGlobal } from "./global-state.js";
+import {
+  configurationError,
+  FETCH_PACKAGE,
+  lostConfigurations,
+  lostStateWarning,
+  unseenConfigurationWarning,
+} from "./lost-configurations.js";
+import type { PackageAccess } from "./package-accesses.js";
+import { isMainImport, programConfiguration } from "./package-configuration.js";
+
+export const PROGRAM_CONFIGURATION: PackageConfiguration = {
+  recordEntryFiles: () => void programConfiguration(),
+  isConfigured: (root) =>
+    programConfiguration()
+      .of(root)
+      .some(({ isCopyable, isGuess, author }) => isCopyable && !isGuess && author === undefined),
+};
+
+/** Records the packages of a module such as the one in `vc.setup(() => import("./clients.js"))`. Call it before a capture. */
+export function addImportsOfSetups({ setups }: CaptureOptions): void {
+  if (setups?.sources.some((source) => source.includes("import") || source.includes("require")) !== true) return;
+  const isSent = (text: string) => setups.sources.some((source) => source.includes(text));
+  for (const root of programConfiguration().loadedBy(isSent).packages) setups.packages.add(root);
+}
+
+/**
+ * Checks a finished graph. If executors would miss the configuration of a package, it starts the capture again with a copy,
+ * or else throws CLOSURE_CAPTURE. It warns where it cannot be sure. `operators` are the methods that run the functions.
+ */
+export function checkPackages(run: CaptureRun, nodes: readonly GraphNode[], operators: () => readonly string[]): void {
+  const { setups, isSetup } = run.options;
+  const functions = nodes.flatMap(({ fn }) => fn ?? []);
+  if (isSetup === true) {
+    setups?.sources.push(...functions.map(({ text }) => text));
+    for (const root of run.namedPackages) setups?.packages.add(root);
+    return;
+  }
+  // Any other job runs no code that could miss the configuration.
+  if (functions.length > 0 || run.namedPackages.size > 0) checkStatements(run, functions, operators);
+  warnOfGlobalState(run, nodes);
+}
+
+function checkStatements(
+  run: CaptureRun,
+  functions: readonly FunctionCapture[],
+  operators: () => readonly string[],
+): void {
+  const { packages, namedPackages: named } = run;
+  const { setups, warnOnce } = run.options;
+  const sources = functions.map(({ text }) => text);
+  const all = new Set([...named, ...(setups?.packages ?? [])]);
+  const copied = new Set(packages.roots);
+  const isAsync = ({ analysis }: FunctionCapture) => analysis.info.isAsync;
+  const hasPackages = all.size + copied.size > 0;
+  const mayFetch =
+    (sources.some((source) => source.includes("fetch")) ||
+      (hasPackages && (functions.some(isAsync) || operators().some((name) => name.endsWith("Async"))))) &&
+    requiredFiles().some((file) => file.includes(FETCH_PACKAGE));
+  const loads = functions.some(loadsModules);
+  if (!hasPackages && !mayFetch && !loads) return;
+  const program = programConfiguration();
+  const sent = { sources: [...sources, ...(setups?.sources ?? [])], named: all, copied, mayFetch };
+  for (const lost of lostConfigurations(program, sent)) {
+    const { target, loader, isCopyable, roots, access } = lost;
+    if (packages.isExcused(target) || packages.isExcused(lost.root)) continue;
+    if (isCopyable && named.has(target) && packages.canCopy(target) && loader === target)
+      packages.restartWith([target, ...roots]);
+    const doubt = doubtAbout(access);
+    if (doubt === undefined) throw configurationError(lost, program);
+    warnOnce?.(target, () => `${doubt}, ${configurationError(lost, program).message}`);
+  }
+  const imported = program.loadedBy((text) => loads && sources.some((source) => source.includes(text))).packages;
+  for (const root of new Set([...named, ...imported])) {
+    if (program.isHidden(root))
+      warnOfUnseen(
+        run,
+        root,
+        "and Volley cannot see configuration through a bundler, a table of modules or a computed import()",
+      );
+  }
+}
+
+function loadsModules({ analysis: { free } }: FunctionCapture): boolean {
+  if (free === undefined) return false;
+  return free.names.has("require") || free.names.has(VITE_DYNAMIC_IMPORT) || free.dynamicImports.length > 0;
+}
+
+/** Says why a statement may be no configuration after all, which makes its error a warning. */
+function doubtAbout(access: PackageAccess): string | undefined {
+  if (access.isByName === true) return "judging by the name of a property";
+  return access.isUnusedBinding === true && isMainImport(access) ? "unless it is an unused import" : undefined;
+}
+
+/**
+ * Warns of configuration that a package keeps in the global object, which neither a fresh load nor a copy has. An error
+ * tracker then drops its reports.
+ */
+function warnOfGlobalState(run: CaptureRun, nodes: readonly GraphNode[]): void {
+  const { packages, namedPackages: named } = run;
+  const copied = packages.hasCopies && readsAddedGlobal(nodes, run.additions.get(globalThis)) ? packages.roots : [];
+  const lost = [...named].filter((root) => !isCovered(run, root) && hasGlobalState(root));
+  for (const root of [...lost, ...copied]) {
+    const program = programConfiguration();
+    const product = [...program.imported].find((one) => familyOf(one).includes(root)) ?? root;
+    if (isCovered(run, product)) continue;
+    const call = program.of(product).find(({ isDeliberate, access }) => isDeliberate && access.kind === "call");
+    if (call !== undefined) run.options.warnOnce?.(product, () => lostStateWarning(call));
+    else if (named.has(root)) warnOfUnseen(run, root, "such as the state that it keeps in globalThis");
+  }
+}
+
+/** Whether the user has said how executors get a package's configuration. */
+function isCovered({ packages, options }: CaptureRun, root: string): boolean {
+  if (packages.isExcused(root) || isVolleyPackage(root)) return true;
+  return [...(options.setups?.packages ?? [])].some((one) => familyOf(one).includes(root));
+}
+
+function warnOfUnseen(run: CaptureRun, root: string, reason: string): void {
+  if (!isCovered(run, root)) run.options.warnOnce?.(root, () => unseenConfigurationWarning(root, reason));
+}
