@@ -1,0 +1,39 @@
+/** Warns about the variable that makes a capture slow, so that users know why their program paused for seconds. */
+
+import type { CaptureOptions } from "@volley/engine/closure/types.js";
+import type { CaptureWarning } from "./capture-warnings.js";
+import type { GraphNode } from "../graph/graph.js";
+
+const SLOW_CAPTURE_MS = 3000;
+/** With fewer functions, the cause is something else, such as large data or a busy machine. */
+const FUNCTION_COUNT_THRESHOLD = 100;
+
+export function costWarnings(nodes: readonly GraphNode[], options: CaptureOptions, ms: number): CaptureWarning[] {
+  if (ms < SLOW_CAPTURE_MS) return [];
+  const counts = new Map<GraphNode, number>();
+  const known = new Map<GraphNode, GraphNode | undefined>();
+  for (const node of nodes) {
+    const variable = node.fn === undefined ? undefined : variableOf(node, known);
+    if (variable !== undefined) counts.set(variable, (counts.get(variable) ?? 0) + 1);
+  }
+  const [most] = [...counts].sort(([, one], [, other]) => other - one);
+  if (most === undefined || most[1] < FUNCTION_COUNT_THRESHOLD) return [];
+  const [{ step, from }, count] = most;
+  const variable = step.kind === "variable" ? step.name : "";
+  const { operator, ...place } = options.describe(from?.step.kind === "root" ? from.step.index : 0);
+  const message = `The function passed to ${operator} captures \`${variable}\`, which contains ${count} functions: serializing them took ${Math.round(ms / 1000)} s. Create it inside the function, or at the top level of a module that the function imports; if this is a bundle, exclude packages from it`;
+  return [{ variable, place, message }];
+}
+
+/** Returns the variable of a root function through which a value was reached. */
+function variableOf(node: GraphNode, known: Map<GraphNode, GraphNode | undefined>): GraphNode | undefined {
+  const passed: GraphNode[] = [];
+  let at: GraphNode | undefined = node;
+  while (at !== undefined && !known.has(at) && !(at.step.kind === "variable" && at.from?.step.kind === "root")) {
+    passed.push(at);
+    at = at.from;
+  }
+  const found = at !== undefined && known.has(at) ? known.get(at) : at;
+  for (const one of passed) known.set(one, found);
+  return found;
+}
