@@ -33,6 +33,18 @@ const onCached =
   };
 
 const JOBS: Record<Name, Job> = {
+  copyElision: async (vc) => {
+    const products = vc
+      .range(0, 1000)
+      .map((id) => ({ id, history: Array.from({ length: 100 }, (_, day) => ({ day })) }));
+    const joined = vc
+      .range(0, ROWS / 4)
+      .map((id) => ({ id, product: id % 1000 }))
+      .keyBy((order) => order.product)
+      .join(products.keyBy((product) => product.id));
+    await joined.count();
+    return () => joined.map(([, [order, product]]) => Object.assign(order, { days: product.history.length })).count();
+  },
   byteScan: async (vc) => {
     await generateData("words", 1);
     return () =>

@@ -59,6 +59,8 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
+export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
+/** @internal */
 export { isCloudUrl, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
@@ -113,6 +115,7 @@ export {
   canonicalEncoding,
   checkedPayload,
   compiledSchema,
+  copyRow,
   deferTermination,
   describeRecord,
   describeValueAt,

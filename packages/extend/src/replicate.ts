@@ -12,6 +12,7 @@ const replicateOperator = defineOperator<Params>({
   kind: "extend.replicate",
   label: "ReplicatedRDD",
   shape: "partition",
+  repeatsObjects: false,
   codeParams: () => undefined,
   partitions: (node) => node.params.numPartitions,
   inputs(node, _, metadata) {

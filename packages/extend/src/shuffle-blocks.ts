@@ -46,6 +46,7 @@ const exchangeOperator = defineOperator<Params, ExchangeOperator<Params>>({
   kind: "extend.shuffleBlocks",
   label: "ShuffledRDD",
   shape: "exchange",
+  repeatsObjects: false,
   bindings: () => [checkPartition],
   lateBindings: (node) => [node.params.partitioner.numPartitions],
   prepare: preparePartitioning,
@@ -80,6 +81,7 @@ const slicesOperator = defineOperator<SlicesParams, PartitionOperator<SlicesPara
   kind: "extend.readSlices",
   label: "ShuffledRDD",
   shape: "partition",
+  repeatsObjects: false,
   codeParams: () => undefined,
   partitions: ({ params }) => params.slices.length,
   inputs: ({ params }, index) => [[{ input: 0, partition: params.slices[index]!.partition }]],
@@ -97,6 +99,7 @@ const readOperator = defineOperator<object>({
   kind: "extend.readBlocks",
   label: "MapPartitionsRDD",
   shape: "row",
+  repeatsObjects: false,
   lower: (_, row) => row,
 });
 
@@ -105,6 +108,7 @@ const awaitOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "extend.awaitMapStage",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   emit: (e) => void e.input(0),
 });
 

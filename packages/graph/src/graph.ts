@@ -1,5 +1,5 @@
 import { type ActionOptions, HashPartitioner, type RDD, type VolleyContext } from "volley";
-import { defaultHashPartitioner, releaseRdd, requireRdd, retainRdd } from "volley/extend";
+import { defaultHashPartitioner, onlyReadsArguments, releaseRdd, requireRdd, retainRdd } from "volley/extend";
 import { connectedComponents } from "./algorithms/components.js";
 import { labelPropagation } from "./algorithms/label-propagation.js";
 import { type PageRankOptions, pageRank, type StaticPageRankOptions } from "./algorithms/page-rank.js";
@@ -9,7 +9,7 @@ import { stronglyConnectedComponents } from "./algorithms/strong-components.js";
 import { type AlgorithmOptions, Supersteps } from "./algorithms/supersteps.js";
 import { localClusteringCoefficient, triangleCount } from "./algorithms/triangles.js";
 import { buildGraph, type GraphData, joinVertices, mapEdgePartitions, mapVertices } from "./operators/graph-data.js";
-import { aggregateMessages, zipWithMirrors } from "./operators/messaging.js";
+import { aggregateMessages, ownedSendMsg, zipWithMirrors } from "./operators/messaging.js";
 import { countEdges, type EdgeDirection, neighborIds } from "./operators/neighbors.js";
 import { flatMapPartition } from "./operators/partition-rdds.js";
 import {
@@ -22,6 +22,7 @@ import {
 import { edgesOf, mapEdgeAttrs, mergeParallelEdges, reverseEdges, tripletsOf } from "./partitions/edge-partition.js";
 import { parseEdgeLine } from "./partitions/input-blocks.js";
 import type { Edge, EdgeContext, EdgeTriplet, VertexId } from "./partitions/types.js";
+import { withOwnResults } from "./partitions/user-functions.js";
 import { type VertexPartition, verticesOf } from "./partitions/vertex-partition.js";
 
 /** The options of the functions that create a graph. */
@@ -43,7 +44,7 @@ export interface SubgraphOptions<Id, V, E> {
  * parallel edges are allowed. Represent an undirected graph by listing each edge in both directions.
  *
  * Operators are lazy, like RDD transformations. Algorithms run at once, and resolve with a graph that has the same edges
- * and new vertex attributes. Functions must not modify the attributes that they receive. See docs/libraries/graph.md.
+ * and new vertex attributes. A function may modify the attributes that it receives. See docs/libraries/graph.md.
  *
  * @example
  * const ranks = await Graph.edgeListFile(vc, "follows.tsv").pageRank(1e-4);
@@ -170,7 +171,7 @@ export class Graph<Id extends VertexId, V, E> {
    */
   mapVertices<V2>(f: (id: Id, attr: V) => V2): Graph<Id, V2, E> {
     requireSynchronous(f, "the argument of mapVertices");
-    return new Graph(mapVertices("mapVertices", this.#data, f));
+    return new Graph(mapVertices("mapVertices", this.#data, withOwnResults(f)));
   }
 
   /**
@@ -190,8 +191,9 @@ export class Graph<Id extends VertexId, V, E> {
    */
   mapTriplets<E2>(f: (triplet: EdgeTriplet<Id, V, E>) => E2): Graph<Id, V, E2> {
     requireSynchronous(f, "the argument of mapTriplets");
+    const areOnlyRead = onlyReadsArguments(f, []);
     const edges = zipWithMirrors("mapTriplets", this.#data, (own, mirrors) => [
-      mapEdgeAttrs(own, tripletsOf(own, mirrors.attrs), f),
+      mapEdgeAttrs(own, tripletsOf(own, mirrors.attrs, areOnlyRead), f),
     ]);
     return new Graph({ ...this.#data, edges });
   }
@@ -260,7 +262,9 @@ export class Graph<Id extends VertexId, V, E> {
   joinVertices<U>(rdd: RDD<[Id, U]> | RDD<readonly [Id, U]>, f: (id: Id, attr: V, value: U) => V): Graph<Id, V, E> {
     requireRdd(rdd, "joinVertices");
     requireSynchronous(f, "the second argument of joinVertices");
-    return new Graph(joinVertices("joinVertices", this.#data, rdd as RDD<readonly [Id, U]>, f, (_id, attr) => attr));
+    return new Graph(
+      joinVertices("joinVertices", this.#data, rdd as RDD<readonly [Id, U]>, withOwnResults(f), (_id, attr) => attr),
+    );
   }
 
   /**
@@ -275,7 +279,15 @@ export class Graph<Id extends VertexId, V, E> {
     requireRdd(rdd, "outerJoinVertices");
     requireSynchronous(f, "the second argument of outerJoinVertices");
     const unmatched = (id: Id, attr: V) => f(id, attr, undefined);
-    return new Graph(joinVertices("outerJoinVertices", this.#data, rdd as RDD<readonly [Id, U]>, f, unmatched));
+    return new Graph(
+      joinVertices(
+        "outerJoinVertices",
+        this.#data,
+        rdd as RDD<readonly [Id, U]>,
+        withOwnResults(f),
+        withOwnResults(unmatched),
+      ),
+    );
   }
 
   /**
@@ -287,7 +299,7 @@ export class Graph<Id extends VertexId, V, E> {
   aggregateMessages<M>(sendMsg: (edge: EdgeContext<Id, V, E, M>) => void, mergeMsg: (a: M, b: M) => M): RDD<[Id, M]> {
     requireSynchronous(sendMsg, "the first argument of aggregateMessages");
     requireSynchronous(mergeMsg, "the second argument of aggregateMessages");
-    return aggregateMessages("aggregateMessages", this.#data, { sendMsg, mergeMsg });
+    return aggregateMessages("aggregateMessages", this.#data, { sendMsg: ownedSendMsg(sendMsg), mergeMsg });
   }
 
   /**

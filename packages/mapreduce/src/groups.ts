@@ -1,11 +1,49 @@
 /** Calls a combiner or reducer on each group of a sorted stream of pairs, without holding a group in memory. */
 
+import { VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
 import type { CounterSet, Tally } from "./counters.js";
 import type { Pair, Reducer } from "./options.js";
 import { requireOrder, requirePair, requirePairs } from "./user-calls.js";
 
 export type Compare = (a: unknown, b: unknown) => number;
+
+const DONE: IteratorResult<unknown> = { done: true, value: undefined };
+
+/** The values of one group. Using them like an array would give a wrong answer, so that throws. */
+class GroupValues implements IterableIterator<unknown> {
+  readonly #read: () => IteratorResult<unknown>;
+  #hasEnded = false;
+  #isLooped = false;
+
+  constructor(read: () => IteratorResult<unknown>) {
+    this.#read = read;
+  }
+
+  get length(): never {
+    throw notAnArray("has no length");
+  }
+
+  next(): IteratorResult<unknown> {
+    const result = this.#read();
+    this.#hasEnded = result.done === true;
+    return result;
+  }
+
+  /** A loop may continue after `next()` or after a `break`, but not after another loop has reached the end. */
+  [Symbol.iterator](): this {
+    if (this.#isLooped && this.#hasEnded) throw notAnArray("can be read only once");
+    this.#isLooped = true;
+    return this;
+  }
+}
+
+function notAnArray(problem: string): VolleyError {
+  return new VolleyError(
+    "INVALID_ARGUMENT",
+    `values is an iterator, not an array, and ${problem}; if a group fits in memory, start with const all = [...values]`,
+  );
+}
 
 /** A cursor that looks one pair ahead, to know where a group ends. */
 class GroupReader {
@@ -34,14 +72,9 @@ class GroupReader {
     if (this.#next.done) return undefined;
     this.currentKey = this.#next.value[0];
     this.#isNextInGroup = true;
-    const values: IterableIterator<unknown> = {
-      next: () =>
-        this.#isNextInGroup && group === this.#group
-          ? { done: false, value: this.#take() }
-          : { done: true, value: undefined },
-      [Symbol.iterator]: () => values,
-    };
-    return values;
+    return new GroupValues(() =>
+      this.#isNextInGroup && group === this.#group ? { done: false, value: this.#take() } : DONE,
+    );
   }
 
   #take(): unknown {

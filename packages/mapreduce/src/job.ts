@@ -2,6 +2,7 @@ import { type ActionOptions, type RDD, type SaveOptions, VolleyError } from "vol
 import {
   checkOptions,
   compareKeys,
+  copyRow,
   type RddLike,
   requireRdd,
   showValue,
@@ -123,14 +124,19 @@ function dryRun(job: JobDefinition, input: Iterable<Pair>): JobResult<unknown, u
   const taskReports: TaskReport[] = [];
   const reports = { add: (report: TaskReport) => void taskReports.push(report) };
   try {
-    let rows = [...mapTask(job, 0, input, reports)];
+    let rows = [...copies(mapTask(job, 0, copies(input), reports))];
     if (job.numReduceTasks > 0)
-      rows = shuffleInMemory(job, rows).flatMap((pairs, index) => [...reduceTask(job, index, pairs, reports)]);
+      rows = shuffleInMemory(job, rows).flatMap((pairs, index) => [...copies(reduceTask(job, index, pairs, reports))]);
     return { rows: rows as [unknown, unknown][], counters: totalCounters(taskReports) };
   } catch (error) {
     // The other functions have been given their names by now.
     throw userFunctionError("sortComparator or groupingComparator", error);
   }
+}
+
+/** Copies pairs where a real run serializes them, so that each function owns what it is given. */
+function* copies(pairs: Iterable<Pair>): Generator<Pair> {
+  for (const pair of pairs) yield copyRow(pair);
 }
 
 function shuffleInMemory(job: JobDefinition, pairs: readonly Pair[]): Pair[][] {

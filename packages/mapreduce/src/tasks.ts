@@ -1,7 +1,7 @@
 /** The map and reduce tasks. They are functions of iterables, so they run on executors and in `dryRun` alike. */
 
 import { type CollectionAccumulator, Partitioner, VolleyError } from "volley";
-import { compareKeys, formatRow, partitionOfKey, showValue, userFunctionError } from "volley/extend";
+import { compareKeys, copyRow, formatRow, partitionOfKey, showValue, userFunctionError } from "volley/extend";
 import { CombineBuffer } from "./combine-buffer.js";
 import { CounterSet, type TaskReport } from "./counters.js";
 import { reduceGroups } from "./groups.js";
@@ -72,7 +72,8 @@ function* runCombiner(
     }
   }
   for (const [key, value] of pairs) {
-    buffer.add(partitionOf(job, key, value), key, value);
+    // The mapper may emit one object many times, and the combiner may modify it.
+    buffer.add(partitionOf(job, key, value), copyRow(key), copyRow(value));
     if (buffer.isFull) yield* flush();
   }
   yield* flush();

@@ -2,6 +2,7 @@
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
+import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-handles.js";
 import type { Closures } from "../shared/closures.js";
 
 /** An accumulator, and its fields at the end of one task. */
@@ -19,10 +20,10 @@ export class BadRecordCounts {
   }
 
   /** Notes the updates of an accepted task. `partition` is undefined for an RDD that is stored whole. */
-  add(bytes: Uint8Array, partition: number | undefined): void {
+  add(counted: readonly AccumulatorUpdate[], partition: number | undefined): void {
     if (this.#ids.length === 0) return;
     const updates = this.#partitionToUpdates.get(partition) ?? [];
-    for (const [id, fields] of decodeRows(bytes, this.#closures.classes) as Update[]) {
+    for (const [id, fields] of counted) {
       if (this.#ids.includes(id)) updates.push([this.#ids.indexOf(id), fields]);
     }
     if (updates.length > 0) this.#partitionToUpdates.set(partition, updates);

@@ -37,9 +37,9 @@ export class DurableWriter {
   async writeWhole(): Promise<void> {
     const directory = this.#directory;
     const { runDirectory: path } = directory;
-    this.#parts.runner.watchAccumulators(this.#request.action, (bytes) => {
+    this.#parts.runner.watchAccumulators(this.#request.action, (updates) => {
       this.#counted.add(undefined);
-      this.#counts.add(bytes, undefined);
+      this.#counts.add(updates, undefined);
     });
     const sink = (temporary: string) => saveDurableObjects(temporary, directory.labelOf(path));
     await this.#parts.actions.saveOutput({ ...this.#request, path, sink });
@@ -70,7 +70,7 @@ export class DurableWriter {
       const published = (chains.shift() as Promise<void>).then(() => publish(partition, row));
       chains.push(published.catch((error: unknown) => failed.abort(error)));
     };
-    runner.watchAccumulators(this.#request.action, (bytes, partition) => this.#counts.add(bytes, partition));
+    runner.watchAccumulators(this.#request.action, (updates, partition) => this.#counts.add(updates, partition));
     await directory.openJob();
     const withdraw = driver.config.cluster?.files.allowOutput(directory.jobDirectory);
     const sink = saveDurableObjects(directory.jobDirectory, directory.labelOf(directory.path));

@@ -19,6 +19,7 @@ import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-handles.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { asCancellation } from "../errors/job-errors.js";
@@ -47,11 +48,13 @@ export interface JobRunnerParts extends CaptureParts {
   readonly scope: { labels(): JobLabels };
 }
 
+type AccumulatorWatcher = (updates: readonly AccumulatorUpdate[], partition: number) => void;
+
 export class JobRunner {
   readonly #parts: JobRunnerParts;
   readonly #rowsRead: RowsRead;
   /** The captures of actions that run more than one job. */
-  readonly #actionToWatcher = new WeakMap<object, RunJobOptions["onAccumulators"]>();
+  readonly #actionToWatcher = new WeakMap<object, AccumulatorWatcher>();
   readonly #actionToCapture = new WeakMap<object, JobCapture>();
   readonly #inProgress = new Set<ActionCall>();
 
@@ -218,9 +221,10 @@ export class JobRunner {
         signal: call.jobSignal,
         isFinal: request.isFinal,
         onResult,
-        onAccumulators: (bytes, partition) => {
-          closures.shared.merge(bytes);
-          if (call.action !== undefined) this.#actionToWatcher.get(call.action)?.(bytes, partition);
+        onAccumulators: (bytes, partition, mapStageId) => {
+          const mapOutput = mapStageId === undefined ? undefined : `stage ${mapStageId} partition ${partition}`;
+          const updates = closures.shared.merge(bytes, { mapOutput, isUncounted: request.sink.isUncounted });
+          if (call.action !== undefined) this.#actionToWatcher.get(call.action)?.(updates, partition);
         },
       });
       if (request.action !== undefined) this.#rowsRead.check(request.action, plan);
@@ -239,7 +243,7 @@ export class JobRunner {
   }
 
   /** Shows `watcher` the accumulator updates of each task that the action's jobs run from now on. */
-  watchAccumulators(action: object, watcher: RunJobOptions["onAccumulators"]): void {
+  watchAccumulators(action: object, watcher: AccumulatorWatcher): void {
     this.#actionToWatcher.set(action, watcher);
   }
 

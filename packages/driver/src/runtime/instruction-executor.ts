@@ -131,7 +131,7 @@ export class InstructionExecutor {
           accumulators !== undefined &&
           (!isResult || job.isFirstAccumulatorUpdate(partition, accumulators))
         )
-          job.options.onAccumulators(accumulators, partition);
+          job.options.onAccumulators(accumulators, partition, isResult ? undefined : stageId);
         if (isResult && job.cancellationError === undefined)
           job.acceptResult(partition, end.result ?? new Uint8Array(0));
       } catch (error) {

@@ -21,8 +21,8 @@ export interface RunJobOptions {
    * partition may be delivered again, and the last delivery wins.
    */
   readonly onResult: (partition: number, bytes: Uint8Array) => void;
-  /** Called with a block of [accumulatorId, value] rows from an accepted task, and the task's partition. */
-  readonly onAccumulators: (bytes: Uint8Array, partition: number) => void;
+  /** Called with the accumulator updates of an accepted task, its partition, and its stage if that is a map stage. */
+  readonly onAccumulators: (bytes: Uint8Array, partition: number, mapStageId: number | undefined) => void;
   /** Called with each warning of an accepted task. */
   readonly onKeyTypes?: ((stageId: number, types: readonly KeyType[]) => void) | undefined;
   readonly onWarning?: ((message: string) => void) | undefined;

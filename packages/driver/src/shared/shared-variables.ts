@@ -6,6 +6,7 @@ import { privateMemberOf, privateStateOf } from "@volley/engine/columnar/values/
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { Accumulator } from "@volley/engine/lineage/accumulator.js";
 import { Broadcast } from "@volley/engine/lineage/broadcast.js";
+import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-handles.js";
 import type { CapturedEnvelope } from "../capture/capture.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
@@ -20,6 +21,14 @@ export interface BroadcastStore {
   putBlock(id: { readonly kind: "broadcast"; readonly broadcastId: number }, bytes: Uint8Array): void;
   /** Removes the executors' copies, and with `destroy` also the driver's. */
   removeBroadcast(broadcastId: number, destroy: boolean): Promise<void>;
+}
+
+/** The task that accumulator updates come from. */
+interface UpdateSource {
+  /** Identifies the output of a map task. It is the same if that is computed again after a loss. */
+  readonly mapOutput?: string | undefined;
+  /** See `Sink.isUncounted`. */
+  readonly isUncounted?: boolean | undefined;
 }
 
 export class SharedVariables {
@@ -38,6 +47,8 @@ export class SharedVariables {
   /** A streaming query creates an accumulator per batch, so the entries of collected ones must not pile up. */
   readonly #collectedAccumulators = new FinalizationRegistry<number>((id) => this.#accumulators.delete(id));
   readonly #accumulatorIds = new WeakMap<object, number>();
+  /** The cached partitions and map outputs whose updates each accumulator has received. */
+  readonly #counted = new WeakMap<object, Set<string>>();
   #ids = 0;
 
   /** `encode` serializes a value and everything that it references. */
@@ -151,13 +162,25 @@ export class SharedVariables {
 
   readonly #zeros = new WeakSet<object>();
 
-  /** Merges the accumulator updates of an accepted task. */
-  merge(bytes: Uint8Array): void {
-    for (const [id, fields] of decodeRows(bytes, this.#classes) as [id: number, fields: object][]) {
+  /**
+   * Merges the accumulator updates of an accepted task, and returns those that counted. A cached partition or a map
+   * output counts only the first time that it is computed.
+   */
+  merge(bytes: Uint8Array, { mapOutput, isUncounted }: UpdateSource = {}): AccumulatorUpdate[] {
+    const updates = (decodeRows(bytes, this.#classes) as AccumulatorUpdate[]).flatMap((update) => {
+      const [id, , block] = update;
       const accumulator = this.#accumulators.get(id)?.deref();
-      if (accumulator === undefined) continue;
-      mergeInto(accumulator, withFields(zeroLike(accumulator), fields));
+      const stored = block ?? mapOutput;
+      if (accumulator === undefined) return [];
+      const isNew = stored === undefined ? isUncounted !== true : this.#counted.get(accumulator)?.has(stored) !== true;
+      return isNew ? [{ update, accumulator, stored }] : [];
+    });
+    for (const { update, accumulator, stored } of updates) {
+      if (stored !== undefined)
+        this.#counted.set(accumulator, (this.#counted.get(accumulator) ?? new Set<string>()).add(stored));
+      mergeInto(accumulator, withFields(zeroLike(accumulator), update[1]));
     }
+    return updates.map(({ update }) => update);
   }
 }
 

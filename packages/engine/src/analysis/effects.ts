@@ -22,7 +22,8 @@ import {
   READ_METHODS,
   WRITE_METHODS,
 } from "../lib/values/builtins.js";
-import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import { functionInfo } from "./function-analysis.js";
+import { DATA, FunctionInfo, type ValueInfo } from "./function-info.js";
 import { type FunctionTree, isFunctionLiteral, staticKeyOf } from "./function-tree.js";
 import { isNumeric } from "./numeric-expressions.js";
 
@@ -69,6 +70,29 @@ export function hasSideEffects(value: ValueInfo): boolean {
  */
 export function keepsNoReferences(value: ValueInfo): boolean {
   return passes(value, ELEMENT_WRITES);
+}
+
+/**
+ * Whether a function, of which only the source is known, modifies none of its arguments. Calls of the methods in
+ * `readingMethods` are taken not to modify anything.
+ */
+export function onlyReadsArguments(f: Function, readingMethods: readonly string[]): boolean {
+  const source = Function.prototype.toString.call(f);
+  const captured = functionInfo(source).freeNames.filter((name) => !(name in globalThis));
+  const info = FunctionInfo.of(source, new Map(captured.map((name) => [name, DATA])));
+  const { tree } = info;
+  const onlyReads = (node: AnyNode, tree: FunctionTree) => {
+    if (node.type !== "CallExpression") return isPure(node, info, tree, OWN_WRITES);
+    const { callee } = node;
+    if (callee.type === "MemberExpression" && readingMethods.includes(String(staticKeyOf(callee)))) return true;
+    // Nothing is known about a captured function, which may also be a callback.
+    const [first, second] = node.arguments;
+    const hasCallback = [first, second].some(
+      (it) => it && info.resolve(it) !== undefined && isCallback(it, info, tree),
+    );
+    return info.resolve(callee) === undefined && !hasCallback && isPure(node, info, tree, OWN_WRITES);
+  };
+  return tree?.nodes.every((node) => onlyReads(node, tree)) ?? false;
 }
 
 function passes(value: ValueInfo, writes: WriteRule): boolean {

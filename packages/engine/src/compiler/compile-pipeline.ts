@@ -4,12 +4,15 @@
  *     operators -> IR (`ir/`) -> passes (`passes/`) -> source (`emit/`)
  *
  * With no pass enabled the function calls each user function once per row, in order. That defines the result.
+ *
+ * A function may modify the row that it is given, so lowering copies the rows of each operator that can repeat an object.
  */
 
 import { constructsTypedArrays } from "../analysis/array-allocations.js";
 import { hasSideEffects } from "../analysis/effects.js";
-import type { ValueInfo } from "../analysis/function-info.js";
+import { UNKNOWN, type ValueInfo } from "../analysis/function-info.js";
 import { spreadRewriteOffset } from "../analysis/spread-rewrite.js";
+import { ESCAPES } from "../analysis/uses.js";
 import { assert } from "../lib/assert.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
@@ -31,7 +34,7 @@ import { PipelineStepBuilder } from "./ir/builder.js";
 import type { Expression } from "./ir/expression.js";
 import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
 import type { RowFragments, Sink } from "./operator.js";
-import { bindingsOf, operatorOf } from "./operator-registry.js";
+import { bindingsOf, operatorOf, repeatsObjects } from "./operator-registry.js";
 import { runPasses } from "./passes/passes.js";
 
 export interface PipelineHead {
@@ -103,7 +106,8 @@ class PipelineCompiler {
   constructor(request: PipelineRequest, options: CompilerOptions) {
     this.#request = request;
     this.#options = options;
-    this.#fn = new FunctionBuilder(request.isAsync, options.optimizations.has("stringDictionaries"));
+    const analyzed = options.optimizations.has("copyElision") ? options.describe : () => UNKNOWN;
+    this.#fn = new FunctionBuilder(request.isAsync, options.optimizations.has("stringDictionaries"), analyzed);
     this.#endOwner = ownerOfEnd(request.end) ?? request.head.node;
   }
 
@@ -242,16 +246,21 @@ class PipelineCompiler {
   #lower(scan: Scan, scanned: Expression, sink: EndFragments): Pipeline {
     const steps: Step[] = [];
     const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
+    const { head, chain } = this.#request;
     let row = scanned;
-    for (const node of this.#request.chain) {
+    if (head.kind === "operator" && repeatsObjects(head.node))
+      row = new PipelineStepBuilder(context, head.node).copy(row);
+    for (const node of chain) {
       const ir = new PipelineStepBuilder(context, node);
       const operator = operatorOf(node);
       row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
+      if (repeatsObjects(node)) row = ir.copy(row);
     }
     const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;
     const bindings = () => this.#knownBindings();
     const isPure = () => bindings()?.some(hasSideEffects) === false;
-    return { scan, steps, output, sinkCapabilities: sink.capabilities ?? [], isPure, bindings };
+    const outputUse = sink.use ?? ESCAPES;
+    return { scan, steps, output, outputUse, sinkCapabilities: sink.capabilities ?? [], isPure, bindings };
   }
 
   #knownBindings(): ValueInfo[] | undefined {

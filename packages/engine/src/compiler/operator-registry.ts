@@ -15,6 +15,7 @@ const operators = new Map<string, AnyOperator>();
  *   kind: "example.keys",
  *   label: "KeysRDD", // the name shown by toDebugString
  *   shape: "row", // processes its parent's rows one at a time
+ *   repeatsObjects: false, // no object is in two of its rows
  *   lower: (ir, row) => ir.unpair(row)[0],
  * });
  */
@@ -28,6 +29,12 @@ export function defineOperator<P, O extends Operator<P> = Operator<P>>(operator:
 /** Returns the user functions and values that a node or a sink binds. */
 export function bindingsOf(owner: RddNode | Sink): readonly unknown[] {
   return ("inputs" in owner ? operatorOf(owner) : owner.operator).bindings?.(owner.params) ?? [];
+}
+
+/** Whether one object can be part of two of the node's rows before they are copied. */
+export function repeatsObjects(node: RddNode): boolean {
+  const operator = operatorOf(node);
+  return operator.shape !== "alias" && operator.repeatsObjects;
 }
 
 /** Returns the node's name in toDebugString. */

@@ -10,6 +10,7 @@
  * - `exchange` is a shuffle: one stage writes it and the next stage reads it.
  */
 
+import type { Use } from "../analysis/uses.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { RddNode } from "../lineage/node.js";
 import type { TaskInput } from "../runtime/task/task-spec.js";
@@ -46,6 +47,15 @@ interface OperatorBase<P> {
   partitions?(node: RddNode<P>, metadata: PlanMetadata): number;
 }
 
+/** An operator that produces rows, which is any but an alias. */
+interface Producer<P> extends OperatorBase<P> {
+  /**
+   * Whether one object can be part of two output rows, given that no two input rows share one. The compiler then copies
+   * each output row, because a function may modify the row that it is given.
+   */
+  readonly repeatsObjects: boolean;
+}
+
 /** Emits all downstream code for a row. Calls nest in the same order as the generated loop. */
 export type EmitNext = (row: Expression) => void;
 
@@ -55,7 +65,7 @@ export interface RowFragments {
   row(row: Variable, next: EmitNext): void;
 }
 
-export interface SourceOperator<P> extends OperatorBase<P> {
+export interface SourceOperator<P> extends Producer<P> {
   readonly shape: "source";
   input(node: RddNode<P>, partition: number, metadata: PlanMetadata): TaskInput;
   /**
@@ -75,14 +85,14 @@ export interface SourceOperator<P> extends OperatorBase<P> {
 }
 
 /** A row operator that is described by IR steps, which the passes can analyze. */
-export interface LoweredRowOperator<P> extends OperatorBase<P> {
+export interface LoweredRowOperator<P> extends Producer<P> {
   readonly shape: "row";
   /** Appends the steps for one row, and returns the row that is passed on. */
   lower(ir: StepBuilder, row: Expression): Expression;
 }
 
 /** A row operator that writes its own code. It always receives the complete row. */
-export interface CustomRowOperator<P> extends OperatorBase<P> {
+export interface CustomRowOperator<P> extends Producer<P> {
   readonly shape: "row";
   emit(e: OperatorEmitter<P>): RowFragments;
 }
@@ -94,7 +104,7 @@ export interface ParentPartition {
   readonly partition: number;
 }
 
-export interface PartitionOperator<P> extends OperatorBase<P> {
+export interface PartitionOperator<P> extends Producer<P> {
   readonly shape: "partition";
   /**
    * Returns, for each input, the parent partitions that are concatenated into it. An input is an iterable that the
@@ -114,7 +124,7 @@ export interface AliasOperator<P> extends OperatorBase<P> {
   parent?(node: RddNode<P>, partition: number, metadata: PlanMetadata): ParentPartition;
 }
 
-export interface ExchangeOperator<P> extends OperatorBase<P> {
+export interface ExchangeOperator<P> extends Producer<P> {
   readonly shape: "exchange";
   partitions(node: RddNode<P>, metadata: PlanMetadata): number;
   /** The end of the map stage: a sink whose result is a MapOutput. */
@@ -149,6 +159,11 @@ export type SinkCapability = "releasesArrays" | "copiesRows" | "copiesValues" | 
 
 export interface SinkFragments {
   readonly capabilities?: readonly SinkCapability[];
+  /**
+   * The parts of its input that the sink may modify or keep in a value together with other rows. By default that is all of
+   * it. It is `UNUSED` for a sink that only reads or serializes rows.
+   */
+  readonly use?: Use;
   /** Appends steps that compute the part of a row that the sink needs. By default `row` gets the complete row. */
   lower?(ir: StepBuilder, row: Expression): Expression;
   /** Writes the sink's part of the loop body. It may be called more than once, for alternative loops. */
@@ -180,4 +195,6 @@ export interface Sink<P = unknown> {
   readonly params: P;
   /** The call site of the sink's user code, if it differs from the action's. */
   readonly site?: CallSite;
+  /** Another job of the action reads the same rows, so this one adds to accumulators only for the results that it stores. */
+  readonly isUncounted?: boolean;
 }

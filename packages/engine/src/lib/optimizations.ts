@@ -1,5 +1,6 @@
 /** The optimizations that the `optimize` option can switch off. `docs/internals/stage-compiler.md` describes each of them. */
 export const OPTIMIZATION_NAMES = [
+  "copyElision",
   "byteScan",
   "lateMaterialization",
   "columnPruning",

@@ -2,11 +2,12 @@
 
 import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { VolleyError } from "../lib/errors.js";
+import { copyRow } from "../runtime/rows/row-copier.js";
 
 /**
  * The base class of accumulators. Each task adds to its own copy, which starts at zero. When a task attempt is
- * accepted, the driver merges that copy into the registered accumulator. Updates made in actions are applied once per
- * task, regardless of retries. Updates made in transformations are applied again if a partition is recomputed.
+ * accepted, the driver merges that copy into the registered accumulator. An action counts a partition once,
+ * regardless of retries. A shuffle or a cache that is computed again after a loss or an eviction adds nothing.
  *
  * A subclass keeps its state in ordinary fields, which are sent to the driver like a row; private fields (`#x`) are
  * rejected. Register it with `vc.register(accumulator, name)` before a function uses it.
@@ -163,9 +164,9 @@ export class CollectionAccumulator<T> extends Accumulator<T, readonly T[]> {
     return this.items.length === 0;
   }
 
-  /** Appends a value. */
+  /** Appends a copy of a value, so later changes to it have no effect. */
   add(value: T): void {
-    this.items.push(value);
+    this.items.push(copyRow(value));
   }
 
   /** Appends the values of another accumulator. */

@@ -15,6 +15,7 @@ import {
 } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { addCounts } from "./key-value.js";
+import { warnIfCounting, warnIfZeroChangesResults } from "./merge-warnings.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Loose, LooseRows, LooseZero, Row } from "./row-types.js";
@@ -37,16 +38,19 @@ export abstract class Aggregating<T> extends RddBase {
     rejectIndexParameter(f, "reduce", 2);
     // An empty object could be meant as an initial value, so only an object with `signal` counts as options.
     if (options !== undefined && (typeof options !== "object" || options === null || !("signal" in options)))
-      throwInvalid("reduce does not take an initial value; use fold, or aggregate if the result has a different type");
+      throwInvalid(
+        "reduce does not take an initial value; use aggregate(zero, addRow, mergeResults), as in aggregate(0, (sum, row) => sum + row.price, (a, b) => a + b)",
+      );
     requireActionOptions(options, "reduce");
     const site = new CallSite("reduce");
+    warnIfCounting(this.services, f, site);
     const totals = concat<unknown>(
       await this.services.jobs.runJob({ node: this.node, sink: reduce(f), site, options }),
     );
     if (totals.length === 0)
       throwInvalidAt(
         site,
-        "reduce was called on an empty RDD; use fold to provide an initial value",
+        "reduce was called on an empty RDD; use aggregate to provide an initial value",
         "EMPTY_COLLECTION",
       );
     return totals.reduce(onDriver(f, site)) as never;
@@ -55,7 +59,7 @@ export abstract class Aggregating<T> extends RddBase {
   /**
    * Aggregates the rows with `op`, starting from a copy of `zero` in each partition (including empty ones) and from
    * another copy when merging the partition results. As in Spark, a zero value that is not neutral is therefore applied
-   * once per partition, plus once more.
+   * once per partition, plus once more. Volley warns if merging a partition's result into `zero` changes that result.
    *
    * @example await numbers.fold(0, (a, b) => a + b)
    * @see Spark's RDD.fold
@@ -120,5 +124,8 @@ async function aggregateRows(
   // Copy the zero value now, like any captured value, so that later mutations have no effect.
   const start = checkedAt(site, () => services.cloneValue(zero));
   const totals = concat<unknown>(await services.jobs.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
-  return totals.reduce(onDriver(combOp, site), start);
+  const merge = onDriver(combOp, site);
+  if (site.operator === "fold" && !warnIfCounting(services, combOp, site))
+    warnIfZeroChangesResults(services, start, merge, totals, site);
+  return totals.reduce(merge, start);
 }

@@ -5,6 +5,7 @@ import { combineByKey } from "../operators/shuffle/combine-by-key.js";
 import { groupByKey } from "../operators/shuffle/group-by-key.js";
 import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
+import { warnIfCounting } from "./merge-warnings.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { KeyOf, Loose, LooseValues, LooseZero, PairsOnly, Row, ValueOf } from "./row-types.js";
@@ -37,9 +38,9 @@ export abstract class Combining<T> extends RddBase {
     rejectIndexParameter(f, "reduceByKey", 2);
     const partitioner = partitionerFor([baseOf(this)], by, "reduceByKey");
     const aggregator = { create: undefined, mergeValue: f, mergeCombiners: f };
-    return derive(this, new CallSite("reduceByKey"), (make, parent) =>
-      combineByKey(make, parent, aggregator, partitioner),
-    );
+    const site = new CallSite("reduceByKey");
+    warnIfCounting(baseOf(this).services, f, site);
+    return derive(this, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner));
   }
 
   /**
@@ -135,5 +136,7 @@ function foldIntoZero<U>(
   const partitioner = partitionerFor([baseOf(rdd)], by, method);
   const value = copyOfArgument(baseOf(rdd).services, zero);
   const aggregator = { create: undefined, zero: { value }, mergeValue: seqOp, mergeCombiners: combOp };
-  return derive(rdd, new CallSite(method), (make, parent) => combineByKey(make, parent, aggregator, partitioner));
+  const site = new CallSite(method);
+  warnIfCounting(baseOf(rdd).services, combOp, site);
+  return derive(rdd, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner));
 }

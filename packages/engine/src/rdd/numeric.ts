@@ -216,7 +216,7 @@ async function findExtremes(
   options: ActionOptions | undefined,
   action: object,
 ): Promise<readonly [number, number]> {
-  const parts = await services.jobs.runJob({ node, sink: extremes(), site, options, action });
+  const parts = await services.jobs.runJob({ node, sink: { ...extremes(), isUncounted: true }, site, options, action });
   let min = Number.POSITIVE_INFINITY;
   let max = Number.NEGATIVE_INFINITY;
   for (const [row] of parts as readonly (readonly (readonly [number, number])[])[]) {

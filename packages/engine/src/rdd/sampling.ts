@@ -91,7 +91,9 @@ export abstract class Sampling<T> extends RddBase {
     if (total === 0) return [];
     const random = new Prng(seed);
     const draw = async (from: RddBase["node"]) =>
-      concat<T>(await services.jobs.runJob({ node: from, sink: collect(), site, options, action }));
+      concat<T>(
+        await services.jobs.runJob({ node: from, sink: { ...collect(), isUncounted: true }, site, options, action }),
+      );
     if (!withReplacement && n >= total) return shuffled(await draw(node), random);
     const fraction = fractionForSampleSize(n, total, withReplacement);
     const make = services.lineage.nodeFactoryAt(site);

@@ -14,6 +14,7 @@ import { type Fold, foldByPartition } from "../operators/shuffle/fold-by-partiti
 import { requireActionOptions, requireFunction, requireInteger, throwInvalidAt } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { estimatedPartitions } from "./default-partitioner.js";
+import { warnIfCounting } from "./merge-warnings.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Loose, LooseRows, LooseZero, Row } from "./row-types.js";
@@ -43,6 +44,7 @@ export abstract class Tree<T> extends RddBase {
     requireInteger(depth, "treeReduce", "depth", 1, DEPTH_MAX);
     requireActionOptions(options, "treeReduce");
     const site = new CallSite("treeReduce");
+    warnIfCounting(this.services, f, site);
     const make = this.services.lineage.nodeFactoryAt(site);
     const { node, isMerged } = buildMergeTree(make, this, depth, { f, zero: undefined }, { f, zero: undefined });
     const totals = concat<unknown>(

@@ -123,6 +123,7 @@ function prepareTask(
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
   const handles = new TaskHandles(io, watch.onBroadcast);
+  io.countForBlock = (block) => handles.countForBlock(block);
   const deserializeHost: DeserializeHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
@@ -144,7 +145,12 @@ function prepareTask(
     const known = runtimes.get(String(definitions));
     if (known !== undefined) return known;
     const registry = classes.overriddenBy((classId) => bindings.classOf(definitions, classId));
-    const open = openShared(task.inputs, task.roots, (input) => start(input.pipeline, input.inputs, definitions));
+    const open = openShared(
+      task.inputs,
+      task.roots,
+      (input) => start(input.pipeline, input.inputs, definitions),
+      registry,
+    );
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition);
     runtimes.set(String(definitions), runtime);
     return runtime;
@@ -173,7 +179,7 @@ function prepareTask(
     warnOfChanges: () => watch.warnOfChanges(),
     outcome: (result) => ({
       ...outcomeOf(result),
-      accumulators: io.discardsAccumulators === true ? undefined : handles.updates(classes),
+      accumulators: handles.updates(classes, io.discardsAccumulators !== true),
     }),
   };
 }

@@ -28,7 +28,7 @@ export interface TaskOutcome {
   readonly result?: Uint8Array | undefined;
   /** A map stage's output. */
   readonly mapOutput?: MapOutput | undefined;
-  /** A block of [accumulatorId, value] rows. */
+  /** A block of `AccumulatorUpdate` rows. */
   readonly accumulators?: Uint8Array | undefined;
 }
 

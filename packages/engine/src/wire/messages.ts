@@ -309,7 +309,7 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
       .optional(),
     /** The key that has a large share of the map output, if any. */
     frequentKey: z.strictObject({ key: z.string().max(256), rows: count, partitions: count }).optional(),
-    /** Accumulator updates: an encoded block of [accumulatorId, value] rows. */
+    /** Accumulator updates: an encoded block of `AccumulatorUpdate` rows. */
     accumulators: frameIndex.optional(),
     /** The driver logs each distinct text once. */
     warnings: z.array(z.string().max(WARNING_LENGTH_MAX)).max(TASK_WARNINGS_MAX).optional(),

@@ -18,6 +18,7 @@ export { withExactIntegers } from "@volley/engine/lib/text/json-integers.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
+export { copyRow } from "@volley/engine/runtime/rows/row-copier.js";
 export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";

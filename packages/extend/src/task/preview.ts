@@ -2,10 +2,10 @@ import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 
 /**
  * Drops the accumulator updates of the running task. Call it at the end of a task that previews rows which a later job
- * computes again, so that they are not counted twice. If the task has computed a persisted partition, the updates are
- * kept, because that partition will not be computed again.
+ * computes again, so that they are not counted twice. The updates for a persisted partition that the task has computed
+ * are kept, because that partition will not be computed again.
  */
 export function discardAccumulatorUpdates(): void {
   const io = runningTaskIo();
-  if (io?.metrics.cacheMisses === 0) io.discardsAccumulators = true;
+  if (io !== undefined) io.discardsAccumulators = true;
 }

@@ -6,6 +6,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Data, DataType, Field, Table, Vector } from "apache-arrow";
 import { VolleyError } from "volley";
+import { copyRow } from "volley/extend";
 import { childPath, decimalText, timeReader, typeOfPart, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { isJsonColumn, parseDeclaredJson } from "../base/json-columns.js";
 import { loadArrow } from "./load-arrow.js";
@@ -67,13 +68,31 @@ export function tableRows(table: Table): { length: number; slice(start?: number,
     unsupported: (problem) => invalid(`fromArrow: ${problem}; leave it out with table.select`),
     invalid: (problem) => invalid(`fromArrow: ${problem}`),
   };
+  const dictionaries = new Map<Vector, Vector>();
   const read = concatenated(
-    table.batches.map(({ numRows, data }) => [numRows, structReader(table.schema.fields, data.children, "", origin)]),
+    table.batches.map(({ numRows, data }) => {
+      const columns = data.children.map((column) => copyOfColumn(column, origin, dictionaries));
+      return [numRows, structReader(table.schema.fields, columns, "", origin)];
+    }),
   );
   return {
     length: table.numRows,
     slice: (start = 0, end = table.numRows) => Array.from({ length: end - start }, (_, i) => read(start + i)),
   };
+}
+
+/** Copies the buffers of a column, so that the caller may change them. `dictionaries` maps those seen to their copies. */
+function copyOfColumn(data: Data, origin: Origin, dictionaries: Map<Vector, Vector>): Data {
+  const copyOf = (part: Data) => copyOfColumn(part, origin, dictionaries);
+  const { type, offset, length, nullCount, children, variadicBuffers } = data;
+  const buffers = copyRow(data.buffers);
+  const copy = data.clone(type, offset, length, nullCount, buffers, children.map(copyOf), copyRow(variadicBuffers));
+  const { dictionary } = data;
+  if (dictionary !== undefined) {
+    if (!dictionaries.has(dictionary)) dictionaries.set(dictionary, new origin.Vector(dictionary.data.map(copyOf)));
+    copy.dictionary = dictionaries.get(dictionary) as Vector;
+  }
+  return copy;
 }
 
 /**

@@ -1,10 +1,12 @@
 /** The two shuffles of a superstep: attributes are sent from vertices to edges, and messages are sent back. */
 
 import type { RDD } from "volley";
+import { onlyReadsArguments } from "volley/extend";
 import type { EdgePartition } from "../partitions/edge-partition.js";
 import { type MessageBlock, receiveMessages, receiversOf, scanEdges, sendMessages } from "../partitions/messages.js";
 import { type Mirrors, receiveMirrors, sendMirrors } from "../partitions/mirrors.js";
 import type { ActiveDirection, Messaging } from "../partitions/types.js";
+import { withOwnMessages } from "../partitions/user-functions.js";
 import { type GraphData, shuffle } from "./graph-data.js";
 import { flatMapPartition, zipWithBlocks } from "./partition-rdds.js";
 
@@ -51,4 +53,9 @@ export function add(a: number, b: number): number {
 export function append<T>(a: T[], b: T[]): T[] {
   for (const item of b) a.push(item);
   return a;
+}
+
+/** Adapts a user's `sendMsg`. Call it on the driver. */
+export function ownedSendMsg<Id, V, E, M>(sendMsg: Messaging<Id, V, E, M>["sendMsg"]) {
+  return withOwnMessages(sendMsg, onlyReadsArguments(sendMsg, ["sendToSrc", "sendToDst"]));
 }

@@ -1,4 +1,4 @@
-import { partitionOfKey } from "volley/extend";
+import { copyRow, partitionOfKey } from "volley/extend";
 import {
   type Column,
   countingSort,
@@ -52,7 +52,7 @@ export function buildEdgePartition<Id extends VertexId, E>(
     for (let i = 0; i < blockAttrs.length; i++) {
       sources[attrs.length] = idToMirror.get(block.ids[2 * i]!)!;
       targets[attrs.length] = idToMirror.get(block.ids[2 * i + 1]!)!;
-      attrs.push(blockAttrs[i] as E);
+      attrs.push(copyRow(blockAttrs[i] as E));
     }
   }
   return { ids, ownerOffsets, ...compress(ids.length, sources, targets, toColumn(attrs)) };
@@ -93,16 +93,19 @@ export function* edgesOf<Id, E>({ ids, offsets, targets, attrs }: EdgePartition<
   }
 }
 
+/** Each triplet has its own copy of the attributes of its vertices, unless the triplets `areOnlyRead`. */
 export function* tripletsOf<Id, V, E>(
   { ids, offsets, targets, attrs }: EdgePartition<Id, E>,
   mirrorAttrs: ArrayLike<V>,
+  areOnlyRead = false,
 ): Iterable<EdgeTriplet<Id, V, E>> {
+  const share = (attr: V) => (areOnlyRead ? attr : copyRow(attr));
   const values = valuesOf(attrs);
   for (let src = 0; src < ids.length; src++) {
     for (let edge = offsets[src]!; edge < offsets[src + 1]!; edge++) {
       const dst = targets[edge]!;
-      const srcAttr = mirrorAttrs[src] as V;
-      const dstAttr = mirrorAttrs[dst] as V;
+      const srcAttr = share(mirrorAttrs[src] as V);
+      const dstAttr = share(mirrorAttrs[dst] as V);
       yield { srcId: ids[src]!, dstId: ids[dst]!, attr: values[edge] as E, srcAttr, dstAttr };
     }
   }
@@ -114,7 +117,7 @@ export function mapEdgeAttrs<Id, Row, E>(
   rows: Iterable<Row>,
   f: (row: Row) => E,
 ): EdgePartition<Id, E> {
-  return { ...edges, attrs: toColumn(Array.from(rows, (row) => f(row))) };
+  return { ...edges, attrs: toColumn(Array.from(rows, (row) => copyRow(f(row)))) };
 }
 
 export function reverseEdges<Id, E>(edges: EdgePartition<Id, E>): EdgePartition<Id, E> {

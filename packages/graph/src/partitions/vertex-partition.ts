@@ -1,3 +1,4 @@
+import { copyRow } from "volley/extend";
 import { type Column, type Ids, indexIds, sortedIds, toColumn, valuesOf } from "./arrays.js";
 import type { MirrorList } from "./edge-partition.js";
 import { type InputBlock, requireOneIdType } from "./input-blocks.js";
@@ -31,7 +32,7 @@ export function buildVertexPartition<Id extends VertexId, V>(
   const routeOffsets = new Int32Array(numPartitions + 1);
   for (const { from, ids } of mirrorLists) {
     for (const id of ids) {
-      if (!idToAttr.has(id)) idToAttr.set(id, defaultAttr);
+      if (!idToAttr.has(id)) idToAttr.set(id, copyRow(defaultAttr));
     }
     routeOffsets[from + 1] = ids.length;
   }
@@ -50,13 +51,13 @@ export function buildVertexPartition<Id extends VertexId, V>(
   return { ids, attrs, active: new Uint8Array(ids.length), routes, routeOffsets };
 }
 
-/** If an id occurs more than once, its first attribute is used. */
+/** If an id occurs more than once, its first attribute is used. Attributes are copied, because a block keeps shared objects. */
 function attrsById<Id, V>(blocks: readonly InputBlock<Id, V>[]): Map<Id, V> {
   const idToAttr = new Map<Id, V>();
   for (const { ids, attrs } of blocks) {
     const values = valuesOf(attrs);
     for (let i = 0; i < ids.length; i++) {
-      if (!idToAttr.has(ids[i]!)) idToAttr.set(ids[i]!, values[i] as V);
+      if (!idToAttr.has(ids[i]!)) idToAttr.set(ids[i]!, copyRow(values[i] as V));
     }
   }
   return idToAttr;

@@ -1,6 +1,6 @@
 import type { Partitioner, RDD } from "volley";
+import { copyRow } from "volley/extend";
 import { isRecord } from "volley/schema";
-import { copyOf } from "./copy-of.js";
 
 type Combine = (a: unknown, b: unknown) => unknown;
 
@@ -22,16 +22,15 @@ export const COUNT: Aggregator = {
   merge: (a, b) => (a as number) + (b as number),
 };
 
-/** The first row is copied because it may belong to several windows, and `f` may modify its first argument. */
 export function reducer(f: Combine): Aggregator {
-  return { name: "reduce", signature: "reduce", create: copyOf, add: f, merge: f };
+  return { name: "reduce", signature: "reduce", create: (row) => row, add: f, merge: f };
 }
 
 export function folding(zero: unknown, seqOp: Combine, combOp: Combine): Aggregator {
   return {
     name: "aggregate",
     signature: `aggregate(${describeShape(zero)})`,
-    create: (row) => seqOp(copyOf(zero), row),
+    create: (row) => seqOp(copyRow(zero), row),
     add: seqOp,
     merge: combOp,
   };

@@ -9,13 +9,12 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { type CallSite, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
+import { type CallSite, copyRow, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
 import { type BatchCommit, type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
-import { copyOf } from "../operators/copy-of.js";
 import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
 import { KeySample } from "../operators/key-sample.js";
 import { type Positioned, restoreOrder } from "../operators/positions.js";
@@ -241,13 +240,13 @@ export class BatchRunner {
           throw VolleyError.is(error, "UNSUPPORTED_KEY") ? withCallSite(error, node.site) : error;
         });
         const rows = node.operator.passesRowsOn ? await this.#inOrder(node, output, parents[0]!) : output;
-        return node.operator.sharesValues ? rows.map(copyOf as never) : rows;
+        return node.operator.sharesValues ? rows.map(copyRow as never) : rows;
       }
       case "lookup": {
         const table = this.#tables.get(node.table)!;
         const [rowKeys] = this.#keySamplesOf(node.site, table.keys);
         const output = node.site.attribute(() => table.join(parents[0]!, node.join, rowKeys));
-        return (await this.#inOrder(node, output, parents[0]!)).map(copyOf as never);
+        return (await this.#inOrder(node, output, parents[0]!)).map(copyRow as never);
       }
     }
   }

@@ -307,7 +307,9 @@ export class LocalContext implements RddServices {
     return body(false);
   }
 
-  postEvent(): never {
+  /** Ignores log messages. */
+  postEvent({ kind }: { readonly kind: string }): void {
+    if (kind === "log") return;
     throw new VolleyError("INTERNAL", "this context has no event log");
   }
 

@@ -31,6 +31,7 @@ const NUMBERS = [
   "2 ** 53",
   "1e-300",
 ];
+const BIGINTS = ["0n", "1n", "-1n", "3n", "2n ** 53n", "2n ** 53n + 1n", "-(2n ** 70n)"];
 const OTHERS = [
   "null",
   "void 0",
@@ -60,6 +61,8 @@ function keys(choices: Choices): string[] {
     () => `[${choices.below(3)}, ${choices.pick(...STRINGS, "null")}]`,
     () => (choices.oneIn(8) ? `[${key(choices, 0)}]` : `[${choices.below(3)}, ${choices.pick(...NUMBERS)}]`),
     () => key(choices, 2),
+    () => choices.pick(...NUMBERS, ...BIGINTS),
+    () => `[${choices.pick("1", "1n", "2")}, ${choices.pick(...NUMBERS, ...BIGINTS)}]`,
   );
   return choices.list(choices.pick(1, 4, 12), draw);
 }

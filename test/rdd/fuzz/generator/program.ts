@@ -6,6 +6,7 @@ import { cache, chain, type Dataset, filter, map, mapTo, named, pure, type Step 
 import { allocatingAction, FOCUSED, mappingAction } from "./focused.ts";
 import { Functions } from "./functions.ts";
 import { keyedAction } from "./keyed.ts";
+import { modifyingAction } from "./modifying.ts";
 import { NARROW_STEPS } from "./narrow-steps.ts";
 import { withPrelude } from "./prelude.ts";
 import { NUMBER, rowShape, type Shape, STRING } from "./shapes.ts";
@@ -93,8 +94,19 @@ const textProgram: Generator = (choices) => {
 
 const keyedProgram: Generator = (choices) => finish(new Functions(choices), [keyedAction(choices)]);
 
+export const modifyingProgram = (choices: Choices, kind?: string) =>
+  finish(new Functions(choices), [modifyingAction(choices, kind)]);
+
 export const smallProgram: Generator = (choices) =>
-  choices.pick(freeProgram, freeProgram, freeProgram, focusedProgram, textProgram, keyedProgram)(choices);
+  choices.pick(
+    freeProgram,
+    freeProgram,
+    freeProgram,
+    focusedProgram,
+    textProgram,
+    keyedProgram,
+    modifyingProgram,
+  )(choices);
 
 /** A program over a 20 MB file in one partition, which is large enough for the engine to consider splitting it. */
 export const largeProgram: Generator = (choices) => {

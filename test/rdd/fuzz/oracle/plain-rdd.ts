@@ -1,5 +1,5 @@
 /**
- * The oracle's RDD: each partition is a lazy iterable, and rows are copied wherever Volley would serialize them. The
+ * The oracle's RDD: each partition is a lazy iterable, and every row is copied between two operators. The
  * output of a shuffle is one partition that is marked as unordered.
  */
 
@@ -21,6 +21,16 @@ function once<T>(compute: () => T): () => T {
   return () => (value ??= compute());
 }
 
+const isNumeric = (key: Any) => typeof key === "bigint" || (typeof key === "number" && !Number.isNaN(key));
+
+/** Orders numbers and bigints, also in arrays, without the engine's code. */
+function compareKeys(a: Any, b: Any): number {
+  if (isNumeric(a) && isNumeric(b)) return +(a > b) - +(a < b) || +(typeof a === "bigint") - +(typeof b === "bigint");
+  if (!Array.isArray(a) || !Array.isArray(b)) return compareValues(a, b);
+  const orders = a.slice(0, b.length).map((item, at) => compareKeys(item, b[at]));
+  return orders.find((order) => order !== 0) ?? a.length - b.length;
+}
+
 const fold = (rows: Any[], f: Fn, ...zero: Any[]) => [...zero, ...rows].reduce((a, b) => f(a, b));
 const all = (values: Any[]) => values;
 const orMissing = (values: Any[]) => (values.length > 0 ? values : [undefined]);
@@ -39,7 +49,13 @@ export class PlainRdd {
   }
 
   map = (f: Fn) => this.#perRow(f, (call, row) => [call(row)]);
-  filter = (f: Fn) => this.#perRow(f, (call, row) => (call(row) ? [row] : []));
+  /** A filter passes on the very row that it is given, which its function may still refer to. */
+  filter = (f: Fn) =>
+    this.#perRow(
+      f,
+      (call, row) => (call(row) ? [row] : []),
+      (row) => row,
+    );
   flatMap = (f: Fn) => this.#perRow(f, (call, row) => call(row));
   keys = () => this.#perRow(all, (_, row) => [pair(row)[0]]);
   values = () => this.#perRow(all, (_, row) => [pair(row)[1]]);
@@ -64,11 +80,14 @@ export class PlainRdd {
     });
   }
 
-  sample(): PlainRdd {
-    this.#run.hasAnswer = false;
+  /** A sample with a fraction of 30 has every row. Programs remove its duplicates. */
+  sample(_withReplacement?: boolean, fraction?: number): PlainRdd {
+    if (fraction !== 30) this.#run.hasAnswer = false;
     return this;
   }
 
+  sampleByKey = () => this;
+  sampleByKeyExact = () => this;
   randomSplit = () => [this.sample(), this.sample()];
 
   cache(): PlainRdd {
@@ -104,12 +123,16 @@ export class PlainRdd {
 
   /** Rows with equal keys are in no specified order, so programs read only the keys. */
   sortByKey = ({ ascending }: { ascending: boolean }) =>
-    this.#shuffle(() => this.#rows().sort(([a], [b]) => (ascending ? 1 : -1) * compareValues(a, b)), true);
+    this.#shuffle(() => this.#rows().sort(([a], [b]) => (ascending ? 1 : -1) * compareKeys(a, b)), true);
 
   partitionBy = this.repartition;
   repartitionAndSortWithinPartitions = this.repartition;
   keyBy = (f: Fn) => this.map((row) => [f(row), row]);
   mapAsync = (_identity: Fn) => this.map((row) => row);
+  flatMapAsync = (_twice: Fn) => this.flatMap((row) => [row, row]);
+  mapPartitionsAsync = this.flatMapAsync;
+  zipPartitions = (other: PlainRdd, f: Fn) =>
+    this.#shuffle(() => [...f(this.#rows().values(), other.#rows().values())]);
   zip = (other: PlainRdd) => this.#inOrder((rows) => other.#rows().map((right, at) => [rows[at], right]));
   sliding = (size: number) => this.#inOrder((rows) => rows.slice(size - 1).map((_, at) => rows.slice(at, at + size)));
   cartesian = (other: PlainRdd) => this.#shuffle(() => this.#rows().flatMap((a) => other.#rows().map((b) => [a, b])));
@@ -128,6 +151,7 @@ export class PlainRdd {
   aggregateByKey = (zero: Any, f: Fn) => this.#byKey((values) => fold(values, f, copyValue(zero)));
   foldByKey = this.aggregateByKey;
   join = (other: PlainRdd) => this.#join(other, all, all);
+  broadcastJoin = this.join;
   leftOuterJoin = (other: PlainRdd) => this.#join(other, all, orMissing);
   fullOuterJoin = (other: PlainRdd) => this.#join(other, orMissing, orMissing);
 
@@ -159,14 +183,14 @@ export class PlainRdd {
   countByValue = () => this.map((row) => [row, 1]).countByKey();
 
   /** Continues the segment with an operator that turns each row into any number of rows. */
-  #perRow(f: Fn, expand: (call: Fn, row: Any) => Iterable<Any>): PlainRdd {
+  #perRow(f: Fn, expand: (call: Fn, row: Any) => Iterable<Any>, passOn: Fn = copyValue): PlainRdd {
     const [run, segment, compute, copyFor] = [this.#run, this.#segment, this.#compute, this.#run.bind(f)];
     return new PlainRdd(run, this.#partitions, segment, function* (index, task) {
       const [call, current] = [copyFor(task), { task, segment }];
       for (const row of compute(index, task)) {
         run.current = current;
         for (const item of expand(call, row)) {
-          yield item;
+          yield passOn(item);
           run.current = current;
         }
       }
@@ -178,7 +202,7 @@ export class PlainRdd {
     return this.#derive(this.#partitions, function* (index, task) {
       const [call, input] = [copyFor(task), [...compute(index, task)]];
       run.current = { task, segment };
-      yield* [...transform(call, input.values(), index)];
+      yield* Array.from(transform(call, input.values(), index), (row) => copyValue(row));
     });
   }
 

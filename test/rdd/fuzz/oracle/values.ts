@@ -28,19 +28,24 @@ export function describeValue(value: Any, isKey = false): string {
   return `${value.constructor.name}(${items.join(", ")})`;
 }
 
-/** A deep copy, such as a row gets when it is serialized. Calls `onExotic` for values that Volley may reject. */
-export function copyValue(value: Any, onExotic: () => void = () => undefined): Any {
+/**
+ * A deep copy that keeps the references within the value, such as a row gets when it is serialized. Calls `onExotic` for
+ * values that Volley may reject.
+ */
+export function copyValue(value: Any, onExotic: () => void = () => undefined, copies = new Map<object, Any>()): Any {
   if (!isObject(value)) return value;
-  if (ArrayBuffer.isView(value)) return (value as Uint8Array).slice();
-  if (value instanceof Set) return new Set(value);
+  if (copies.has(value)) return copies.get(value);
   let copy: Any;
-  if (Array.isArray(value)) copy = value.map((item) => copyValue(item, onExotic));
+  if (ArrayBuffer.isView(value)) copy = (value as Uint8Array).slice();
+  else if (value instanceof Set) copy = new Set(value);
+  else if (Array.isArray(value)) copy = value.map((item) => copyValue(item, onExotic, copies));
   else if (value instanceof Date) copy = new Date(value);
   const names = propertiesOf(value);
   if (copy !== undefined && names.length > 0) onExotic();
   copy ??= Object.create(Object.getPrototypeOf(value));
-  for (const name of names) copy[name] = copyValue((value as Any)[name], onExotic);
-  if (!Array.isArray(value))
+  copies.set(value, copy);
+  for (const name of names) copy[name] = copyValue((value as Any)[name], onExotic, copies);
+  if (!isIndexed(value))
     for (const name of Object.getOwnPropertyNames(value).filter((own) => !names.includes(own))) {
       onExotic();
       Object.defineProperty(copy, name, Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor);

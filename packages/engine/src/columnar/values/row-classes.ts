@@ -50,11 +50,7 @@ function constructorOf(prototype: object, instance?: object): Function {
  */
 export function rowClassOf(prototype: object, classes: ClassRegistry, instance?: object): RowClass {
   const constructor = constructorOf(prototype, instance);
-  let inspection = inspections.get(constructor);
-  if (inspection === undefined) {
-    inspection = inspectClass(constructor);
-    inspections.set(constructor, inspection);
-  }
+  const inspection = inspectionOf(constructor);
   const { refused: rejection, privateMember } = inspection;
   if (rejection !== undefined) throw notTransferable(rejection.reason, rejection.hint);
   if (inspection.leaksThis === true && instance !== undefined && isBare(instance)) {
@@ -74,6 +70,26 @@ export function rowClassOf(prototype: object, classes: ClassRegistry, instance?:
   if (classId === undefined)
     throw notTransferable(`an instance of the class ${nameOf(constructor)}, which is not registered in this process`);
   return { classId, privates };
+}
+
+function inspectionOf(constructor: Function): ClassInspection {
+  let inspection = inspections.get(constructor);
+  if (inspection === undefined) {
+    inspection = inspectClass(constructor);
+    inspections.set(constructor, inspection);
+  }
+  return inspection;
+}
+
+/** Whether an object is plain, or an instance of a class that keeps all of its state in properties. */
+export function hasOnlyProperties(instance: object): boolean {
+  const prototype = Object.getPrototypeOf(instance) as object | null;
+  if (prototype === null || prototype === Object.prototype) return true;
+  const constructor: unknown = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
+  if (typeof constructor !== "function") return false;
+  const { refused, privateMember, builtinParent, leaksThis } = inspectionOf(constructor);
+  if (refused !== undefined || privateMember !== undefined || builtinParent !== undefined) return false;
+  return leaksThis !== true || !hasExternalState(instance, constructor);
 }
 
 /**

@@ -31,7 +31,7 @@ export function emitFold<P>(e: OperatorEmitter<P>, fn: number, zero: number | un
       e.w.branch(
         hasValue,
         () => merge(value),
-        () => store(value),
+        () => store(e.adopt(value, [fn])),
       );
     };
     return { state, hasValue, add, fragments: { ...pooling, row: add } };

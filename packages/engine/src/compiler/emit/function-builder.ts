@@ -6,6 +6,7 @@
  * `$s` holds the number of the current error site: the operator to blame if something throws.
  */
 
+import type { ValueInfo } from "../../analysis/function-info.js";
 import type { RewrittenSources } from "../../lib/memory/pooled-arrays.js";
 import type { RddNode } from "../../lineage/node.js";
 import { type Expression, substitute } from "../ir/expression.js";
@@ -62,6 +63,8 @@ export class FunctionBuilder {
   readonly w = new CodeWriter();
   readonly isAsync: boolean;
   readonly usesDictionaries: boolean;
+  /** Describes a binding for the decision whether to copy its arguments. It is unknown if all copies must be made. */
+  readonly analyzed: (owner: Owner, binding: number) => ValueInfo;
   /** For variables that hold only some columns of a row: the complete row, which is what an error should show. */
   readonly completeRecords = new Map<string, Expression>();
   /** Statements that the current scan runs before and after the rows of each batch. */
@@ -75,7 +78,8 @@ export class FunctionBuilder {
   #nameCount = 0;
   #canStop = false;
 
-  constructor(isAsync: boolean, usesDictionaries = true) {
+  constructor(isAsync: boolean, usesDictionaries: boolean, analyzed: FunctionBuilder["analyzed"]) {
+    this.analyzed = analyzed;
     this.usesDictionaries = usesDictionaries;
     this.isAsync = isAsync;
     this.#function.variables.set("$s", "0");

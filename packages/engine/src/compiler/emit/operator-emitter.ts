@@ -1,3 +1,5 @@
+import { hasSideEffects } from "../../analysis/effects.js";
+import { UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
 import type { UsedParts } from "../../columnar/used-parts.js";
 import { assert } from "../../lib/assert.js";
 import type { RddNode } from "../../lineage/node.js";
@@ -102,6 +104,20 @@ export class OperatorEmitter<P> {
     const result = newVariable(this.#fn);
     emitCall(this.#fn, { owner: this.#owner, binding: index, args, result, record: record ?? args[0]! });
     return result;
+  }
+
+  /**
+   * Returns the value with which the state of the reducers `bindings[index]` starts. It is a copy if they may modify it,
+   * because a function can return one captured object for many rows.
+   */
+  adopt(value: Variable, reducers: readonly number[]): Variable {
+    if (reducers.every((index) => !hasSideEffects(this.#fn.analyzed(this.#owner, index)))) return value;
+    return this.assign(`typeof ${value.name} === "object" ? t.rows.copier.copy(${value.name}) : ${value.name}`);
+  }
+
+  /** Returns the use of pairs whose values are adopted, or else are the second argument of `bindings[index]`. */
+  useByReducer(index: number): Use {
+    return { kind: "array", elements: [UNUSED, useOfArgument(this.#fn.analyzed(this.#owner, index), 1)] };
   }
 
   /** Returns the key and the value of a row. The task fails with NOT_A_PAIR if the row is not a pair. */

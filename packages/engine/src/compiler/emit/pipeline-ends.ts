@@ -1,8 +1,10 @@
 /** The ends of a pipeline that are not an action or a shuffle: a block of all rows, or rows for another pipeline. */
 
+import { ESCAPES, UNUSED } from "../../analysis/uses.js";
 import { CHUNK_ROWS } from "../../runtime/rows/chunked-rows.js";
 import { tuple } from "../ir/expression.js";
 import type { SinkFragments } from "../operator.js";
+import { repeatsObjects } from "../operator-registry.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
 
 export type EndFragments = Omit<SinkFragments, "end"> & { end?(): string | undefined };
@@ -11,6 +13,7 @@ export type EndFragments = Omit<SinkFragments, "end"> & { end?(): string | undef
 export function writeBlock<P>(e: OperatorEmitter<P>): SinkFragments {
   const writer = e.let("writer", e.blockWriter());
   return {
+    use: UNUSED,
     capabilities: ["copiesRows", "writesFields", "releasesArrays"],
     releasesArrays: (pool) => `if (${writer}.isEmpty) ${pool}.release();`,
     row(row) {
@@ -50,6 +53,8 @@ export function yieldPairBatches<P>(e: OperatorEmitter<P>): EndFragments {
   const values = e.let("values", "[]");
   const yieldBatch = `yield t.batches.pairs(${keys}, ${values});`;
   return {
+    // A join copies the rows that it makes of these pairs.
+    use: repeatsObjects(e.node) ? UNUSED : ESCAPES,
     lower: (ir, row) => tuple(...ir.unpair(row)),
     row(row) {
       const [key, value] = e.pair(row).map((part) => e.code(part));

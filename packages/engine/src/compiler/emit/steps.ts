@@ -1,7 +1,8 @@
 /** Emits the steps of a pipeline. A filter or an unnest step nests the code of all later steps inside its own. */
 
+import type { Use } from "../../analysis/uses.js";
 import { type Expression, type Variable, variable } from "../ir/expression.js";
-import type { CallStep, Owner, Step } from "../ir/pipeline.js";
+import type { CallStep, CopyStep, Owner, Step } from "../ir/pipeline.js";
 import { codeOf, conditionOf, SCAN } from "./expressions.js";
 import type { FunctionBuilder } from "./function-builder.js";
 
@@ -26,6 +27,9 @@ export function emitSteps(fn: FunctionBuilder, steps: readonly Step[], emitSink:
     case "call":
       emitCall(fn, step);
       break;
+    case "copy":
+      emitCopy(fn, step);
+      break;
     case "unpair":
       emitUnpair(fn, step.owner, step.row, step.key, step.value);
       break;
@@ -46,6 +50,26 @@ export function emitCall(
   fn.w.line(fn.site(owner, record));
   const name = fn.local(result.name, `${fn.binding(owner, binding)}(${args.map(codeOf).join(", ")})`);
   fn.w.line(`if (typeof ${name} === "object" && typeof ${name}?.then === "function") t.checks.noPromise(${name});`);
+}
+
+/** Writes a copy. The usual row, in which only primitives escape, does not reach the copier. */
+function emitCopy(fn: FunctionBuilder, { parts }: CopyStep): void {
+  for (const { value, result } of parts) fn.local(result.name, value.name);
+  const uses = fn.let("uses", JSON.stringify(parts.map(({ use }) => use)));
+  const results = parts.map(({ result }) => result.name);
+  fn.w.block(`if (${parts.map(({ value, use }) => mayShare(value.name, use)).join(" || ")})`, () => {
+    const copies = fn.fresh("copies");
+    fn.w.line(`const ${copies} = t.rows.copier.copyParts([${results.join(", ")}], ${uses});`);
+    fn.w.line(results.map((name, at) => `${name} = ${copies}[${at}];`).join(" "));
+  });
+}
+
+/** Returns code that is true if the use of a value may let an object escape. */
+function mayShare(code: string, use: Use): string {
+  if (use.kind === "unused" || use.kind === "tested") return "false";
+  if (use.kind !== "array") return `typeof ${code} === "object"`;
+  const elements = use.elements.map((element, at) => mayShare(`${code}[${at}]`, element));
+  return `(${[`!Array.isArray(${code})`, ...elements.filter((test) => test !== "false")].join(" || ")})`;
 }
 
 export function emitUnpair(fn: FunctionBuilder, owner: Owner, row: Variable, key: Variable, value: Variable): void {

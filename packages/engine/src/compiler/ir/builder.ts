@@ -1,7 +1,8 @@
 import type { ValueInfo } from "../../analysis/function-info.js";
+import { ESCAPES } from "../../analysis/uses.js";
 import type { RowFragments } from "../operator.js";
-import type { Expression, Variable } from "./expression.js";
-import type { Owner, Step } from "./pipeline.js";
+import { type Expression, substitute, type Variable, variable, variablesIn } from "./expression.js";
+import type { CopyStep, Owner, Step } from "./pipeline.js";
 import type { StepBuilder } from "./step-builder.js";
 
 export interface BuilderContext {
@@ -61,6 +62,16 @@ export class PipelineStepBuilder implements StepBuilder {
     const value = this.#context.newVariable();
     this.#context.steps.push({ kind: "unpair", owner: this.#owner, row, key, value });
     return [key, value];
+  }
+
+  /** Returns a copy of a row. A literal is allocated for each row anyway, so only the values in it are copied. */
+  copy(row: Expression): Expression {
+    const { steps } = this.#context;
+    const nameToPart = new Map<string, CopyStep["parts"][number]>();
+    for (const value of variablesIn(row))
+      nameToPart.set(value.name, { value, result: variable(`${value.name}_${steps.length}`), use: ESCAPES });
+    steps.push({ kind: "copy", parts: [...nameToPart.values()] });
+    return substitute(row, (name) => nameToPart.get(name)?.result);
   }
 
   /** Runs the code that an operator writes itself, and returns each row that it passes on. */

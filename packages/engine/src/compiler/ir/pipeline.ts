@@ -5,6 +5,7 @@
  */
 
 import type { ValueInfo } from "../../analysis/function-info.js";
+import type { Use } from "../../analysis/uses.js";
 import type { Projection } from "../../columnar/decode/projection.js";
 import type { UsedParts } from "../../columnar/used-parts.js";
 import type { RewrittenSources } from "../../lib/memory/pooled-arrays.js";
@@ -55,8 +56,15 @@ export interface CallStep {
   readonly record: Expression;
 }
 
+/** Copies the parts of one row, and keeps the references between them. Only what `use` lets escape must be copied. */
+export interface CopyStep {
+  readonly kind: "copy";
+  readonly parts: readonly { readonly value: Variable; readonly result: Variable; readonly use: Use }[];
+}
+
 export type Step =
   | CallStep
+  | CopyStep
   /** Allocates a literal, or stores any other expression in a variable. */
   | { readonly kind: "let"; readonly value: Expression; readonly result: Variable }
   /** Runs the remaining steps only if the condition is truthy. */
@@ -87,6 +95,8 @@ export interface Pipeline {
   readonly steps: readonly Step[];
   /** The value that the sink receives. */
   readonly output: Expression;
+  /** See `SinkFragments.use`. */
+  readonly outputUse: Use;
   readonly sinkCapabilities: readonly SinkCapability[];
   /** Whether no code that can run during the scan has side effects, including the sink and any consumer. */
   readonly isPure: () => boolean;
@@ -101,6 +111,8 @@ export function inputsOf(step: Step): readonly Expression[] {
   switch (step.kind) {
     case "call":
       return step.args;
+    case "copy":
+      return step.parts.map(({ value }) => value);
     case "let":
       return [step.value];
     case "filter":

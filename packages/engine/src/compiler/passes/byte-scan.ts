@@ -79,6 +79,10 @@ class Rewriter {
       case "let":
         this.#values.set(step.result.name, input);
         return true;
+      case "copy":
+        // A symbolic value is a primitive, or a literal that is allocated for each row.
+        for (const [at, { result }] of step.parts.entries()) this.#values.set(result.name, inputs[at] as SymbolicValue);
+        return true;
       case "filter": {
         const condition = asExpression(input);
         if (condition !== undefined) this.#steps.push({ kind: "filter", condition });

@@ -4,12 +4,14 @@ import { arrayPooling } from "./array-pooling.js";
 import { bufferReuse } from "./buffer-reuse.js";
 import { byteScan } from "./byte-scan.js";
 import { columnPruning } from "./column-pruning.js";
+import { copyElision } from "./copy-elision.js";
 import { lateMaterialization } from "./late-materialization.js";
 import type { Pass } from "./pass.js";
 import { scalarReplacement } from "./scalar-replacement.js";
 
 /** The passes, in the order in which they run. */
 const PASSES: readonly Pass[] = [
+  copyElision,
   byteScan,
   lateMaterialization,
   columnPruning,

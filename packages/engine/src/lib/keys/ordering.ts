@@ -1,9 +1,10 @@
 /**
  * The default ordering. It is total over all keys, and returns 0 exactly when `keysEqual` is true.
  *
- * Within a type: numbers by value with NaN last, strings by UTF-16 code unit, false before true, bigints by value,
+ * Numbers and bigints are ordered together by value, with NaN last, and a number before an equal bigint.
+ * Within the other types: strings by UTF-16 code unit, false before true,
  * Dates by time with invalid ones last, byte arrays and arrays by element and then by length, and plain objects by
- * their sorted entries. Different types are ordered by a fixed rank: null, boolean, number, bigint, string, Date,
+ * their sorted entries. Different types are ordered by a fixed rank: null, boolean, number or bigint, string, Date,
  * Temporal, bytes, array, object, undefined. An array hole sorts before undefined.
  */
 import { compareTemporals } from "../values/temporal.js";
@@ -12,14 +13,13 @@ import { compositeKind, unsupportedKey } from "./key-kind.js";
 const RANK_NULL = 0;
 const RANK_BOOLEAN = 1;
 const RANK_NUMBER = 2;
-const RANK_BIGINT = 3;
-const RANK_STRING = 4;
-const RANK_DATE = 5;
-const RANK_TEMPORAL = 6;
-const RANK_BYTES = 7;
-const RANK_ARRAY = 8;
-const RANK_OBJECT = 9;
-const RANK_UNDEFINED = 10;
+const RANK_STRING = 3;
+const RANK_DATE = 4;
+const RANK_TEMPORAL = 5;
+const RANK_BYTES = 6;
+const RANK_ARRAY = 7;
+const RANK_OBJECT = 8;
+const RANK_UNDEFINED = 9;
 
 const COMPOSITE_RANKS = {
   date: RANK_DATE,
@@ -53,6 +53,14 @@ function compareNumbers(a: number, b: number): number {
   return (a !== a ? 1 : 0) - (b !== b ? 1 : 0);
 }
 
+/** JavaScript compares a number with a bigint exactly. They are different keys even if their values are equal. */
+function compareNumerics(a: number | bigint, b: number | bigint): number {
+  if (a < b) return -1;
+  if (a > b) return 1;
+  const byNaN = Number(Number.isNaN(a)) - Number(Number.isNaN(b));
+  return byNaN || Number(typeof a === "bigint") - Number(typeof b === "bigint");
+}
+
 /** Lexicographic order of unsigned bytes, the same as `Buffer.compare`. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);
@@ -68,7 +76,7 @@ function compareAt(a: unknown, b: unknown, depth: number): number {
   if (difference !== 0) return difference;
   switch (rank) {
     case RANK_NUMBER:
-      return compareNumbers(a as number, b as number);
+      return compareNumerics(a as number | bigint, b as number | bigint);
     case RANK_DATE:
       return compareNumbers((a as Date).getTime(), (b as Date).getTime());
     case RANK_TEMPORAL:
@@ -80,20 +88,19 @@ function compareAt(a: unknown, b: unknown, depth: number): number {
     case RANK_OBJECT:
       return compareObjects(a as Readonly<Record<string, unknown>>, b as Readonly<Record<string, unknown>>, depth + 1);
     default:
-      return (a as string) < (b as string) ? -1 : (a as string) > (b as string) ? 1 : 0; // strings, bigints, booleans, null, undefined
+      return (a as string) < (b as string) ? -1 : (a as string) > (b as string) ? 1 : 0; // strings, booleans, null, undefined
   }
 }
 
 function rankOf(value: unknown, depth: number): number {
   switch (typeof value) {
     case "number":
+    case "bigint":
       return RANK_NUMBER;
     case "string":
       return RANK_STRING;
     case "boolean":
       return RANK_BOOLEAN;
-    case "bigint":
-      return RANK_BIGINT;
     case "undefined":
       return RANK_UNDEFINED;
     case "object":

@@ -23,6 +23,8 @@ const extremeOperator: SinkOperator<ExtremeParams> = {
       row(row) {
         const value = e.materialize(row);
         e.mark(value);
+        if (e.params.compare === undefined)
+          e.w.line(`if (${value.name} == null) t.checks.missingValue(${value.name});`);
         e.w.line(
           `if (!${seen} || ${compare}(${value.name}, ${best}) ${better}) { ${best} = ${value.name}; ${seen} = true; }`,
         );

@@ -1,3 +1,4 @@
+import { UNUSED } from "../../analysis/uses.js";
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 interface ForeachParams {
@@ -8,7 +9,7 @@ const foreachOperator: SinkOperator<ForeachParams> = {
   kind: "foreach",
   shape: "sink",
   bindings: ({ f }) => [f],
-  emit: () => ({ lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
+  emit: () => ({ use: UNUSED, lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
 };
 
 /** Calls `f` for each row and returns no rows. */

@@ -16,6 +16,7 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
     e.w.line(`${keys} = t.tables.keyIndex(); ${totals} = [];`);
     return {
       capabilities: ["hashesWords"],
+      use: e.useByReducer(0),
       lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
         const [key, valuePart] = e.pair(row);
@@ -24,7 +25,7 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
         e.w.line(`${slot} = ${e.groupIdOf(keys, key)};`);
         e.w.branch(
           `${slot} === ${totals}.length`,
-          () => e.w.line(`${totals}.push(${value.name});`),
+          () => e.w.line(`${totals}.push(${e.adopt(value, [0]).name});`),
           () => e.w.line(`${totals}[${slot}] = ${e.apply(0, [e.assign(`${totals}[${slot}]`), value], row).name};`),
         );
       },

@@ -1,3 +1,4 @@
+import { UNUSED } from "../../analysis/uses.js";
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 interface SaveTextParams {
@@ -13,6 +14,7 @@ const saveTextOperator: SinkOperator<SaveTextParams> = {
     const writer = e.let("writer");
     e.w.line(`${writer} = t.files.textOutput(${e.binding(0)}, ${e.binding(1)});`);
     return {
+      use: UNUSED,
       row(row) {
         const value = e.code(row);
         e.mark(row);

@@ -1,3 +1,4 @@
+import { UNUSED } from "../../analysis/uses.js";
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 const sumOperator: SinkOperator<object> = {
@@ -6,6 +7,7 @@ const sumOperator: SinkOperator<object> = {
   emit(e) {
     const total = e.total();
     return {
+      use: UNUSED,
       row(row) {
         const value = e.code(row);
         e.mark(row);

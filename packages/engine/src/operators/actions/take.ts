@@ -1,3 +1,4 @@
+import { UNUSED } from "../../analysis/uses.js";
 import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 interface TakeParams {
@@ -12,6 +13,7 @@ const takeOperator: SinkOperator<TakeParams> = {
     const writer = e.let("writer");
     e.w.line(`${writer} = ${e.blockWriter()};`);
     return {
+      use: UNUSED,
       row(row) {
         e.mark(row);
         e.w.line(`${writer}.push(${e.code(row)});`);

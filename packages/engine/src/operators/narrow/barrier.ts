@@ -12,6 +12,7 @@ const barrierOperator = defineOperator<BarrierParams, PartitionOperator<BarrierP
   kind: "barrierMapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: true,
   barrier: true,
   bindings: ({ f }) => [f],
   emit(e, next) {

@@ -17,7 +17,7 @@ export function countingFor<P extends object>(node: RddNode, sink: Sink<P>): Sin
       return sink.operator.emit(e);
     },
   };
-  return { ...sink, operator };
+  return { ...sink, operator, isUncounted: true };
 }
 
 /** Returns code for the rows of the input. The operator's first late binding must be a `CountedInput`. */

@@ -9,6 +9,7 @@ const filterOperator = defineOperator<FilterParams>({
   kind: "filter",
   label: "MapPartitionsRDD",
   shape: "row",
+  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

@@ -10,6 +10,7 @@ const keptCallsOperator = defineOperator<object>({
   kind: KEPT_CALLS_KIND,
   label: "MapPartitionsRDD",
   shape: "row",
+  repeatsObjects: false,
   lower: (_, row) => row,
 });
 

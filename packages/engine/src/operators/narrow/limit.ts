@@ -13,6 +13,7 @@ const limitOperator = defineOperator<LimitParams, PartitionOperator<LimitParams>
   kind: "limit",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   async: true,
   bindings: ({ n }) => [n],
   codeParams: () => undefined,

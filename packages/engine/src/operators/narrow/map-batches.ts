@@ -12,6 +12,7 @@ export interface MapBatchesParams {
 const COMMON = {
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   partitions: sharedPartitions,
   bindings: ({ f }) => [f],
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),

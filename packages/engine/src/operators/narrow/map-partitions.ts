@@ -9,6 +9,7 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: true,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -22,6 +23,7 @@ const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitionsWithIndex",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: true,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -35,6 +37,7 @@ const glomOperator = defineOperator<object>({
   kind: "glom",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   emit: (e, next) => next(e.assign(`[...${e.syncInput(0)}]`)),
 });
 
@@ -42,6 +45,7 @@ const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   kind: "onePerPartition",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);

@@ -10,6 +10,7 @@ const mapValuesOperator = defineOperator<MapValuesParams>({
   kind: "mapValues",
   label: "MapPartitionsRDD",
   shape: "row",
+  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lower(ir, row) {
     const [key, value] = ir.unpair(row);
@@ -21,6 +22,7 @@ const flatMapValuesOperator = defineOperator<MapValuesParams>({
   kind: "flatMapValues",
   label: "MapPartitionsRDD",
   shape: "row",
+  repeatsObjects: true,
   bindings: ({ f }) => [f],
   lower(ir, row) {
     const [key, value] = ir.unpair(row);

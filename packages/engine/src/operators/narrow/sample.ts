@@ -12,6 +12,7 @@ const sampleOperator = defineOperator<SampleParams>({
   kind: "sample",
   label: "PartitionwiseSampledRDD",
   shape: "row",
+  repeatsObjects: false,
   bindings: ({ seed, from, until }) => [seed, from, until],
   emit(e) {
     const random = e.let("random");
@@ -35,6 +36,7 @@ const poissonSampleOperator = defineOperator<PoissonParams>({
   kind: "poissonSample",
   label: "PartitionwiseSampledRDD",
   shape: "row",
+  repeatsObjects: true,
   bindings: ({ seed, mean }) => [seed, mean],
   emit(e) {
     const random = e.let("random");
@@ -61,6 +63,7 @@ const sampleByKeyOperator = defineOperator<SampleByKeyParams>({
   kind: "sampleByKey",
   label: "MapPartitionsRDD",
   shape: "row",
+  repeatsObjects: true,
   bindings: ({ seed, fractions }) => [seed, fractions],
   emit(e) {
     const random = e.let("random");

@@ -27,6 +27,7 @@ const zipPartitionsOperator = defineOperator<ZipPartitionsParams>({
   kind: "zipPartitions",
   label: labelOfZip,
   shape: "partition",
+  repeatsObjects: true,
   bindings: ({ f }) => [f],
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
@@ -42,6 +43,7 @@ const zipOperator = defineOperator<object>({
   kind: "zip",
   label: labelOfZip,
   shape: "partition",
+  repeatsObjects: false,
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {

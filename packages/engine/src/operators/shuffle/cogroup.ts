@@ -46,6 +46,7 @@ const cogroupOperator = defineOperator<CogroupParams>({
   kind: "cogroup",
   label: "CoGroupedRDD",
   shape: "partition",
+  repeatsObjects: false,
   partitions,
   inputs,
   emit: (e, next) =>
@@ -64,6 +65,7 @@ const joinOperator = defineOperator<JoinParams>({
   kind: "join",
   label: "CoGroupedRDD",
   shape: "partition",
+  repeatsObjects: true,
   partitions,
   inputs,
   emit: emitHashJoin,
@@ -74,6 +76,7 @@ const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
   shape: "partition",
+  repeatsObjects: true,
   inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
   emit: emitHashJoin,
 });
@@ -134,6 +137,7 @@ const subtractByKeyOperator = defineOperator<CogroupParams>({
   kind: "subtractByKey",
   label: "SubtractedRDD",
   shape: "partition",
+  repeatsObjects: false,
   partitions,
   inputs,
   emit: (e, next) =>
@@ -146,6 +150,7 @@ const commonKeysOperator = defineOperator<CogroupParams>({
   kind: "commonKeys",
   label: "CoGroupedRDD",
   shape: "partition",
+  repeatsObjects: false,
   partitions,
   inputs,
   emit: (e, next) =>

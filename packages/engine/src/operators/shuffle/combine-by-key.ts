@@ -4,6 +4,7 @@
  * shuffle if the parent is already partitioned by the partitioner.
  */
 
+import { ESCAPES } from "../../analysis/uses.js";
 import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { type Expression, tuple, type Variable } from "../../compiler/ir/expression.js";
@@ -63,7 +64,9 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
   return new HashAggregate(e, {
     create(value) {
       if (newZero !== undefined) return mergeWith(MERGE_VALUE)(`${newZero}()`, value);
-      return (rows === "values" && create !== undefined ? e.apply(CREATE, [value]) : value).name;
+      if (rows === "combiners") return value.name;
+      const own = e.adopt(value, [MERGE_VALUE, MERGE_COMBINERS]);
+      return (create === undefined ? own : e.apply(CREATE, [own])).name;
     },
     add: mergeWith(rows === "values" ? MERGE_VALUE : MERGE_COMBINERS),
     merge: mergeWith(MERGE_COMBINERS),
@@ -75,6 +78,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   kind: "combineByKey",
   label: "ShuffledRDD",
   shape: "exchange",
+  repeatsObjects: false,
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), ...aggregatorBindings(params)],
   codeParams,
@@ -100,6 +104,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     const mayBypass = create === undefined && zero === undefined;
     return {
       capabilities: ["hashesWords"],
+      use: create === undefined ? e.useByReducer(MERGE_VALUE) : ESCAPES,
       lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
         const [key, value] = e.pair(row);
@@ -123,6 +128,7 @@ const combineLocallyOperator = defineOperator<CombineParams>({
   kind: "combineLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
   codeParams,
   emit(e, next) {

@@ -1,3 +1,4 @@
+import { UNUSED } from "../../analysis/uses.js";
 import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { constant, type Expression } from "../../compiler/ir/expression.js";
@@ -27,6 +28,7 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
   kind: "distinct",
   label: "ShuffledRDD",
   shape: "exchange",
+  repeatsObjects: false,
   mayRunAhead: true,
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
@@ -46,6 +48,7 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
       e.w.line(`t.shuffle.writeKeys(${writer}, ${keys}, ${numPartitions});`);
     };
     return {
+      use: UNUSED,
       capabilities: ["hashesWords"],
       row: (row) => set.addOrBypass(row, NO_VALUE, { row: writeKey, table: writeTable }, row),
       end() {
@@ -65,6 +68,7 @@ const distinctLocallyOperator = defineOperator<object>({
   kind: "distinctLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
+  repeatsObjects: false,
   emit(e, next) {
     const set = emitKeySet(e);
     e.iterate(e.input(0), (row) => set.add(row, NO_VALUE, row));

@@ -1,5 +1,6 @@
 /** The map side shared by keyed exchanges: writes each row to the segment of its key's partition. */
 
+import { UNUSED } from "../../analysis/uses.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { constant, tuple } from "../../compiler/ir/expression.js";
 import type { SinkFragments } from "../../compiler/operator.js";
@@ -24,6 +25,7 @@ export function emitKeyedWrite<P extends KeyedParams>(
   const flags = sharesKeys ? ", true, true" : separateKeys ? ", true" : "";
   e.w.line(`${writer} = t.shuffle.segmentWriter(${emitNumPartitions(e)}${flags});`);
   return {
+    use: UNUSED,
     capabilities: ["copiesValues", "writesFields"],
     lower(ir, row) {
       const [key, value] = ir.unpair(row);

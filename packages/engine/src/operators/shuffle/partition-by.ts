@@ -26,6 +26,7 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   kind: "partitionBy",
   label: "ShuffledRDD",
   shape: "exchange",
+  repeatsObjects: false,
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), params.order?.compare],
   lateBindings: partitioningLateBindings,

@@ -33,10 +33,10 @@ export async function sampleRangeBounds(
     return;
   }
   const sampleSize = Math.max(Math.min(SAMPLE_PER_RANGE * ranges, SAMPLE_MAX), SAMPLE_MIN);
-  const sketches = await tools.run(
-    node,
-    sampleKeys(source?.keyOf, Math.ceil((OVERSAMPLING * sampleSize) / Math.max(1, parts))),
-  );
+  const sketches = await tools.run(node, {
+    ...sampleKeys(source?.keyOf, Math.ceil((OVERSAMPLING * sampleSize) / Math.max(1, parts))),
+    isUncounted: true,
+  });
   const weighted = weigh(sketches.map(([row]) => row as Sketch));
   const compare =
     partitioner.compare === undefined ? undefined : (comparatorOnDriver(partitioner.compare, site) as Compare);

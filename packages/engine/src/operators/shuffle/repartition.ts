@@ -1,3 +1,4 @@
+import { UNUSED } from "../../analysis/uses.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
@@ -10,6 +11,7 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   kind: "repartition",
   label: "ShuffledRDD",
   shape: "exchange",
+  repeatsObjects: false,
   mayRunAhead: true,
   bindings: ({ numPartitions }) => [numPartitions],
   partitions: (node) => node.params.numPartitions,
@@ -21,6 +23,7 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
     // row to the same partition.
     e.w.line(`${at} = t.shuffle.roundRobinStart(t.io.partition, ${e.binding(0)});`);
     return {
+      use: UNUSED,
       capabilities: ["writesFields"],
       row(row) {
         e.mark(row);

@@ -24,6 +24,7 @@ function filesSource<P extends FilesParams>(
 ): Omit<SourceOperator<P>, "kind" | "label" | "emit"> {
   return {
     shape: "source",
+    repeatsObjects: false,
     countsAtRunTime: true,
     withParallelism: withSlots,
     prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>

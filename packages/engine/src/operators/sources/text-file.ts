@@ -13,6 +13,7 @@ export interface TextFileParams {
 const COMMON = {
   label: "HadoopRDD",
   shape: "source",
+  repeatsObjects: false,
   mayRunAhead: true,
   countsAtRunTime: true,
   withParallelism: withSlots,

@@ -36,6 +36,13 @@ export class RowChecks {
     throw new VolleyError("NOT_A_NUMBER", `a numeric action needs numbers, but received ${describeKind(row)}`);
   }
 
+  missingValue(row: null | undefined): never {
+    throw new VolleyError(
+      "NOT_A_NUMBER",
+      `min and max need a value in every row, but received ${row}; filter out the missing values, or pass a comparator`,
+    );
+  }
+
   /** Throws PROMISE_IN_SYNC_FUNCTION if a function that must be synchronous returned a promise. */
   noPromise(value: unknown): void {
     if (typeof value !== "object" || value === null || typeof (value as { then?: unknown }).then !== "function") return;

@@ -8,6 +8,7 @@ import { mapPartitionAsync } from "../partitions/async-partition.js";
 import { countedRows, seedCountedInput } from "../partitions/counted-rows.js";
 import { BorrowedIterators } from "../rows/borrowed-iterators.js";
 import { ChunkedRows, emptyChunk } from "../rows/chunked-rows.js";
+import { RowCopier } from "../rows/row-copier.js";
 import { windows } from "../rows/windows.js";
 import { RowBuffer } from "../spill/row-buffer.js";
 import type { TaskIo } from "../task/task-io.js";
@@ -25,10 +26,12 @@ export class TaskRows {
   readonly mapPartitionAsync = mapPartitionAsync;
   readonly memoHash = memoHash;
   readonly borrowed = new BorrowedIterators();
+  readonly copier: RowCopier;
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
 
   constructor(io: TaskIo, classes: ClassRegistry) {
+    this.copier = new RowCopier(classes);
     this.#io = io;
     this.#classes = classes;
   }

@@ -2,6 +2,7 @@
 
 import { assert } from "../../lib/assert.js";
 import { StorageLevel } from "../../lineage/storage-level.js";
+import { blockName } from "../../wire/block-id.js";
 import type { CacheOutcome, TaskIo } from "../task/task-io.js";
 import { generatorOf, useGenerator } from "../task/task-random.js";
 import type { TaskInput } from "../task/task-spec.js";
@@ -59,7 +60,9 @@ function beginComputation(io: TaskIo, { block, level }: CachedInput): () => void
   // The task's own numbers then do not depend on whether it computed the partition or found it in the cache.
   const { rddId: id, partition, version } = block;
   const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id, partition, version }));
+  const endCounting = level === StorageLevel.NONE.name ? undefined : io.countForBlock?.(blockName(block));
   return () => {
+    endCounting?.();
     useGenerator(ofTask);
     if (level !== StorageLevel.NONE.name) io.unlockCached?.(block);
   };

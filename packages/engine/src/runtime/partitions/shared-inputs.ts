@@ -4,6 +4,10 @@
  * once and cached for the task.
  */
 
+import { ColumnBatch } from "../../columnar/column-batch.js";
+import { PairsBatch } from "../../columnar/pairs-batch.js";
+import type { ClassRegistry } from "../../columnar/types.js";
+import { RowCopier } from "../rows/row-copier.js";
 import type { TaskInput } from "../task/task-spec.js";
 
 /** The maximum number of times a task reruns one pipeline. More runs indicate nested diamonds in the lineage. */
@@ -14,9 +18,15 @@ type Pipeline = TaskInput & { readonly kind: "pipeline" };
 type Open = (input: Pipeline) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
 
 /** Wraps `open` so that pipelines that would run too often are computed once and then served from memory. */
-export function openShared(table: readonly TaskInput[], roots: readonly number[], open: Open): Open {
+export function openShared(
+  table: readonly TaskInput[],
+  roots: readonly number[],
+  open: Open,
+  classes: ClassRegistry,
+): Open {
   const tooOften = pipelinesRunTooOften(table, roots);
   if (tooOften.size === 0) return open;
+  const copier = new RowCopier(classes);
   const cache = new Map<Pipeline, unknown[] | Uint8Array>();
   return (input) => {
     if (!tooOften.has(input)) return open(input);
@@ -24,8 +34,22 @@ export function openShared(table: readonly TaskInput[], roots: readonly number[]
     if ("then" in rows || Symbol.asyncIterator in rows) return rows;
     if (rows instanceof Uint8Array) cache.set(input, rows);
     else if (!Array.isArray(rows)) cache.set(input, [...rows]);
-    return cache.get(input) as unknown[] | Uint8Array;
+    const stored = cache.get(input) as unknown[] | Uint8Array;
+    return stored instanceof Uint8Array ? stored : copiesOf(stored, copier);
   };
+}
+
+/** Each use gets rows of its own, as if the pipeline had run again. A pipeline yields either rows or batches of pairs. */
+function* copiesOf(rows: readonly unknown[], copier: RowCopier): Generator<unknown> {
+  for (const row of rows) {
+    if (row instanceof PairsBatch || row instanceof ColumnBatch) {
+      const pairs = row.rows().map((pair) => copier.copy(pair) as [unknown, unknown]);
+      yield new PairsBatch(
+        pairs.map(([key]) => key),
+        pairs.map(([, value]) => value),
+      );
+    } else yield copier.copy(row);
+  }
 }
 
 function childrenOf(input: TaskInput): readonly number[] {

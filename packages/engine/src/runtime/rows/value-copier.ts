@@ -6,6 +6,7 @@ import type { ClassRegistry } from "../../columnar/types.js";
 import { isLeaf } from "../../columnar/values/encoded-kinds.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
+import { RowCopier } from "./row-copier.js";
 
 /**
  * The most objects in a value that is copied directly. Larger values are copied through the row format, which also
@@ -23,8 +24,9 @@ const SMALL_BYTES = 8 << 10;
 export function valueCopier(value: unknown, classes: ClassRegistry): () => unknown {
   if (typeof value !== "object" || value === null) return () => value;
   if (!isSimple(value, new Set())) return blockCopier(value, classes);
-  if (value.constructor !== Object || !Object.values(value).every(isLeaf)) return () => copySimple(value);
-  return () => ({ ...value });
+  if (value.constructor === Object && Object.values(value).every(isLeaf)) return () => ({ ...value });
+  const copier = new RowCopier(classes);
+  return () => copier.copy(value);
 }
 
 /** Opening a block costs as much as decoding dozens of small copies, so frequent callers get a block of many copies. */
@@ -78,30 +80,4 @@ const TYPED_ARRAY: unknown = Object.getPrototypeOf(Uint8Array.prototype);
 
 function hasNoProperties(value: object): boolean {
   return Object.getOwnPropertyNames(value).length === 0;
-}
-
-function copySimple(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return copyArray(value);
-  if (isTypedArray(value)) return value.slice();
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [copySimple(key), copySimple(item)]));
-  if (value instanceof Set) return new Set([...value].map(copySimple));
-  if (value instanceof Date) return new Date(value.getTime());
-  // Spreading, unlike assigning each field, keeps the original's hidden class and keeps a field named __proto__ as a
-  // field.
-  const copy: Record<string, unknown> = { ...value };
-  for (const name of Object.keys(copy)) {
-    const part = copy[name];
-    if (typeof part === "object") copy[name] = copySimple(part);
-  }
-  return copy;
-}
-
-function copyArray(items: readonly unknown[]): unknown[] {
-  const copy = items.slice();
-  for (let i = 0; i < copy.length; i++) {
-    const part = copy[i];
-    if (typeof part === "object") copy[i] = copySimple(part);
-  }
-  return copy;
 }

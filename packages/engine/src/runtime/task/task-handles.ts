@@ -7,12 +7,17 @@ import { encodeRows } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { assert } from "../../lib/assert.js";
 import { Broadcast } from "../../lineage/broadcast.js";
+import { copyRow } from "../rows/row-copier.js";
 import type { TaskIo } from "./task-io.js";
 
 /** The part of Spark's AccumulatorV2 interface that a task needs. */
 interface AccumulatorLike {
   readonly isZero: boolean | (() => boolean);
+  reset(): void;
 }
+
+/** What a task has added to an accumulator: for itself, or while it computed the cached partition `block`. */
+export type AccumulatorUpdate = [id: number, fields: object, block?: string | undefined];
 
 /** A slot's copy of a broadcast, with the variables of the program's and of packages' functions in it. */
 export interface BroadcastCopy {
@@ -38,6 +43,9 @@ function copyOfBroadcast(bytes: Uint8Array, host: DeserializeHost): BroadcastCop
 export class TaskHandles {
   readonly #io: Pick<TaskIo, "readBlock">;
   readonly #accumulators = new Map<number, AccumulatorLike>();
+  readonly #updates: AccumulatorUpdate[] = [];
+  /** The cached partitions that are being computed, with the innermost last. */
+  readonly #blocks: string[] = [];
 
   readonly #onBroadcast: ((id: number, copy: BroadcastCopy) => void) | undefined;
 
@@ -76,16 +84,33 @@ export class TaskHandles {
     });
   }
 
-  /**
-   * Encodes the task's accumulator updates as rows [accumulator id, own fields]. Returns undefined if there are none.
-   */
-  updates(classes: ClassRegistry): Uint8Array | undefined {
-    const rows: [number, object][] = [];
-    for (const [id, accumulator] of this.#accumulators) {
-      const zero = typeof accumulator.isZero === "function" ? accumulator.isZero() : accumulator.isZero;
-      if (!zero) rows.push([id, ownFields(accumulator)]);
-    }
+  /** Keeps the updates for a cached partition apart, so that the driver can ignore them if it is computed again. */
+  countForBlock(block: string): () => void {
+    this.#takeUpdates();
+    this.#blocks.push(block);
+    return () => {
+      this.#takeUpdates();
+      this.#blocks.splice(this.#blocks.lastIndexOf(block), 1);
+    };
+  }
+
+  /** Encodes the task's `AccumulatorUpdate`s as rows. Returns undefined if there are none. */
+  updates(classes: ClassRegistry, includesOwn: boolean): Uint8Array | undefined {
+    const own = this.#changed().map(([id, accumulator]): AccumulatorUpdate => [id, ownFields(accumulator)]);
+    const rows = [...this.#updates, ...own].filter(([, , block]) => includesOwn || block !== undefined);
     return rows.length === 0 ? undefined : encodeRows(rows, classes);
+  }
+
+  #takeUpdates(): void {
+    for (const [id, accumulator] of this.#changed()) {
+      // `reset` may clear a collection in place.
+      this.#updates.push([id, copyRow(ownFields(accumulator)), this.#blocks.at(-1)]);
+      accumulator.reset();
+    }
+  }
+
+  #changed(): [number, AccumulatorLike][] {
+    return [...this.#accumulators].filter(([, it]) => !(typeof it.isZero === "function" ? it.isZero() : it.isZero));
   }
 }
 

@@ -174,7 +174,9 @@ export interface TaskIo {
   readonly cancellation?: TaskCancellation;
   /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
   readonly inputFile?: string | undefined;
-  /** Set by a task whose accumulator updates must not be reported. */
+  /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
+  countForBlock?: ((block: string) => () => void) | undefined;
+  /** Set by a task that reports only the accumulator updates of the partitions that it has cached. */
   discardsAccumulators?: boolean | undefined;
   /** Set by a task that has left its thread in a state that later tasks must not see. */
   needsNewThread?: boolean | undefined;

@@ -1,0 +1,60 @@
+import { EventEmitter } from "node:events";
+import { expect, it } from "vitest";
+import { ESCAPES, type Use } from "../../analysis/uses.js";
+import { NO_CLASSES } from "../../columnar/values/value-codec.js";
+import { copyRow, RowCopier } from "./row-copier.js";
+
+class Item {
+  parent: object | undefined;
+  readonly tags = new Set([{ name: "a" }]);
+}
+
+it("keeps classes, cycles and the references within a row", () => {
+  const item = new Item();
+  const row = { item, again: item, byName: new Map([["a", item]]), bytes: Buffer.of(1), error: new RangeError("x") };
+  item.parent = row;
+  const copy = copyRow(row);
+  expect(copy).toStrictEqual(row);
+  for (const name of Object.keys(row) as (keyof typeof row)[]) expect(copy[name]).not.toBe(row[name]);
+  expect([...copy.item.tags][0]).not.toBe([...item.tags][0]);
+  expect(copy.again).toBe(copy.item);
+  expect(copy.byName.get("a")).toBe(copy.item);
+  expect(copy.item.parent).toBe(copy);
+});
+
+it("passes on clients and functions, and calls no getter", () => {
+  const client = new EventEmitter().on("data", () => undefined);
+  const row = {
+    client,
+    pending: Promise.resolve(),
+    format: String,
+    get broken(): never {
+      throw new Error("the getter was called");
+    },
+  };
+  const copy = copyRow(row);
+  expect(copy === row).toBe(false);
+  for (const name of ["client", "pending", "format"] as const) expect(copy[name]).toBe(row[name]);
+});
+
+it("copies a row that is too deep for recursion", () => {
+  type Link = { next: Link | undefined };
+  let list: Link | undefined;
+  for (let i = 0; i < 100_000; i++) list = { next: list };
+  let copied = 0;
+  for (let copy = copyRow(list); copy !== list; copy = copy?.next, list = list?.next) copied++;
+  expect(copied).toBe(100_000);
+});
+
+it("copies only the parts that escape", () => {
+  const use: Use = { kind: "object", fields: { name: ESCAPES, tags: ESCAPES } };
+  const rows = [
+    { name: "a", tags: [1], large: [2] },
+    { name: "b", large: [2] },
+  ];
+  const [copy, same] = new RowCopier(NO_CLASSES).copyParts([...rows], [use, use]) as typeof rows;
+  expect(copy).toEqual(rows[0]);
+  expect(copy?.tags).not.toBe(rows[0]?.tags);
+  expect(copy?.large).toBe(rows[0]?.large);
+  expect(same).toBe(rows[1]);
+});

@@ -1,0 +1,280 @@
+/**
+ * Copies rows, so that a function may modify the row that it is given. A copy keeps classes, cycles and the references
+ * within its row. A value that is not a valid row, such as a client or a function, is passed on as it is.
+ *
+ * Copying never runs the user's code: an accessor is copied, and not called.
+ */
+
+import type { Use } from "../../analysis/uses.js";
+import type { ClassRegistry } from "../../columnar/types.js";
+import { hasOnlyProperties } from "../../columnar/values/row-classes.js";
+import { decodeValue, encodeValue, NO_CLASSES } from "../../columnar/values/value-codec.js";
+import { VolleyError } from "../../lib/errors.js";
+import { hasDescriptiveHiddenClass, hasHiddenClassOf } from "../../lib/values/hidden-class.js";
+import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
+import { temporalTypeOf } from "../../lib/values/temporal.js";
+import { TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
+
+type Fields = Record<PropertyKey, unknown>;
+
+/** The objects of a row are found by a linear search up to this number, and beyond it in a Map. */
+const SEARCHED_MAX = 24;
+/** The hidden classes that a copier remembers. A joined row has several, and so do rows with optional fields. */
+const EXAMPLES_MAX = 8;
+
+const TYPED_PROTOTYPES: ReadonlySet<unknown> = new Set(TYPED_ARRAYS.map((type) => type.prototype));
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+/**
+ * Returns a deep copy of a value, with its classes and cycles. Parts that are not valid in a row are not copied.
+ *
+ * @example const own = copyRow({ tags: ["a"] });
+ */
+export function copyRow<T>(value: T): T {
+  return isObject(value) ? (new RowCopier(NO_CLASSES).copy(value) as T) : value;
+}
+
+export class RowCopier {
+  readonly #classes: ClassRegistry;
+  /** Objects that are known to be records. They are originals, which no function is given to modify. */
+  readonly #examples: object[] = [];
+  /** The objects of the current row that have been copied, each followed by its copy. */
+  readonly #pairs: (object | undefined)[] = [];
+  #pairsEnd = 0;
+  #originalToCopy: Map<object, object> | undefined;
+  /** Copies that still refer to original objects. A row can be too deep for recursion. */
+  readonly #unfinished: object[] = [];
+  /** The objects of the current row that are known to hold nothing but data. */
+  #verified: Set<object> | undefined;
+
+  constructor(classes: ClassRegistry) {
+    this.#classes = classes;
+  }
+
+  copy(value: unknown): unknown {
+    if (!isObject(value)) return value;
+    const copy = this.#deepCopy(value);
+    this.#endRow();
+    return copy;
+  }
+
+  /** Replaces each of the parts of one row with a value that shares no object which its use lets escape. */
+  copyParts(parts: unknown[], uses: readonly Use[]): unknown[] {
+    let isNarrowed = false;
+    for (let i = 0; i < parts.length; i++) {
+      const use = uses[i] as Use;
+      if (use.kind === "escapes") parts[i] = this.#deepCopy(parts[i]);
+      else isNarrowed = this.#copyEscaping(parts[i], use) || isNarrowed;
+    }
+    for (let i = 0; isNarrowed && this.#pairsEnd > 0 && i < parts.length; i++) {
+      const use = uses[i] as Use;
+      if (use.kind !== "escapes") parts[i] = this.#withCopies(parts[i], use);
+    }
+    this.#endRow();
+    return parts;
+  }
+
+  /** Copies the objects in `value` that escape. Returns whether `value` is an object that is used at all. */
+  #copyEscaping(value: unknown, use: Use): boolean {
+    if (!isObject(value) || use.kind === "unused" || use.kind === "tested") return false;
+    if (use.kind === "object" && this.#isRecord(value)) {
+      for (const name in use.fields) this.#copyEscaping(value[name], use.fields[name] as Use);
+    } else if (use.kind === "array" && isPlainArray(value)) {
+      for (let i = 0; i < use.elements.length; i++) this.#copyEscaping(value[i], use.elements[i] as Use);
+    } else if (use.kind === "vector" && isPlainArray(value)) {
+      for (let i = 0; i < value.length; i++) this.#copyEscaping(value[i], use.item);
+    } else if (use.kind === "escapes" || use.kind === "object" || !ArrayBuffer.isView(value)) {
+      this.#deepCopy(value);
+    }
+    return true;
+  }
+
+  /** Returns a value in which every path that is used leads to the copies. The other paths stay as they are. */
+  #withCopies(value: unknown, use: Use): unknown {
+    if (!isObject(value) || use.kind === "unused" || use.kind === "tested") return value;
+    const copy = this.#find(value);
+    if (copy !== undefined || use.kind === "escapes") return copy ?? value;
+    let result = value as Fields;
+    const replace = (key: string | number, partUse: Use) => {
+      const part = this.#withCopies(result[key], partUse);
+      if (Object.is(part, result[key])) return;
+      if (result === value) result = (Array.isArray(value) ? value.slice() : { ...value }) as Fields;
+      result[key] = part;
+    };
+    if (use.kind === "object") {
+      for (const name in this.#isRecord(value) ? use.fields : {}) replace(name, use.fields[name] as Use);
+    } else if (isPlainArray(value)) {
+      const length = use.kind === "array" ? use.elements.length : value.length;
+      for (let i = 0; i < length; i++) replace(i, use.kind === "array" ? (use.elements[i] as Use) : use.item);
+    }
+    return result;
+  }
+
+  #deepCopy(value: unknown): unknown {
+    const copy = this.#copyOf(value);
+    while (this.#unfinished.length > 0) this.#finish(this.#unfinished.pop() as object);
+    return copy;
+  }
+
+  /** Returns the copy of a value, which may be unfinished. */
+  #copyOf(value: unknown): unknown {
+    if (!isObject(value)) return value;
+    let copy = this.#find(value);
+    if (copy === undefined) {
+      copy = this.#start(value);
+      this.#remember(value, copy);
+    }
+    return copy;
+  }
+
+  #start(value: object): object {
+    if (isPlainArray(value)) return this.#toFinish(value.slice());
+    // Spreading keeps the hidden class, and keeps a field named __proto__ as a field.
+    if (this.#isRecord(value)) return this.#toFinish({ ...value });
+    const prototype = Object.getPrototypeOf(value) as object | null;
+    if (TYPED_PROTOTYPES.has(prototype) && extraKeys(value as Uint8Array).length === 0)
+      return (value as Uint8Array).slice();
+    if (prototype === Date.prototype && isBare(value)) return new Date((value as Date).getTime());
+    if (prototype === Map.prototype && isBare(value)) return this.#toFinish(new Map(value as Map<unknown, unknown>));
+    if (prototype === Set.prototype && isBare(value)) return this.#toFinish(new Set(value as Set<unknown>));
+    if (prototype === Object.prototype || prototype === null) return this.#startProperties(value, prototype);
+    if (temporalTypeOf(value) !== undefined) return value;
+    if (!hasOnlyProperties(value)) return this.#decodedCopy(value);
+    return this.#holdsOnlyData(value) ? this.#startProperties(value, prototype) : value;
+  }
+
+  #toFinish(copy: object): object {
+    this.#unfinished.push(copy);
+    return copy;
+  }
+
+  /** Copies an object with any prototype and any kinds of properties. Like a decoded row, the copy is not frozen. */
+  #startProperties(value: object, prototype: object | null): object {
+    const copy = Object.create(prototype) as Fields;
+    for (const key of Reflect.ownKeys(value)) {
+      const property = Object.getOwnPropertyDescriptor(value, key) as PropertyDescriptor;
+      if ("value" in property) property.writable = true;
+      property.configurable = true;
+      Object.defineProperty(copy, key, property);
+    }
+    this.#unfinished.push(new WithProperties(copy));
+    return copy;
+  }
+
+  #finish(copy: object): void {
+    if (Array.isArray(copy)) {
+      for (let i = 0; i < copy.length; i++) {
+        if (typeof copy[i] === "object") copy[i] = this.#copyOf(copy[i]);
+      }
+    } else if (copy instanceof Map) {
+      const entries = [...copy];
+      copy.clear();
+      for (const [key, value] of entries) copy.set(this.#copyOf(key), this.#copyOf(value));
+    } else if (copy instanceof Set) {
+      const items = [...copy];
+      copy.clear();
+      for (const item of items) copy.add(this.#copyOf(item));
+    } else if (copy instanceof WithProperties) {
+      for (const key of Reflect.ownKeys(copy.object)) {
+        const part: unknown = Object.getOwnPropertyDescriptor(copy.object, key)?.value;
+        if (isObject(part)) copy.object[key] = this.#copyOf(part);
+      }
+    } else {
+      const fields = copy as Fields;
+      for (const name in fields) {
+        const part = fields[name];
+        if (isObject(part) && Object.hasOwn(fields, name)) fields[name] = this.#copyOf(part);
+      }
+    }
+  }
+
+  /** Copies an object whose state is not in its properties, such as an error, through the format of rows. */
+  #decodedCopy(value: object): object {
+    try {
+      return decodeValue(encodeValue(value, this.#classes), this.#classes) as object;
+    } catch (error) {
+      if (!VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) throw error;
+      return value;
+    }
+  }
+
+  /** Whether an instance is data. A client holds functions or handles somewhere, and must stay one object. */
+  #holdsOnlyData(instance: object): boolean {
+    if (this.#verified?.has(instance) === true) return true;
+    const reached = new Set([instance]);
+    for (const object of reached) {
+      const parts = partsOf(object);
+      if (parts === undefined && temporalTypeOf(object) === undefined && this.#decodedCopy(object) === object)
+        return false;
+      for (const part of parts ?? []) {
+        if (typeof part === "function") return false;
+        if (isObject(part) && this.#verified?.has(part) !== true) reached.add(part);
+      }
+    }
+    if (this.#verified === undefined) this.#verified = reached;
+    else for (const object of reached) this.#verified.add(object);
+    return true;
+  }
+
+  /** Whether a value is a plain object whose properties are all enumerable data properties with names. */
+  #isRecord(value: object): value is Fields {
+    if (hasHiddenClassOf(value, this.#examples)) return true;
+    if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+    for (const key of Reflect.ownKeys(value)) {
+      const property = Object.getOwnPropertyDescriptor(value, key) as PropertyDescriptor;
+      if (typeof key === "symbol" || property.enumerable !== true || !("value" in property)) return false;
+    }
+    if (this.#examples.length < EXAMPLES_MAX && hasDescriptiveHiddenClass(value)) this.#examples.push(value);
+    return true;
+  }
+
+  #find(original: object): object | undefined {
+    for (let i = 0; i < this.#pairsEnd; i += 2) {
+      if (this.#pairs[i] === original) return this.#pairs[i + 1];
+    }
+    return this.#originalToCopy?.get(original);
+  }
+
+  #remember(original: object, copy: object): void {
+    if (this.#pairsEnd < 2 * SEARCHED_MAX) {
+      this.#pairs[this.#pairsEnd++] = original;
+      this.#pairs[this.#pairsEnd++] = copy;
+    } else {
+      this.#originalToCopy ??= new Map();
+      this.#originalToCopy.set(original, copy);
+    }
+  }
+
+  #endRow(): void {
+    while (this.#pairsEnd > 0) this.#pairs[--this.#pairsEnd] = undefined;
+    this.#originalToCopy = undefined;
+    this.#verified = undefined;
+  }
+}
+
+/** Marks an unfinished copy that may have accessors, symbols or hidden properties. */
+class WithProperties {
+  readonly object: Fields;
+
+  constructor(object: Fields) {
+    this.object = object;
+  }
+}
+
+function isPlainArray(value: object): value is unknown[] {
+  return Array.isArray(value) && isBareArray(value);
+}
+
+function isBare(value: object): boolean {
+  return Reflect.ownKeys(value).length === 0;
+}
+
+/** Returns the values that an object holds, or undefined if they cannot be listed. */
+function partsOf(object: object): Iterable<unknown> | undefined {
+  if (Array.isArray(object) || object instanceof Set) return object;
+  if (object instanceof Map) return [...object.keys(), ...object.values()];
+  if (object instanceof Date || ArrayBuffer.isView(object)) return [];
+  if (!hasOnlyProperties(object)) return undefined;
+  return Reflect.ownKeys(object).map((key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value);
+}
