@@ -24,7 +24,6 @@ import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { asCancellation } from "../errors/job-errors.js";
 import type { Driver } from "../runtime/driver.js";
-import type { RunJobOptions } from "../runtime/running-job.js";
 import type { SourceStore } from "../sources/source-store.js";
 import type { ToolsFor } from "../stored/metadata-store.js";
 import type { Outcome } from "../stored/result-use.js";

@@ -1,13 +1,12 @@
 /** The Pregel loop (Malewicz et al., 2010), with the semantics of GraphX's `Pregel`. */
 
-import { copyRow } from "volley/extend";
 import { type GraphData, mapVertices } from "../operators/graph-data.js";
 import { add, exchangeMessages, ownedSendMsg } from "../operators/messaging.js";
 import { zipWithBlocks } from "../operators/partition-rdds.js";
 import { requireOption, requireSynchronous } from "../partitions/checks.js";
 import { applyMessages, countActive, receiveMessages } from "../partitions/messages.js";
 import type { ActiveDirection, Messaging } from "../partitions/types.js";
-import { withOwnResults } from "../partitions/user-functions.js";
+import { startVertex, withOwnResults } from "../partitions/user-functions.js";
 import { type AlgorithmOptions, Supersteps } from "./supersteps.js";
 
 /** The functions that a superstep calls. */
@@ -43,7 +42,7 @@ export function pregel<Id, V, E, M>(graph: GraphData<Id, V, E>, options: PregelO
   const ownVprog = withOwnResults(vprog);
   const program = { vprog: ownVprog, sendMsg: ownedSendMsg(sendMsg), mergeMsg, activeDirection };
   return run.execute(graph, async () => {
-    const start = mapVertices(run.name, graph, (id, attr) => ownVprog(id, attr, copyRow(initialMsg)));
+    const start = mapVertices(run.name, graph, (id, attr) => startVertex(ownVprog, initialMsg, id, attr));
     return (await iterate(run, start, program, maxIterations)).vertices;
   });
 }

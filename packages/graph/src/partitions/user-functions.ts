@@ -5,11 +5,21 @@
 
 import { VolleyError } from "volley";
 import { copyRow } from "volley/extend";
-import type { Messaging } from "./types.js";
+import type { EdgeContext, Messaging } from "./types.js";
 
 /** Copies each result, because `f` may return one object for several vertices or edges. */
 export function withOwnResults<A extends unknown[], R>(f: (...args: A) => R): (...args: A) => R {
-  return (...args) => copyRow(f(...args));
+  return (...args) => ownResultOf(f, args);
+}
+
+/** Closures call top-level functions like this one, which are sent to tasks by name, and not imports. */
+function ownResultOf<A extends unknown[], R>(f: (...args: A) => R, args: A): R {
+  return copyRow(f(...args));
+}
+
+/** Calls a vertex program with its own copy of the initial message. */
+export function startVertex<Id, V, M>(vprog: (id: Id, attr: V, message: M) => V, message: M, id: Id, attr: V): V {
+  return vprog(id, attr, copyRow(message));
 }
 
 /**
@@ -20,7 +30,10 @@ export function withOwnMessages<Id, V, E, M>(
   sendMsg: Messaging<Id, V, E, M>["sendMsg"],
   onlyReads: boolean,
 ): Messaging<Id, V, E, M>["sendMsg"] {
-  return (edge) => {
+  return (edge) => callSendMsg(sendMsg, onlyReads, edge);
+}
+
+function callSendMsg<Id, V, E, M>(sendMsg: Messaging<Id, V, E, M>["sendMsg"], onlyReads: boolean, edge: EdgeContext<Id, V, E, M>): void {
     let hasSent = false;
     const result: unknown = sendMsg({
       srcId: edge.srcId,
@@ -42,7 +55,6 @@ export function withOwnMessages<Id, V, E, M>(
         "INVALID_ARGUMENT",
         "sendMsg returned its messages, which does not send them; call edge.sendToDst(message) or edge.sendToSrc(message)",
       );
-  };
 }
 
 function holdsMessages(result: unknown): boolean {
