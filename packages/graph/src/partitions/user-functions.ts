@@ -33,28 +33,32 @@ export function withOwnMessages<Id, V, E, M>(
   return (edge) => callSendMsg(sendMsg, onlyReads, edge);
 }
 
-function callSendMsg<Id, V, E, M>(sendMsg: Messaging<Id, V, E, M>["sendMsg"], onlyReads: boolean, edge: EdgeContext<Id, V, E, M>): void {
-    let hasSent = false;
-    const result: unknown = sendMsg({
-      srcId: edge.srcId,
-      dstId: edge.dstId,
-      attr: edge.attr,
-      srcAttr: onlyReads ? edge.srcAttr : copyRow(edge.srcAttr),
-      dstAttr: onlyReads ? edge.dstAttr : copyRow(edge.dstAttr),
-      sendToSrc(message) {
-        hasSent = true;
-        edge.sendToSrc(copyRow(message));
-      },
-      sendToDst(message) {
-        hasSent = true;
-        edge.sendToDst(copyRow(message));
-      },
-    });
-    if (!hasSent && holdsMessages(result))
-      throw new VolleyError(
-        "INVALID_ARGUMENT",
-        "sendMsg returned its messages, which does not send them; call edge.sendToDst(message) or edge.sendToSrc(message)",
-      );
+function callSendMsg<Id, V, E, M>(
+  sendMsg: Messaging<Id, V, E, M>["sendMsg"],
+  onlyReads: boolean,
+  edge: EdgeContext<Id, V, E, M>,
+): void {
+  let hasSent = false;
+  const result: unknown = sendMsg({
+    srcId: edge.srcId,
+    dstId: edge.dstId,
+    attr: edge.attr,
+    srcAttr: onlyReads ? edge.srcAttr : copyRow(edge.srcAttr),
+    dstAttr: onlyReads ? edge.dstAttr : copyRow(edge.dstAttr),
+    sendToSrc(message) {
+      hasSent = true;
+      edge.sendToSrc(copyRow(message));
+    },
+    sendToDst(message) {
+      hasSent = true;
+      edge.sendToDst(copyRow(message));
+    },
+  });
+  if (!hasSent && holdsMessages(result))
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      "sendMsg returned its messages, which does not send them; call edge.sendToDst(message) or edge.sendToSrc(message)",
+    );
 }
 
 function holdsMessages(result: unknown): boolean {
