@@ -11,7 +11,7 @@ import type { Pass } from "./pass.js";
  * no part of the row escape. Otherwise a part is left out if the functions only read fixed paths of it. The objects
  * that those paths lead to are still copied.
  *
- * Gain: over 10x on joining orders with products of 100 objects each (`npm run bench passes`).
+ * Gain: `npm run bench passes` measures it on joining orders with products of 100 objects each.
  */
 export const copyElision: Pass = {
   name: "copyElision",
