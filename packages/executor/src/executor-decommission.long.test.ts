@@ -3,8 +3,8 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { decodeFrames } from "@volley/engine/wire/frames.js";
 import type { SegmentsRequest } from "@volley/engine/wire/messages.js";
+import { decodeSegmentsReply } from "@volley/engine/wire/segments-reply.js";
 import { script, useExecutors } from "@volley/testkit/executor/executor-fixture.js";
 import type { ExecutorProcess } from "@volley/testkit/executor/executor-process.js";
 import { describe, expect, test } from "vitest";
@@ -49,11 +49,11 @@ async function runMaps(executor: ExecutorProcess, mib: number, count = 1): Promi
 const pair = () => Promise.all([executors.start({ executorId: "1" }), executors.start({ executorId: "2" })]);
 
 async function segment(executor: ExecutorProcess, mapPartition: number, reducePartition: number): Promise<Uint8Array> {
-  const request: SegmentsRequest = { shuffleId: 5, reducePartition, outputs: [{ mapPartition, attempt: 0 }] };
+  const request: SegmentsRequest = { shuffleId: 5, reducePartition, mapRange: [mapPartition, mapPartition + 1] };
   const response = await executor.post("/v1/segments", request);
-  const { json, frames } = decodeFrames(new Uint8Array(await response.arrayBuffer()));
-  const [bytes] = frames as [Uint8Array];
-  expect(JSON.parse(json)).toEqual({ checksums: [crc32(bytes)], sizes: [bytes.length] });
+  const segments = decodeSegmentsReply(new Uint8Array(await response.arrayBuffer()));
+  const { bytes } = segments[0]!;
+  expect(segments).toMatchObject([{ mapPartition, attempt: 0, crc32: crc32(bytes), length: bytes.length }]);
   return bytes;
 }
 

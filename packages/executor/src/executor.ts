@@ -10,6 +10,7 @@ import { rmdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import type { MemoryLimits } from "@volley/engine/lib/memory/executor-size.js";
 import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "@volley/engine/lib/task-warnings.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
@@ -23,7 +24,6 @@ import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import { BlockManager } from "./blocks/block-manager.js";
 import { DiskStore } from "./blocks/disk-store.js";
 import { MemoryStore } from "./blocks/memory-store.js";
-import { managedBudget } from "./core/counted-budget.js";
 import { SeqWindow } from "./core/seq-window.js";
 import { Decommissioner } from "./decommission.js";
 import { removeMapOutput } from "./io/map-output-file.js";
@@ -52,9 +52,6 @@ import { MEMORY } from "./shared/slot-messages.js";
 import { LaunchLocations } from "./shuffle/launch-locations.js";
 import { ShuffleLocationCache } from "./shuffle/shuffle-location-cache.js";
 
-/** Limits the shuffle data in flight across all tasks to a fraction of the budget that storage can spare. */
-const FETCH_SHARE_OF_MEMORY = 0.2;
-const FETCH_BYTES_MIN = 16 << 20;
 /** A driver that is not known to be alive and does not respond for this long is considered lost. */
 const SILENCE_MAX_MS = 30_000;
 /** Limits the bytes in flight for blocks that other executors push to this one. */
@@ -71,8 +68,7 @@ export interface ExecutorDependencies {
   readonly pool: SlotPool;
   readonly programs: ProgramStore;
   readonly memoryCells: Int32Array;
-  /** The process's memory may not grow beyond this. */
-  readonly rssLimitBytes: number;
+  readonly limits: MemoryLimits;
   /** Whether the parent process is alive: the driver, or on a cluster the launcher, where `DriverContact` applies. */
   readonly isDriverAlive: () => boolean;
   /** Called once, when the executor has stopped. `failure` is the cause if the stop was not requested. */
@@ -111,9 +107,9 @@ export class Executor {
     this.#blockClient = new BlockClient(config);
     this.#incoming = new FetchBudget(Math.max(INCOMING_BYTES_MIN, config.memoryBytes * INCOMING_SHARE_OF_MEMORY));
     const processMemory = new ProcessMemory(dependencies.memoryCells);
-    processMemory.setBudget(config.memoryBytes);
+    processMemory.setBudget(config.memoryBytes, config.slots);
     watchSharedMemory(processMemory);
-    const memory = new MemoryStore(dependencies.memoryCells, managedBudget(config.slots, config.memoryBytes));
+    const memory = new MemoryStore(dependencies.memoryCells, dependencies.limits.managedBytes);
     this.#blocks = new BlockManager(memory, new DiskStore(join(config.localDir, "blocks")), {
       cachedChanged: (change) => this.#reporter.block(change),
       outputsChanged: () => this.#outputsChanged(),
@@ -141,7 +137,7 @@ export class Executor {
       driver: this.#driver,
       epoch: () => this.#epoch ?? 0,
       blockClient: this.#blockClient,
-      fetchBudget: new FetchBudget(Math.max(FETCH_BYTES_MIN, config.memoryBytes * FETCH_SHARE_OF_MEMORY)),
+      fetchBytes: dependencies.limits.fetchBytes,
       outputsGeneration: () => Atomics.load(dependencies.memoryCells, MEMORY.outputsGeneration),
       locationsOf: (taskId) => this.#locationsOf(taskId),
       files: new SlotFiles(storeSettings, config.remote && new DriverStore(this.#driver, config.remote.root)),
@@ -162,6 +158,7 @@ export class Executor {
   async start(): Promise<void> {
     this.#crashReporter = new CrashReportWriter({
       ...this.#dependencies,
+      rssLimitBytes: this.#dependencies.limits.rssLimitBytes,
       garbage: new GarbageTracker(this.#dependencies.memoryCells, collectFreed),
     });
     const { remote } = this.#config;
@@ -285,8 +282,7 @@ export class Executor {
       },
       block: (id) => this.#blocks.locate(blockName(id)),
       part: (broadcastId, from, until) => this.#service.part(broadcastId, from, until),
-      segment: (shuffleId, { mapPartition, attempt, from }, reducePartition) =>
-        this.#blocks.segment(blockName({ kind: "shuffle", shuffleId, mapPartition, attempt }), reducePartition, from),
+      mapOutputs: (shuffleId) => this.#blocks.outputsOf(shuffleId),
       incomingBlocks: createIncomingServices(this.#blocks, {
         takesBlocks: () => this.#decommissioner === undefined && !this.#ending,
         incoming: this.#incoming,

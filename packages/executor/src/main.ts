@@ -7,13 +7,13 @@
  */
 
 import { rmdirSync } from "node:fs";
-import { availableParallelism, constants } from "node:os";
+import { constants } from "node:os";
 import { parentPort } from "node:worker_threads";
 import type { Failure } from "@volley/engine/lib/errors.js";
+import { memoryLimits } from "@volley/engine/lib/memory/executor-size.js";
 import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
-import { machineBytes } from "@volley/storage/host/machine-memory.js";
+import { machineMiB } from "@volley/storage/host/machine-memory.js";
 import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
-import { rssLimit, slotHeap } from "./core/slot-heap.js";
 import type { Executor } from "./executor.js";
 import { ProgramStore } from "./pool/program-store.js";
 import { SlotPool } from "./pool/slot-pool.js";
@@ -73,16 +73,21 @@ async function start(config: ExecutorConfig): Promise<void> {
   const memoryCells = new Int32Array(new SharedArrayBuffer(MEMORY_BYTES));
   const programs = new ProgramStore();
   // Starting the threads needs only a few fields. The whole configuration is validated before any other use.
+  const size = {
+    slots: Math.min(Math.max(1, Math.trunc(Number(config.slots))), 4_096),
+    memoryMiB: Number(config.memoryBytes) / 2 ** 20,
+  };
+  const limits = memoryLimits(size, machineMiB(), config.slotHeapMiB);
   const pool = new SlotPool(
     {
       entry: SLOT_ENTRY,
       executorId: String(config.executorId),
       localDir: String(config.localDir),
       remoteRoot: config.remote === undefined ? undefined : String(config.remote.root),
-      slots: Math.min(Math.max(1, Math.trunc(Number(config.slots))), 4_096),
-      startedEarly: availableParallelism(),
+      slots: size.slots,
       memory: memoryCells,
-      ...slotHeap(Number(config.slots), Number(config.memoryBytes), machineBytes(), config.slotHeapMiB),
+      heapMiB: limits.heapMiB,
+      youngMiB: limits.youngMiB,
       killGraceMs: KILL_GRACE_MS,
       terminateLimitMs: TERMINATE_LIMIT_MS,
     },
@@ -98,9 +103,7 @@ async function start(config: ExecutorConfig): Promise<void> {
     programs,
     memoryCells,
     // Under a debugger, the memory of this process includes the driver's.
-    rssLimitBytes: isDebugged()
-      ? Number.POSITIVE_INFINITY
-      : rssLimit(checked.slots, checked.memoryBytes, pool.heapLimitBytes, machineBytes()),
+    limits: isDebugged() ? { ...limits, rssLimitBytes: Number.POSITIVE_INFINITY } : limits,
     isDriverAlive: () => process.connected,
     ended: (failure, threadsEnded) => {
       // A launcher that was killed cannot remove the program and the packages.

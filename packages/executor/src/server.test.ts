@@ -35,7 +35,7 @@ beforeEach(async () => {
       id.kind === "result" && id.taskId === 1 ? { at: "memory", bytes: BLOCK } : undefined,
     part: (broadcastId, from, until) =>
       broadcastId === 1 && until <= 8 ? Buffer.from("abcdefgh").subarray(from, until) : undefined,
-    segment: () => undefined,
+    mapOutputs: () => [],
     incomingBlocks: {
       takesBlocks: () => takesBlocks,
       incoming: new FetchBudget(1 << 20),

@@ -8,7 +8,6 @@
  */
 
 import type { Socket } from "node:net";
-import { Readable } from "node:stream";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { AnonymousConnections } from "@volley/engine/wire/anonymous-connections.js";
@@ -26,7 +25,6 @@ import {
   LaunchRequestSchema,
   type RemoveRequest,
   RemoveRequestSchema,
-  type SegmentsRequest,
   SegmentsRequestSchema,
   type StopReply,
   type StopRequest,
@@ -36,11 +34,12 @@ import { APPLICATION_HEADER, INCARNATION_HEADER } from "@volley/engine/wire/requ
 import { checksHostHeader, serverTls, type Tls } from "@volley/engine/wire/tls.js";
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
 import type { z } from "zod";
+import type { HeldOutput } from "./blocks/block-manager.js";
 import { openBlock, streamOf } from "./blocks/block-stream.js";
-import type { SegmentPart } from "./blocks/segment-chunks.js";
 import { addIncomingRoutes, BLOCK_TYPE, type IncomingServices } from "./net/incoming-blocks.js";
 import { SecretCheck } from "./net/secret.js";
 import type { BlockLocation } from "./shared/slot-messages.js";
+import { serveSegments } from "./shuffle/serve-segments.js";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 
@@ -58,12 +57,8 @@ export interface ExecutorServices {
   block(id: BlockId): BlockLocation | undefined;
   /** Returns a range of a broadcast that has only partly arrived. */
   part(broadcastId: number, from: number, until: number): Uint8Array | undefined;
-  /** Returns the chunk of a segment that starts at `output.from`. */
-  segment(
-    shuffleId: number,
-    output: SegmentsRequest["outputs"][number],
-    reducePartition: number,
-  ): SegmentPart | undefined;
+  /** Returns the outputs of a shuffle that are here, in the order of their map partitions. */
+  mapOutputs(shuffleId: number): readonly HeldOutput[];
   readonly incomingBlocks: IncomingServices;
   defect(error: unknown): void;
 }
@@ -243,7 +238,9 @@ function addBlockRoutes(app: FastifyInstance, services: ExecutorServices): void 
   });
   const segments = { config: { contentType: "application/json" }, bodyLimit: CONTROL_BYTES_MAX };
   app.post("/v1/segments", segments, (request, reply) => {
-    sendSegments(reply, parse(SegmentsRequestSchema, request.body as string), services);
+    const wanted = parse(SegmentsRequestSchema, request.body as string);
+    const { length, content } = serveSegments(services.mapOutputs(wanted.shuffleId), wanted);
+    void reply.header("content-type", BLOCK_TYPE).header("content-length", length).send(content);
   });
 }
 
@@ -286,44 +283,6 @@ async function sendRange(reply: FastifyReply, location: BlockLocation, range: un
     void reply.header("content-type", BLOCK_TYPE).header("content-length", slice.length).send(streamOf(slice, file));
   }
 }
-
-/** A larger reply is streamed from the stored segments without a copy. */
-const COPIED_REPLY_BYTES_MAX = 512 << 10;
-
-function sendSegments(reply: FastifyReply, request: SegmentsRequest, services: ExecutorServices): void {
-  const found = request.outputs.map((output) => services.segment(request.shuffleId, output, request.reducePartition));
-  let bytesLeft = request.bytesMax ?? Number.POSITIVE_INFINITY;
-  const chunks = found.map((part) => {
-    if (part?.chunk === undefined || lengthOf(part.chunk.location) > bytesLeft) return undefined;
-    bytesLeft -= lengthOf(part.chunk.location);
-    return part.chunk;
-  });
-  const checksums = found.map((part, index) => (part === undefined ? null : (chunks[index]?.crc32 ?? 0)));
-  const text = Buffer.from(JSON.stringify({ checksums, sizes: found.map((part) => part?.segmentBytes ?? 0) }));
-  const lengths = [text.byteLength, ...chunks.map((chunk) => (chunk === undefined ? 0 : lengthOf(chunk.location)))];
-  const head = Buffer.alloc(4 + lengths.length * 4);
-  head.writeUInt32LE(lengths.length, 0);
-  lengths.forEach((length, index) => {
-    head.writeUInt32LE(length, 4 + index * 4);
-  });
-  const total = lengths.reduce((sum, length) => sum + length, head.byteLength);
-  const locations = chunks.flatMap((chunk) => chunk?.location ?? []);
-  void reply.header("content-type", FRAMES_TYPE).header("content-length", total);
-  // One write for many small segments is much cheaper than a stream with a write for each.
-  const inMemory = locations.flatMap((location) => (location.at === "memory" ? [location.bytes] : []));
-  if (total <= COPIED_REPLY_BYTES_MAX && inMemory.length === locations.length)
-    return void reply.send(Buffer.concat([head, text, ...inMemory]));
-  async function* pieces() {
-    yield Buffer.concat([head, text]);
-    for (const location of locations) {
-      if (location.at === "memory") yield bufferOf(location.bytes);
-      else yield* streamOf(location);
-    }
-  }
-  void reply.send(Readable.from(pieces(), { objectMode: false }));
-}
-
-const lengthOf = (location: BlockLocation) => (location.at === "memory" ? location.bytes.byteLength : location.length);
 
 function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -3,6 +3,7 @@
  * in docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
  */
 
+import { isQuick } from "@volley/engine/analysis/is-quick.js";
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
 import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-registry.js";
@@ -22,6 +23,8 @@ import { awaitMapStage } from "./shuffle-blocks.js";
 
 /** A task reads about this many shuffled bytes at most, unless one partition has more. */
 const TASK_BYTES_MAX = 16 << 20;
+/** Writing less takes a fraction of a second, so it does not justify a file for each slot. */
+const TASK_BYTES_MIN = 4 << 20;
 /**
  * Besides those that process single rows, these operators compute a partition from the same partition of each parent.
  * `mapPartitions` and its variants are left out, because their functions often hold a resource until the task ends.
@@ -54,24 +57,27 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
 
 /**
  * Returns an RDD with the same rows in the same order. If they come from shuffles whose number of partitions the user has not
- * chosen, its action first runs their map stages, and then merges partitions by their measured size. Every slot keeps a task,
- * because the functions after the shuffle may be slow.
+ * chosen, its action first runs their map stages, and then merges partitions by their measured size. A small result becomes
+ * one partition on any machine. If a function after the shuffle may be slow, every slot keeps a task instead.
  *
  * @example await saveFiles(mergeSmallPartitions(totals, "save"), "out", write)
  */
 export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
   const { services, node: root } = baseOf(rdd);
-  const exchanges = isOptimized(rdd.context, "mergeSmallPartitions") ? exchangesBefore(services.lineage, root) : [];
-  const known = services.lineage.knownPartitions(root) ?? Number.POSITIVE_INFINITY;
-  if (exchanges.length === 0 || known <= services.defaultParallelism) return rdd;
+  const stage = isOptimized(rdd.context, "mergeSmallPartitions") ? lastStage(services.lineage, root) : [];
+  const exchanges = stage.filter(isExchange);
+  if (exchanges.length === 0) return rdd;
+  const slots = services.defaultParallelism;
+  const tasksMin = stage.some(mayBeSlow) ? slots : 1;
+  if ((services.lineage.knownPartitions(root) ?? Number.POSITIVE_INFINITY) <= tasksMin) return rdd;
 
   const site = new CallSite(method);
   const findBounds: Params["findBounds"] = async (_, tools) => {
     const partitions = tools.metadata.numPartitions(root);
     const unmerged = Array.from({ length: partitions + 1 }, (_, partition) => partition);
-    if (partitions <= services.defaultParallelism || !haveCount(exchanges, partitions, tools.metadata)) return unmerged;
+    if (partitions <= tasksMin || !haveCount(exchanges, partitions, tools.metadata)) return unmerged;
     const sizes = await measureShuffle(services, root, exchanges, tools, site);
-    return sizes === undefined ? unmerged : boundsOf(sizes, services.defaultParallelism);
+    return sizes === undefined ? unmerged : boundsOf(sizes, tasksMin, slots);
   };
   return derive(rdd, site, (make, parent) => make(mergeOperator.kind, [parent], { findBounds }));
 }
@@ -103,20 +109,25 @@ async function measureShuffle(
   return sizes;
 }
 
-/** Returns the shuffles that all rows of the last stage come from, or none if its partitions must stay as they are. */
-function exchangesBefore(lineage: LineageServices, root: RddNode): RddNode[] {
-  const exchanges: RddNode[] = [];
+/** Returns the nodes of the last stage, if all its rows come from shuffles and its partitions need not stay as they are. */
+function lastStage(lineage: LineageServices, root: RddNode): RddNode[] {
   const nodes = new Set([root]);
   for (const node of nodes) {
     if (isStored(lineage, node)) return [];
     if (isExchange(node)) {
       if (!hasDefaultCount((node.params as { partitioner?: Partitioner }).partitioner)) return [];
-      exchanges.push(node);
     } else if (operatorOf(node).shape === "row" || KEEPS_PARTITIONS.has(node.kind)) {
       for (const input of node.inputs) nodes.add(input);
     } else return [];
   }
-  return exchanges;
+  return [...nodes];
+}
+
+/** The functions of a shuffle itself are not considered, because most of their calls are in its map stage. */
+function mayBeSlow(node: RddNode): boolean {
+  if (isExchange(node)) return false;
+  const values = operatorOf(node).bindings?.(node.params) ?? [];
+  return node.kind === "mapAsync" || values.some((value) => typeof value === "function" && !isQuick(String(value)));
 }
 
 function haveCount(nodes: readonly RddNode[], partitions: number, metadata: PlanMetadata): boolean {
@@ -124,9 +135,13 @@ function haveCount(nodes: readonly RddNode[], partitions: number, metadata: Plan
 }
 
 /** Divides the bytes evenly among the tasks. A partition belongs to the task in whose share it begins. */
-function boundsOf(sizes: readonly number[], slots: number): number[] {
+function boundsOf(sizes: readonly number[], tasksMin: number, slots: number): number[] {
   const total = sizes.reduce((sum, size) => sum + size, 0);
-  const share = Math.max(1, total / Math.max(slots, Math.ceil(total / TASK_BYTES_MAX)));
+  const forSlots = Math.min(slots, Math.ceil(total / TASK_BYTES_MIN));
+  const tasks = Math.max(tasksMin, forSlots, Math.ceil(total / TASK_BYTES_MAX));
+  // Merging any of so few partitions would leave a slot without work.
+  if (tasks >= sizes.length) return Array.from({ length: sizes.length + 1 }, (_, partition) => partition);
+  const share = Math.max(1, total / tasks);
   const bounds = [0];
   let before = 0;
   let task = 0;

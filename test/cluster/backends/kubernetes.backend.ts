@@ -92,7 +92,7 @@ describe("the k8s master", () => {
 
   it.each<[VolleyOptions, RegExp]>([
     [{ kubernetes: { image: "localhost:1/missing:1" } }, /Pending: (ErrImagePull|ImagePullBackOff).*missing:1/],
-    [{ executorCores: 500 }, /Pending: Unschedulable.*Insufficient cpu/],
+    [{ executorCores: 500, executorMemoryMiB: 50_000 }, /Pending: Unschedulable.*Insufficient cpu/],
     [{ kubernetes: { image: "pause:1" } }, /"node": executable file not found/],
   ])("explains why no executor starts with %j", async (change, reason) => {
     const quiet = { executors: 1, noExecutorsTimeoutMs: 40_000, logLevel: "silent" } as const;
@@ -128,7 +128,7 @@ describe("the k8s master", () => {
 
   it("withdraws pending pods when the load is gone", async () => {
     const dynamicAllocation = { maxExecutors: 3, idleTimeoutMs: 1_000 };
-    const tooLarge = { executors: 1, executorCores: 500, logLevel: "silent" } as const;
+    const tooLarge = { executors: 1, executorCores: 500, executorMemoryMiB: 50_000, logLevel: "silent" } as const;
     await using vc = await createContext({ ...options, ...tooLarge, dynamicAllocation });
     const pods = async () => (await objects()).filter((name) => name.startsWith("pod/"));
     const job = vc

@@ -23,7 +23,7 @@ const services = {
   ...{ register: unreachable, report: unreachable, locations: unreachable },
   ...{ launch: unreachable, kill: unreachable, remove: unreachable, stop: unreachable },
   ...{ usesTorrent: unreachable, pieces: unreachable, lock: unreachable, calls: unreachable, part: unreachable },
-  ...{ block: unreachable, segment: unreachable },
+  ...{ block: unreachable, mapOutputs: unreachable },
   incomingBlocks: {
     ...{ takesBlocks: unreachable, cached: unreachable, hasOutput: unreachable, output: unreachable },
     incoming: new FetchBudget(1),

@@ -18,7 +18,6 @@ import { posixLocale, timeZone } from "./host-environment.js";
 import { packProgram } from "./program.js";
 import { ServedFiles } from "./served-files.js";
 
-const MEMORY_MIB = 1024;
 /** Raised with `executorLossTimeoutMs`, so that one option lets a cluster tolerate longer pauses in both directions. */
 const DRIVER_SILENCE_MIN_MS = 30_000;
 /** All executors together may print this many characters at once. */
@@ -26,7 +25,6 @@ const OUTPUT_BURST = 1 << 20;
 
 export class RemoteHosts implements ClusterSupport {
   readonly files = new ServedFiles();
-  readonly executorMemoryMiB: number;
   stopTimeoutMs: number;
   /** See `JoinReply`. */
   driverHost: string | undefined;
@@ -42,7 +40,6 @@ export class RemoteHosts implements ClusterSupport {
   constructor(options: ResolvedOptions, applicationId: string) {
     this.#options = options;
     this.#applicationId = applicationId;
-    this.executorMemoryMiB = options.executorMemoryMiB ?? MEMORY_MIB;
     this.#code = new ShippedCode(options.localDir);
     this.stopTimeoutMs = options.stopTimeoutMs;
   }
@@ -56,7 +53,7 @@ export class RemoteHosts implements ClusterSupport {
         driverHost: this.driverHost,
         applicationId: this.#applicationId,
         slots: options.executorCores,
-        memoryMiB: this.executorMemoryMiB,
+        memoryMiB: options.executorMemoryMiB,
         decommissionMs: options.decommissionTimeoutMs,
         driverSilenceMs: Math.max(DRIVER_SILENCE_MIN_MS, 2 * options.executorLossTimeoutMs),
         variables: { TZ: timeZone(), LC_ALL: posixLocale(), ...executorVariables(options.executorEnv) },

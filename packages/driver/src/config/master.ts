@@ -1,7 +1,5 @@
-import { availableParallelism } from "node:os";
 import { editDistance } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { machineBytes } from "@volley/storage/host/machine-memory.js";
 
 /** The maximum length of a master string quoted in an error message. */
 const TEXT_MAX = 80;
@@ -11,13 +9,10 @@ const FORMS =
   /^(?:external|yarn)$|^local(?:\[(?:\*|[1-9]\d{0,2})\])?$|^local-cluster\[[1-9]\d{0,2},[1-9]\d{0,2},[1-9]\d{0,6}\]$/;
 /** More worker threads or processes than this on one machine is a typing error. */
 const SLOTS_MAX = 1024;
-/** The memory that the driver and an executor take before they do any work, and the least that a slot needs to work. */
-const PROCESSES_BYTES = 256 << 20;
-const SLOT_BYTES_MIN = 128 << 20;
 
 export type Master =
-  /** One executor process on this machine with `slots` slots. */
-  | { readonly kind: "local"; readonly slots: number }
+  /** One executor process on this machine with `slots` slots, or with as many as fit. */
+  | { readonly kind: "local"; readonly slots: number | undefined }
   /** Several executor processes on this machine. */
   | { readonly kind: "local-cluster"; readonly executors: number; readonly slots: number; readonly memoryMiB: number }
   /** Executors that something else starts with `volley executor`. */
@@ -48,7 +43,7 @@ export function parseMaster(text: string): Master {
   if (text === "local") return { kind: "local", slots: 1 };
   const local = /^local\[\s*(\*|\d+)\s*\]$/.exec(text);
   if (local !== null)
-    return { kind: "local", slots: local[1] === "*" ? defaultSlots() : positive(text, local[1], SLOTS_MAX) };
+    return { kind: "local", slots: local[1] === "*" ? undefined : positive(text, local[1], SLOTS_MAX) };
   const cluster = /^local-cluster\[\s*(\d+)\s*,\s*(\d+)\s*,\s*(\d+)\s*\]$/.exec(text);
   if (cluster !== null) {
     return {
@@ -109,10 +104,4 @@ function invalid(text: string, why: string): VolleyError {
     "INVALID_OPTION",
     `the master ${JSON.stringify(text.slice(0, TEXT_MAX))} is not one of local, local[n], local[*], local-cluster[executors,coresEach,memoryMiBEach], external, k8s, k8s://https://host:port, spark://host:port, yarn, volley://host:port[,host2:port2]${why}`,
   );
-}
-
-/** A container often sees all the cores of its host, but only a small part of the memory. */
-function defaultSlots(): number {
-  const fitting = Math.floor((machineBytes() - PROCESSES_BYTES) / SLOT_BYTES_MIN);
-  return Math.max(1, Math.min(availableParallelism(), fitting));
 }

@@ -1,4 +1,3 @@
-import { availableParallelism } from "node:os";
 import { describe, expect, it } from "vitest";
 import { parseMaster } from "./master.js";
 import { explainOptions, resolveOptions } from "./options.js";
@@ -53,7 +52,7 @@ describe("masters", () => {
   it.each([
     ["local", { kind: "local", slots: 1 }],
     ["local[4]", { kind: "local", slots: 4 }],
-    ["local[*]", { kind: "local", slots: availableParallelism() }],
+    ["local[*]", { kind: "local", slots: undefined }],
     ["local-cluster[2, 3,512]", { kind: "local-cluster", executors: 2, slots: 3, memoryMiB: 512 }],
     [
       "volley://a.example:7077,10.0.0.1:7078",

@@ -59,7 +59,7 @@ export const OPTIONS = {
     z.string(),
     "local[*]",
     "VOLLEY_MASTER",
-    "Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core, or fewer if the machine or container has little memory), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`.",
+    "Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core, or fewer if `executorMemoryMiB` is too small for that), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`.",
   ),
   appName: row(z.string().min(1).max(256), "volley", "VOLLEY_APP_NAME", "The application's display name."),
   defaultParallelism: row(
@@ -79,7 +79,7 @@ export const OPTIONS = {
     count(1 << 24).optional(),
     undefined,
     "VOLLEY_EXECUTOR_MEMORY_MIB",
-    "Memory per executor for cached blocks, shuffles and execution, in MiB. Below 600, part of it is reserved for the process itself. Defaults to 1024 on a cluster, and otherwise to half of the machine's (or container's) memory, at most 4096.",
+    "Memory per executor for cached blocks, shuffles and execution, in MiB. Part of it is reserved for the process and its slots. Defaults to half of the machine's (or container's) memory. On a cluster, it defaults to about 360 for each slot, and to at least 1024.",
   ),
   executorEnv: row(
     z

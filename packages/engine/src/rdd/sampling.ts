@@ -25,6 +25,9 @@ export abstract class Sampling<T> extends RddBase {
    * replacement, the number of copies of each row follows a Poisson distribution with mean `fraction`. Preserves the
    * partitioner.
    *
+   * A seed selects the same rows only from the same partitions, and their default number depends on the machine. To get
+   * the same rows on another machine, set the option `defaultParallelism`, or give the source a number of partitions.
+   *
    * @example rows.sample(false, 0.01, 42) // about one row in a hundred, the same ones each time
    * @throws INVALID_ARGUMENT for a negative fraction, or one above 1 without replacement
    * @see Spark's RDD.sample
@@ -40,6 +43,9 @@ export abstract class Sampling<T> extends RddBase {
 
   /**
    * Randomly splits the rows into one RDD per weight, in proportion to the weights. Each row is in exactly one split.
+   *
+   * A seed gives the same splits only for the same partitions, and their default number depends on the machine. To get
+   * the same splits on another machine, set the option `defaultParallelism`, or give the source a number of partitions.
    *
    * @example const [train, test] = rows.randomSplit([0.8, 0.2], 42)
    * @throws INVALID_ARGUMENT if a weight is negative or the weights sum to 0

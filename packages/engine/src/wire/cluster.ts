@@ -28,7 +28,8 @@ export const JoinReplySchema = z.strictObject({
   incarnation: text,
   /** Defaults, which the options of the boot script override. */
   slots: z.number(),
-  memoryMiB: z.number(),
+  /** Unset if the user chose none. The launcher then derives it from the slots. */
+  memoryMiB: z.number().optional(),
   decommissionMs: z.number(),
   driverSilenceMs: z.number(),
   /** The name of the driver's machine, if the driver listens on all of its addresses. */

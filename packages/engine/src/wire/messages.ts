@@ -13,7 +13,7 @@
  * - PUT /v1/blocks/:name: a cached partition from another executor (body: bytes, header: their crc32, query: level)
  * - PUT /v1/outputs/:name: a map output from a decommissioning executor (body: a MapOutputIndex, whose byte length is
  *   the query parameter `index`, followed by the data)
- * - POST /v1/segments: SegmentsRequest -> SegmentsReply + frames (called by executors)
+ * - POST /v1/segments: SegmentsRequest -> the body described in segments-reply.ts (called by executors)
  * - POST /v1/stop: StopRequest -> StopReply
  *
  * Driver routes (called by executors):
@@ -34,7 +34,7 @@ import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 40;
+export const WIRE_VERSION = 41;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -497,22 +497,17 @@ export const PiecesReplySchema = z.strictObject({
   ]),
 });
 
-/**
- * Requests one reduce partition's segment from each of these map outputs, in order. For each segment, the executor
- * returns the chunk that starts at byte `from`, by default the first chunk.
- */
+/** Requests one reduce partition's segment from each map output that the executor holds in a range. */
 export const SegmentsRequestSchema = z.strictObject({
   shuffleId: count,
   reducePartition: count,
-  outputs: z.array(z.strictObject({ mapPartition: count, attempt: count, from: count.optional() })),
+  /** The map partitions [from, until). */
+  mapRange: z.tuple([count, count]),
+  /** The index of the chunk to return of each segment, by default the first. */
+  chunk: count.optional(),
   /** If set, chunks that would take the reply beyond this size are left out. */
   bytesMax: count.optional(),
 });
-/**
- * For each requested output, the chunk's checksum as computed by the map task, or null if the executor does not have
- * the output, and the size of the whole segment. Chunk n is frame n, which is empty if the chunk is missing or left out.
- */
-export const SegmentsReplySchema = z.strictObject({ checksums: z.array(count.nullable()), sizes: z.array(count) });
 
 /**
  * The index of a map output, sent before its data: the partitions that have a segment (omitted if all do), and the
@@ -537,7 +532,6 @@ export type PiecesReply = z.infer<typeof PiecesReplySchema>;
 export type OutputMove = z.infer<typeof OutputMoveSchema>;
 export type MapOutputIndex = z.infer<typeof MapOutputIndexSchema>;
 export type SegmentsRequest = z.infer<typeof SegmentsRequestSchema>;
-export type SegmentsReply = z.infer<typeof SegmentsReplySchema>;
 export type LaunchRequest = z.infer<typeof LaunchRequestSchema>;
 export type LaunchReply = z.infer<typeof LaunchReplySchema>;
 export type KillRequest = z.infer<typeof KillRequestSchema>;

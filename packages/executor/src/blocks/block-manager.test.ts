@@ -11,6 +11,7 @@ import { MEMORY_BYTES } from "../shared/slot-messages.js";
 import { BlockManager } from "./block-manager.js";
 import { DiskStore } from "./disk-store.js";
 import { MemoryStore } from "./memory-store.js";
+import { segmentChunks } from "./segment-chunks.js";
 
 const KIB = 1024;
 let directory: string;
@@ -66,12 +67,13 @@ describe("BlockManager", () => {
       { kind: "shuffle", shuffleId: 1, mapPartition: 0, attempt: 0 },
       { bytes: output, offsets: Float64Array.of(0, 3 * KIB, 8 * KIB), checksums: sums },
     );
-    const location = blocks.segment("shuffle_1_0_0", 1)?.chunk?.location;
+    const [location] = blocks.outputsOf(1).flatMap((held) => segmentChunks(held, 1).map((chunk) => chunk.location));
     expect(location).toMatchObject({ at: "disk", offset: 3 * KIB, length: 5 * KIB });
     if (location?.at === "disk") expect(readBlockFile(location, allocateShared)[0]).toBe(2);
-    expect(blocks.segment("shuffle_1_0_1", 1)).toBeUndefined();
-    expect(blocks.segment("shuffle_1_0_0", 2)).toBeUndefined();
+    expect(blocks.outputsOf(10)).toEqual([]);
     expect(memory.usedBytes).toBe(0);
+    blocks.remove("shuffle_1_0_0");
+    expect(blocks.outputsOf(1)).toEqual([]);
   });
 
   test("a block that is removed while it is written to disk is gone", async () => {

@@ -10,22 +10,25 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
+import { STORAGE_FRACTION } from "@volley/engine/lib/memory/executor-size.js";
 import { type StorageLevel, withDisk } from "@volley/engine/lineage/storage-level.js";
-import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import type { MapOutput, SegmentChunks } from "@volley/engine/runtime/task/task-io.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { BlockChange } from "@volley/engine/wire/messages.js";
-import { STORAGE_FRACTION } from "../core/counted-budget.js";
 import { planEviction } from "../core/eviction.js";
 import { isDiskFull } from "../io/disk-full.js";
 import { allocateShared } from "../shared/shared-memory.js";
 import type { BlockLocation, LocalOutput } from "../shared/slot-messages.js";
 import type { DiskStore } from "./disk-store.js";
 import type { MemoryStore } from "./memory-store.js";
-import { type SegmentPart, segmentChunks } from "./segment-chunks.js";
 
 /** The index of a map output: its segments, and their chunks if a segment has more than one. */
 export type MapOutputIndex = Pick<MapOutput, "partitions" | "offsets" | "checksums" | "chunks">;
+
+/** A map output on this executor, whether or not the driver has accepted its attempt. */
+export interface HeldOutput extends LocalOutput {
+  readonly attempt: number;
+}
 
 export interface BlockListener {
   /** A cached partition was added, moved or removed. */
@@ -51,6 +54,8 @@ export class BlockManager {
   readonly #memory: MemoryStore;
   readonly #disk: DiskStore;
   readonly #mapOutputs = new Map<string, MapOutputIndex>();
+  /** The results of `outputsOf`. Each is dropped when an output of its shuffle is added, moved or removed. */
+  readonly #shuffleIdToOutputs = new Map<number, readonly HeldOutput[]>();
   /** Storage levels of the cached partitions on this executor. */
   readonly #levels = new Map<string, StorageLevel>();
   /** Locally checkpointed RDDs whose running tasks may still have a storage level without disk. */
@@ -80,18 +85,29 @@ export class BlockManager {
     return file === undefined ? undefined : { at: "disk", ...file };
   }
 
-  /**
-   * Returns the size of a segment and its chunk that starts at byte `from`. An empty segment has no chunk. Returns
-   * undefined if this attempt's output is not here or has no such chunk.
-   */
-  segment(name: string, reducePartition: number, from = 0): SegmentPart | undefined {
-    const output = this.mapOutput(name);
-    if (output === undefined) return undefined;
-    const segment = segmentOf(output.partitions, reducePartition);
-    if (segment + 1 >= output.offsets.length) return undefined;
-    const segmentBytes = segment < 0 ? 0 : output.offsets[segment + 1]! - output.offsets[segment]!;
-    const chunk = segmentChunks(output, reducePartition).find(({ offset }) => offset === from);
-    return chunk === undefined && segmentBytes > 0 ? undefined : { segmentBytes, chunk };
+  /** Returns the outputs of a shuffle that are here, in the order of their map partitions. */
+  outputsOf(shuffleId: number): readonly HeldOutput[] {
+    const known = this.#shuffleIdToOutputs.get(shuffleId);
+    if (known !== undefined) return known;
+    const outputs: HeldOutput[] = [];
+    for (const name of this.#mapOutputs.keys()) {
+      const id = name.startsWith(`shuffle_${shuffleId}_`) ? parseBlockName(name) : undefined;
+      const output = id && this.mapOutput(name);
+      if (id?.kind !== "shuffle" || output === undefined) continue;
+      const { location, partitions, offsets, checksums, chunks } = output;
+      outputs.push({
+        mapPartition: id.mapPartition,
+        attempt: id.attempt,
+        location,
+        partitions,
+        offsets,
+        checksums,
+        chunks,
+      });
+    }
+    outputs.sort((a, b) => a.mapPartition - b.mapPartition);
+    if (outputs.length > 0) this.#shuffleIdToOutputs.set(shuffleId, outputs);
+    return outputs;
   }
 
   /** Returns a map output with its index, or undefined if this attempt's output is not here. */
@@ -160,6 +176,7 @@ export class BlockManager {
     if (output.bytes instanceof Uint8Array) await this.#put(name, output.bytes, RETAINED);
     else this.#disk.adopt(name, output.bytes);
     this.#mapOutputs.set(name, sharedIndex(output));
+    this.#shuffleIdToOutputs.delete(id.shuffleId);
   }
 
   /** Like `putMapOutput`, but streams the output straight to disk. */
@@ -172,6 +189,7 @@ export class BlockManager {
     this.remove(name);
     await this.#disk.writePieces(name, pieces);
     this.#mapOutputs.set(name, sharedIndex(index));
+    this.#shuffleIdToOutputs.delete(id.shuffleId);
   }
 
   /** Returns the index of a local map output. */
@@ -250,7 +268,7 @@ export class BlockManager {
   remove(name: string): boolean {
     const pending = this.#pendingPuts.get(name);
     if (pending !== undefined) pending.removed = true;
-    if (this.#mapOutputs.delete(name)) this.#listener.outputsChanged();
+    if (this.#mapOutputs.delete(name)) this.#outputChanged(name);
     this.#levels.delete(name);
     const inMemory = this.#memory.delete(name);
     const onDisk = this.#disk.delete(name);
@@ -325,6 +343,12 @@ export class BlockManager {
     return where;
   }
 
+  #outputChanged(name: string): void {
+    const id = parseBlockName(name);
+    if (id?.kind === "shuffle") this.#shuffleIdToOutputs.delete(id.shuffleId);
+    this.#listener.outputsChanged();
+  }
+
   async #evict(name: string): Promise<void> {
     const entry = this.#memory.peek(name);
     if (entry === undefined || entry.moving) return;
@@ -346,7 +370,7 @@ export class BlockManager {
       }
     }
     this.#memory.delete(name);
-    if (this.#mapOutputs.has(name)) this.#listener.outputsChanged();
+    if (this.#mapOutputs.has(name)) this.#outputChanged(name);
     this.#notifyChange(name, where, entry.bytes.byteLength);
   }
 }

@@ -5,15 +5,7 @@ import type { BlockLocation, LocalOutput } from "../shared/slot-messages.js";
 
 interface SegmentChunk {
   readonly location: BlockLocation;
-  /** The byte offset within the segment. */
-  readonly offset: number;
   readonly crc32: number;
-}
-
-/** One chunk of a segment, if it has any, and the size of the whole segment. */
-export interface SegmentPart {
-  readonly segmentBytes: number;
-  readonly chunk: SegmentChunk | undefined;
 }
 
 const NONE: readonly SegmentChunk[] = [];
@@ -29,29 +21,21 @@ export function segmentChunks(
   const from = offsets[segment]!;
   const until = offsets[segment + 1]!;
   if (from === until) return NONE;
-  if (chunks === undefined) return [chunkOf(output, from, from, until, checksums[segment]!)];
+  if (chunks === undefined) return [chunkOf(output, from, until, checksums[segment]!)];
   const parts: SegmentChunk[] = [];
   for (let at = chunkAt(chunks.offsets, from); chunks.offsets[at]! < until; at++) {
     const start = chunks.offsets[at]!;
     const end = chunks.offsets[at + 1]!;
-    parts.push(chunkOf(output, from, start, end, chunks.checksums[at]!));
+    parts.push(chunkOf(output, start, end, chunks.checksums[at]!));
   }
   return parts;
 }
 
-function chunkOf(
-  { location }: Pick<LocalOutput, "location">,
-  segmentStart: number,
-  start: number,
-  end: number,
-  crc32: number,
-): SegmentChunk {
-  const offset = start - segmentStart;
+function chunkOf({ location }: Pick<LocalOutput, "location">, start: number, end: number, crc32: number): SegmentChunk {
   if (location.at === "memory")
-    return { location: { at: "memory", bytes: location.bytes.subarray(start, end) }, offset, crc32 };
+    return { location: { at: "memory", bytes: location.bytes.subarray(start, end) }, crc32 };
   return {
     location: { at: "disk", path: location.path, offset: location.offset + start, length: end - start, crc32 },
-    offset,
     crc32,
   };
 }

@@ -1,4 +1,4 @@
-/** The slot's end of a stream that the main thread fills: decompressed files, segments from other executors. */
+/** The slot's end of a stream that the main thread fills, such as a decompressed file. */
 
 import type { SlotChannel } from "../shared/slot-channel.js";
 

@@ -3,11 +3,10 @@
 import type { Readable } from "node:stream";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { sharedPools } from "@volley/engine/lib/memory/executor-size.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
-import { decodeFrames } from "@volley/engine/wire/frames.js";
-import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
-import { type ExecutorAddress, SegmentsReplySchema, type SegmentsRequest } from "@volley/engine/wire/messages.js";
+import type { ExecutorAddress, SegmentsRequest } from "@volley/engine/wire/messages.js";
 import { requestHeaders } from "@volley/engine/wire/request-headers.js";
 import { clientTls } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
@@ -20,7 +19,6 @@ const HEADERS_TIMEOUT_MS = 15_000;
 const BODY_TIMEOUT_MS = 15_000;
 const CONNECT_TIMEOUT_MS = 5_000;
 const KEEP_ALIVE_MS = 30_000;
-const CONNECTIONS_PER_EXECUTOR = 4;
 
 export interface BlockUpload {
   readonly length: number;
@@ -30,14 +28,7 @@ export interface BlockUpload {
   open(): Readable;
 }
 
-interface FetchedSegment {
-  /** The size of the whole segment. */
-  readonly segmentBytes: number;
-  /** Empty if the segment is, or if the chunk did not fit in the reply. */
-  readonly chunk: Uint8Array;
-}
-
-type Config = Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "tls">;
+type Config = Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "tls" | "slots">;
 
 export class BlockClient {
   readonly #config: Config;
@@ -48,33 +39,18 @@ export class BlockClient {
   }
 
   /**
-   * Fetches segments into shared memory, in request order. A missing or corrupted segment is undefined. Throws
+   * Fetches the body of a reply with segments into shared memory. The slot that reads it checks it. Throws
    * FETCH_FAILED, whose `cause` is the network's error if the executor could not be reached.
    */
-  async segments(address: ExecutorAddress, request: SegmentsRequest): Promise<(FetchedSegment | undefined)[]> {
+  async segments(address: ExecutorAddress, request: SegmentsRequest): Promise<Uint8Array> {
     const response = await this.#request(address, {
       method: "POST",
       path: "/v1/segments",
       headers: { ...this.#headersFor(address), "content-type": "application/json" },
       body: JSON.stringify(request),
     });
-    const body = await readShared(response, lengthOf(response), "a reply with segments").catch((error: unknown) => {
+    return readShared(response, lengthOf(response), "a reply with segments").catch((error: unknown) => {
       throw VolleyError.is(error, "FETCH_FAILED") ? this.#unreachable(address, error.cause) : error;
-    });
-    const { json, frames } = decodeFrames(body);
-    const reply = SegmentsReplySchema.safeParse(parseBoundedJson(json));
-    if (
-      !reply.success ||
-      reply.data.checksums.length !== request.outputs.length ||
-      reply.data.sizes.length !== request.outputs.length ||
-      frames.length !== request.outputs.length
-    ) {
-      throw new VolleyError("PROTOCOL", `executor ${address.executorId} sent a malformed reply with segments`);
-    }
-    return reply.data.checksums.map((checksum, index) => {
-      const chunk = frames[index]!;
-      if (checksum === null || (chunk.length > 0 && crc32(chunk) !== checksum)) return undefined;
-      return { segmentBytes: reply.data.sizes[index]!, chunk };
     });
   }
 
@@ -183,7 +159,7 @@ export class BlockClient {
     let pool = this.#originToPool.get(origin);
     if (pool === undefined) {
       pool = new Pool(origin, {
-        connections: CONNECTIONS_PER_EXECUTOR,
+        connections: sharedPools(this.#config.slots).connections,
         pipelining: 1,
         headersTimeout: HEADERS_TIMEOUT_MS,
         bodyTimeout: BODY_TIMEOUT_MS,

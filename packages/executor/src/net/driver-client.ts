@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { type ErrorCode, type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import { sharedPools } from "@volley/engine/lib/memory/executor-size.js";
 import { withRetries } from "@volley/engine/lib/retry.js";
 import {
   type CodeReply,
@@ -62,8 +63,8 @@ const HEADERS_TIMEOUT_MS = 30_000;
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Shorter than the server's keep-alive timeout of 72 s. */
 const KEEP_ALIVE_MS = 30_000;
-/** One connection for reports, and the rest for blocks and other requests. */
-const CONNECTIONS_MAX = 6;
+/** Reports and lookups need connections beside those over which the slots fetch blocks. */
+const CONTROL_CONNECTIONS = 2;
 const CALLS_RETRY = { attempts: 6, minDelayMs: 100, maxDelayMs: 2_000 };
 
 /** An error response contains only a code and a short message. */
@@ -78,14 +79,16 @@ export class DriverClient {
 
   readonly #hasTls: boolean;
 
-  constructor(config: Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "incarnation" | "tls">) {
+  constructor(
+    config: Pick<ExecutorConfig, "driverUrl" | "secret" | "applicationId" | "incarnation" | "tls" | "slots">,
+  ) {
     const { driverUrl: url, applicationId, tls } = config;
     this.contact = new DriverContact(url);
     this.#hasTls = tls !== undefined;
     this.#headers = requestHeaders(config, config.incarnation);
     this.#applicationId = applicationId;
     this.#pool = new Pool(url, {
-      connections: CONNECTIONS_MAX,
+      connections: sharedPools(config.slots).connections + CONTROL_CONNECTIONS,
       pipelining: 1,
       headersTimeout: unlessDebugged(HEADERS_TIMEOUT_MS),
       bodyTimeout: unlessDebugged(HEADERS_TIMEOUT_MS),

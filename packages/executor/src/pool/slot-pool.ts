@@ -55,8 +55,6 @@ export interface SlotPoolHost {
 }
 
 export interface SlotPoolOptions extends SlotOptions {
-  /** How many of the slots are started before there is work for them. */
-  readonly startedEarly: number;
   /** The time between setting the cancellation flag and calling terminate(). */
   readonly killGraceMs: number;
   /** The time between calling terminate() and giving up on the process. */
@@ -68,8 +66,11 @@ export interface SlotPoolOptions extends SlotOptions {
  * thread (40 ms of CPU time) would only have slowed it down.
  */
 const WAIT_FOR_SLOT_MS = 10;
-/** Delays the other early threads until a script with one small job has finished or is busy with its own work. */
-const OTHERS_START_AFTER_MS = 100;
+/**
+ * At most this many threads are starting for each one that is ready. Many tiny tasks then finish on a few threads, while
+ * slow tasks have 64 threads after four rounds.
+ */
+const STARTING_PER_READY = 2;
 /** How often a stopping pool looks whether a cancelled task has ended. */
 const LEAVE_POLL_MS = 10;
 
@@ -117,10 +118,6 @@ export class SlotPool {
   attach(host: SlotPoolHost): void {
     this.#host = host;
     this.#dispatch();
-    const { slots, startedEarly } = this.#options;
-    this.#after(OTHERS_START_AFTER_MS, () => {
-      while (this.#slots.size < Math.min(slots, startedEarly)) this.#startSlot();
-    });
   }
 
   /** Queues the tasks, ignoring any that are already known. */
@@ -376,11 +373,14 @@ export class SlotPool {
 
   #dispatch(): void {
     if (this.#host === undefined || this.#stopped) return;
-    for (const slot of this.#slots.values()) {
-      if (slot.state !== "idle") continue;
+    const idle = [...this.#slots.values()].filter(({ state }) => state === "idle");
+    while (idle.length > 0) {
       const task = this.#takeRunnable() ?? this.#stealFromBusy();
       if (task === undefined) return;
-      this.#markRunning(slot, this.#send(this.#host, slot, task, false));
+      // A slot that has run the stage has optimized its code. Otherwise the oldest slot is the most likely to be warm.
+      const warm = idle.findIndex(({ thread }) => thread.hasStage(task.stageKey));
+      for (const slot of idle.splice(Math.max(0, warm), 1))
+        this.#markRunning(slot, this.#send(this.#host, slot, task, false));
     }
     this.#sendAhead(this.#host);
     if (this.#growScheduled || this.#missingThreads() <= 0) return;
@@ -461,9 +461,10 @@ export class SlotPool {
     return true;
   }
 
-  /** Starts a thread for each waiting task, up to the slot limit. */
+  /** Starts threads for the waiting tasks, up to the slot limit. */
   #grow(): void {
     this.#growScheduled = false;
+    if (this.#stopped) return;
     for (let missing = this.#missingThreads(); missing > 0; missing--) this.#startSlot();
   }
 
@@ -472,7 +473,9 @@ export class SlotPool {
     for (const slot of this.#slots.values()) {
       if (slot.state === "starting") starting++;
     }
-    return Math.min(this.#tasks.waitingCount - starting, this.#options.slots - this.#slots.size);
+    const startingMax = STARTING_PER_READY * Math.max(1, this.#slots.size - starting);
+    const wanted = Math.min(this.#tasks.waitingCount, startingMax) - starting;
+    return Math.min(wanted, this.#options.slots - this.#slots.size);
   }
 
   #after(ms: number, action: () => void): NodeJS.Timeout {

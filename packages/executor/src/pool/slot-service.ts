@@ -3,13 +3,11 @@
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
-import type { CallsReply, CallsRequest, MapStatus } from "@volley/engine/wire/messages.js";
+import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
 import type { BlockManager } from "../blocks/block-manager.js";
-import { segmentChunks } from "../blocks/segment-chunks.js";
 import { ChildProgram } from "../io/child-program.js";
 import type { ChunkSource } from "../io/chunk-source.js";
 import type { BlockClient } from "../net/block-client.js";
@@ -17,18 +15,17 @@ import { BroadcastFetcher } from "../net/broadcast-fetcher.js";
 import type { CacheAccess } from "../net/cache-access.js";
 import type { CodeFetcher } from "../net/code-fetcher.js";
 import type { DriverClient } from "../net/driver-client.js";
-import type { FetchBudget } from "../net/fetch-budget.js";
 import type {
   BlockLocation,
   LocalInputBlocks,
-  SegmentLocation,
+  ShuffleOutputs,
   SlotReplies,
   SlotReply,
   SlotRequest,
 } from "../shared/slot-messages.js";
 import type { LaunchLocations } from "../shuffle/launch-locations.js";
-import { RemoteSegments } from "../shuffle/remote-segments.js";
-import type { ShuffleLocations } from "../shuffle/shuffle-location-cache.js";
+import { SegmentFetches } from "../shuffle/segment-fetches.js";
+import { hasMoved, type ShuffleLocations } from "../shuffle/shuffle-location-cache.js";
 import type { SlotFiles } from "./slot-files.js";
 
 export interface SlotServiceDependencies {
@@ -37,7 +34,8 @@ export interface SlotServiceDependencies {
   readonly driver: DriverClient;
   readonly epoch: () => number;
   readonly blockClient: BlockClient;
-  readonly fetchBudget: FetchBudget;
+  /** See `MemoryLimits`. */
+  readonly fetchBytes: number;
   readonly outputsGeneration: () => number;
   readonly locationsOf: (taskId: number) => LaunchLocations;
   readonly cache: CacheAccess;
@@ -50,7 +48,7 @@ const LOCAL_INPUT_BLOCKS_MAX = 2;
 
 interface OpenStream {
   readonly slotId: number;
-  readonly source: ChunkSource | ChildProgram;
+  readonly source: ChunkSource | ChildProgram | SegmentFetches;
 }
 
 export class SlotService {
@@ -95,8 +93,15 @@ export class SlotService {
       case "unlock":
         this.#dependencies.cache.unlock(slotId, request.name);
         return undefined;
-      case "segments":
-        return this.#segments(slotId, task, request);
+      case "mapOutputs":
+        return this.#mapOutputs(task, request.shuffleId);
+      case "fetchSegments":
+        return this.#fetchSegments(slotId, task, request);
+      case "hasMoved":
+        return this.#dependencies
+          .locationsOf(task.taskId)
+          .refreshShuffle(request.shuffleId)
+          .then((locations) => hasMoved(request.status, locations) === true);
       case "fetchCode":
         assert(this.#dependencies.code !== undefined, "only slots on a cluster host fetch code");
         return this.#dependencies.code.fetch({ from: request.from, specifier: request.specifier });
@@ -207,68 +212,43 @@ export class SlotService {
     return this.#dependencies.cache.put(slotId, name, bytes, level);
   }
 
-  async #segments(
-    slotId: number,
-    task: TaskSpec,
-    request: SlotRequest & { op: "segments" },
-  ): Promise<SlotReplies["segments"]> {
-    const { shuffleId, reducePartition, mapRange } = request;
+  async #mapOutputs(task: TaskSpec, shuffleId: number): Promise<ShuffleOutputs> {
+    const { executorId, blocks, fetchBytes } = this.#dependencies;
     const launch = this.#dependencies.locationsOf(task.taskId);
-    let locations = await launch.shuffle(shuffleId);
+    const known = launch.shuffle(shuffleId);
+    // Read before waiting, so that the slot does not keep locations that are replaced in the meantime.
+    const generation = this.#dependencies.outputsGeneration();
+    let locations = await known;
     if (!locations.complete) locations = await launch.refreshShuffle(shuffleId);
     if (!locations.complete) throw incomplete(shuffleId, locations);
-    const { executorId } = this.#dependencies;
-    if (locations.outputs.every((status) => status.executorId === executorId))
-      return this.#localShuffle(shuffleId, locations);
-    const segments: SegmentLocation[] = [];
-    const outputs: MapStatus[] = [];
-    const runEnds = new Set<number>();
-    for (const status of locations.outputs) {
-      const { mapPartition, meanSegmentBytes, partitions } = status;
-      if (meanSegmentBytes === 0 || segmentOf(partitions, reducePartition) < 0) continue;
-      if (mapRange !== undefined && (mapPartition < mapRange[0] || mapPartition >= mapRange[1])) continue;
-      if (status.executorId === executorId) {
-        segments.push(...this.#localChunks(shuffleId, status, reducePartition));
-        continue;
-      }
-      if (segments.at(-1)?.at === "remote") runEnds.delete(outputs.length - 1);
-      else segments.push({ at: "remote", mapPartition });
-      runEnds.add(outputs.push(status) - 1);
-    }
-    if (outputs.length === 0) return { segments };
-    const refresh = () => launch.refreshShuffle(shuffleId);
-    const read = { shuffleId, reducePartition, outputs, runEnds, locations, refresh };
-    const source = new RemoteSegments(read, this.#dependencies.blockClient, this.#dependencies.fetchBudget);
-    return { segments, stream: this.#open(slotId, source) };
+    const outputs = locations.outputs.map((status) => {
+      if (status.executorId !== executorId) return status;
+      const { mapPartition, attempt } = status;
+      const output = blocks.mapOutput(blockName({ kind: "shuffle", shuffleId, mapPartition, attempt }));
+      if (output === undefined) throw this.#missingOutputError(shuffleId, mapPartition);
+      return { ...output, mapPartition };
+    });
+    return { outputs, executors: locations.executors, fetchBytes, generation };
   }
 
-  #localShuffle(shuffleId: number, { outputs }: ShuffleLocations): SlotReplies["segments"] {
-    const generation = this.#dependencies.outputsGeneration();
-    return {
-      generation,
-      outputs: outputs.map((status) => {
-        const { mapPartition, attempt } = status;
-        const output = this.#dependencies.blocks.mapOutput(
-          blockName({ kind: "shuffle", shuffleId, mapPartition, attempt }),
-        );
-        if (output === undefined) throw this.#missingOutputError(shuffleId, mapPartition);
-        return { ...output, mapPartition };
-      }),
-    };
+  async #fetchSegments(
+    slotId: number,
+    task: TaskSpec,
+    request: SlotRequest & { op: "fetchSegments" },
+  ): Promise<SlotReplies["fetchSegments"]> {
+    const launch = this.#dependencies.locationsOf(task.taskId);
+    const refresh = (shuffleId: number) => launch.refreshShuffle(shuffleId);
+    const stream = request.stream ?? this.#open(slotId, new SegmentFetches(this.#dependencies.blockClient, refresh));
+    const fetches = this.#streams.get(stream)?.source;
+    assert(fetches instanceof SegmentFetches, "the stream is open");
+    for (const fetch of request.start) fetches.start(fetch);
+    return { stream, outcome: request.take === undefined ? undefined : await fetches.take(request.take) };
   }
 
   #missingOutputError(shuffleId: number, mapPartition: number): TaskFetchError {
     const { executorId } = this.#dependencies;
     const message = `map output ${mapPartition} of shuffle ${shuffleId} is no longer on executor ${executorId}`;
     return new TaskFetchError({ shuffleId, mapPartition, executorId }, message);
-  }
-
-  #localChunks(shuffleId: number, { mapPartition, attempt }: MapStatus, reducePartition: number): SegmentLocation[] {
-    const output = this.#dependencies.blocks.mapOutput(
-      blockName({ kind: "shuffle", shuffleId, mapPartition, attempt }),
-    );
-    if (output === undefined) throw this.#missingOutputError(shuffleId, mapPartition);
-    return segmentChunks(output, reducePartition).map(({ location }) => ({ ...location, mapPartition }));
   }
 
   async #nextChunks(stream: number): Promise<SlotReplies["nextChunks"]> {

@@ -144,6 +144,10 @@ export class SlotThread {
     return run;
   }
 
+  hasStage(stageKey: number): boolean {
+    return this.#stagesSent.has(stageKey);
+  }
+
   /** Whether the run was sent ahead and the slot has not started it yet. */
   isAhead(run: number): boolean {
     return Atomics.load(this.#control, CONTROL.aheadRun) === run;

@@ -13,7 +13,7 @@ test("an idle thread triggers incremental GC, because an immediate full collecti
     }
   });
   observer.observe({ entryTypes: ["gc"] });
-  recordBorrowedBytes(1);
+  recordBorrowedBytes(16 << 20);
   await expect.poll(() => kinds, { timeout: 20_000 }).toContain(FULL);
   expect(kinds[0]).toBe(STEPS);
   observer.disconnect();

@@ -4,10 +4,10 @@ import { MEMORY, MEMORY_BYTES } from "./slot-messages.js";
 
 const MIB = 1 << 20;
 
-function watched(budgetMib: number) {
+function watched(budgetMib: number, slots = 2) {
   const cells = new Int32Array(new SharedArrayBuffer(MEMORY_BYTES));
   const memory = new ProcessMemory(cells);
-  memory.setBudget(budgetMib * MIB);
+  memory.setBudget(budgetMib * MIB, slots);
   const withRss = <T>(rssMib: number, at: () => T): T => {
     memory.recordRss(rssMib * MIB);
     return at();
@@ -37,4 +37,6 @@ test("a process whose RSS far exceeds its tracked memory holds a lot of garbage"
   expect([holds(900), holds(920)]).toEqual([false, true]);
   const large = watched(100_000);
   expect([large.holds(1000), large.holds(1030)]).toEqual([false, true]);
+  const wide = watched(100_000, 16);
+  expect([wide.holds(4000), wide.holds(4100)]).toEqual([false, true]);
 });

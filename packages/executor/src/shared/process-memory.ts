@@ -7,10 +7,11 @@ import { MEMORY } from "./slot-messages.js";
 
 /**
  * Untracked memory, including code and heaps, that the process may hold before the excess is assumed to be garbage: a
- * fraction of the budget, up to a maximum.
+ * fraction of the budget, up to a maximum. Every slot has a heap of its own, so the maximum grows with many slots.
  */
 const UNTRACKED_FRACTION = 0.5;
 const UNTRACKED_KIB_MAX = 1 << 20;
+const UNTRACKED_KIB_PER_SLOT = 256 << 10;
 /**
  * Known garbage that each thread may accumulate before it collects: a fraction of the budget, up to a maximum. Less
  * than a few MiB is not worth a full GC.
@@ -28,8 +29,11 @@ export class ProcessMemory {
     this.#cells = cells;
   }
 
-  setBudget(bytes: number): void {
-    Atomics.store(this.#cells, MEMORY.processKib, Math.floor(bytes / 1024));
+  setBudget(bytes: number, slots: number): void {
+    const budgetKib = Math.min(Math.floor(bytes / 1024), 2 ** 31 - 1);
+    const untrackedKibMax = Math.max(UNTRACKED_KIB_MAX, slots * UNTRACKED_KIB_PER_SLOT);
+    Atomics.store(this.#cells, MEMORY.processKib, budgetKib);
+    Atomics.store(this.#cells, MEMORY.untrackedKib, Math.min(budgetKib * UNTRACKED_FRACTION, untrackedKibMax));
   }
 
   /** Publishes the RSS that the main thread sampled. */
@@ -47,8 +51,7 @@ export class ProcessMemory {
   /** Whether RSS exceeds tracked memory by so much that the excess must be garbage. */
   holdsMuchGarbage(): boolean {
     const countedKib = this.#at(MEMORY.storageKib) + this.#at(MEMORY.executionKib);
-    const uncountedKibMax = Math.min(this.#at(MEMORY.processKib) * UNTRACKED_FRACTION, UNTRACKED_KIB_MAX);
-    return this.#at(MEMORY.residentKib) - countedKib > uncountedKibMax;
+    return this.#at(MEMORY.residentKib) - countedKib > this.#at(MEMORY.untrackedKib);
   }
 
   #at(cell: number): number {

@@ -23,6 +23,8 @@ const MAJOR_AFTER_BYTES = 64 << 20;
 
 /** A thread that has had no work for this long is considered idle and has time for a full GC. */
 const IDLE_MS = 1_500;
+/** An idle thread that has referenced less than this can free too little to justify a full GC. */
+const IDLE_COLLECT_BYTES_MIN = 16 << 20;
 /** Size of a buffer that is never written to. V8 still counts it as memory, enough to start a full GC. */
 const PRESSURE_BYTES = 128 << 20;
 /** Node 20 frees the buffer during the GC that it starts. In later versions it must be resizable. */
@@ -139,7 +141,7 @@ function collectIncrementally(): void {
 
 /** Makes V8 start a full GC. Returns false if the buffer cannot be allocated. */
 function applyMemoryPressure(): boolean {
-  let pressure: ArrayBuffer & { resize?(byteLength: number): void };
+  let pressure: ArrayBuffer;
   try {
     pressure = Reflect.construct(ArrayBuffer, [PRESSURE_BYTES, PRESSURE_OPTIONS]);
   } catch {
@@ -148,10 +150,9 @@ function applyMemoryPressure(): boolean {
   // V8 checks its external memory count at the end of a minor GC.
   collectYoung();
   collectYoung();
-  // Do not detach the buffer to free it. The first detach in a thread makes V8 discard all optimized typed array code,
-  // and recompile it with more checks.
-  if (PRESSURE_OPTIONS !== undefined) pressure.resize?.(0);
-  return true;
+  // The buffer is left to the GC. Shrinking it would fill it with zeros, which makes all of it resident. Detaching it would
+  // make V8 discard the thread's optimized typed array code, and recompile it with more checks.
+  return pressure.byteLength > 0;
 }
 
 /** Schedules a full GC for when the thread is idle, to free garbage that nothing else would trigger a GC for. */
@@ -162,7 +163,7 @@ function scheduleMajorGc(): void {
     const idleInMs = lastAt + IDLE_MS - now();
     if (idleInMs > 0) return wait(idleInMs);
     majorScheduled = false;
-    if (bytesSinceMajor > 0) collectIncrementally();
+    if (bytesSinceMajor >= IDLE_COLLECT_BYTES_MIN) collectIncrementally();
   };
   const wait = (ms: number): void => void later(collectWhenIdle, Math.max(ms, majorDueInMs())).unref();
   wait(IDLE_MS);

@@ -14,7 +14,13 @@ import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CodeReply, FileRequest } from "@volley/engine/wire/cluster.js";
-import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
+import type {
+  CallsReply,
+  CallsRequest,
+  ExecutorAddress,
+  MapStatus,
+  SegmentsRequest,
+} from "@volley/engine/wire/messages.js";
 
 /** Indices of the Int32 cells that a slot shares with the main thread. */
 export const CONTROL = {
@@ -46,7 +52,7 @@ export const CONTROL_BYTES = 64;
 
 /** Cells shared by all slots of an executor and its main thread; sizes in KiB, so that 2 TiB fit into an Int32. */
 export const MEMORY = {
-  /** The memory available to storage and execution (core/counted-budget.ts). */
+  /** The memory available to storage and execution (`managedBytes` in executor-size.ts). */
   budgetKib: 0,
   storageKib: 1,
   executionKib: 2,
@@ -65,6 +71,8 @@ export const MEMORY = {
   residentKib: 7,
   /** The target maximum for RSS, which is the executor's memory budget. */
   processKib: 8,
+  /** The untracked memory that the process may hold before the excess is assumed to be garbage. */
+  untrackedKib: 9,
 } as const;
 export const MEMORY_BYTES = 64;
 
@@ -190,13 +198,31 @@ export interface LocalOutput {
   readonly chunks?: SegmentChunks | undefined;
 }
 
-/**
- * The location of a segment or one of its chunks, listed in map partition order. `remote` stands for a run of
- * segments that arrive through the stream. An empty chunk ends each run.
- */
-export type SegmentLocation = (BlockLocation | { readonly at: "remote" }) & {
-  readonly mapPartition: number;
-};
+/** All map outputs of a shuffle. A slot may keep them until the generation changes. */
+export interface ShuffleOutputs {
+  /** By map partition. An output on another executor is described by its status. */
+  readonly outputs: readonly (LocalOutput | MapStatus)[];
+  readonly executors: ReadonlyMap<string, ExecutorAddress>;
+  /** The bytes that a task may have requested from other executors and not yet read. */
+  readonly fetchBytes: number;
+  readonly generation: number;
+}
+
+/** A request to another executor that a slot has planned. */
+export interface SegmentFetch {
+  readonly id: number;
+  /** Undefined if the driver no longer lists the executor. */
+  readonly address: ExecutorAddress | undefined;
+  readonly request: SegmentsRequest;
+  /** The first output in the request's range. */
+  readonly first: MapStatus;
+}
+export interface FetchFailure {
+  /** Why the request failed. Undefined if the reply lacked the segment, or it was damaged. */
+  readonly error: string | undefined;
+  readonly isUnreachable: boolean;
+}
+export type FetchOutcome = { readonly body: Uint8Array } | FetchFailure;
 
 export type SlotRequest =
   | { readonly op: "block"; readonly name: string }
@@ -204,12 +230,16 @@ export type SlotRequest =
   | { readonly op: "put"; readonly name: string; readonly bytes: Uint8Array; readonly level: string }
   /** Releases the lock that the task took when `cached` found nothing. */
   | { readonly op: "unlock"; readonly name: string }
+  | { readonly op: "mapOutputs"; readonly shuffleId: number }
+  /** Starts requests, and waits for the one with the id `take`. The first call opens the stream that holds the replies. */
   | {
-      readonly op: "segments";
-      readonly shuffleId: number;
-      readonly reducePartition: number;
-      readonly mapRange?: readonly [number, number] | undefined;
+      readonly op: "fetchSegments";
+      readonly stream: number | undefined;
+      readonly start: readonly SegmentFetch[];
+      readonly take: number | undefined;
     }
+  /** Asks the driver where an output is now. Replies with true if another executor or attempt has it. */
+  | { readonly op: "hasMoved"; readonly shuffleId: number; readonly status: MapStatus }
   /** Copies a module and the added files from the driver. `from` is the importing file's path on the driver. */
   | { readonly op: "fetchCode"; readonly from: string; readonly specifier?: string | undefined }
   | { readonly op: "driverFile"; readonly request: FileRequest; readonly bytes?: Uint8Array }
@@ -258,11 +288,9 @@ export interface SlotReplies {
   /** Whether the partition was kept, or the copy that another attempt stored first. */
   put: boolean | BlockLocation;
   unlock: undefined;
-  /** `stream` is set if any segments are remote. */
-  segments:
-    | { readonly segments: readonly SegmentLocation[]; readonly stream?: number | undefined }
-    /** The outputs of a fully local shuffle. The slot may cache them until the generation changes. */
-    | { readonly outputs: readonly LocalOutput[]; readonly generation: number };
+  mapOutputs: ShuffleOutputs;
+  fetchSegments: { readonly stream: number; readonly outcome: FetchOutcome | undefined };
+  hasMoved: boolean;
   nextChunks: { readonly chunks: readonly Uint8Array[]; readonly done: boolean };
   openFile: { readonly stream: number };
   calls: CallsReply;

@@ -4,12 +4,15 @@ import { OutputTable } from "./output-table.js";
 
 /** Outputs that have rows for these reduce partitions; undefined: for all. */
 const table = (...outputs: (readonly number[] | undefined)[]) =>
-  new OutputTable(
-    outputs.map(
+  new OutputTable({
+    executors: new Map(),
+    fetchBytes: 0,
+    generation: 0,
+    outputs: outputs.map(
       (partitions, mapPartition) =>
         ({ mapPartition, partitions: partitions && Uint32Array.from(partitions) }) as unknown as LocalOutput,
     ),
-  );
+  });
 
 function readBy(outputs: OutputTable, reducePartition: number, from = 0): number[] {
   const read: number[] = [];

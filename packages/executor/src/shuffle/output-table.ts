@@ -1,25 +1,28 @@
-import type { LocalOutput } from "../shared/slot-messages.js";
+import type { ShuffleOutputs } from "../shared/slot-messages.js";
+
+type Output = ShuffleOutputs["outputs"][number];
 
 /**
- * The map outputs of a fully local shuffle, by map partition. Thousands of small files read by as many reduce tasks
- * produce millions of empty segments, so if the outputs list their non-empty partitions, an inverted index lets a task
- * skip the empty ones.
+ * The map outputs of a shuffle, by map partition. Thousands of small files read by as many reduce tasks produce millions
+ * of empty segments, so if the outputs list their non-empty partitions, an inverted index lets a task skip the empty ones.
  */
 export class OutputTable {
-  readonly outputs: readonly LocalOutput[];
+  readonly shuffle: ShuffleOutputs;
+  readonly outputs: readonly Output[];
   /**
    * Map partitions grouped by reduce partition, ascending within each group, and the start of each group. Undefined if
    * any output does not list its partitions.
    */
   readonly #writers: { readonly of: Uint32Array; readonly starts: Uint32Array } | undefined;
 
-  constructor(outputs: readonly LocalOutput[]) {
-    this.outputs = outputs;
-    this.#writers = writersOf(outputs);
+  constructor(shuffle: ShuffleOutputs) {
+    this.shuffle = shuffle;
+    this.outputs = shuffle.outputs;
+    this.#writers = writersOf(shuffle.outputs);
   }
 
   /** Returns the first output at or after map partition `from` that may have rows for the reduce partition. */
-  next(reducePartition: number, from: number): LocalOutput | undefined {
+  next(reducePartition: number, from: number): Output | undefined {
     if (this.#writers === undefined) return this.outputs[from];
     const { of: mapPartitions, starts } = this.#writers;
     const end = starts[reducePartition + 1] ?? 0;
@@ -34,8 +37,8 @@ export class OutputTable {
 }
 
 /** Counting sort of all segments by their reduce partition. */
-function writersOf(outputs: readonly LocalOutput[]) {
-  const named: Uint32Array[] = [];
+function writersOf(outputs: readonly Output[]) {
+  const named: (Uint32Array | readonly number[])[] = [];
   let reduceCount = 0;
   let segmentCount = 0;
   for (const { partitions } of outputs) {

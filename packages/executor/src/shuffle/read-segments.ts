@@ -2,15 +2,16 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
+import type { MapStatus } from "@volley/engine/wire/messages.js";
 import { segmentChunks } from "../blocks/segment-chunks.js";
 import { type FileRange, readBlockFile } from "../io/read-block-file.js";
-import { readStream } from "../io/read-stream.js";
-import { recordSharedBytes } from "../shared/shared-memory.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
-import type { LocalOutput, SegmentLocation } from "../shared/slot-messages.js";
-import type { LocalOutputCache } from "./local-output-cache.js";
+import type { FetchFailure } from "../shared/slot-messages.js";
+import type { OutputCache } from "./output-cache.js";
 import { OutputTable } from "./output-table.js";
+import { RemoteSegments } from "./remote-segments.js";
 
 export interface SegmentRead {
   readonly shuffleId: number;
@@ -20,83 +21,85 @@ export interface SegmentRead {
   readonly executorId: string;
 }
 
+type Channel = Pick<SlotChannel, "ask" | "post">;
+
 /**
- * For a fully local shuffle, only the output being read is held. Outputs that are evicted during the read can therefore
- * free their memory, and are read from disk instead.
+ * Of the local outputs, only the one being read is held. Outputs that are evicted during the read can therefore free their
+ * memory, and are read from disk instead.
  */
-export function* readSegments(channel: SlotChannel, cache: LocalOutputCache, read: SegmentRead): Generator<Uint8Array> {
-  for (let next = read.mapRange?.[0] ?? 0; ; ) {
-    const step = stepAt(channel, cache, read, next);
-    if ("segments" in step) return yield* mixedSegments(channel, step.segments, step.stream, read);
-    if (step.output === undefined) return;
-    yield* localSegments(step.output, read);
-    next = step.output.mapPartition + 1;
+export function* readSegments(channel: Channel, cache: OutputCache, read: SegmentRead): Generator<Uint8Array> {
+  let from: number | undefined = read.mapRange?.[0] ?? 0;
+  while (from !== undefined) from = yield* readFrom(channel, cache, read, from);
+}
+
+/** Reads from map partition `from` on. If an output turns out to have moved, returns its map partition. */
+function* readFrom(
+  channel: Channel,
+  cache: OutputCache,
+  read: SegmentRead,
+  from: number,
+): Generator<Uint8Array, number | undefined> {
+  const { order, remote } = planRead(channel, tableOf(channel, cache, read), read, from);
+  try {
+    remote.prefetch();
+    for (const step of order) {
+      if (typeof step === "number") {
+        const output = tableOf(channel, cache, read).outputs[step];
+        if (output === undefined || !("location" in output)) return step;
+        for (const { location } of segmentChunks(output, read.reducePartition))
+          yield location.at === "memory" ? location.bytes : fromDisk(location, step, read);
+        continue;
+      }
+      const failure = yield* remote.nextSegment();
+      if (failure === undefined) continue;
+      // A segment cannot be assembled from chunks of two different attempts.
+      if (failure.isBegun) throw lost(step, read, failure, "cannot be read to its end");
+      // The cached locations may predate a recomputed or migrated output.
+      if (channel.ask({ op: "hasMoved", shuffleId: read.shuffleId, status: step })) return step.mapPartition;
+      throw lost(step, read, failure, "is no longer at its reported location");
+    }
+    return undefined;
+  } finally {
+    remote.close();
   }
 }
 
-type Step =
-  | { readonly output: LocalOutput | undefined }
-  | { readonly segments: readonly SegmentLocation[]; readonly stream?: number | undefined };
-
-/**
- * Returns the first output with rows at or after map partition `next` (undefined at the end). If the shuffle is not
- * fully local, returns the locations of the remaining segments instead.
- */
-function stepAt(channel: SlotChannel, cache: LocalOutputCache, read: SegmentRead, next: number): Step {
+/** Lists the outputs that may have rows. A local one is given by its map partition, so that the list holds no bytes. */
+function planRead(channel: Channel, table: OutputTable, read: SegmentRead, from: number) {
   const { shuffleId, reducePartition } = read;
   const until = read.mapRange?.[1] ?? Number.POSITIVE_INFINITY;
-  let outputs = cache.get(shuffleId);
-  if (outputs === undefined) {
-    const mapRange = next === 0 && read.mapRange === undefined ? undefined : ([next, until] as const);
-    const answer = channel.ask({ op: "segments", shuffleId, reducePartition, mapRange });
-    if (!("outputs" in answer)) return answer;
-    outputs = new OutputTable(answer.outputs);
-    cache.set(shuffleId, outputs, answer.generation);
-  }
-  const output = outputs.next(reducePartition, next);
-  assert(output === undefined || output.mapPartition >= next, "all outputs are present and indexed by map partition");
-  return { output: output === undefined || output.mapPartition >= until ? undefined : output };
-}
-
-function* localSegments(output: LocalOutput, read: SegmentRead): Generator<Uint8Array> {
-  for (const { location } of segmentChunks(output, read.reducePartition))
-    yield location.at === "memory" ? location.bytes : fromDisk(location, output.mapPartition, read);
-}
-
-function* mixedSegments(
-  channel: SlotChannel,
-  segments: readonly SegmentLocation[],
-  stream: number | undefined,
-  read: SegmentRead,
-): Generator<Uint8Array> {
-  const remote = stream === undefined ? undefined : readStream(channel, stream);
-  try {
-    for (const segment of segments) {
-      if (segment.at === "disk") {
-        yield fromDisk(segment, segment.mapPartition, read);
-        continue;
-      }
-      if (segment.at === "memory") {
-        recordSharedBytes(segment.bytes.byteLength);
-        yield segment.bytes;
-        continue;
-      }
-      for (let bytes = nextOf(remote); bytes.length > 0; bytes = nextOf(remote)) {
-        recordSharedBytes(bytes.byteLength);
-        yield bytes;
-      }
+  const order: (number | MapStatus)[] = [];
+  const outputs: MapStatus[] = [];
+  for (let next = from; ; ) {
+    const output = table.next(reducePartition, next);
+    if (output === undefined || output.mapPartition >= until) break;
+    assert(output.mapPartition >= next, "all outputs are present and indexed by map partition");
+    next = output.mapPartition + 1;
+    if (segmentOf(output.partitions, reducePartition) < 0) continue;
+    if ("location" in output) {
+      order.push(output.mapPartition);
+    } else if (output.meanSegmentBytes > 0) {
+      order.push(output);
+      outputs.push(output);
     }
-  } finally {
-    remote?.return(undefined);
   }
+  const { executors, fetchBytes } = table.shuffle;
+  return { order, remote: new RemoteSegments(channel, { shuffleId, reducePartition, outputs, executors, fetchBytes }) };
 }
 
-function nextOf(remote: Iterator<Uint8Array> | undefined): Uint8Array {
-  const next = remote?.next();
-  if (next === undefined || next.done === true) {
-    throw new VolleyError("INTERNAL", "the stream of remote segments ended before its last segment");
-  }
-  return next.value;
+function tableOf(channel: Channel, cache: OutputCache, { shuffleId }: SegmentRead): OutputTable {
+  const cached = cache.get(shuffleId);
+  if (cached !== undefined) return cached;
+  const table = new OutputTable(channel.ask({ op: "mapOutputs", shuffleId }));
+  cache.set(shuffleId, table);
+  return table;
+}
+
+function lost(status: MapStatus, { shuffleId }: SegmentRead, failure: FetchFailure, what: string): TaskFetchError {
+  const { mapPartition, executorId } = status;
+  const why = failure.error === undefined ? `on executor ${executorId} ${what}` : `cannot be fetched: ${failure.error}`;
+  const fetch = { shuffleId, mapPartition, executorId, ...(failure.isUnreachable && { isUnreachable: true }) };
+  return new TaskFetchError(fetch, `map output ${mapPartition} of shuffle ${shuffleId} ${why}`);
 }
 
 function fromDisk(range: FileRange, mapPartition: number, { shuffleId, executorId }: SegmentRead): Uint8Array {

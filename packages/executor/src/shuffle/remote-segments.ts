@@ -1,311 +1,233 @@
 /**
- * Prefetches the remote segments of one reduce partition and delivers them in map partition order.
+ * Plans, in the slot, the requests for the remote segments of one reduce partition, and checks their replies. The main thread
+ * only sends them (segment-fetches.ts).
  *
- * Bytes in flight are limited per task and per executor. A request is sent if it fits under both limits, or if the task
- * has nothing in flight, so that an oversized segment still makes progress and no task waits forever for another.
+ * A request asks one executor for a range of map partitions. Requests are started in the order in which they are needed,
+ * while their bytes fit under the task's limit. The one that the reader waits for is always started.
  *
  * The size of a segment is only estimated until its holder has replied. The holder leaves out what exceeds the estimate
- * of a request, and those segments are requested again with their exact sizes, so skew cannot overrun the limits.
+ * of a request, and those segments are requested again with their exact sizes, so skew cannot overrun the limit.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
+import { crc32 as zlibCrc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
-import type { MapStatus } from "@volley/engine/wire/messages.js";
-import type { ChunkSource } from "../io/chunk-source.js";
-import type { BlockClient } from "../net/block-client.js";
-import type { FetchBudget } from "../net/fetch-budget.js";
-import type { ShuffleLocations } from "./shuffle-location-cache.js";
+import type { ExecutorAddress, MapStatus } from "@volley/engine/wire/messages.js";
+import { decodeSegmentsReply, type ReceivedSegment } from "@volley/engine/wire/segments-reply.js";
+import { recordSharedBytes } from "../shared/shared-memory.js";
+import type { SlotChannel } from "../shared/slot-channel.js";
+import type { FetchFailure, SegmentFetch } from "../shared/slot-messages.js";
 
-/** Bytes per request: small enough that several requests can run concurrently within the limit. */
+const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
+
+/** The bytes of a request. The reader holds a reply of each executor, and the next ones should fit beside those. */
 const REQUEST_BYTES_MAX = 8 << 20;
-const REQUEST_SEGMENTS_MAX = 1_000;
+const REQUEST_BYTES_MIN = 64 << 10;
+const REQUESTS_PER_EXECUTOR = 2;
+/** Bounds the time for which one request occupies the holder's main thread. */
+const REQUEST_SEGMENTS_MAX = 4_096;
 /** Estimates are this much above the mean size, so that few segments need a second request. */
 const ESTIMATE_FACTOR = 1.5;
 const ESTIMATE_EXTRA_BYTES = 1 << 10;
-const END_OF_RUN = new Uint8Array(0);
-/** The pauses before further attempts to reach an executor, which let a brief network fault pass. */
-const RETRY_PAUSES_MS = [500, 1_000, 2_000];
-/** After the first retry, no other one begins later than this, because attempts that time out have waited long enough. */
-const RETRY_LIMIT_MS = 10_000;
-
-interface SegmentRequest {
-  /** Position in the delivery order. */
-  readonly position: number;
-  readonly status: MapStatus;
-  /** The size of the whole segment, if it is known. */
-  readonly bytes: number | undefined;
-  /** Bytes of the segment received so far. */
-  readonly from: number;
-}
-
-interface Fetch {
-  readonly executorId: string;
-  readonly segments: SegmentRequest[];
-  /** Bytes counted as in flight: the expected size of the response. */
-  bytes: number;
-}
 
 export interface RemoteRead {
   readonly shuffleId: number;
   readonly reducePartition: number;
   /** Outputs on other executors that may have rows for the reduce partition, by map partition. */
   readonly outputs: readonly MapStatus[];
-  /** The positions in `outputs` after which an empty chunk is delivered, because the reader turns to local segments. */
-  readonly runEnds: ReadonlySet<number>;
-  readonly locations: ShuffleLocations;
-  readonly refresh: () => Promise<ShuffleLocations>;
+  readonly executors: ReadonlyMap<string, ExecutorAddress>;
+  /** The limit for bytes that have been requested and not yet read. */
+  readonly fetchBytes: number;
 }
 
-export class RemoteSegments implements ChunkSource {
-  readonly #read: RemoteRead;
-  readonly #client: BlockClient;
-  readonly #budget: FetchBudget;
-  readonly #fetches: Fetch[];
-  /** Received chunks by segment, in order. */
-  readonly #arrived: Uint8Array[][];
-  /** Bytes of the current segment that have been delivered. */
-  #deliveredBytes = 0;
-  /** The size of each segment, which is infinite until it is known. */
-  readonly #sizes: number[];
-  #locations: ShuffleLocations;
-  /** Why the last request to an executor failed. */
-  readonly #executorToError = new Map<string, VolleyError>();
-  #refreshed: Promise<ShuffleLocations> | undefined;
-  #nextFetch = 0;
-  /** The first segment that has not been fully delivered. */
-  #cursor = 0;
-  #inFlight = 0;
-  #failure: unknown;
-  #closed = false;
-  #wake: () => void = () => undefined;
+/** One chunk of one output's segment. */
+interface WantedChunk {
+  readonly status: MapStatus;
+  readonly index: number;
+  /** Its expected size. */
+  bytes: number;
+  fetch: Fetch | undefined;
+  /** Set when it has arrived. An empty segment has one empty chunk. */
+  outcome: Uint8Array | FetchFailure | undefined;
+  /** The segment's next chunk, which is known once the first has been described. */
+  next: WantedChunk | undefined;
+}
 
-  constructor(read: RemoteRead, client: BlockClient, budget: FetchBudget) {
+/** A request for chunks that are on the same executor and have the same index. */
+interface Fetch {
+  readonly id: number;
+  readonly chunks: WantedChunk[];
+  readonly isEstimate: boolean;
+  /** The bytes that count toward the limit: first the expected size of the reply, and then its real size. */
+  bytes: number;
+  /** The chunks that have arrived and keep the reply in memory. */
+  unread: number;
+}
+
+const NOT_SERVED: FetchFailure = { error: undefined, isUnreachable: false };
+
+export class RemoteSegments {
+  readonly #channel: Pick<SlotChannel, "ask" | "post">;
+  readonly #read: RemoteRead;
+  readonly #requestBytes: number;
+  /** The first chunk of each segment that has not been read, with the next one last. */
+  readonly #segments: WantedChunk[];
+  /** The requests that have not been started, with the one that is needed first last. */
+  readonly #planned: Fetch[] = [];
+  #lastId = 0;
+  #inFlight = 0;
+  #stream: number | undefined;
+
+  constructor(channel: Pick<SlotChannel, "ask" | "post">, read: RemoteRead) {
+    this.#channel = channel;
     this.#read = read;
-    this.#locations = read.locations;
-    this.#client = client;
-    this.#budget = budget;
-    this.#sizes = read.outputs.map(() => Number.POSITIVE_INFINITY);
-    this.#arrived = read.outputs.map(() => []);
-    this.#fetches = planFetches(
-      read.outputs.map((status, position) => ({ position, status, bytes: undefined, from: 0 })),
-    );
-    this.#pump();
+    const shareBytes = read.fetchBytes / REQUESTS_PER_EXECUTOR / Math.max(1, read.executors.size - 1);
+    this.#requestBytes = Math.max(REQUEST_BYTES_MIN, Math.min(REQUEST_BYTES_MAX, shareBytes));
+    this.#segments = read.outputs.map((status) => {
+      const estimate = Math.ceil(status.meanSegmentBytes * ESTIMATE_FACTOR) + ESTIMATE_EXTRA_BYTES;
+      return wantedChunk(status, 0, Math.min(estimate, REQUEST_BYTES_MAX));
+    });
+    this.#plan(this.#segments, true);
+    this.#segments.reverse();
   }
 
-  async next(): Promise<{ chunks: readonly Uint8Array[]; done: boolean }> {
-    while (this.#isWaiting) {
-      if (this.#failure !== undefined) throw this.#failure;
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
+  /** Starts the first requests, so that they overlap with reading local segments. */
+  prefetch(): void {
+    this.#exchange(undefined);
+  }
+
+  /** Yields the chunks of the next output's segment. If one cannot be read, returns why, and whether others were yielded. */
+  *nextSegment(): Generator<Uint8Array, (FetchFailure & { readonly isBegun: boolean }) | undefined> {
+    for (let chunk = this.#segments.pop(); chunk !== undefined; chunk = chunk.next) {
+      while (chunk.outcome === undefined) this.#exchange(chunk.fetch);
+      const { outcome, fetch } = chunk;
+      if (!(outcome instanceof Uint8Array)) return { ...outcome, isBegun: chunk.index > 0 };
+      if (outcome.length === 0 || fetch === undefined) continue;
+      chunk.outcome = undefined;
+      yield outcome;
+      fetch.unread--;
+      if (fetch.unread === 0) this.#inFlight -= fetch.bytes;
     }
-    const chunks: Uint8Array[] = [];
-    let bytes = 0;
-    for (; this.#cursor < this.#arrived.length; this.#cursor++) {
-      for (const chunk of this.#arrived[this.#cursor]!.splice(0)) {
-        chunks.push(chunk);
-        bytes += chunk.byteLength;
-        this.#deliveredBytes += chunk.byteLength;
-      }
-      if (this.#deliveredBytes < this.#sizes[this.#cursor]!) break;
-      this.#deliveredBytes = 0;
-      if (this.#read.runEnds.has(this.#cursor)) chunks.push(END_OF_RUN);
-    }
-    this.#release(bytes);
-    this.#pump();
-    return { chunks, done: this.#cursor === this.#arrived.length };
+    return undefined;
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#release(this.#inFlight);
+    if (this.#stream !== undefined) this.#channel.post({ type: "closeStream", stream: this.#stream });
   }
 
-  /** Whether nothing of the current segment can be delivered yet. */
-  get #isWaiting(): boolean {
-    return this.#arrived[this.#cursor]?.length === 0 && this.#sizes[this.#cursor] !== 0;
-  }
-
-  #release(bytes: number): void {
-    this.#inFlight -= bytes;
-    this.#budget.release(bytes);
-  }
-
-  #pump(): void {
-    while (!this.#closed && this.#failure === undefined && this.#nextFetch < this.#fetches.length) {
-      const { bytes } = this.#fetches[this.#nextFetch]!;
-      const fits = this.#inFlight + bytes <= this.#budget.taskBytesMax && this.#budget.fits(bytes);
-      if (this.#inFlight > 0 && !fits && !this.#promoteAwaitedFetch()) {
-        this.#budget.onRelease(() => this.#pump());
-        return;
+  /** Groups chunks, which are in reading order, into requests. */
+  #plan(chunks: readonly WantedChunk[], isEstimate: boolean): void {
+    if (chunks.length === 0) return;
+    const executorToFetch = new Map<string, Fetch>();
+    for (const chunk of chunks) {
+      const { executorId } = chunk.status;
+      let fetch = chunk.index === 0 ? executorToFetch.get(executorId) : undefined;
+      if (
+        fetch === undefined ||
+        fetch.bytes + chunk.bytes > this.#requestBytes ||
+        fetch.chunks.length === REQUEST_SEGMENTS_MAX
+      ) {
+        fetch = { id: ++this.#lastId, chunks: [], isEstimate, bytes: 0, unread: 0 };
+        this.#planned.push(fetch);
+        if (chunk.index === 0) executorToFetch.set(executorId, fetch);
       }
-      const fetch = this.#fetches[this.#nextFetch++]!;
-      this.#adjustInFlight(fetch.bytes);
-      this.#run(fetch).catch((error: unknown) => {
-        this.#failure ??= error;
-        this.#wake();
-      });
+      fetch.chunks.push(chunk);
+      fetch.bytes += chunk.bytes;
+      chunk.fetch = fetch;
     }
-  }
-
-  /**
-   * Moves the request that the reader is waiting for to the front, and returns false if there is none. That request must
-   * go out even over the limit: the bytes in flight may all belong to later segments, which cannot be released before it.
-   */
-  #promoteAwaitedFetch(): boolean {
-    if (!this.#isWaiting) return false;
-    const index = this.#fetches.findIndex(
-      ({ segments }, at) => at >= this.#nextFetch && segments[0]?.position === this.#cursor,
+    this.#planned.sort(
+      ({ chunks: [a] }, { chunks: [b] }) => b!.status.mapPartition - a!.status.mapPartition || b!.index - a!.index,
     );
-    if (index < 0) return false;
-    this.#fetches.splice(this.#nextFetch, 0, ...this.#fetches.splice(index, 1));
-    return true;
   }
 
-  async #run(fetch: Fetch): Promise<void> {
-    const missing = await this.#fetch(fetch);
-    this.#adjustInFlight(-fetch.bytes);
-    if (missing.length === 0) return;
-    const begun = missing.find(({ from }) => from > 0);
-    // A segment cannot be assembled from chunks of two different attempts.
-    if (begun !== undefined) throw this.#lost(begun.status, "cannot be read to its end");
-    // Retry once with fresh locations, because the cached ones may predate a recomputed output.
-    this.#refreshed ??= this.#read.refresh();
-    this.#locations = await this.#refreshed;
-    for (const again of planFetches(this.#relocate(missing))) {
-      this.#adjustInFlight(again.bytes);
-      const [lost] = await this.#fetch(again);
-      if (lost !== undefined) throw this.#lost(lost.status, "cannot be read");
+  /** Starts the requests that fit, and waits for the reply to `awaited`. All requests before that one have been answered. */
+  #exchange(awaited: Fetch | undefined): void {
+    const start: SegmentFetch[] = [];
+    for (let fetch = this.#planned.at(-1); fetch !== undefined; fetch = this.#planned.at(-1)) {
+      if (fetch !== awaited && this.#inFlight + fetch.bytes > this.#read.fetchBytes) break;
+      this.#planned.pop();
+      this.#inFlight += fetch.bytes;
+      start.push(this.#messageOf(fetch));
     }
+    if (start.length === 0 && awaited === undefined) return;
+    const { stream, outcome } = this.#channel.ask({
+      op: "fetchSegments",
+      stream: this.#stream,
+      start,
+      take: awaited?.id,
+    });
+    this.#stream = stream;
+    if (awaited === undefined || outcome === undefined) return;
+    this.#inFlight -= awaited.bytes;
+    if ("body" in outcome) this.#receive(awaited, outcome.body);
+    else failChunks(awaited, outcome);
   }
 
-  /** Queues the segments that arrive and returns the missing ones. */
-  async #fetch(fetch: Fetch): Promise<readonly SegmentRequest[]> {
-    const address = this.#locations.executors.get(fetch.executorId);
-    if (address === undefined) return fetch.segments;
-    const { shuffleId, reducePartition } = this.#read;
-    const outputs = fetch.segments.map(({ status, from }) => ({
-      mapPartition: status.mapPartition,
-      attempt: status.attempt,
-      ...(from === 0 ? {} : { from }),
-    }));
-    const limit = fetch.segments[0]!.bytes === undefined ? { bytesMax: fetch.bytes } : {};
-    let segments: Awaited<ReturnType<BlockClient["segments"]>>;
+  #messageOf({ id, chunks, isEstimate, bytes }: Fetch): SegmentFetch {
+    const { shuffleId, reducePartition, executors } = this.#read;
+    const { status: first, index } = chunks[0]!;
+    const address = executors.get(first.executorId);
+    const mapRange: [number, number] = [first.mapPartition, chunks.at(-1)!.status.mapPartition + 1];
+    const request = { shuffleId, reducePartition, mapRange, chunk: index, ...(isEstimate && { bytesMax: bytes }) };
+    return { id, address, request, first };
+  }
+
+  #receive(fetch: Fetch, body: Uint8Array): void {
+    recordSharedBytes(body.byteLength);
+    let received: ReceivedSegment[];
     try {
-      const request = () => this.#client.segments(address, { shuffleId, reducePartition, outputs, ...limit });
-      segments = await this.#retry(request, fetch.segments[0]!.status);
-      this.#executorToError.delete(fetch.executorId);
+      received = decodeSegmentsReply(body);
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
-      this.#executorToError.set(fetch.executorId, error);
-      return fetch.segments;
+      return failChunks(fetch, { error: error.message, isUnreachable: false });
     }
-    if (this.#closed) return [];
-    const missing: SegmentRequest[] = [];
-    const unfinished: SegmentRequest[] = [];
-    let receivedBytes = 0;
-    for (const [index, segment] of segments.entries()) {
-      const wanted = fetch.segments[index]!;
-      // A request with exact sizes has no limit, so nothing may be left out of its reply.
-      if (segment === undefined || (segment.chunk.length === 0 && wanted.bytes !== undefined)) {
-        missing.push(wanted);
+    const again: WantedChunk[] = [];
+    let at = 0;
+    for (const chunk of fetch.chunks) {
+      // The holder may also have outputs of attempts that the driver has not accepted.
+      while (at < received.length && isBefore(received[at]!, chunk.status)) at++;
+      const segment = received[at];
+      if (segment?.mapPartition !== chunk.status.mapPartition || segment.attempt !== chunk.status.attempt) {
+        chunk.outcome = NOT_SERVED;
         continue;
       }
-      const { chunk, segmentBytes: bytes } = segment;
-      this.#sizes[wanted.position] = bytes;
-      receivedBytes += chunk.length;
-      if (chunk.length > 0) this.#arrived[wanted.position]!.push(chunk);
-      const from = wanted.from + chunk.length;
-      if (from < bytes) unfinished.push({ ...wanted, bytes, from });
-    }
-    this.#fetches.splice(this.#nextFetch, 0, ...planFetches(unfinished));
-    // Replace the estimate with the actual size. Missing segments are retried regardless of the limits.
-    this.#adjustInFlight(receivedBytes - fetch.bytes);
-    fetch.bytes = 0;
-    this.#wake();
-    this.#pump();
-    return missing;
-  }
-
-  /** Repeats a request that gets no answer, as long as the driver says that `status` is still the output's location. */
-  async #retry<T>(request: () => Promise<T>, status: MapStatus): Promise<T> {
-    const deadline = performance.now() + RETRY_LIMIT_MS;
-    for (let retries = 0; ; retries++) {
-      try {
-        return await request();
-      } catch (error) {
-        const pauseMs = RETRY_PAUSES_MS[retries];
-        const isLate = retries > 0 && performance.now() > deadline;
-        if (!isUnreachable(error) || pauseMs === undefined || isLate || this.#closed) throw error;
-        this.#refreshed = this.#read.refresh();
-        const { outputs } = await this.#refreshed;
-        if (!outputs.some((now) => now.mapPartition === status.mapPartition && isSameOutput(now, status))) throw error;
-        await sleep(pauseMs);
-        if (this.#closed) throw error;
+      if (segment.isIncluded) {
+        chunk.outcome = segment.length > 0 && crc32(segment.bytes) === segment.crc32 ? segment.bytes : NOT_SERVED;
+        fetch.unread++;
+      } else if (segment.chunkCount === 0 && chunk.index === 0) {
+        chunk.outcome = segment.bytes;
+      } else if (fetch.isEstimate) {
+        chunk.bytes = segment.length;
+        again.push(chunk);
+      } else {
+        chunk.outcome = NOT_SERVED;
       }
+      if (fetch.isEstimate) addLaterChunks(chunk, segment, again);
     }
-  }
-
-  #adjustInFlight(bytes: number): void {
-    // `close` has already released all counted bytes.
-    if (this.#closed) return;
-    if (bytes < 0) return this.#release(-bytes);
-    this.#inFlight += bytes;
-    this.#budget.take(bytes);
-  }
-
-  #relocate(missing: readonly SegmentRequest[]): SegmentRequest[] {
-    const partitionToStatus = new Map(this.#locations.outputs.map((status) => [status.mapPartition, status]));
-    return missing.map((wanted) => {
-      const status = partitionToStatus.get(wanted.status.mapPartition);
-      if (status === undefined || isSameOutput(status, wanted.status))
-        throw this.#lost(wanted.status, "is no longer at its reported location");
-      // The recomputed output can have another size. None of the segment has been delivered yet.
-      return { ...wanted, status, bytes: undefined };
-    });
-  }
-
-  #lost(status: MapStatus, what: string): TaskFetchError {
-    const { shuffleId } = this.#read;
-    const { mapPartition, executorId } = status;
-    const error = this.#executorToError.get(executorId);
-    const why = error === undefined ? `on executor ${executorId} ${what}` : `cannot be fetched: ${error.message}`;
-    const fetch = { shuffleId, mapPartition, executorId, ...(isUnreachable(error) && { isUnreachable: true }) };
-    return new TaskFetchError(fetch, `map output ${mapPartition} of shuffle ${shuffleId} ${why}`);
+    fetch.bytes = body.byteLength;
+    if (fetch.unread > 0) this.#inFlight += fetch.bytes;
+    this.#plan(again, false);
   }
 }
 
-function isUnreachable(error: unknown): boolean {
-  return VolleyError.is(error, "FETCH_FAILED") && error.cause !== undefined;
+function wantedChunk(status: MapStatus, index: number, bytes: number): WantedChunk {
+  return { status, index, bytes, fetch: undefined, outcome: undefined, next: undefined };
 }
 
-function isSameOutput(a: MapStatus, b: MapStatus): boolean {
-  return a.executorId === b.executorId && a.attempt === b.attempt;
-}
-
-/** Groups nearby segments on the same executor into requests, ordered by their first segment. */
-function planFetches(segments: readonly SegmentRequest[]): Fetch[] {
-  const fetches: Fetch[] = [];
-  const open = new Map<string, Fetch>();
-  for (const segment of segments) {
-    const { executorId, meanSegmentBytes } = segment.status;
-    const wholeBytes = segment.bytes ?? Math.ceil(meanSegmentBytes * ESTIMATE_FACTOR) + ESTIMATE_EXTRA_BYTES;
-    // For a larger segment, the response contains only one chunk.
-    const bytes = Math.min(wholeBytes - segment.from, REQUEST_BYTES_MAX);
-    let fetch = open.get(executorId);
-    if (
-      fetch === undefined ||
-      fetch.bytes + bytes > REQUEST_BYTES_MAX ||
-      fetch.segments.length === REQUEST_SEGMENTS_MAX
-    ) {
-      fetch = { executorId, segments: [], bytes: 0 };
-      open.set(executorId, fetch);
-      fetches.push(fetch);
-    }
-    fetch.segments.push(segment);
-    fetch.bytes += bytes;
+/** Links the further chunks of a large segment to its first, whose size is the estimate for theirs. */
+function addLaterChunks(first: WantedChunk, { chunkCount, length }: ReceivedSegment, wanted: WantedChunk[]): void {
+  let last = first;
+  for (let index = 1; index < chunkCount; index++) {
+    last.next = wantedChunk(first.status, index, length);
+    last = last.next;
+    wanted.push(last);
   }
-  return fetches;
+}
+
+function failChunks(fetch: Fetch, failure: FetchFailure): void {
+  for (const chunk of fetch.chunks) chunk.outcome = failure;
+}
+
+function isBefore(segment: ReceivedSegment, status: MapStatus): boolean {
+  if (segment.mapPartition !== status.mapPartition) return segment.mapPartition < status.mapPartition;
+  return segment.attempt !== status.attempt;
 }

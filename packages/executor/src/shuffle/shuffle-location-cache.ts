@@ -54,6 +54,12 @@ export class ShuffleLocationCache {
   }
 }
 
+/** Returns whether another executor or attempt now has an output, or undefined if none has. */
+export function hasMoved(status: MapStatus, { outputs }: ShuffleLocations): boolean | undefined {
+  const now = outputs.find(({ mapPartition }) => mapPartition === status.mapPartition);
+  return now && (now.executorId !== status.executorId || now.attempt !== status.attempt);
+}
+
 export function shuffleLocationsOf(reply: LocationsReply, shuffleId: number): ShuffleLocations {
   const shuffle = reply.shuffles.find((candidate) => candidate.shuffleId === shuffleId);
   if (shuffle === undefined) throw new VolleyError("PROTOCOL", `the driver has no record of shuffle ${shuffleId}`);

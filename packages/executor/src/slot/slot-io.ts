@@ -34,7 +34,7 @@ import { HeapSampler } from "../shared/heap-sample.js";
 import { allocateShared, onSharedMemory, recordBorrowedBytes, recordSharedBytes } from "../shared/shared-memory.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { BlockLocation, SlotData } from "../shared/slot-messages.js";
-import type { LocalOutputCache } from "../shuffle/local-output-cache.js";
+import type { OutputCache } from "../shuffle/output-cache.js";
 import { readSegments } from "../shuffle/read-segments.js";
 import { SlotCancellation } from "./slot-cancellation.js";
 import { SlotMemory } from "./slot-memory.js";
@@ -45,7 +45,7 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
 export interface SlotBlocks {
   /** This and `garbage` persist across tasks. */
-  readonly outputs: LocalOutputCache;
+  readonly outputs: OutputCache;
   readonly garbage: GarbageTracker;
   /** The blocks that were sent with the task. */
   readonly inputBlocks: Map<string, Uint8Array>;
@@ -79,7 +79,7 @@ export class SlotIo implements TaskIo {
   };
   readonly #channel: SlotChannel;
   readonly #sampler: HeapSampler;
-  readonly #outputs: LocalOutputCache;
+  readonly #outputs: OutputCache;
   readonly #garbage: GarbageTracker;
   readonly #inputBlocks: Map<string, Uint8Array>;
   readonly #localDir: string;

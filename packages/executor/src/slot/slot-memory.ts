@@ -7,14 +7,16 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
+import { HEAP_MIB_MAX, STORAGE_FRACTION, slotShareBytes } from "@volley/engine/lib/memory/executor-size.js";
 import type { TaskMemory } from "@volley/engine/runtime/task/task-io.js";
-import { STORAGE_FRACTION } from "../core/counted-budget.js";
 import type { GarbageTracker } from "../shared/garbage-tracker.js";
 import type { HeapSampler } from "../shared/heap-sample.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import { CONTROL, MEMORY } from "../shared/slot-messages.js";
 
 const KIB = 1024;
+/** However large the budget is, the tables and sorts of one task must spill before they outgrow its heap. */
+const OPERATOR_BYTES_MAX = HEAP_MIB_MAX * KIB * KIB;
 /**
  * Total time a task waits for its minimum share before it spills. Other tasks may not reserve again for a long time.
  */
@@ -43,11 +45,13 @@ export class SlotMemory implements TaskMemory {
   readonly #control: Int32Array;
   readonly #memory: Int32Array;
   readonly #now: () => number;
-  readonly #slots: number;
+  readonly slots: number;
   readonly #sampler: HeapSampler | undefined;
   readonly #garbage: SlotMemoryHost["garbage"];
   /** Reserved bytes. The shared cells store this rounded up to KiB. */
   #reservedBytes = 0;
+  /** The part of the reserved bytes that is not held by operators. */
+  #externalBytes = 0;
   /** The peak of `#held`. */
   #peakBytes = 0;
   /** The total time spent waiting for memory. */
@@ -59,7 +63,7 @@ export class SlotMemory implements TaskMemory {
     memory: Int32Array,
     { now, garbage, sampler, slots = 1 }: SlotMemoryHost,
   ) {
-    this.#slots = slots;
+    this.slots = slots;
     this.#sampler = sampler;
     this.#garbage = garbage;
     this.#channel = channel;
@@ -69,6 +73,21 @@ export class SlotMemory implements TaskMemory {
   }
 
   reserve(bytes: number, isUrgent = false): boolean {
+    return this.#reservedBytes - this.#externalBytes + bytes <= OPERATOR_BYTES_MAX && this.#reserve(bytes, isUrgent);
+  }
+
+  reserveExternal(bytes: number): boolean {
+    if (!this.#reserve(bytes, false)) return false;
+    this.#externalBytes += bytes;
+    return true;
+  }
+
+  releaseExternal(bytes: number): void {
+    this.#externalBytes -= bytes;
+    this.release(bytes);
+  }
+
+  #reserve(bytes: number, isUrgent: boolean): boolean {
     assert(bytes >= 0, "a reservation is not negative");
     this.#sampler?.pass();
     this.#garbage.pass();
@@ -82,7 +101,7 @@ export class SlotMemory implements TaskMemory {
   }
 
   slotShare(): number {
-    return Math.floor((Atomics.load(this.#memory, MEMORY.budgetKib) * (1 - STORAGE_FRACTION)) / this.#slots) * KIB;
+    return slotShareBytes(this.slots, Atomics.load(this.#memory, MEMORY.budgetKib) * KIB);
   }
 
   spilled(): void {
@@ -104,6 +123,7 @@ export class SlotMemory implements TaskMemory {
     const isShort = this.#usedKib() > Atomics.load(this.#memory, MEMORY.budgetKib) * LOW_MEMORY_FRACTION;
     this.#sampler?.table(0, 0, 0);
     this.#reservedBytes = 0;
+    this.#externalBytes = 0;
     releaseExecutionMemory(this.#control, this.#memory);
     // Otherwise V8 would keep this task's garbage while the next tasks add theirs.
     if (isShort && this.#peakBytes >= COLLECT_BYTES_MIN) this.#garbage.collect();

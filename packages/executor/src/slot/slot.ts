@@ -31,7 +31,7 @@ import {
   type ToSlot,
 } from "../shared/slot-messages.js";
 import { ThreadVariables } from "../shared/task-environment.js";
-import { LocalOutputCache } from "../shuffle/local-output-cache.js";
+import { OutputCache } from "../shuffle/output-cache.js";
 import { refuseCapturedConnections } from "./captured-connections.js";
 import { reportChildProcesses } from "./child-processes.js";
 import { createCodeHost } from "./code-host.js";
@@ -78,7 +78,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
 class Slot {
   readonly #data: SlotData;
   readonly #channel: SlotChannel;
-  readonly #outputs: LocalOutputCache;
+  readonly #outputs: OutputCache;
   readonly #garbage: GarbageTracker;
   readonly #createStageRunner: CreateStageRunner;
   readonly #codeHost: CodeHost;
@@ -123,7 +123,7 @@ class Slot {
     this.#codeHost = this.#remoteCode ?? codeHost;
     this.#variables = new ThreadVariables(remoteRoot === undefined ? {} : { ...process.env });
     watchSharedMemory(new ProcessMemory(data.memory));
-    this.#outputs = new LocalOutputCache(data.memory);
+    this.#outputs = new OutputCache(data.memory);
     this.#garbage = new GarbageTracker(data.memory, () => {
       this.#outputs.clearIfStale();
       collectFreed();

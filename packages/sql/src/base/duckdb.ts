@@ -113,7 +113,7 @@ export function executionError(error: unknown): VolleyError {
   const { kind, text } = parseError(error);
   if (text.startsWith(INVALID_DATA_MARK)) return new VolleyError("INVALID_DATA", text.slice(INVALID_DATA_MARK.length));
   if (kind === "Out of Memory") {
-    const advice = "Raise executorMemoryMiB or shufflePartitions, or lower maxPartitionBytes";
+    const advice = "Raise executorMemoryMiB or shufflePartitions, use fewer slots, or lower maxPartitionBytes";
     return new VolleyError("OUT_OF_MEMORY", `DuckDB ran out of memory: ${text.split("\n")[0]}. ${advice}`);
   }
   if (kind === "IO") return new VolleyError("OUTPUT_FAILED", `a temporary file of a query failed: ${text}`);

@@ -265,10 +265,11 @@ export class BoundQuery {
     const distribution = this.#distribution(reason);
     const runner = await this.#runner(distribution, size);
     runner.gathersResult = output.kind === "files" && output.singleFile === true;
-    if (reason === undefined || reason === OUT_OF_MEMORY)
-      runner.groupsResultBy = partitionColumnsOf(output).map((key) =>
-        this.columns.findIndex(({ name }) => isSameName(name, key)),
-      );
+    if (reason === undefined || reason === OUT_OF_MEMORY) {
+      const keys = partitionColumnsOf(output);
+      runner.groupsResultBy = keys.map((key) => this.columns.findIndex(({ name }) => isSameName(name, key)));
+      runner.mergesSmallResult = output.kind === "files" && keys.length === 0;
+    }
     const items =
       typeof select === "function"
         ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)

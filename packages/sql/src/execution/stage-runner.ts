@@ -16,7 +16,7 @@ import {
 import { quoteName, selectList, withTables } from "../base/sql-text.js";
 import type { LogicalPlan } from "../logical/nodes.js";
 import { MIN_BYTES_PER_PARTITION, type PlannerInput } from "../planner/context.js";
-import { gather, groupForWrite } from "../planner/exchanges.js";
+import { gather, groupForWrite, mergeForWrite } from "../planner/exchanges.js";
 import {
   type AggregateStates,
   type Fragment,
@@ -92,6 +92,8 @@ export class StageRunner {
   #slotMemory: number | undefined;
   /** Whether one task must produce the whole result. */
   gathersResult = false;
+  /** Whether one task should write the result if it is small. */
+  mergesSmallResult = false;
   /** The positions of the columns by which the result is written to directories, or -1 for one that it lacks. */
   groupsResultBy: readonly number[] = [];
 
@@ -118,7 +120,9 @@ export class StageRunner {
   plan(): Relation {
     const input = this.#plannerInput();
     const result = planQuery(this.#query.plan, input);
-    return this.gathersResult ? gather(result, input) : groupForWrite(result, this.groupsResultBy, input);
+    if (this.gathersResult) return gather(result, input);
+    const merges = this.mergesSmallResult && isOptimized(this.#action.context, "mergeSmallPartitions");
+    return merges ? mergeForWrite(result, input) : groupForWrite(result, this.groupsResultBy, input);
   }
 
   #plannerInput(): PlannerInput {
@@ -248,6 +252,7 @@ export class StageRunner {
     const { context, settings } = this.#action;
     const name = this.#action.site.operator;
     let firstPartition = 0;
+    const stageTasks = fragments.reduce((sum, { tasks }) => sum + tasks, 0);
     const rdds = fragments.map((fragment) => {
       const inputs = fragment.inputs.map((input) => this.#taskInput(input));
       const spec: FragmentSpec = {
@@ -255,6 +260,7 @@ export class StageRunner {
         inputs: inputs.map(({ name, empty, reader, keyFilters }) => ({ name, empty, reader, keyFilters })),
         output,
         firstPartition,
+        stageTasks,
         timeZone: settings.timeZone,
         seed: Math.random(),
         uuidSalt: randomBytes(8).readBigUInt64LE(),

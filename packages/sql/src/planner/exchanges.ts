@@ -26,6 +26,8 @@ import { splitSkewed } from "./skew.js";
 export const REPEATABLE_BYTES = 2 ** 20;
 /** Each block of a stage is a file for the task that reads it, however small it is. */
 const REPEATABLE_BLOCKS = 64;
+/** Writing this much takes a fraction of a second, so it does not justify a file for each slot. */
+const SMALL_RESULT_BYTES = 4 * 2 ** 20;
 
 export function createStage(relation: Relation, output: StageOutput, states?: AggregateStates): Stage {
   const { fragments, columns, estimatedBytes, table } = relation;
@@ -199,11 +201,26 @@ export function groupBy(relation: Relation, keys: readonly string[], context: Pl
  */
 export function groupForWrite(result: Relation, positions: readonly number[], context: PlannerInput): Relation {
   const keys = positions.flatMap((position) => result.columns[position] ?? []);
-  const inputs = result.fragments.flatMap((fragment) => fragment.inputs);
-  const isSpread = inputs.some((input) => input.kind === "exchange" && !input.all);
-  const isRepartitioned = inputs.some(({ name }) => context.sources.get(name)?.kind === "repartition");
-  if (keys.length === 0 || !isSpread || isRepartitioned) return result;
+  if (keys.length === 0 || !isSpreadByPlanner(result, context)) return result;
   return splitSkewed(groupBy(result, keys, context), context);
+}
+
+/**
+ * Lets one task write a small result that a shuffle has spread over the slots. The rows are still computed in parallel, and
+ * are measured first, because a join can make far more of them than its estimate.
+ */
+export function mergeForWrite(result: Relation, context: PlannerInput): Relation {
+  const smallBytes = withinPartitionLimit(SMALL_RESULT_BYTES, context);
+  const isChosen = context.settings.shufflePartitions !== undefined || !isSpreadByPlanner(result, context);
+  if (isChosen || isSingle(result) || result.estimatedBytes > smallBytes) return result;
+  const stage = store(result);
+  return readStage(stage, context, { all: sizeOf(stage, context) <= smallBytes });
+}
+
+function isSpreadByPlanner({ fragments }: Relation, context: PlannerInput): boolean {
+  const inputs = fragments.flatMap((fragment) => fragment.inputs);
+  const isRepartitioned = inputs.some(({ name }) => context.sources.get(name)?.kind === "repartition");
+  return !isRepartitioned && inputs.some((input) => input.kind === "exchange" && !input.all);
 }
 
 /** Delays the stages that are built from a relation until the stages whose sizes chose their plan have finished. */

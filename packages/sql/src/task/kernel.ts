@@ -22,8 +22,9 @@ const POLL_MS = 20;
 
 export interface Kernel {
   readonly instance: DuckDBInstance;
-  /** The number of slots whose memory and cores the instance is set to use. */
+  /** The number of slots whose memory the instance is set to use. */
   slots: number;
+  threads: number;
   /** The open connections. One task can have several, for example if it turns `rdd()` into a DataFrame again. */
   connections: number;
   /** The version that each local file had when its footer could first be cached, by path. */
@@ -44,6 +45,14 @@ function slotMemory(): number {
   return Math.floor(runningTask().memory.slotShare * MEMORY_FRACTION);
 }
 
+/**
+ * Returns the number of slots whose memory each task of a stage may use. The tasks of a narrow stage divide half of the
+ * executor's among them, which leaves the other half to stages that run at the same time.
+ */
+export function sharesOf(stageTasks: number): number {
+  return Math.max(1, Math.floor(runningTask().memory.slots / 2 / stageTasks));
+}
+
 /** The task by which the driver learns `slotMemory`. */
 export function reportSlotMemory(): number[] {
   return [slotMemory()];
@@ -60,18 +69,18 @@ async function startKernel(task: TaskContext): Promise<Kernel> {
   const connection = await instance.connect();
   await connection.run(CORRECTED_FUNCTIONS);
   connection.closeSync();
-  return { instance, slots: 1, connections: 0, pathToVersion: new Map() };
+  return { instance, slots: 1, threads: 1, connections: 0, pathToVersion: new Map() };
 }
 
 /** Reserves the memory of up to `wanted` slots, as far as other tasks leave it, and returns for how many. */
-async function reserve(task: TaskContext, wanted: number): Promise<number> {
+async function reserve(task: TaskContext, wanted: number, isWhole: boolean): Promise<number> {
   const deadline = performance.now() + MEMORY_WAIT_MS;
   for (;;) {
     for (let slots = wanted; slots >= 1; slots >>= 1) {
       if (task.memory.reserve(slots * slotMemory())) return slots;
     }
     // A whole query holds nothing for which another task could be waiting.
-    if (wanted === 1 && performance.now() > deadline) {
+    if (!isWhole && performance.now() > deadline) {
       throw new VolleyError("OUT_OF_MEMORY", `other tasks did not free the ${slotMemory()} bytes that DuckDB needs`);
     }
     await setTimeout(POLL_MS);
@@ -98,8 +107,8 @@ export class KernelConnection {
     this.#task = task;
   }
 
-  /** With more than one of `slots`, DuckDB uses the threads and the memory of that many. */
-  static async open(timeZone: string, slots = 1): Promise<KernelConnection> {
+  /** With more than one of `slots`, DuckDB uses the memory of that many, and with `isParallel` also their cores. */
+  static async open(timeZone: string, slots = 1, isParallel = false): Promise<KernelConnection> {
     const task = runningTask();
     const kernel = await deferTermination(() =>
       task.resource(
@@ -108,15 +117,17 @@ export class KernelConnection {
         ({ instance }) => instance.closeSync(),
       ),
     );
-    const reserved = kernel.connections === 0 ? await reserve(task, slots) : kernel.slots;
+    const reserved = kernel.connections === 0 ? await reserve(task, slots, isParallel && slots > 1) : kernel.slots;
     const connection = new KernelConnection(kernel, await deferTermination(() => kernel.instance.connect()), task);
     kernel.connections++;
     task.addTaskCompletionListener(() => connection.close());
-    const isResized = reserved !== kernel.slots;
+    const memory = reserved * slotMemory();
+    const wantedThreads = isParallel ? Math.max(1, Math.min(reserved, Math.floor(memory / MIN_BYTES_PER_THREAD))) : 1;
+    const threads = kernel.connections === 1 ? wantedThreads : kernel.threads;
+    const isResized = reserved !== kernel.slots || threads !== kernel.threads;
     kernel.slots = reserved;
+    kernel.threads = threads;
     if (isResized) {
-      const memory = reserved * slotMemory();
-      const threads = Math.max(1, Math.min(reserved, Math.floor(memory / MIN_BYTES_PER_THREAD)));
       // Not cancellable, because the settings must agree with `slots` for the next task.
       await connection.native.run(`SET threads = ${threads}; SET memory_limit = '${memory}B'`);
     }
@@ -207,7 +218,7 @@ export class KernelConnection {
       for (let state = pending.runTask(); state !== RESULT_READY; state = pending.runTask()) {
         if (this.#task.signal.aborted) this.native.interrupt();
         this.#task.signal.throwIfAborted();
-        if (state === NO_TASKS_AVAILABLE) await (this.kernel.slots > 1 ? setTimeout(1) : setImmediate());
+        if (state === NO_TASKS_AVAILABLE) await (this.kernel.threads > 1 ? setTimeout(1) : setImmediate());
       }
       return await pending.getResult();
     } finally {

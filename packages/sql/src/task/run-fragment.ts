@@ -19,7 +19,7 @@ import {
   type StagedFile,
   stageParts,
 } from "./file-scan.js";
-import { KernelConnection, newScratchDirectory } from "./kernel.js";
+import { KernelConnection, newScratchDirectory, sharesOf } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
@@ -49,6 +49,8 @@ export interface FragmentSpec {
   readonly output: Output;
   /** The index in the stage of the fragment's first task. */
   readonly firstPartition: number;
+  /** The number of tasks of the stage. */
+  readonly stageTasks: number;
   readonly timeZone: string;
   /** From 0 to 1. Seeds `random()`, so that a task that runs again returns the same rows. */
   readonly seed: number;
@@ -91,7 +93,8 @@ export async function runFragment(
 ): Promise<Rows> {
   // Exchanges are read before DuckDB's memory is reserved, because fetching them needs memory too.
   const received = await receive(spec, parameters);
-  const connection = await KernelConnection.open(spec.timeZone, spec.whole?.slots);
+  const { slots = sharesOf(spec.stageTasks) } = spec.whole ?? {};
+  const connection = await KernelConnection.open(spec.timeZone, slots, spec.whole !== undefined);
   connection.parameters = bindParameters(spec.whole?.parameters ?? []);
   let functionError: unknown;
   bindFunctions(connection, functions, (error) => {

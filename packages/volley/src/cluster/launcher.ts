@@ -14,9 +14,11 @@ import { type BootOptions, DEFAULT_WAIT_MS, STOP_SIGNALS } from "@volley/driver/
 import { DriverConnection } from "@volley/driver/cluster/driver-connection.js";
 import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { type ErrorCode, VolleyError } from "@volley/engine/lib/errors.js";
+import { sizeExecutor } from "@volley/engine/lib/memory/executor-size.js";
 import { type ExitRequest, type JoinReply, JoinReplySchema } from "@volley/engine/wire/cluster.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { isLoopback, isWildcard } from "@volley/engine/wire/loopback.js";
+import { machineMiB } from "@volley/storage/host/machine-memory.js";
 import { removeApplicationDirectory, removeStaleDirectories } from "@volley/storage/local/application-directory.js";
 import { ExecutorProcess } from "../local/executor-process.js";
 
@@ -95,6 +97,12 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
     throw error;
   }
   driver.applicationId = reply.applicationId;
+  const { slots, memoryMiB } = sizeExecutor({
+    machineMiB: machineMiB(),
+    slots: options.cores ?? reply.slots,
+    memoryMiB: options.memoryMiB ?? reply.memoryMiB,
+    isOnCluster: true,
+  });
   const config: ExecutorConfig = {
     driverUrl: driver.url,
     applicationId: reply.applicationId,
@@ -106,8 +114,8 @@ async function joinApplication(driver: DriverConnection, { options, directory, r
     ...(await addressesOf(options, localAddress, reply.driverHost)),
     port: options.port,
     advertisedPort: options.advertisePort,
-    slots: options.cores ?? reply.slots,
-    memoryBytes: (options.memoryMiB ?? reply.memoryMiB) * (1 << 20),
+    slots,
+    memoryBytes: memoryMiB * (1 << 20),
     decommissionMs: reply.decommissionMs,
     remote: { driverSilenceMs: reply.driverSilenceMs, root },
     localDir: join(directory, `executor-${reply.executorId}`),
@@ -135,7 +143,8 @@ async function supervise(
   variables: JoinReply["variables"],
 ): Promise<Ending> {
   const entry = fileURLToPath(new URL("./executor.cjs", import.meta.url));
-  const child = new ExecutorProcess(entry, config.applicationDir, config.memoryBytes / (1 << 20), variables);
+  const size = { slots: config.slots, memoryMiB: config.memoryBytes / (1 << 20) };
+  const child = new ExecutorProcess(entry, config.applicationDir, size, variables);
   let failure: VolleyError | undefined;
   let killTimer: NodeJS.Timeout | undefined;
   const decommission = () => child.leave();

@@ -16,6 +16,7 @@ import { bearerOf, checkSecret, pskOf, readSecretFile } from "@volley/driver/net
 import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
 import type { DriverConfig } from "@volley/driver/runtime/driver.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { ExecutorSize } from "@volley/engine/lib/memory/executor-size.js";
 import { isLoopback, isWildcard } from "@volley/engine/wire/loopback.js";
 import type { Tls } from "@volley/engine/wire/tls.js";
 import { newApplicationId, type StartedDriver, startDriver } from "../local/start-driver.js";
@@ -23,12 +24,14 @@ import { newApplicationId, type StartedDriver, startDriver } from "../local/star
 export interface StartClusterOptions extends Pick<DriverConfig, "core" | "mapLocation"> {
   readonly options: ResolvedOptions;
   readonly master: ClusterMaster;
+  readonly size: ExecutorSize;
 }
 
 /** Resolves as soon as the driver is listening and has requested its executors. */
 export async function startCluster({
   options,
   master,
+  size,
   core,
   mapLocation,
 }: StartClusterOptions): Promise<StartedDriver> {
@@ -45,7 +48,7 @@ export async function startCluster({
   const application: Omit<ClusterApplication, "master"> = {
     options,
     applicationId,
-    executorMemoryMiB: cluster.executorMemoryMiB,
+    executorMemoryMiB: size.memoryMiB,
     secret,
     bootOptions: ({ driverUrl, executorId }) => ({
       driver: driverUrl.replace(/^https?:\/\//, ""),

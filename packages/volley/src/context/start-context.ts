@@ -3,6 +3,7 @@
 import { isDebugged, isInspectorOpen } from "@volley/driver/capture/inspector/is-debugged.js";
 import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
+import { executorSizeOf } from "@volley/driver/config/executor-size-of.js";
 import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";
 import { type ResolvedOptions, resolveOptions } from "@volley/driver/config/options.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
@@ -47,13 +48,14 @@ export async function startContext(given: VolleyOptions, site: CallSite): Promis
   rejectOtherRuntimes(process.versions);
   const resolved = resolveOptions(given, process.env);
   const master = parseMaster(resolved.master);
+  const size = executorSizeOf(resolved, master);
   if (master.kind === "kubernetes") checkPeerVersion("@kubernetes/client-node", "A Kubernetes master", import.meta.url);
   const debug = resolved.debug ?? isDebugged();
   const debugsTasks = debug && isLocalMaster(master);
   const options = debugsTasks ? optionsForDebugging(resolved) : resolved;
   const limits = { ...coreLimits(options, master), ...(debugsTasks && DEBUGGING_LIMITS) };
   const formats = await formatsLoader();
-  const start = { options, core: new DriverCore(limits), mapLocation };
+  const start = { options, size, core: new DriverCore(limits), mapLocation };
   const started = isLocalMaster(master)
     ? await startLocal({ ...start, master })
     : await (await import("../cluster/start-cluster.js")).startCluster({ ...start, master });
@@ -73,7 +75,7 @@ export async function startContext(given: VolleyOptions, site: CallSite): Promis
     driver: started.driver,
     appName: options.appName,
     master: options.master,
-    defaultParallelism: options.defaultParallelism ?? defaultParallelism(options, master),
+    defaultParallelism: options.defaultParallelism ?? defaultParallelism(options, master, size.slots),
     optimize: options.optimize,
     formats,
     importArrow,
@@ -89,10 +91,10 @@ function optionsForDebugging(options: ResolvedOptions): ResolvedOptions {
   return { ...options, debug: true, speculation: false, optimize: optimize !== false && { disable } };
 }
 
-function defaultParallelism(options: ResolvedOptions, master: Master): number {
-  if (master.kind === "local") return master.slots;
-  if (master.kind === "local-cluster") return Math.max(2, master.executors * master.slots);
-  return Math.max(2, (options.dynamicAllocation?.maxExecutors ?? options.executors) * options.executorCores);
+function defaultParallelism(options: ResolvedOptions, master: Master, slots: number): number {
+  if (master.kind === "local") return slots;
+  if (master.kind === "local-cluster") return Math.max(2, master.executors * slots);
+  return Math.max(2, (options.dynamicAllocation?.maxExecutors ?? options.executors) * slots);
 }
 
 function mapLocation(location: UserPlace): UserPlace {

@@ -4,7 +4,7 @@ import { closeSync, constants, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExecutorExit } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { CRASH_REPORT_FILE, type CrashReport, CrashReportSchema } from "@volley/engine/wire/crash-report.js";
-import { machineBytes } from "@volley/storage/host/machine-memory.js";
+import { machineMiB } from "@volley/storage/host/machine-memory.js";
 
 /** The signals with which V8 and Node end a process that is out of memory: an abort or a trap instruction. */
 const FATAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(["SIGABRT", "SIGTRAP", "SIGILL"]);
@@ -25,7 +25,8 @@ export function executorDeath(
   const status = signal === null ? `exit code ${code}` : `signal ${signal}`;
   if (signal === null ? process.platform === "win32" && FATAL_WINDOWS_CODES.has(code) : FATAL_SIGNALS.has(signal))
     return { detail: `${status}: it ran out of memory, or user code aborted it`, isOutOfMemory: true, crashReport };
-  const isOutOfMemory = signal === "SIGKILL" && (crashReport?.rssBytes ?? 0) >= KERNEL_KILL_SHARE * machineBytes();
+  const isOutOfMemory =
+    signal === "SIGKILL" && (crashReport?.rssBytes ?? 0) >= KERNEL_KILL_SHARE * machineMiB() * 2 ** 20;
   const detail = isOutOfMemory
     ? "signal SIGKILL: most likely killed by the kernel because the machine ran out of memory"
     : status;

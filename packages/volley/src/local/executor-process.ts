@@ -9,6 +9,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { type ExecutorSize, sharedPools } from "@volley/engine/lib/memory/executor-size.js";
 import { type ExecutorConfig, FromExecutorSchema, type ToExecutor } from "@volley/engine/wire/executor-config.js";
 import { executorDeath } from "./executor-death.js";
 import { ExecutorThread } from "./executor-thread.js";
@@ -30,23 +31,25 @@ const MMAP_THRESHOLD_BYTES = 32 << 20;
  * which made aggregations over a million keys take 50% longer. If these variables are set in the driver's environment,
  * those values take precedence.
  */
-function allocatorSettings(memoryMiB: number): Readonly<Record<string, string>> {
+function allocatorSettings({ slots, memoryMiB }: ExecutorSize): Readonly<Record<string, string>> {
   const isSmall = memoryMiB <= SMALL_BUDGET_MIB;
   return {
-    MALLOC_ARENA_MAX: "2",
+    MALLOC_ARENA_MAX: String(sharedPools(slots).arenas),
     MALLOC_MMAP_THRESHOLD_: String(isSmall ? MMAP_THRESHOLD_SMALL_BYTES : MMAP_THRESHOLD_BYTES),
     MALLOC_TRIM_THRESHOLD_: String((isSmall ? 1 : 64) << 20),
   };
 }
 
-function startNode(args: readonly string[], memoryMiB: number, variables: NodeJS.ProcessEnv): ChildProcess {
+function startNode(args: readonly string[], size: ExecutorSize, variables: NodeJS.ProcessEnv): ChildProcess {
+  const { v8Threads, ioThreads } = sharedPools(size.slots);
+  const defaults = { ...allocatorSettings(size), UV_THREADPOOL_SIZE: String(ioThreads) };
   try {
-    return spawn(nodeProgram(), [...executorNodeFlags(), ...args], {
+    return spawn(nodeProgram(), [`--v8-pool-size=${v8Threads}`, ...executorNodeFlags(), ...args], {
       detached: HAS_PROCESS_GROUPS,
       // Anything that user code prints goes to stderr, to keep it out of the script's own output.
       stdio: ["ignore", 2, 2, "ipc"],
       serialization: "json",
-      env: { ...allocatorSettings(memoryMiB), ...executorEnvironment(process.env), ...variables },
+      env: { ...defaults, ...executorEnvironment(process.env), ...variables },
     });
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "ERR_ACCESS_DENIED") throw cause;
@@ -80,13 +83,13 @@ export class ExecutorProcess {
   constructor(
     entry: string,
     applicationDir: string,
-    memoryMiB: number,
+    size: ExecutorSize,
     variables: NodeJS.ProcessEnv = {},
     isInThread = false,
   ) {
     this.#child = isInThread
       ? new ExecutorThread(entry, applicationDir, variables)
-      : startNode([entry, applicationDir], memoryMiB, variables);
+      : startNode([entry, applicationDir], size, variables);
     this.#child.unref();
     this.#child.channel?.unref();
     this.ended = new Promise((resolve) => {

@@ -63,8 +63,8 @@ export class LocalSource implements ClusterManager {
   }
 
   #startExecutor(): ExecutorProcess {
-    const { entry, memoryMiB } = this.#options;
-    return new ExecutorProcess(entry, this.directory, memoryMiB, {}, this.#options.debug === true);
+    const { entry, slots, memoryMiB } = this.#options;
+    return new ExecutorProcess(entry, this.directory, { slots, memoryMiB }, {}, this.#options.debug === true);
   }
 
   start(request: ExecutorStartOptions, watch: ProcessListener): void {

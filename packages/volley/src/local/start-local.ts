@@ -13,18 +13,16 @@ import { createSecrets } from "@volley/driver/net/secrets.js";
 import { initialExecutors } from "@volley/driver/runtime/core-limits.js";
 import type { DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { SchedulerCore } from "@volley/driver/runtime/scheduler-core.js";
+import type { ExecutorSize } from "@volley/engine/lib/memory/executor-size.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
-import { machineBytes } from "@volley/storage/host/machine-memory.js";
 import { executorEntry } from "./entries.js";
 import { LocalSource } from "./local-source.js";
 import { newApplicationId, type StartedDriver, startDriver } from "./start-driver.js";
 
-const MEMORY_MIB_MAX = 4096;
-const MEMORY_MIB_MIN = 256;
-
 export interface StartLocalOptions {
   readonly options: ResolvedOptions;
   readonly master: LocalMaster;
+  readonly size: ExecutorSize;
   readonly core: SchedulerCore;
   readonly mapLocation?: DriverConfig["mapLocation"];
   /** Called when the context is stopped by the end of the script or by a signal, rather than by the user. */
@@ -42,12 +40,10 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
   const host = options.driverBindHost ?? options.driverHost ?? "127.0.0.1";
   checkBind(host, tls !== undefined, options.insecure);
   const executors = initialExecutors(options, master);
-  const memoryMiB = master.kind === "local" ? (options.executorMemoryMiB ?? defaultMemoryMiB()) : master.memoryMiB;
   const source = new LocalSource(
     {
       entry: executorEntry(),
-      slots: master.slots,
-      memoryMiB,
+      ...start.size,
       decommissionMs: options.decommissionTimeoutMs,
       // Local executors always listen on loopback, because no other machine needs to reach them.
       host: isLoopback(host) ? host : "127.0.0.1",
@@ -89,10 +85,4 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
     unguard();
     throw error;
   }
-}
-
-/** Returns half of the machine's or container's memory, within the limits above. */
-function defaultMemoryMiB(): number {
-  const total = machineBytes();
-  return Math.max(MEMORY_MIB_MIN, Math.min(MEMORY_MIB_MAX, Math.floor(total / 2 / (1 << 20))));
 }

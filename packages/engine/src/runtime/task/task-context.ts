@@ -36,6 +36,8 @@ export interface TaskContext {
   readonly memory: {
     /** The bytes that every slot can reserve at the same time, however much is cached. Use it to size a native engine. */
     readonly slotShare: number;
+    /** The number of slots of the executor. A task that runs alone can reserve the shares of all of them. */
+    readonly slots: number;
     /** Returns false if the memory is not available, in which case the task should spill or use less. */
     reserve(bytes: number): boolean;
     /** Releases reserved memory. The rest is released when the task ends. */

@@ -108,6 +108,11 @@ export interface TaskMemory {
    */
   reserve(bytes: number, isUrgent?: boolean): boolean;
   release(bytes: number): void;
+  /** Like `reserve` and `release`, for memory that no operator holds. It is not limited by the size of the task's heap. */
+  reserveExternal?(bytes: number): boolean;
+  releaseExternal?(bytes: number): void;
+  /** The number of slots of the executor. */
+  readonly slots?: number;
   /** Returns the bytes that every slot can reserve at the same time. */
   slotShare?(): number;
   /** Signals that the memory just passed to `release` was spilled to disk and is now garbage. */

@@ -9,17 +9,18 @@ export function taskReservation(memory: TaskMemory, isComplete: () => boolean): 
     get slotShare() {
       return memory.slotShare?.() ?? Number.POSITIVE_INFINITY;
     },
+    slots: memory.slots ?? 1,
     reserve(bytes) {
       checkBytes("reserve", bytes, Number.MAX_SAFE_INTEGER);
       // Nothing would release a reservation that a leftover callback makes after the task has ended.
-      if (isComplete() || !memory.reserve(bytes)) return false;
+      if (isComplete() || !(memory.reserveExternal ?? memory.reserve).call(memory, bytes)) return false;
       reserved += bytes;
       return true;
     },
     release(bytes) {
       checkBytes("release", bytes, reserved);
       reserved -= bytes;
-      if (!isComplete()) memory.release(bytes);
+      if (!isComplete()) (memory.releaseExternal ?? memory.release).call(memory, bytes);
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * A slot's cache of fully local shuffles, so that only the first reduce task has to ask the main thread. The cache
- * references the outputs' bytes, so it is cleared as soon as any output is moved or removed. The executor counts such
+ * A slot's cache of the map outputs of shuffles, so that only the first reduce task has to ask the main thread. The cache
+ * references the bytes of local outputs, so it is cleared as soon as any output is moved or removed. The executor counts such
  * changes in a shared cell.
  */
 
@@ -8,7 +8,7 @@ import { recordSharedBytes } from "../shared/shared-memory.js";
 import { MEMORY } from "../shared/slot-messages.js";
 import type { OutputTable } from "./output-table.js";
 
-export class LocalOutputCache {
+export class OutputCache {
   readonly #cells: Int32Array;
   readonly #load = Atomics.load;
   readonly #shuffleToOutputs = new Map<number, OutputTable>();
@@ -23,10 +23,10 @@ export class LocalOutputCache {
     return this.#shuffleToOutputs.get(shuffleId);
   }
 
-  /** Caches the outputs, unless they have changed since `generation`, which comes from the main thread's reply. */
-  set(shuffleId: number, outputs: OutputTable, generation: number): void {
+  /** Caches the outputs, unless they have changed since the main thread listed them. */
+  set(shuffleId: number, outputs: OutputTable): void {
     this.clearIfStale();
-    if (generation === this.#generation) this.#shuffleToOutputs.set(shuffleId, outputs);
+    if (outputs.shuffle.generation === this.#generation) this.#shuffleToOutputs.set(shuffleId, outputs);
   }
 
   clearIfStale(): void {
@@ -35,8 +35,8 @@ export class LocalOutputCache {
     this.#generation = generation;
     let bytes = 0;
     for (const outputs of this.#shuffleToOutputs.values()) {
-      for (const { location } of outputs.outputs) {
-        if (location.at === "memory") bytes += location.bytes.byteLength;
+      for (const output of outputs.outputs) {
+        if ("location" in output && output.location.at === "memory") bytes += output.location.bytes.byteLength;
       }
     }
     this.#shuffleToOutputs.clear();
