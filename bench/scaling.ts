@@ -1,7 +1,8 @@
 /**
- * Runs workloads W2 to W7 with one and two slots, and at ten times the size. Measures the speedup from a second slot
- * and checks that time grows at most linearly with the row count.
+ * Runs workloads W2 to W7 on one slot and on all real cores, and at ten times the size. Measures the speedup from the
+ * further slots and checks that time grows at most linearly with the row count.
  */
+import { availableParallelism } from "node:os";
 import { VolleyContext } from "volley";
 import { dataPath, generateData } from "./kit/data-set.ts";
 import { FIGURE_HEADINGS, type Figure, figureRow } from "./kit/figure.ts";
@@ -16,6 +17,9 @@ const IDS = ["w2", "w3", "w4", "w5", "w6a", "w6b", "w7"];
  */
 const EARLY_ROUNDS = 4;
 const ROUNDS = 11;
+const CORES = Math.max(2, availableParallelism());
+/** Each core should do 85 percent of the work that one does alone. */
+const GOAL = Number((1 / (0.85 * CORES)).toFixed(2));
 const [SMALL, LARGE] = [0.1, 1];
 
 interface Setting {
@@ -40,7 +44,7 @@ async function timesOf(workload: Workload, settings: readonly Setting[]): Promis
       const start = performance.now();
       const { time } = new PartTimer(() => 0);
       await Promise.all(
-        contexts.map((vc) => workload.volley({ vc, scale, time, file: (dataSet) => dataPath(dataSet, scale) })),
+        contexts.map((vc) => workload.volley({ vc, scale, time, partitions: CORES, file: (dataSet) => dataPath(dataSet, scale) })),
       );
       times.push((performance.now() - start) / contexts.length);
     }
@@ -56,30 +60,29 @@ for (const id of IDS) {
   const workload = WORKLOADS.find((candidate) => candidate.id === id);
   if (workload === undefined) throw new Error(`no workload ${id}`);
   const all = await timesOf(workload, [
-    { slots: [2], scale: SMALL },
-    { slots: [2], scale: LARGE },
+    { slots: [CORES], scale: SMALL },
+    { slots: [CORES], scale: LARGE },
     { slots: [1], scale: LARGE },
-    // Two independent contexts show the best speedup that a second core can provide for this workload.
-    { slots: [1, 1], scale: LARGE },
+    // A context on each core shows the best speedup that the cores can provide for this workload.
+    { slots: new Array<number>(CORES).fill(1), scale: LARGE },
   ]);
   const medians = (from: number, until: number) =>
     all.map((times) => median(times.slice(from, until))) as [number, number, number, number];
-  const [small, two, one, apart] = medians(EARLY_ROUNDS, ROUNDS);
-  const [, earlyTwo, earlyOne] = medians(1, EARLY_ROUNDS);
+  const [small, wide, one, apart] = medians(EARLY_ROUNDS, ROUNDS);
+  const [, earlyWide, earlyOne] = medians(1, EARLY_ROUNDS);
   const name = workload.title.split(" ")[0];
-  // 1.7 times as fast is 0.59 of the time.
   printFigure({
-    name: `${name}: time with two slots, relative to one slot`,
-    value: two / one,
+    name: `${name}: time with ${CORES} slots, relative to one slot`,
+    value: wide / one,
     unit: "times",
-    goal: 0.59,
-    note: `${two.toFixed(0)} of ${one.toFixed(0)} ms; in rounds 2 to ${EARLY_ROUNDS}: ${(earlyTwo / earlyOne).toFixed(2)}; two executors with a job each: ${(apart / one).toFixed(2)}`,
+    goal: GOAL,
+    note: `${wide.toFixed(0)} of ${one.toFixed(0)} ms; in rounds 2 to ${EARLY_ROUNDS}: ${(earlyWide / earlyOne).toFixed(2)}; ${CORES} executors with a job each: ${(apart / one).toFixed(2)}`,
   });
   printFigure({
     name: `${name}: time for ten times the rows`,
-    value: two / small,
+    value: wide / small,
     unit: "times",
     goal: 11,
-    note: `${small.toFixed(0)} and ${two.toFixed(0)} ms`,
+    note: `${small.toFixed(0)} and ${wide.toFixed(0)} ms`,
   });
 }

@@ -41,8 +41,9 @@ function parseNoun(line: string): Noun {
 
 const vc = await VolleyContext.create({ appName: "PageRank of English nouns" });
 
+// A small file gets few partitions by default. Ten rounds of joins are enough work for every slot.
 const nouns = vc
-  .textFile(wordnet)
+  .textFile(wordnet, vc.defaultParallelism)
   .filter((line) => !line.startsWith("  "))
   .map(parseNoun);
 

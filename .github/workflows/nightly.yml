@@ -28,6 +28,20 @@ jobs:
       # The long tests install Debian packages and create network namespaces, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:long -- --shard=${{ matrix.shard }}/${{ strategy.job-total }}
 
+  # The only measurement on more than two real cores. It prints its figures, and fails only if a job fails.
+  scaling:
+    if: github.ref_type != 'tag'
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm run bench scaling | tee -a "$GITHUB_STEP_SUMMARY"
+        shell: bash
+
   audit:
     runs-on: ubuntu-latest
     timeout-minutes: 15

@@ -31,6 +31,18 @@ export function usageOfTree(root: number): TreeUsage {
   return { residentBytes, peakBytes, cpuSeconds: ticks / TICKS_PER_SECOND };
 }
 
+/** Returns the CPU time of each running thread of a process. Linux only. */
+export function cpuSecondsByThread(pid: number): { id: number; name: string; seconds: number }[] {
+  return readdirSync(`/proc/${pid}/task`).flatMap((id) => {
+    const stat = readProc(pid, `task/${id}/stat`);
+    if (stat === undefined) return [];
+    const nameEnd = stat.lastIndexOf(")");
+    const fields = stat.slice(nameEnd + 2).split(" ");
+    const seconds = (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+    return { id: Number(id), name: stat.slice(stat.indexOf("(") + 1, nameEnd), seconds };
+  });
+}
+
 function processTree(root: number): number[] {
   const parents = new Map<number, number>();
   for (const name of readdirSync("/proc")) {
@@ -47,7 +59,7 @@ function kibibytes(status: string, field: string): number {
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, "m").exec(status)?.[1] ?? 0);
 }
 
-function readProc(pid: number, file: "status" | "stat"): string | undefined {
+function readProc(pid: number, file: string): string | undefined {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "utf8");
   } catch {

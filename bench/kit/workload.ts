@@ -20,6 +20,8 @@ export interface Bench {
 
 export interface VolleyBench extends Bench {
   readonly vc: VolleyContext;
+  /** The partitions of the sources of W2 to W7. The default of two is what the other engines use. */
+  readonly partitions?: number;
 }
 
 /** The maximum ratio of Volley's time to Spark's (Scala, local[2]), either overall or per part. */

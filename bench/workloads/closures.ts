@@ -9,9 +9,9 @@ export const closures: Workload = {
   name: "closures",
   title: "W2 range 20 M, six closures, sum",
   goal: 0.07,
-  async volley({ vc, scale }) {
+  async volley({ vc, scale, partitions = 2 }) {
     const sum = await vc
-      .range(0, sized(ROWS, scale), 1, 2)
+      .range(0, sized(ROWS, scale), 1, partitions)
       .map((x) => x + 1)
       .filter((x) => x % 3 !== 0)
       .map((x) => x * 2)

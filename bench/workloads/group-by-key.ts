@@ -7,10 +7,10 @@ export const groupByKey: Workload = {
   name: "group-by-key",
   title: "W5 groupByKey, 4 M rows, 100 k keys, sizes",
   goal: 0.3,
-  async volley({ vc, scale }) {
+  async volley({ vc, scale, partitions = 2 }) {
     const [rows, keyCount] = [sized(4_000_000, scale), sized(100_000, scale)];
     const [keys, score] = await vc
-      .range(0, rows, 1, 2)
+      .range(0, rows, 1, partitions)
       .map((i) => [(i * 7919) % keyCount, i])
       .groupByKey()
       .map(([key, values]) => [1, values.length * (key % 10)])

@@ -7,10 +7,10 @@ export const join: Workload = {
   name: "join",
   title: "W7 join 600 k with 600 k",
   goal: 0.5,
-  async volley({ vc, scale }) {
+  async volley({ vc, scale, partitions = 2 }) {
     const size = sized(600_000, scale);
-    const left = vc.range(0, size, 1, 2).map((i) => [(i * 31) % size, i]);
-    const right = vc.range(0, size, 1, 2).map((i) => [(i * 17) % size, i * 2]);
+    const left = vc.range(0, size, 1, partitions).map((i) => [(i * 31) % size, i]);
+    const right = vc.range(0, size, 1, partitions).map((i) => [(i * 17) % size, i * 2]);
     const [rows, total] = await left
       .join(right)
       .map(([, [a, b]]) => [1, (a + b) % 1000])

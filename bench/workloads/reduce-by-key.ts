@@ -7,10 +7,10 @@ export const reduceByKey: Workload = {
   name: "reduce-by-key",
   title: "W4 reduceByKey, 3 M ints, 1 M keys",
   goal: 0.2,
-  async volley({ vc, scale }) {
+  async volley({ vc, scale, partitions = 2 }) {
     const [rows, keyCount] = [sized(3_000_000, scale), sized(1_000_000, scale)];
     const sums = vc
-      .range(0, rows, 1, 2)
+      .range(0, rows, 1, partitions)
       .map((i) => [(i * 7919) % keyCount, i % 100])
       .reduceByKey((a, b) => a + b);
     const [keys, total] = await sums.map(([, sum]) => [1, sum]).reduce((a, b) => [a[0] + b[0], a[1] + b[1]]);

@@ -7,10 +7,10 @@ export const sortBy: Workload = {
   name: "sort-by",
   title: "W6a sortBy a double, 2 M",
   goal: 0.35,
-  async volley({ vc, scale }) {
+  async volley({ vc, scale, partitions = 2 }) {
     const size = sized(2_000_000, scale);
     const ends = await vc
-      .range(0, size, 1, 2)
+      .range(0, size, 1, partitions)
       .map((i) => ((i * 7919) % 2_000_003) / 7)
       .sortBy((x) => x)
       .mapPartitions((rows) => {

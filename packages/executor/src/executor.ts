@@ -118,6 +118,7 @@ export class Executor {
     const host = {
       status: () => this.#status(),
       expectsMoreResults: () => dependencies.pool.hasTasks && !this.#driverHasMoreTasks,
+      hasBacklog: () => dependencies.pool.waitingCount >= config.slots,
       driverGone: (error: VolleyError) => this.stop(failureOf(error)),
     };
     this.#reporter = new Reporter(this.#driver, identity, host, () =>

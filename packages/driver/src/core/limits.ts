@@ -44,7 +44,7 @@ export interface CoreLimits {
   readonly prefetchFactor: number;
   /**
    * Target amount of queued work per slot in milliseconds, estimated from recent run times, so that many short tasks
-   * are sent in one request. Should be about a few round trips. With 0, only `prefetchFactor` applies.
+   * are sent in one request. Should be many round trips. With 0, only `prefetchFactor` applies.
    */
   readonly queueTargetMs: number;
   /** Maximum queued tasks per slot, however short they are, because one slow task delays all tasks queued after it. */

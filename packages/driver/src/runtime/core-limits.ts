@@ -8,8 +8,8 @@ import { DEFAULT_LIMITS } from "../core/limits.js";
  * installation is detected in seconds.
  */
 const LOCAL_START_BACKOFF_MS = 200;
-/** The duration of a few round trips on one machine. */
-const QUEUE_TARGET_MS = 10;
+/** Long enough for an executor to report short tasks in batches, without its slots running out of work meanwhile. */
+const QUEUE_TARGET_MS = 100;
 /** A cloud takes several minutes to start a node and to pull an image onto it. */
 const ADD_NODES_MS = 600_000;
 /** Half a minute in all, in which a database can restart. Someone usually watches a local job, so it does not wait. */

@@ -25,6 +25,11 @@ const RETRY_AFTER_MS = 100;
 /** Batching delay. Small tasks finish together; reported separately, the last would wait for the first's round trip. */
 const BATCH_DELAY_MS = 2;
 /**
+ * How long reports wait while the slots have a backlog. A report and a launch for each short task would take the main
+ * thread about as long as the task takes its slot.
+ */
+const BACKLOG_DELAY_MS = 100;
+/**
  * How long a launch response waits for its tasks' results. The driver can send this executor nothing else meanwhile.
  */
 const PIGGYBACK_WAIT_MS = 10;
@@ -49,6 +54,8 @@ export interface ReporterHost {
   status(): NonNullable<ReportRequest["status"]>;
   /** Whether other tasks here have yet to finish, and no tasks are waiting for their slots. */
   expectsMoreResults(): boolean;
+  /** Whether so many tasks are queued here that the slots stay busy without new ones. */
+  hasBacklog(): boolean;
   /** Called when the driver has rejected this executor or has been unreachable for too long. */
   driverGone(error: VolleyError): void;
 }
@@ -77,6 +84,7 @@ export class Reporter {
   #busy = false;
   #pumpScheduled = false;
   #batchTimer: NodeJS.Timeout | undefined;
+  #backlogTimer: NodeJS.Timeout | undefined;
   #heartbeatDue = false;
   /** Resolves the launch response that is waiting for the next report. */
   #resolvePiggyback: ((report: Report | undefined) => void) | undefined;
@@ -129,7 +137,9 @@ export class Reporter {
 
   task(report: TaskReport): void {
     this.#tasks.push(report);
-    this.#pumpSoon();
+    if (report.end.outcome === "succeeded" && this.#host.hasBacklog())
+      this.#backlogTimer ??= setTimeout(() => this.#pump(), BACKLOG_DELAY_MS);
+    else this.#pumpSoon();
   }
 
   block(change: BlockChange): void {
@@ -194,7 +204,9 @@ export class Reporter {
 
   #pump(): void {
     clearTimeout(this.#batchTimer);
+    clearTimeout(this.#backlogTimer);
     this.#batchTimer = undefined;
+    this.#backlogTimer = undefined;
     if (this.#busy || this.#stopped || this.#epoch === undefined) return;
     const isQuiet = this.#tasks.length + this.#blocks.length + this.#moved.length + this.#released.length === 0;
     if (isQuiet && this.#output === "" && !this.#heartbeatDue && this.#onExitAcknowledged === undefined) return;

@@ -167,6 +167,11 @@ export class SlotPool {
     return this.#tasks.size > 0;
   }
 
+  /** The number of tasks that have not been given to a slot. */
+  get waitingCount(): number {
+    return this.#tasks.waitingCount;
+  }
+
   get taskIds(): number[] {
     return this.#tasks.ids();
   }

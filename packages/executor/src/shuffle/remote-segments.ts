@@ -28,6 +28,8 @@ const REQUEST_SEGMENTS_MAX = 4_096;
 /** Estimates are this much above the mean size, so that few segments need a second request. */
 const ESTIMATE_FACTOR = 1.5;
 const ESTIMATE_EXTRA_BYTES = 1 << 10;
+/** Less arrives so quickly that requesting it early is not worth another message to the main thread. */
+const PREFETCH_BYTES_MIN = 256 << 10;
 
 export interface RemoteRead {
   readonly shuffleId: number;
@@ -92,7 +94,8 @@ export class RemoteSegments {
 
   /** Starts the first requests, so that they overlap with reading local segments. */
   prefetch(): void {
-    this.#exchange(undefined);
+    const bytes = this.#read.outputs.reduce((sum, { meanSegmentBytes }) => sum + meanSegmentBytes, 0);
+    if (bytes >= PREFETCH_BYTES_MIN) this.#exchange(undefined);
   }
 
   /** Yields the chunks of the next output's segment. If one cannot be read, returns why, and whether others were yielded. */
@@ -110,8 +113,9 @@ export class RemoteSegments {
     return undefined;
   }
 
+  /** Drops the replies that were not read. Without any, the stream holds nothing and closes when the task ends. */
   close(): void {
-    if (this.#stream !== undefined) this.#channel.post({ type: "closeStream", stream: this.#stream });
+    if (this.#stream !== undefined && this.#inFlight > 0) this.#channel.post({ type: "closeStream", stream: this.#stream });
   }
 
   /** Groups chunks, which are in reading order, into requests. */
