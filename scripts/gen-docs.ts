@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { OPTIONS } from "@volley/driver/config/options.js";
 import { ERRORS, type ErrorRow } from "@volley/engine/lib/errors.js";
+import { memoryLimits, sizeExecutor, slotShareBytes } from "@volley/engine/lib/memory/executor-size.js";
 import { z } from "zod";
 import * as sql from "../packages/sql/src/index.ts";
 import { SPARK_FUNCTIONS } from "../packages/sql/src/spark/function-table.ts";
@@ -22,6 +23,7 @@ const ALL_ERRORS: Record<string, ErrorRow> = { ...ERRORS };
 for (const path of LIBRARIES.map((name) => join(ROOT, `packages/${name}/src/error-codes.ts`)).filter(existsSync))
   Object.assign(ALL_ERRORS, (await import(pathToFileURL(path).href)).ERROR_CODES);
 
+const MEMORY_PAGE = "docs/guide/shuffle-and-memory.md";
 const FUNCTIONS_PAGE = "docs/libraries/spark-functions.md";
 
 /** Returns the content of each generated file by its path. */
@@ -36,6 +38,7 @@ export function generatedDocs(): ReadonlyMap<string, string> {
     ["docs/guide/CONFIG.md", configPage(OPTIONS)],
     ["docs/guide/ERRORS.md", errorsPage(ALL_ERRORS)],
     ["docs/guide/schemas.md", withRouteTables(readFileSync(join(ROOT, "docs/guide/schemas.md"), "utf8"))],
+    [MEMORY_PAGE, withExecutorSizes(readFileSync(join(ROOT, MEMORY_PAGE), "utf8"))],
     [FUNCTIONS_PAGE, withSparkFunctions(readFileSync(join(ROOT, FUNCTIONS_PAGE), "utf8"))],
     ["docs/images/speed.svg", frontPageChart(results, readFileSync(join(ROOT, "bench/results/loop.md"), "utf8"))],
     ["docs/images/benchmarks.svg", benchmarkChart(results)],
@@ -53,6 +56,25 @@ function withRouteTables(page: string): string {
   return page
     .replace(/(^\| Where \| Difference \|\n.*\n)(\|.*\n)*/m, (_, head) => head + differences.join(""))
     .replace(/(^\| Option \| Not in \| Why \|\n.*\n)(\|.*\n)*/m, (_, head) => head + exceptions.join(""));
+}
+
+/** Replaces the rows of the guide's tables of executor sizes. */
+function withExecutorSizes(page: string): string {
+  const mebibytes = (bytes: number) => Math.round(bytes / 2 ** 20);
+  const machines = ["1 1", "2 4", "4 2", "8 8", "16 16", "64 8", "64 256"].map((machine) => {
+    const [cores = 1, gibibytes = 1] = machine.split(" ").map(Number);
+    const size = sizeExecutor({ machineMiB: gibibytes * 1024, slots: { cores } });
+    const { managedBytes } = memoryLimits(size, gibibytes * 1024);
+    const shares = [managedBytes, slotShareBytes(size.slots, managedBytes)].map(mebibytes);
+    return `| ${[cores, gibibytes, size.slots, size.memoryMiB, ...shares].join(" | ")} |\n`;
+  });
+  const budgets = [2048, 1024, 512, 256, 128].map((memoryMiB) => {
+    const { managedBytes } = memoryLimits({ slots: 2, memoryMiB }, Number.POSITIVE_INFINITY);
+    return `| ${memoryMiB} | ${mebibytes(managedBytes)} |\n`;
+  });
+  return page
+    .replace(/(^\| cores \| memory, GiB \|.*\n.*\n)(\|.*\n)*/m, (_, head) => head + machines.join(""))
+    .replace(/(^\| `executorMemoryMiB`, two slots \|.*\n.*\n)(\|.*\n)*/m, (_, head) => head + budgets.join(""));
 }
 
 /** Replaces the rows of the guide's list of Spark's functions. */

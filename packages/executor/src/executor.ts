@@ -50,6 +50,7 @@ import { ProcessMemory } from "./shared/process-memory.js";
 import { collectFreed, onSharedMemory, watchSharedMemory } from "./shared/shared-memory.js";
 import { MEMORY } from "./shared/slot-messages.js";
 import { LaunchLocations } from "./shuffle/launch-locations.js";
+import { ReadAhead } from "./shuffle/read-ahead.js";
 import { ShuffleLocationCache } from "./shuffle/shuffle-location-cache.js";
 
 /** A driver that is not known to be alive and does not respond for this long is considered lost. */
@@ -84,7 +85,11 @@ export class Executor {
   readonly #reporter: Reporter;
   readonly #service: SlotService;
   readonly #launches = new SeqWindow();
-  readonly #shuffleLocations = new ShuffleLocationCache(() => this.#outputsChanged());
+  readonly #shuffleLocations = new ShuffleLocationCache(() => {
+    this.#readAhead.clear();
+    this.#outputsChanged();
+  });
+  readonly #readAhead: ReadAhead;
   readonly #incoming: FetchBudget;
   readonly #taskToLocations = new Map<number, LaunchLocations>();
   #server: ExecutorServer | undefined;
@@ -105,6 +110,11 @@ export class Executor {
     this.#config = config;
     this.#driver = new DriverClient(config);
     this.#blockClient = new BlockClient(config);
+    this.#readAhead = new ReadAhead({
+      client: this.#blockClient,
+      waitingTasks: () => dependencies.pool.waitingTasks(),
+      bytesMax: dependencies.limits.fetchBytes,
+    });
     this.#incoming = new FetchBudget(Math.max(INCOMING_BYTES_MIN, config.memoryBytes * INCOMING_SHARE_OF_MEMORY));
     const processMemory = new ProcessMemory(dependencies.memoryCells);
     processMemory.setBudget(config.memoryBytes, config.slots);
@@ -138,6 +148,7 @@ export class Executor {
       driver: this.#driver,
       epoch: () => this.#epoch ?? 0,
       blockClient: this.#blockClient,
+      readAhead: this.#readAhead,
       fetchBytes: dependencies.limits.fetchBytes,
       outputsGeneration: () => Atomics.load(dependencies.memoryCells, MEMORY.outputsGeneration),
       locationsOf: (taskId) => this.#locationsOf(taskId),
@@ -404,6 +415,7 @@ export class Executor {
 
   #taskEnded(task: TaskSpec, ending: TaskEnding): void {
     this.#taskToLocations.delete(task.taskId);
+    this.#readAhead.forget(task.taskId);
     if (ending.outcome !== "succeeded") removeMapOutput(this.#config.localDir, task.taskId);
     this.#unreported++;
     reportOf(task, this.#withDiskWarning(ending), this.#blocks, this.#config)

@@ -197,7 +197,17 @@ describe("a small result of a shuffle", () => {
   const pairs = () => vc.range(0, 2000, 1, 40).map((n): [number, number] => [n % 20, 1]);
   const add = (a: number, b: number) => a + b;
 
-  it("becomes one file per slot, in order, and each partition keeps its id and its variables", async () => {
+  it("becomes one file if its functions are quick", async () => {
+    const path = newPath();
+    const rows = pairs()
+      .reduceByKey(add)
+      .map(([key, sum]) => ({ key, half: Math.round(sum / 2) }));
+    await rows.saveAsParquetFile(path);
+    expect(partsOf(path)).toHaveLength(1);
+    expect(await query(`from '${path}/*.parquet'`)).toEqual(await rows.collect());
+  });
+
+  it("otherwise becomes one file per slot, in order, and each partition keeps its id and its variables", async () => {
     const path = newPath();
     let count = 0;
     const rows = pairs()

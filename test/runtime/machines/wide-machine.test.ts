@@ -60,6 +60,16 @@ it("a query's only task is not held to the share of one of many slots", async ()
   expect(await session.read.json(path).count()).toBe(50_000);
 });
 
+it("a wide shuffle between executors needs no second attempt", async () => {
+  await using vc = await VolleyContext.create({ master: "local-cluster[2,2,512]", maxStageAttempts: 1 });
+  const sums = vc
+    .range(0, 100_000, 1, 100)
+    .map((id): [number, number] => [id % 20_000, id])
+    .reduceByKey((a, b) => a + b);
+  expect(await sums.filter(([key, sum]) => sum === 5 * key + 200_000).count()).toBe(20_000);
+  expect(vc.summary().tasks).toBe(200);
+});
+
 it("slots that do not fit in the memory are refused at the start", async () => {
   await expect(VolleyContext.create({ master: "local[64]", executorMemoryMiB: 1_024 })).rejects.toMatchObject({
     code: "INVALID_OPTION",

@@ -18,6 +18,8 @@ export const MAP_OUTPUT_INDEX_BYTES_MAX = 32 << 20;
 export const JSON_DEPTH_MAX = 64;
 /** zlib's crc32 of a served block, in decimal. */
 export const CRC_HEADER = "x-volley-crc32";
+/** The further reduce partitions that one request for segments can ask for. */
+export const READ_AHEAD_MAX = 15;
 /** The permits of a rate limit that one request can ask for. */
 export const PERMITS_MAX = 2_000;
 /** The files of memoized results that one request can remove. */

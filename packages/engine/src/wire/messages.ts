@@ -32,7 +32,7 @@ import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedEr
 import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/keys/key-types.js";
 import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
-import { MEMO_FILES_MAX, PERMITS_MAX } from "./limits.js";
+import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX } from "./limits.js";
 
 export const WIRE_VERSION = 41;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
@@ -507,6 +507,8 @@ export const SegmentsRequestSchema = z.strictObject({
   chunk: count.optional(),
   /** If set, chunks that would take the reply beyond this size are left out. */
   bytesMax: count.optional(),
+  /** Further reduce partitions, each of which gets a reply as if it had been requested alone. */
+  readAhead: z.array(count).max(READ_AHEAD_MAX).optional(),
 });
 
 /**

@@ -1,7 +1,8 @@
 /**
  * The body of the reply to a `SegmentsRequest`: the number of entries, the entries, and then the chunks that are included,
  * in the same order. Every number has 32 bits and is little-endian. It is not JSON, because there is an entry for each pair
- * of a map and a reduce partition. Raise WIRE_VERSION when the layout changes.
+ * of a map and a reduce partition. With `readAhead`, the body has the length of each partition's reply, and then those replies.
+ * Raise WIRE_VERSION when the layout changes.
  */
 
 import { VolleyError } from "../lib/errors.js";
@@ -48,7 +49,6 @@ export function encodeSegmentEntries(entries: readonly SegmentEntry[]): Uint8Arr
 
 /** Splits a body into segments without copying. Throws PROTOCOL if the body is malformed. */
 export function decodeSegmentsReply(body: Uint8Array): ReceivedSegment[] {
-  const malformed = () => new VolleyError("PROTOCOL", "a reply with segments is malformed");
   if (body.byteLength < COUNT_BYTES) throw malformed();
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   const entriesEnd = COUNT_BYTES + view.getUint32(0, true) * ENTRY_BYTES;
@@ -74,4 +74,29 @@ export function decodeSegmentsReply(body: Uint8Array): ReceivedSegment[] {
   }
   if (start !== body.byteLength) throw malformed();
   return segments;
+}
+
+/** Returns the part of a body with `readAhead` that precedes the replies. */
+export function encodeReplyLengths(lengths: readonly number[]): Uint8Array {
+  const view = new DataView(new ArrayBuffer(lengths.length * COUNT_BYTES));
+  for (const [at, length] of lengths.entries()) view.setUint32(at * COUNT_BYTES, length, true);
+  return new Uint8Array(view.buffer);
+}
+
+/** Splits a body with `readAhead` into its replies without copying. Throws PROTOCOL if the body is malformed. */
+export function splitSegmentsReplies(body: Uint8Array, count: number): Uint8Array[] {
+  let end = count * COUNT_BYTES;
+  if (end > body.byteLength) throw malformed();
+  const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
+  const replies = Array.from({ length: count }, (_, at) => {
+    const start = end;
+    end += view.getUint32(at * COUNT_BYTES, true);
+    return body.subarray(start, end);
+  });
+  if (end !== body.byteLength) throw malformed();
+  return replies;
+}
+
+function malformed(): VolleyError {
+  return new VolleyError("PROTOCOL", "a reply with segments is malformed");
 }

@@ -98,6 +98,13 @@ export class TaskTable {
     return [...this.#tasks.keys()];
   }
 
+  /** Yields the tasks that are queued or have been sent ahead, in the order of their arrival. */
+  *unstarted(): Generator<TaskSpec> {
+    for (const { task, state } of this.#tasks.values()) {
+      if (state.kind === "queued" || state.kind === "ahead") yield task;
+    }
+  }
+
   /** The number of tasks waiting for a slot. */
   get waitingCount(): number {
     return this.#waiting;

@@ -172,6 +172,11 @@ export class SlotPool {
     return this.#tasks.waitingCount;
   }
 
+  /** Returns the tasks that no slot has started, in the order of their arrival. */
+  waitingTasks(): Iterable<TaskSpec> {
+    return this.#tasks.unstarted();
+  }
+
   get taskIds(): number[] {
     return this.#tasks.ids();
   }

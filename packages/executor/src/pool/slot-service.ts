@@ -24,6 +24,7 @@ import type {
   SlotRequest,
 } from "../shared/slot-messages.js";
 import type { LaunchLocations } from "../shuffle/launch-locations.js";
+import type { ReadAhead } from "../shuffle/read-ahead.js";
 import { SegmentFetches } from "../shuffle/segment-fetches.js";
 import { hasMoved, type ShuffleLocations } from "../shuffle/shuffle-location-cache.js";
 import type { SlotFiles } from "./slot-files.js";
@@ -34,6 +35,7 @@ export interface SlotServiceDependencies {
   readonly driver: DriverClient;
   readonly epoch: () => number;
   readonly blockClient: BlockClient;
+  readonly readAhead: ReadAhead;
   /** See `MemoryLimits`. */
   readonly fetchBytes: number;
   readonly outputsGeneration: () => number;
@@ -238,7 +240,9 @@ export class SlotService {
   ): Promise<SlotReplies["fetchSegments"]> {
     const launch = this.#dependencies.locationsOf(task.taskId);
     const refresh = (shuffleId: number) => launch.refreshShuffle(shuffleId);
-    const stream = request.stream ?? this.#open(slotId, new SegmentFetches(this.#dependencies.blockClient, refresh));
+    const { readAhead } = this.#dependencies;
+    const segments = readAhead.segments.bind(readAhead, task.taskId);
+    const stream = request.stream ?? this.#open(slotId, new SegmentFetches({ segments }, refresh));
     const fetches = this.#streams.get(stream)?.source;
     assert(fetches instanceof SegmentFetches, "the stream is open");
     for (const fetch of request.start) fetches.start(fetch);

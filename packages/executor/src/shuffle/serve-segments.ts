@@ -7,7 +7,7 @@ import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { SegmentsRequest } from "@volley/engine/wire/messages.js";
-import { encodeSegmentEntries, type SegmentEntry } from "@volley/engine/wire/segments-reply.js";
+import { encodeReplyLengths, encodeSegmentEntries, type SegmentEntry } from "@volley/engine/wire/segments-reply.js";
 import type { HeldOutput } from "../blocks/block-manager.js";
 import { streamOf } from "../blocks/block-stream.js";
 import { segmentChunks } from "../blocks/segment-chunks.js";
@@ -28,11 +28,22 @@ export interface SegmentsBody {
 
 /** `outputs` are those that the executor holds of the requested shuffle, in the order of their map partitions. */
 export function serveSegments(outputs: readonly HeldOutput[], request: SegmentsRequest): SegmentsBody {
-  const { reducePartition, mapRange, chunk: wanted = 0 } = request;
+  const { reducePartition, readAhead } = request;
+  const replies = [reducePartition, ...(readAhead ?? [])].map((partition) => replyOf(outputs, request, partition));
+  const head: BlockLocation[] = readAhead ? [{ at: "memory", bytes: encodeReplyLengths(replies.map(totalLength)) }] : [];
+  const locations = head.concat(...replies);
+  const length = totalLength(locations);
+  if (length <= PIECE_BYTES && locations.every(({ at }) => at === "memory"))
+    return { length, content: concatenate(locations, length) };
+  return { length, content: Readable.from(pieces(locations), { objectMode: false }) };
+}
+
+/** Returns the parts of the reply for one reduce partition: its entries, and then its chunks. */
+function replyOf(outputs: readonly HeldOutput[], request: SegmentsRequest, reducePartition: number): BlockLocation[] {
+  const { mapRange, chunk: wanted = 0 } = request;
   const entries: SegmentEntry[] = [];
   const locations: BlockLocation[] = [];
   let bytesLeft = request.bytesMax ?? Number.POSITIVE_INFINITY;
-  let chunkBytes = 0;
   for (let at = firstAtOrAfter(outputs, mapRange[0]); at < outputs.length; at++) {
     const output = outputs[at]!;
     const { mapPartition, attempt } = output;
@@ -45,20 +56,14 @@ export function serveSegments(outputs: readonly HeldOutput[], request: SegmentsR
     entries.push({ mapPartition, attempt, chunkCount: chunks.length, length, crc32: chunk?.crc32 ?? 0, isIncluded });
     // Once a chunk is left out, so are all later ones. The reader can then ask for the rest as a range.
     bytesLeft -= length;
-    if (!isIncluded) continue;
-    locations.push(chunk.location);
-    chunkBytes += length;
+    if (isIncluded) locations.push(chunk.location);
   }
-  const head = encodeSegmentEntries(entries);
-  const length = head.byteLength + chunkBytes;
-  if (chunkBytes <= PIECE_BYTES && locations.every(({ at }) => at === "memory"))
-    return { length, content: concatenate([{ at: "memory", bytes: head }, ...locations], length) };
-  return { length, content: Readable.from(pieces(head, locations), { objectMode: false }) };
+  return [{ at: "memory", bytes: encodeSegmentEntries(entries) }, ...locations];
 }
 
-async function* pieces(head: Uint8Array, locations: readonly BlockLocation[]): AsyncGenerator<Uint8Array> {
-  let small: BlockLocation[] = [{ at: "memory", bytes: head }];
-  let bytes = head.byteLength;
+async function* pieces(locations: readonly BlockLocation[]): AsyncGenerator<Uint8Array> {
+  let small: BlockLocation[] = [];
+  let bytes = 0;
   let files = 0;
   for (const location of locations) {
     const isLarge = lengthOf(location) > COPIED_CHUNK_BYTES_MAX;
@@ -91,6 +96,10 @@ function concatenate(locations: readonly BlockLocation[], length: number): Buffe
     at += lengthOf(location);
   }
   return piece;
+}
+
+function totalLength(locations: readonly BlockLocation[]): number {
+  return locations.reduce((sum, location) => sum + lengthOf(location), 0);
 }
 
 function lengthOf(location: BlockLocation): number {
