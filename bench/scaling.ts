@@ -44,7 +44,9 @@ async function timesOf(workload: Workload, settings: readonly Setting[]): Promis
       const start = performance.now();
       const { time } = new PartTimer(() => 0);
       await Promise.all(
-        contexts.map((vc) => workload.volley({ vc, scale, time, partitions: CORES, file: (dataSet) => dataPath(dataSet, scale) })),
+        contexts.map((vc) =>
+          workload.volley({ vc, scale, time, partitions: CORES, file: (dataSet) => dataPath(dataSet, scale) }),
+        ),
       );
       times.push((performance.now() - start) / contexts.length);
     }

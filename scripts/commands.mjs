@@ -40,7 +40,10 @@ export const COMMANDS = {
       "first-request": command("the stall of a server's event loop in its first job", "run bench/first-request.ts"),
     }),
     passes: command("the gain of each optimization", "run bench/passes.ts"),
-    scaling: command("the RDD workloads on one slot and on all cores, and at ten times the size", "run bench/scaling.ts"),
+    scaling: command(
+      "the RDD workloads on one slot and on all cores, and at ten times the size",
+      "run bench/scaling.ts",
+    ),
     machines: command("CPU time by thread and peak memory, with 2, 8 and 16 slots", "run bench/machines.ts"),
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/scale.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/calls.ts"),

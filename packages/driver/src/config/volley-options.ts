@@ -2,7 +2,7 @@
 
 /** The options of `VolleyContext.create`. docs/guide/CONFIG.md also lists their environment variables. */
 export interface VolleyOptions {
-  /** Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core, or fewer if the machine or container has little memory), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`. Default: `"local[*]"`. */
+  /** Where tasks run: `local` (one slot), `local[n]`, `local[*]` (one slot per core, or fewer if `executorMemoryMiB` is too small for that), `local-cluster[executors,coresEach,memoryMiBEach]`, `external`, `k8s`, `k8s://https://host:port`, `spark://host:port`, `yarn` or `volley://host:port[,host2:port2]`. Default: `"local[*]"`. */
   readonly master?: string | undefined;
   /** The application's display name. Default: `"volley"`. */
   readonly appName?: string | undefined;
@@ -12,7 +12,7 @@ export interface VolleyOptions {
   readonly executors?: number | undefined;
   /** The number of slots of each executor on a cluster. Default: `1`. */
   readonly executorCores?: number | undefined;
-  /** Memory per executor for cached blocks, shuffles and execution, in MiB. Below 600, part of it is reserved for the process itself. Defaults to 1024 on a cluster, and otherwise to half of the machine's (or container's) memory, at most 4096. */
+  /** Memory per executor for cached blocks, shuffles and execution, in MiB. Part of it is reserved for the process and its slots. Defaults to half of the machine's (or container's) memory. On a cluster, it defaults to about 360 for each slot, and to at least 1024. */
   readonly executorMemoryMiB?: number | undefined;
   /** Environment variables for executors: an object of names and values, or the names of driver variables to pass on. On a cluster, other variables leave the driver only if a function reads them by name. */
   readonly executorEnv?: Record<string, string> | readonly (string)[] | undefined;

@@ -34,7 +34,12 @@ function executor(bytesMax: number) {
   const readAhead = new ReadAhead({ client: { segments }, waitingTasks, bytesMax });
   const run = async (task: number) => {
     state.running = task;
-    const body = await readAhead.segments(task, ADDRESS, { shuffleId: 7, reducePartition: task, mapRange: [0, 2], bytesMax: 100 });
+    const body = await readAhead.segments(task, ADDRESS, {
+      shuffleId: 7,
+      reducePartition: task,
+      mapRange: [0, 2],
+      bytesMax: 100,
+    });
     readAhead.forget(task);
     expect(decodeSegmentsReply(body).map(({ bytes }) => bytes[0])).toEqual([task, 10 + task]);
   };

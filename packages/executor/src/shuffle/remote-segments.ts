@@ -115,7 +115,8 @@ export class RemoteSegments {
 
   /** Drops the replies that were not read. Without any, the stream holds nothing and closes when the task ends. */
   close(): void {
-    if (this.#stream !== undefined && this.#inFlight > 0) this.#channel.post({ type: "closeStream", stream: this.#stream });
+    if (this.#stream !== undefined && this.#inFlight > 0)
+      this.#channel.post({ type: "closeStream", stream: this.#stream });
   }
 
   /** Groups chunks, which are in reading order, into requests. */

@@ -30,7 +30,9 @@ export interface SegmentsBody {
 export function serveSegments(outputs: readonly HeldOutput[], request: SegmentsRequest): SegmentsBody {
   const { reducePartition, readAhead } = request;
   const replies = [reducePartition, ...(readAhead ?? [])].map((partition) => replyOf(outputs, request, partition));
-  const head: BlockLocation[] = readAhead ? [{ at: "memory", bytes: encodeReplyLengths(replies.map(totalLength)) }] : [];
+  const head: BlockLocation[] = readAhead
+    ? [{ at: "memory", bytes: encodeReplyLengths(replies.map(totalLength)) }]
+    : [];
   const locations = head.concat(...replies);
   const length = totalLength(locations);
   if (length <= PIECE_BYTES && locations.every(({ at }) => at === "memory"))
