@@ -18,4 +18,6 @@ const without = await warmCpuSeconds(() => model.recommendForAllUsers(10).count(
 const excluding = await warmCpuSeconds(() => model.recommendForAllUsers(10, { exclude: ratings }).count());
 const note = `${excluding.toFixed(2)} and ${without.toFixed(2)} CPU s`;
 console.log(FIGURE_HEADINGS.join("\n"));
-console.log(figureRow({ name: "recommendations with exclude", value: excluding / without, unit: "times", goal: 1.5, note }));
+console.log(
+  figureRow({ name: "recommendations with exclude", value: excluding / without, unit: "times", goal: 1.5, note }),
+);

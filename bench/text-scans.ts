@@ -19,7 +19,10 @@ const { values: options } = parseArgs({
 const scale = Number(options.scale);
 const WITH_CHECKS = EVENT.extend({ device: z.enum(["phone", "desktop", "tablet"]), quantity: z.int().min(0) });
 const TYPE_NAMES = Object.fromEntries(
-  Object.entries(EVENT.shape).map(([name, { type }]) => [name, { number: "double", date: "timestamptz" }[String(type)] ?? "varchar"]),
+  Object.entries(EVENT.shape).map(([name, { type }]) => [
+    name,
+    { number: "double", date: "timestamptz" }[String(type)] ?? "varchar",
+  ]),
 );
 
 async function cost(checkout: string, format: "csv" | "json", schema?: object): Promise<number> {

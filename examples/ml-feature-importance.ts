@@ -47,7 +47,13 @@ export async function explainRatings(vc: VolleyContext) {
     .add(stringIndexer({ inputCol: "MPAA Rating", outputCol: "ageLimit", handleInvalid: "keep" }))
     .add(stringIndexer({ inputCol: "Major Genre", outputCol: "genreIndex", handleInvalid: "keep" }))
     .add(oneHotEncoder({ inputCol: "genreIndex", outputCol: "genre" }))
-    .add(vectorAssembler({ inputCols: [...NUMBERS, "source", "ageLimit", "genre"], outputCol: "features", handleInvalid: "keep" }));
+    .add(
+      vectorAssembler({
+        inputCols: [...NUMBERS, "source", "ageLimit", "genre"],
+        outputCol: "features",
+        handleInvalid: "keep",
+      }),
+    );
   const model = await crossValidator({
     estimator: ({ maxDepth }) => features.add(randomForestClassifier({ maxDepth })),
     paramGrid: { maxDepth: [2, 6] },

@@ -45,7 +45,10 @@ export async function recommendRoutes(vc: VolleyContext) {
 
   const model = await als({ implicitPrefs: true, rank: 6, alpha: 0.5, maxIter: 8 }).fit(training);
   // No airport needs a route that it has, or one to itself.
-  const exclude = training.flatMap(({ user, item }) => [{ user, item }, { user, item: user }]);
+  const exclude = training.flatMap(({ user, item }) => [
+    { user, item },
+    { user, item: user },
+  ]);
   const suggestions = model
     .recommendForAllUsers(SUGGESTIONS, { exclude })
     .map(({ id, recommendations }) => [id, recommendations.map((item) => item.id)]);

@@ -72,7 +72,8 @@ try {
     console.log(`${id} is upgraded; the group has version ${client.status.version}; delete: ${result}`);
   }
   console.log(`the client has counted ${visits} visits`);
-  for (const [id, replica] of replicas) console.log(`${id} reads ${await replica.read((counters) => [...counters].join(" "))}`);
+  for (const [id, replica] of replicas)
+    console.log(`${id} reads ${await replica.read((counters) => [...counters].join(" "))}`);
 } finally {
   await Promise.all(Array.from(replicas.values(), (replica) => replica.close()));
   await rm(root, { recursive: true });

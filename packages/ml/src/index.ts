@@ -130,10 +130,10 @@ export {
 } from "./workflow/define-stage.js";
 export { pipeline } from "./workflow/pipeline.js";
 export type {
+  NamedFeatures,
   Pipeline,
   PipelineInput,
   PipelineModel,
   PipelineOutput,
   RequireColumns,
-  NamedFeatures,
 } from "./workflow/pipeline-types.js";

@@ -11,7 +11,9 @@ export const NUMBER_TEXT = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|In
 const INTEGER = /^[+-]?\d+$/;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 /** pandas writes `True`, and R and spreadsheets write `TRUE`. */
-export const BOOLEAN_TEXTS = new Map(["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]));
+export const BOOLEAN_TEXTS = new Map(
+  ["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]),
+);
 
 const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
   number: parseNumber,

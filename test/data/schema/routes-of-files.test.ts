@@ -51,7 +51,12 @@ describe("text has one grammar", () => {
     const warnings = warningsOf(vc);
     const lines = [TEXTS.map(([name]) => name), ...[0, 1].map((at) => TEXTS.map(([, , fields]) => fields[at]))];
     const columns = TEXTS.map(([name, kind]) => [name, kind] as const);
-    await expectOneMeaning({ format: "csv", path: fileOf("csv", lines.join("\n")), columns, rows: [0, 1].map(textRow) });
+    await expectOneMeaning({
+      format: "csv",
+      path: fileOf("csv", lines.join("\n")),
+      columns,
+      rows: [0, 1].map(textRow),
+    });
     const named = new Set(warnings.map((warning) => /column "(\w+)" as text/.exec(warning)?.[1]));
     expect([...named]).toEqual(["dial", "version", "padded"]);
   });
@@ -73,7 +78,11 @@ describe("text has one grammar", () => {
     ["double", z.number(), ["1.", "-.5", "+1E-2", "inf", "nan", "1_0.5", " 1.5", "1.5 ", "1e", "1.5f", "0x1p3"]],
     ["boolean", z.boolean(), ["TRUE", "False", "tRUE", "yes", "t", "1", " true"]],
     ["timestamptz", z.date(), ["2026-01-05 10:30Z", "2026-01-05T10:30+02", "2026-01-05T10:30:00-0130", "2026-1-5"]],
-    ["timestamp", z.date(), ["2026-01-05T10:30Z", "2026/01/05", "infinity", "2026-01-05 9:30:00", "2026-01-05 10:30:00 UTC"]],
+    [
+      "timestamp",
+      z.date(),
+      ["2026-01-05T10:30Z", "2026/01/05", "infinity", "2026-01-05 9:30:00", "2026-01-05 10:30:00 UTC"],
+    ],
   ] as const;
 
   it.each(DECLARED)("a declared %s accepts what zod accepts", async (type, zodType, texts) => {
@@ -99,8 +108,14 @@ describe("JSON states its types", () => {
     const columns = Object.keys(rows[0]!).map((name) => [name, { id: "integer", props: "nested" }[name] ?? "text"]);
     const path = fileOf("json", linesOf(rows));
     await expectOneMeaning({ format: "json", path, columns: columns as [string, ColumnKind][], rows });
-    expect(await session.sql`select typeof(id) as type from ${session.read.json(path)}`.first()).toEqual({ type: "BIGINT" });
-    expect(await session.read.json(fileOf("json", '{"name":"a","2024":1,"2023":2}')).columns()).toEqual(["name", "2024", "2023"]);
+    expect(await session.sql`select typeof(id) as type from ${session.read.json(path)}`.first()).toEqual({
+      type: "BIGINT",
+    });
+    expect(await session.read.json(fileOf("json", '{"name":"a","2024":1,"2023":2}')).columns()).toEqual([
+      "name",
+      "2024",
+      "2023",
+    ]);
   });
 
   it("of an object that is always empty", async () => {
@@ -168,14 +183,17 @@ describe.each(["csv", "json", "parquet"] as const)("a directory wins over a colu
     zod: (path, key) => session.read[format as "csv"](path, { schema: schemaOf(key) }),
   };
   if (format !== "parquet")
-    readers["type names"] = (path, key) => session.read[format as "csv"](path, { schema: { item: "varchar", [key]: "int" } });
+    readers["type names"] = (path, key) =>
+      session.read[format as "csv"](path, { schema: { item: "varchar", [key]: "int" } });
 
   it.each(Object.entries(readers))("with one warning: %s", async (_, read) => {
     const key = `day${numFiles++}`;
     const table = newPath();
     mkdirSync(join(table, `${key}=2`), { recursive: true });
     for (const name of ["a", "b"])
-      await session.createDataFrame([{ item: "tea", [key]: 1 }]).write[format](join(table, `${key}=2`, `${name}.${format}`), { singleFile: true });
+      await session
+        .createDataFrame([{ item: "tea", [key]: 1 }])
+        .write[format](join(table, `${key}=2`, `${name}.${format}`), { singleFile: true });
     const warnings = warningsOf(vc);
     expect(Number(Object(await read(table, key).first())[key])).toBe(2);
     expect(warnings).toEqual([expect.stringContaining(`directories have a column "${key}"`)]);
@@ -184,7 +202,10 @@ describe.each(["csv", "json", "parquet"] as const)("a directory wins over a colu
 
 describe("reading nothing is not silent", () => {
   const orders = Array.from({ length: 5000 }, (_, id) => ({ id, total: 5, buyer: { name: "Ann" } }));
-  const path = fileOf("json", linesOf([...orders, { id: -1, rare: 1, buyer: { réduit: true } }]).replace("é", "\\u00e9"));
+  const path = fileOf(
+    "json",
+    linesOf([...orders, { id: -1, rare: 1, buyer: { réduit: true } }]).replace("é", "\\u00e9"),
+  );
 
   it("a field that no record has", async () => {
     const warnings = warningsOf(vc);
@@ -209,14 +230,20 @@ describe("reading nothing is not silent", () => {
     await vc.csvFile(paths[0]!, { schema, badRecords: "skip", minPartitions: 5 }).count();
     await session.read.csv(paths[1]!, { schema, badRecords: vc.collectionAccumulator<BadRecord>() }).count();
     await session.read.csv(paths[2]!, { schema: { day: "date" }, badRecords: "skip" }).count();
-    expect(warnings).toEqual(paths.map((each) => expect.stringContaining(`Every record that was read from ${each} is bad`)));
+    expect(warnings).toEqual(
+      paths.map((each) => expect.stringContaining(`Every record that was read from ${each} is bad`)),
+    );
   });
 
-  it.each([undefined, { id: "int", city: "varchar" }] as const)("errors name the remedy, with the schema %j", async (schema) => {
-    const read = (contents: string | Uint8Array) => failureOf(session.read.csv(fileOf("csv", contents), { schema } as object).collect());
-    expect((await read(Buffer.from("id,city\n1,Zürich\n", "latin1"))).message).toContain("option encoding");
-    expect((await read("id,city\n1,Oslo\n2\n")).message).toContain("option badRecords");
-  });
+  it.each([undefined, { id: "int", city: "varchar" }] as const)(
+    "errors name the remedy, with the schema %j",
+    async (schema) => {
+      const read = (contents: string | Uint8Array) =>
+        failureOf(session.read.csv(fileOf("csv", contents), { schema } as object).collect());
+      expect((await read(Buffer.from("id,city\n1,Zürich\n", "latin1"))).message).toContain("option encoding");
+      expect((await read("id,city\n1,Oslo\n2\n")).message).toContain("option badRecords");
+    },
+  );
 });
 
 describe.each(["auto", "always"] as const)("bad records are skipped without zod (%s)", (distribute) => {

@@ -67,7 +67,8 @@ it.each(filesOf(/\.json$/))("%s", async (name) => {
   const names = await frame.columns();
   expect(names.toSorted()).toEqual([...new Set(records.flatMap(Object.keys))].sort());
   if (GEOMETRIES.includes(name)) return expect(await frame.collect()).toHaveLength(records.length);
-  const valuesOf = (column: string) => records.map((record) => record[column] ?? null).filter((value) => value !== null);
+  const valuesOf = (column: string) =>
+    records.map((record) => record[column] ?? null).filter((value) => value !== null);
   const columns = names.map((column) => [column, kindOfValues(valuesOf(column))] as const);
   // Some titles of movies are numbers, and a column of several kinds of scalars is text.
   const rows = records.map((record) =>

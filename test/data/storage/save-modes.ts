@@ -45,20 +45,31 @@ export function testSaveModes({ context, newTarget, filesOf }: Targets): void {
     expect((await filesOf(target)).map(withoutTag)).toEqual(["_SUCCESS", "part-00000"]);
   });
 
-  it.each(["notes", "day=1/notes"])("refuses to overwrite a directory that also has %s, before computing", async (name) => {
-    const target = newTarget();
-    await context().parallelize([{ day: 1, id: 1 }]).saveAsJsonFile(target, { partitionBy: ["day"] });
-    await context().parallelize([{ id: 2 }]).saveAsJsonFile(`${target}/${name}`, { singleFile: true });
-    const before = await filesOf(target);
-    const refusal = { code: "OUTPUT_EXISTS", message: expect.stringContaining(`it has "${name}"`) };
-    const failing = lines("new").map(() => JSON.parse("{"));
-    await expect(failing.saveAsTextFile(target, { mode: "overwrite" })).rejects.toMatchObject(refusal);
-    if (name !== "notes") {
-      const options = { mode: "overwritePartitions", partitionBy: ["day"] } as const;
-      await expect(context().parallelize([{ day: 1, id: 3 }]).saveAsJsonFile(target, options)).rejects.toMatchObject(refusal);
-    }
-    await expect.poll(() => filesOf(target)).toEqual(before);
-  });
+  it.each(["notes", "day=1/notes"])(
+    "refuses to overwrite a directory that also has %s, before computing",
+    async (name) => {
+      const target = newTarget();
+      await context()
+        .parallelize([{ day: 1, id: 1 }])
+        .saveAsJsonFile(target, { partitionBy: ["day"] });
+      await context()
+        .parallelize([{ id: 2 }])
+        .saveAsJsonFile(`${target}/${name}`, { singleFile: true });
+      const before = await filesOf(target);
+      const refusal = { code: "OUTPUT_EXISTS", message: expect.stringContaining(`it has "${name}"`) };
+      const failing = lines("new").map(() => JSON.parse("{"));
+      await expect(failing.saveAsTextFile(target, { mode: "overwrite" })).rejects.toMatchObject(refusal);
+      if (name !== "notes") {
+        const options = { mode: "overwritePartitions", partitionBy: ["day"] } as const;
+        await expect(
+          context()
+            .parallelize([{ day: 1, id: 3 }])
+            .saveAsJsonFile(target, options),
+        ).rejects.toMatchObject(refusal);
+      }
+      await expect.poll(() => filesOf(target)).toEqual(before);
+    },
+  );
 
   it("refuses to overwrite the parent of other datasets", async () => {
     const target = newTarget();

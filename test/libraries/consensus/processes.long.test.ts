@@ -59,5 +59,7 @@ it.each(["raft", "paxos"])("the example upgrades %s replicas without losing a wr
   const example = join(import.meta.dirname, "../../../examples/rolling-upgrade.ts");
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--import", "tsx", example, protocol]);
   expect(stderr).toBe("");
-  expect(stdout).toMatch(/^(.*version 1; delete: unknown command\n){2}.*version 2; delete: done\n.* (\d+) visits\n(\w reads visits,\2\n){3}$/);
+  expect(stdout).toMatch(
+    /^(.*version 1; delete: unknown command\n){2}.*version 2; delete: done\n.* (\d+) visits\n(\w reads visits,\2\n){3}$/,
+  );
 });

@@ -10,7 +10,11 @@ import { freePort } from "../../kit/free-port.js";
 type Account = StateMachine<number, number, string>;
 
 /** Version 1 allows an overdraft, and version 2 refuses it. */
-const LENIENT: Account = { version: 1, initial: () => 0, apply: (balance, change) => ({ state: balance + change, result: "ok" }) };
+const LENIENT: Account = {
+  version: 1,
+  initial: () => 0,
+  apply: (balance, change) => ({ state: balance + change, result: "ok" }),
+};
 const STRICT: Account = {
   version: 2,
   initial: () => 0,
@@ -46,7 +50,8 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     replicas.set(id, replica);
     return replica;
   }
-  const deployAll = (machine: Account, snapshotEvery?: number) => Promise.all(IDS.map((id) => deploy(id, machine, snapshotEvery)));
+  const deployAll = (machine: Account, snapshotEvery?: number) =>
+    Promise.all(IDS.map((id) => deploy(id, machine, snapshotEvery)));
   const balances = () => Promise.all(Array.from(replicas.values(), (replica) => replica.read((balance) => balance)));
 
   it("a new group begins with the version of its code", async () => {
@@ -54,20 +59,23 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     expect([await a.propose(-5), a.status.version]).toEqual(["refused", 2]);
   });
 
-  it.each([3, 10_000])("follows the old rules until all are upgraded, and after a restart (snapshots: %i)", async (every) => {
-    await deployAll(LENIENT, every);
-    const a = await deploy("a", STRICT, every);
-    expect(await a.propose(-1)).toBe("ok");
-    await deploy("b", STRICT, every);
-    await replicas.get("c")?.close();
-    expect([await a.propose(-2), a.status.version]).toEqual(["ok", 1]);
-    await deploy("c", STRICT, every);
-    await expect.poll(() => a.status.version).toBe(2);
-    expect(await a.propose(-4)).toBe("refused");
-    await deployAll(STRICT, every);
-    expect(await balances()).toEqual([-3, -3, -3]);
-    expect(warnings).toEqual([]);
-  });
+  it.each([3, 10_000])(
+    "follows the old rules until all are upgraded, and after a restart (snapshots: %i)",
+    async (every) => {
+      await deployAll(LENIENT, every);
+      const a = await deploy("a", STRICT, every);
+      expect(await a.propose(-1)).toBe("ok");
+      await deploy("b", STRICT, every);
+      await replicas.get("c")?.close();
+      expect([await a.propose(-2), a.status.version]).toEqual(["ok", 1]);
+      await deploy("c", STRICT, every);
+      await expect.poll(() => a.status.version).toBe(2);
+      expect(await a.propose(-4)).toBe("refused");
+      await deployAll(STRICT, every);
+      expect(await balances()).toEqual([-3, -3, -3]);
+      expect(warnings).toEqual([]);
+    },
+  );
 
   it.each([1, 10_000])("older code stops, and loses nothing (snapshots: %i)", async (every) => {
     const mismatch = { code: "VERSION_MISMATCH", message: expect.stringMatching(/version 2, but .* version 1/) };

@@ -120,15 +120,24 @@ it("leaves out the excluded pairs, and still recommends n items where there are 
   const exclude = context().parallelize(pairs, 3);
   const expected = (await model.recommendForAllUsers(items.length).collect()).map(({ id, recommendations }) => ({
     id,
-    recommendations: recommendations.filter((one) => !pairs.some(({ user, item }) => user === id && item === one.id)).slice(0, 5),
+    recommendations: recommendations
+      .filter((one) => !pairs.some(({ user, item }) => user === id && item === one.id))
+      .slice(0, 5),
   }));
   const sorted = <Row extends { id: number }>(rows: Row[]) => rows.sort((a, b) => a.id - b.id);
   expect(sorted(await model.recommendForAllUsers(5, { exclude }).collect())).toEqual(sorted(expected));
   expect(expected[0]).toEqual({ id: 0, recommendations: [] });
-  for (const users of [[7, 3, 7, 999], [{ user: 3n }, { user: 7 }]]) {
-    const subset = model.recommendForUserSubset(context().parallelize<number | { user: number | bigint }>(users), 5, { exclude });
+  for (const users of [
+    [7, 3, 7, 999],
+    [{ user: 3n }, { user: 7 }],
+  ]) {
+    const subset = model.recommendForUserSubset(context().parallelize<number | { user: number | bigint }>(users), 5, {
+      exclude,
+    });
     expect(sorted(await subset.collect())).toEqual([expected[3], expected[7]]);
   }
   const byItem = await model.recommendForAllItems(60, { exclude }).collect();
-  expect(byItem.flatMap(({ recommendations }) => recommendations)).toHaveLength(60 * 40 - new Set(pairs.map((pair) => JSON.stringify(pair))).size + 1);
+  expect(byItem.flatMap(({ recommendations }) => recommendations)).toHaveLength(
+    60 * 40 - new Set(pairs.map((pair) => JSON.stringify(pair))).size + 1,
+  );
 });

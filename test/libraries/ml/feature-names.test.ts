@@ -14,7 +14,11 @@ const LOANS = Array.from({ length: 600 }, (_, id) => ({
   district: `d${10 + (id % 30)}`,
 }));
 type Loan = (typeof LOANS)[number];
-const loans = (label: (loan: Loan) => number) => context().parallelize(LOANS.map((loan) => ({ ...loan, label: label(loan) })), 3);
+const loans = (label: (loan: Loan) => number) =>
+  context().parallelize(
+    LOANS.map((loan) => ({ ...loan, label: label(loan) })),
+    3,
+  );
 
 it("names each coefficient after the column that it multiplies, also in a loaded model", async () => {
   const weights = { age: 2, "home=rent": 3, "home=own": 5, history_0: 7, history_1: 11, "note=late": 13 };
@@ -62,20 +66,24 @@ it("has a name for every element, whatever the stages", async () => {
   expect(ml.toArray(model.toFunction()(LOANS[0]!).features)).toHaveLength(model.featureNames().length);
 });
 
-it.each([ml.decisionTreeRegressor, ml.randomForestRegressor, ml.gbtRegressor])("%o splits on sets of indexed categories", async (learner) => {
-  const rows = loans(({ district }) => 300 * (Number(district.slice(1)) % 3));
-  const indexer = await ml.stringIndexer({ inputCol: "district", outputCol: "index" }).fit(rows);
-  const assembler = ml.vectorAssembler({ inputCols: ["history", "index"], outputCol: "features" });
-  const forest = learner === ml.randomForestRegressor ? { featureSubsetStrategy: "all", numTrees: 2 } : {};
-  const create = (params = {}) => (learner as typeof ml.decisionTreeRegressor)({ maxDepth: 2, ...forest, ...params });
-  const evaluator = ml.regressionEvaluator({ metricName: "r2" });
-  const piped = await ml.pipeline<Loan & { label: number }>().add(indexer).add(assembler).add(create()).fit(rows);
-  expect(await evaluator.evaluate(piped.transform(rows))).toBeGreaterThan(0.99);
-  const assembled = assembler.transform(indexer.transform(rows));
-  const score = async (params: object) => evaluator.evaluate((await create(params).fit(assembled)).transform(assembled));
-  expect(await score({})).toBeGreaterThan(0.99);
-  expect(await score({ categoricalFeatures: [] })).toBeLessThan(0.99);
-});
+it.each([ml.decisionTreeRegressor, ml.randomForestRegressor, ml.gbtRegressor])(
+  "%o splits on sets of indexed categories",
+  async (learner) => {
+    const rows = loans(({ district }) => 300 * (Number(district.slice(1)) % 3));
+    const indexer = await ml.stringIndexer({ inputCol: "district", outputCol: "index" }).fit(rows);
+    const assembler = ml.vectorAssembler({ inputCols: ["history", "index"], outputCol: "features" });
+    const forest = learner === ml.randomForestRegressor ? { featureSubsetStrategy: "all", numTrees: 2 } : {};
+    const create = (params = {}) => (learner as typeof ml.decisionTreeRegressor)({ maxDepth: 2, ...forest, ...params });
+    const evaluator = ml.regressionEvaluator({ metricName: "r2" });
+    const piped = await ml.pipeline<Loan & { label: number }>().add(indexer).add(assembler).add(create()).fit(rows);
+    expect(await evaluator.evaluate(piped.transform(rows))).toBeGreaterThan(0.99);
+    const assembled = assembler.transform(indexer.transform(rows));
+    const score = async (params: object) =>
+      evaluator.evaluate((await create(params).fit(assembled)).transform(assembled));
+    expect(await score({})).toBeGreaterThan(0.99);
+    expect(await score({ categoricalFeatures: [] })).toBeLessThan(0.99);
+  },
+);
 
 it("ranks by probability, unless it is given a column", async () => {
   const rows = context().parallelize([
@@ -90,7 +98,9 @@ it("ranks by probability, unless it is given a column", async () => {
 
 it("scores rows whose label is null, absent or unknown, and leaves them out of a cross-validation", async () => {
   type Row = { age: number; home: string | null; outcome: string | null };
-  const known = LOANS.map(({ age, home }, id): Row => ({ age, home, outcome: id % 10 === 0 ? null : String(age > 40) }));
+  const known = LOANS.map(
+    ({ age, home }, id): Row => ({ age, home, outcome: id % 10 === 0 ? null : String(age > 40) }),
+  );
   const estimator = ({ maxDepth }: { maxDepth: number }) =>
     ml
       .pipeline<Row>()
@@ -107,5 +117,7 @@ it("scores rows whose label is null, absent or unknown, and leaves them out of a
   expect(await model.transform(context().parallelize(open)).collect()).toMatchObject(open.map(() => ({ probability })));
   expect(predict({ age: 55 } as Row)).toMatchObject({ index: 3, probability });
   const misspelled = ml.stringIndexer({ inputCol: "hom" as "home", outputCol: "index", handleInvalid: "keep" });
-  await expect(misspelled.fit(context().parallelize(known))).rejects.toThrow(errorWith("INVALID_DATA", '"hom" is missing'));
+  await expect(misspelled.fit(context().parallelize(known))).rejects.toThrow(
+    errorWith("INVALID_DATA", '"hom" is missing'),
+  );
 });

@@ -126,10 +126,9 @@ describe("volley sql", () => {
   it("takes the options of CSV", async () => {
     const cwd = project({ "a.csv": "'x;y';NA\nz;4\n" });
     const options = ["--sep", ";", "--no-header", "--quote", "'", "--null-value", "NA", "--master", "local[1]"];
-    const { stdout } = await runVolley(
-      ["sql", "select _c0, _c1 + 1 from t", "--table", "t=a.csv", ...options],
-      { cwd },
-    );
+    const { stdout } = await runVolley(["sql", "select _c0, _c1 + 1 from t", "--table", "t=a.csv", ...options], {
+      cwd,
+    });
     expect(stdout).toMatch(/x;y\W+NULL.*z\W+5/s);
   });
 

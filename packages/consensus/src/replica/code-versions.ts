@@ -36,7 +36,10 @@ export class CodeVersions {
 
   /** The highest version that this replica supports, and all members from which it has heard. */
   get commonVersion(): number {
-    return Math.min(versionOf(this.own), ...this.#codesOfMembers().flatMap((code) => (code === undefined ? [] : versionOf(code))));
+    return Math.min(
+      versionOf(this.own),
+      ...this.#codesOfMembers().flatMap((code) => (code === undefined ? [] : versionOf(code))),
+    );
   }
 
   checkLog(writer: Code | undefined): void {
@@ -59,7 +62,9 @@ export class CodeVersions {
   }
 
   #codesOfMembers(): (Code | undefined)[] {
-    return allMembers(this.#node.status.membership).map((id) => (id === this.#id ? this.own : this.#peerToCode.get(id)));
+    return allMembers(this.#node.status.membership).map((id) =>
+      id === this.#id ? this.own : this.#peerToCode.get(id),
+    );
   }
 
   #warn(other: string): void {

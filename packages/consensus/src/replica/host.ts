@@ -64,7 +64,13 @@ export class Host {
     const versions = new CodeVersions(id, codeOf(settings.stateMachine), node);
     versions.checkLog(writer);
     this.#versions = versions;
-    this.#transport = new Transport({ ...settings, founders, directoryIds, versions, fail: (error) => this.#fail(error) });
+    this.#transport = new Transport({
+      ...settings,
+      founders,
+      directoryIds,
+      versions,
+      fail: (error) => this.#fail(error),
+    });
     this.#requests = new RequestQueue(timeoutMs, () => this.#diagnose());
     this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply) : undefined;
     this.client = new Client(id, incarnation, this.#requests, this.#submit);

@@ -22,10 +22,15 @@ const Options = z.strictObject({
   peers: z.record(z.string().min(1), z.string()),
   dir: z.string().min(1),
   secret: z.string(NO_SECRET).min(1, NO_SECRET),
-  stateMachine: z.custom<StateMachine<unknown, unknown, unknown>>((value) => {
-    const { initial, apply } = Object(value);
-    return typeof initial === "function" && typeof apply === "function";
-  }, "expected an object with the functions initial and apply").refine((machine) => z.int().min(1).optional().safeParse(Object(machine).version).success, "expected its version to be a positive integer"),
+  stateMachine: z
+    .custom<StateMachine<unknown, unknown, unknown>>((value) => {
+      const { initial, apply } = Object(value);
+      return typeof initial === "function" && typeof apply === "function";
+    }, "expected an object with the functions initial and apply")
+    .refine(
+      (machine) => z.int().min(1).optional().safeParse(Object(machine).version).success,
+      "expected its version to be a positive integer",
+    ),
   protocol: z.enum(["raft", "paxos"]).default("raft"),
   join: z.boolean().default(false),
   snapshotEvery: z.int().positive().default(10_000),

@@ -99,7 +99,14 @@ export class SessionStateMachine {
   }
 
   /** Applies a command. Returns undefined for a duplicate, and for a command that its proposer has abandoned. */
-  apply({ replicaId, incarnation, sequence, firstPending, command, firstVersion = 0 }: SessionCommand): Outcome | undefined {
+  apply({
+    replicaId,
+    incarnation,
+    sequence,
+    firstPending,
+    command,
+    firstVersion = 0,
+  }: SessionCommand): Outcome | undefined {
     if (this.#version === undefined) this.raiseVersion(firstVersion);
     let session = this.#sessions.get(replicaId);
     if (session === undefined || session.incarnation < incarnation) {

@@ -1,8 +1,8 @@
-import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import { crc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobShape, StageShape } from "../core/events.js";
 import type { CallTally } from "../observe/jobs/call-tally.js";

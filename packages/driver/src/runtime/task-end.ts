@@ -1,5 +1,5 @@
-import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { FrequentKey } from "@volley/engine/runtime/shuffle/key-sampler.js";
 
 /** The output of a successful task, held until the core accepts or discards it. */

@@ -185,7 +185,11 @@ export const ERRORS = {
     retry: false,
     doc: "No master of a standalone cluster answered, or the masters have no leader.",
   },
-  VERSION_MISMATCH: { blame: "environment", retry: false, doc: "The driver and an executor run different versions, or a replica's state machine is older than its group's." },
+  VERSION_MISMATCH: {
+    blame: "environment",
+    retry: false,
+    doc: "The driver and an executor run different versions, or a replica's state machine is older than its group's.",
+  },
   PROTOCOL: { blame: "engine", retry: false, doc: "A message violated the protocol." },
   TLS_REFUSED: {
     blame: "environment",

@@ -51,7 +51,10 @@ export class Findings {
 
   add([subject, warnings]: Finding): void {
     const known = this.#subjectToWarnings.get(subject) ?? warnings;
-    this.#subjectToWarnings.set(subject, known.filter(([key]) => warnings.some(([other]) => other === key)));
+    this.#subjectToWarnings.set(
+      subject,
+      known.filter(([key]) => warnings.some(([other]) => other === key)),
+    );
   }
 
   list(): Finding[] {

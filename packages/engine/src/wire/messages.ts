@@ -315,7 +315,10 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     /** The driver logs each distinct text once. */
     warnings: z.array(warningText).max(TASK_WARNINGS_MAX).optional(),
     /** Subjects, each with the keys and texts of its warnings. The driver logs those that all tasks report. */
-    findings: z.array(z.tuple([warningText, z.array(z.tuple([warningText, warningText])).max(TASK_WARNINGS_MAX)])).max(TASK_FINDINGS_MAX).optional(),
+    findings: z
+      .array(z.tuple([warningText, z.array(z.tuple([warningText, warningText])).max(TASK_WARNINGS_MAX)]))
+      .max(TASK_FINDINGS_MAX)
+      .optional(),
     keyTypes: z
       .array(z.strictObject({ site: count, input: count, type: z.string().max(KEY_TYPE_LENGTH_MAX) }))
       .max(KEY_TYPES_MAX)

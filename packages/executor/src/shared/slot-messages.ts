@@ -6,11 +6,11 @@
  * (`SlotData.answers`). All other messages use the worker's port.
  */
 
-import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { MessagePort } from "node:worker_threads";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";

@@ -1,6 +1,5 @@
 /** Implements TaskIo in a slot. File I/O happens here; blocks and asynchronous work go through the main thread. */
 
-import type { Findings } from "@volley/engine/lib/task-warnings.js";
 import { isUtf8 } from "node:buffer";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +9,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/files/locations.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
+import type { Findings } from "@volley/engine/lib/task-warnings.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/files/output-name.js";

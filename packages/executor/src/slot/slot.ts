@@ -6,11 +6,11 @@
  * not to the next one.
  */
 
-import { TASK_FINDINGS_MAX } from "@volley/engine/lib/task-warnings.js";
 import { parentPort, threadId, workerData } from "node:worker_threads";
 import { keepImplicitMethods, restoreImplicitMethods } from "@volley/engine/closure/implicit-methods.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { TASK_FINDINGS_MAX } from "@volley/engine/lib/task-warnings.js";
 import { useHiddenClasses } from "@volley/engine/lib/values/hidden-class.js";
 import { releaseSlotResources } from "@volley/engine/runtime/slot/slot-resources.js";
 import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot/slot-setups.js";

@@ -85,7 +85,9 @@ export class FieldSearch {
   }
 
   #objectsAt(path: string, fields: readonly DeclaredField[]): Objects {
-    const children = new Map(fields.map((field) => [field.name, this.#objectsAt(childPath(path, field.name), field.fields)]));
+    const children = new Map(
+      fields.map((field) => [field.name, this.#objectsAt(childPath(path, field.name), field.fields)]),
+    );
     const objects = { path, missing: new Set(children.keys()), children, keys: undefined };
     if (fields.length > 0) this.#all.push(objects);
     return objects;

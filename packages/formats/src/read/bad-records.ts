@@ -97,7 +97,10 @@ export class BadRecords {
     if (!hasGoodRecord) {
       if (reason === undefined) return;
       const outcome = this.areCollected ? "set aside" : "skipped";
-      warnings.set("allBad", `Every record that was read from ${path} is bad, and was ${outcome}. For example: ${reason}`);
+      warnings.set(
+        "allBad",
+        `Every record that was read from ${path} is bad, and was ${outcome}. For example: ${reason}`,
+      );
     }
     if (length !== file.size) warnIfTasksAgree(`records ${path}`, warnings);
     else if (!this.#hasWarnedOfFile) {

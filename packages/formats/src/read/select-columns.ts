@@ -23,9 +23,14 @@ export function selectColumns<R>(
     if (type?.kind === "struct") requireCompatibleColumns(path, stored, reference, type);
     else requireSameColumns(path, stored, reference, columns);
   }
-  warnOfReplacedColumns(file, stored.map(({ name }) => name));
+  warnOfReplacedColumns(
+    file,
+    stored.map(({ name }) => name),
+  );
   const directories = partitionColumns(file);
-  const inFile = inOrderOf(reference, stored).map((column) => directories.find(({ name }) => name === column.name) ?? column);
+  const inFile = inOrderOf(reference, stored).map(
+    (column) => directories.find(({ name }) => name === column.name) ?? column,
+  );
   let available = [...new Set<Column<R>>([...inFile, ...directories])];
   if (columns !== undefined) available = columns.map((name) => findColumn(path, available, name));
   const fields = type?.kind === "struct" ? type.fields : [];
@@ -38,17 +43,16 @@ export function selectColumns<R>(
 
 /** The `key=value` directories of a file. */
 function partitionColumns(file: InputFile): Column<unknown>[] {
-  return (file.partitionValues ?? [])
-    .map(([name, text]) => ({
-      name,
-      type: "string",
-      reader(type) {
-        const convert = converterTo(type, "text");
-        const value = convert(text);
-        // Rows must not share a Date or an array of bytes.
-        return typeof value === "object" ? () => convert(text) : () => value;
-      },
-    }));
+  return (file.partitionValues ?? []).map(([name, text]) => ({
+    name,
+    type: "string",
+    reader(type) {
+      const convert = converterTo(type, "text");
+      const value = convert(text);
+      // Rows must not share a Date or an array of bytes.
+      return typeof value === "object" ? () => convert(text) : () => value;
+    },
+  }));
 }
 
 function inOrderOf<C extends ColumnInfo>(reference: ReferenceColumns | undefined, columns: readonly C[]): readonly C[] {
@@ -60,7 +64,10 @@ function inOrderOf<C extends ColumnInfo>(reference: ReferenceColumns | undefined
 function findColumn<C extends ColumnInfo>(path: string, columns: readonly C[], name: string): C {
   const [found, duplicate] = columns.filter((column) => column.name === name);
   if (found === undefined) {
-    const nearest = nearestName(name, columns.map((column) => column.name));
+    const nearest = nearestName(
+      name,
+      columns.map((column) => column.name),
+    );
     const hint = nearest === undefined ? "" : `. Did you mean ${JSON.stringify(nearest)}?`;
     throw invalidColumns(path, `has no column ${JSON.stringify(name)}. Its columns are ${listNames(columns)}${hint}`);
   }

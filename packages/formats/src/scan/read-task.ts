@@ -76,7 +76,8 @@ export function readRanges(
   usedParts?: UsedParts,
 ): Iterable<unknown> {
   const context = { ...readContext(settings, usedFields, usedParts), reference, badRecords };
-  const readPlain = (range: FileRange) => badRecords.watch(range, readerOf(settings).read(range, context, settings.csv ?? settings));
+  const readPlain = (range: FileRange) =>
+    badRecords.watch(range, readerOf(settings).read(range, context, settings.csv ?? settings));
   const { pathColumn } = settings;
   const read =
     pathColumn === undefined ? readPlain : readWithPath.bind(undefined, readPlain, pathColumn, settings, shownPaths);

@@ -1,4 +1,3 @@
-import { withKnownCategories } from "../trees/known-categories.js";
 import type { RDD } from "volley";
 import { z } from "zod";
 import { columnError, MAX_CLASSES, readIndex, wrongSize } from "../data/columns.js";
@@ -25,6 +24,7 @@ import {
   treeRegressorStep,
 } from "../trees/ensemble.js";
 import type { GrownTree } from "../trees/growing-tree.js";
+import { withKnownCategories } from "../trees/known-categories.js";
 import { LEAF, predictWithTree, type Tree } from "../trees/tree.js";
 import { prepareRows, treeColumns } from "../trees/tree-input.js";
 import { LOSSES } from "./losses.js";
@@ -149,12 +149,7 @@ export function gbtRegressor<
   return createStage("gbtRegressor", async (run, rows) => regressor(await boost(run, rows, settings, undefined)));
 }
 
-async function boost(
-  run: FitRun,
-  rows: RDD<unknown>,
-  given: Settings,
-  maxClasses: number | undefined,
-): Promise<Data> {
+async function boost(run: FitRun, rows: RDD<unknown>, given: Settings, maxClasses: number | undefined): Promise<Data> {
   const settings = await withKnownCategories(run, rows, given);
   const { validationIndicatorCol: indicator, maxDepth } = settings;
   const columns = { ...settings, maxClasses };

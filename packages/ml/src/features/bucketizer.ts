@@ -1,6 +1,6 @@
-import { singleFeature } from "../model/features.js";
 import { readPresent, toNumber, wrongValue } from "../data/columns.js";
 import { lowerBound } from "../data/vector.js";
+import { singleFeature } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel } from "../model/model.js";
 import { featureColumns, handleInvalid, numbers, parseParams } from "../model/schemas.js";
@@ -41,8 +41,14 @@ export function bucketizer<In extends string, Out extends string, H extends Hand
 
 export const bucketizerModel = defineModel("bucketizer", PARAMS, {
   features({ inputCol, splits, handleInvalid }, input) {
-    const labels = splits.slice(1).map((end, index) => `[${splits[index]}, ${end}${index === splits.length - 2 ? "]" : ")"}`);
-    return singleFeature(input(inputCol), { labels, count: labels.length + Number(handleInvalid === "keep"), areStrings: false });
+    const labels = splits
+      .slice(1)
+      .map((end, index) => `[${splits[index]}, ${end}${index === splits.length - 2 ? "]" : ")"}`);
+    return singleFeature(input(inputCol), {
+      labels,
+      count: labels.length + Number(handleInvalid === "keep"),
+      areStrings: false,
+    });
   },
   step({ inputCol, outputCol, splits, handleInvalid }) {
     const bucketCount = splits.length - 1;

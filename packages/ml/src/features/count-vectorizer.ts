@@ -1,7 +1,7 @@
-import { valueFeatures } from "../model/features.js";
 import { z } from "zod";
 import { compareIds, readStrings } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
+import { valueFeatures } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -81,7 +81,8 @@ const model = defineModel(
   "countVectorizer",
   { ...PARAMS, vocabulary: z.array(z.string()) },
   {
-features: ({ inputCol, vocabulary }, input) => valueFeatures(input(inputCol), vocabulary.length, (index) => vocabulary[index] ?? ""),
+    features: ({ inputCol, vocabulary }, input) =>
+      valueFeatures(input(inputCol), vocabulary.length, (index) => vocabulary[index] ?? ""),
     step({ inputCol, outputCol, vocabulary, binary }) {
       const indices = new Map(vocabulary.map((term, index) => [term, index]));
       return (row) => {

@@ -1,8 +1,8 @@
-import { numberedFeatures } from "../model/features.js";
 import murmurhash from "murmurhash";
 import { z } from "zod";
 import { readStrings } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
+import { numberedFeatures } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -38,7 +38,7 @@ export function hashingTF<In extends string, Out extends string>(
 }
 
 const model = defineModel("hashingTF", PARAMS, {
-features: ({ outputCol, numFeatures }) => numberedFeatures(outputCol, numFeatures),
+  features: ({ outputCol, numFeatures }) => numberedFeatures(outputCol, numFeatures),
   step({ inputCol, outputCol, numFeatures, binary }) {
     const indexOf = (term: string) => {
       const hash = murmurhash.v3(Buffer.from(term), SPARK_SEED) | 0;

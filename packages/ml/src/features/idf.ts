@@ -1,7 +1,7 @@
-import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { multiplyElements, type Vector, type VectorLike } from "../data/vector.js";
+import { rescaled } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, numbers, parseParams } from "../model/schemas.js";
@@ -44,7 +44,7 @@ const model = defineModel(
   "idf",
   { ...PARAMS, idf: numbers },
   {
-features: ({ inputCol, idf }, input) => rescaled(input(inputCol), idf.length),
+    features: ({ inputCol, idf }, input) => rescaled(input(inputCol), idf.length),
     step: (data) => (row) => {
       row[data.outputCol] = multiplyElements(readVector(row, data.inputCol, data.idf.length), data.idf);
     },

@@ -1,7 +1,7 @@
-import { singleFeature } from "../model/features.js";
 import type { RDD } from "volley";
 import { z } from "zod";
 import { asRow, columnError, isMissing, readNumber } from "../data/columns.js";
+import { singleFeature } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -84,8 +84,8 @@ const model = defineModel(
   "imputer",
   { ...PARAMS, surrogate: z.number() },
   {
-fillsMissing: true,
-features: ({ inputCol }, input) => singleFeature(input(inputCol)),
+    fillsMissing: true,
+    features: ({ inputCol }, input) => singleFeature(input(inputCol)),
     step: (data) => (row) => {
       row[data.outputCol] = knownValues(data.inputCol, row)[0] ?? data.surrogate;
     },

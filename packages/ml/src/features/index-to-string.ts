@@ -1,7 +1,7 @@
-import { singleFeature, UNKNOWN_LABEL } from "../model/features.js";
 import { z } from "zod";
 import { type Numeric, readIndex } from "../data/columns.js";
 import { categoriesOf } from "../model/column-features.js";
+import { singleFeature, UNKNOWN_LABEL } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel, createStage } from "../model/model.js";
 import { featureColumns, invalidOption, parseParams } from "../model/schemas.js";
@@ -40,15 +40,14 @@ export function indexToString(params: object): unknown {
   if (labels !== undefined) return createModel(model({ ...columns, labels }));
   return createStage("indexToString", async (_run, rows) => {
     const { labels: known = [], count = 0, areStrings } = categoriesOf(rows, columns.inputCol) ?? {};
-    if (areStrings)
-      return model({ ...columns, labels: count > known.length ? [...known, UNKNOWN_LABEL] : [...known] });
+    if (areStrings) return model({ ...columns, labels: count > known.length ? [...known, UNKNOWN_LABEL] : [...known] });
     const problem = `the column "${columns.inputCol}" does not come from a stringIndexer in the same pipeline`;
     throw invalidOption("indexToString", `${problem}, so the parameter labels is required`);
   });
 }
 
 const model = defineModel("indexToString", DATA, {
-features: ({ inputCol }, input) => singleFeature(input(inputCol)),
+  features: ({ inputCol }, input) => singleFeature(input(inputCol)),
   step:
     ({ inputCol, outputCol, labels }) =>
     (row) => {

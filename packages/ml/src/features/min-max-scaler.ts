@@ -1,7 +1,7 @@
-import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { toArray, type VectorLike } from "../data/vector.js";
+import { rescaled } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, invalidOption, numbers, parseParams } from "../model/schemas.js";
@@ -51,7 +51,7 @@ const model = defineModel(
   "minMaxScaler",
   { ...PARAMS, originalMin: numbers, originalMax: numbers },
   {
-features: ({ inputCol, originalMin }, input) => rescaled(input(inputCol), originalMin.length),
+    features: ({ inputCol, originalMin }, input) => rescaled(input(inputCol), originalMin.length),
     isConsistent: ({ originalMin, originalMax }) => originalMin.length === originalMax.length,
     step({ inputCol, outputCol, min, max, originalMin, originalMax }) {
       const scale = (value: number, index: number) => {

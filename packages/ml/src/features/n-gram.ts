@@ -27,7 +27,7 @@ export function nGram<In extends string, Out extends string>(
 }
 
 const model = defineModel("nGram", PARAMS, {
-features: ({ inputCol }, input) => input(inputCol),
+  features: ({ inputCol }, input) => input(inputCol),
   step:
     ({ inputCol, outputCol, n }) =>
     (row) => {

@@ -1,7 +1,7 @@
-import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { isSparse, type Vector, type VectorLike } from "../data/vector.js";
+import { rescaled } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -37,7 +37,7 @@ function toUnitNorm(values: readonly number[], p: number): number[] {
 }
 
 const model = defineModel("normalizer", PARAMS, {
-features: ({ inputCol }, input) => rescaled(input(inputCol)),
+  features: ({ inputCol }, input) => rescaled(input(inputCol)),
   step:
     ({ inputCol, outputCol, p }) =>
     (row) => {

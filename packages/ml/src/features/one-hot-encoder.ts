@@ -1,9 +1,9 @@
-import { UNKNOWN_LABEL, valueFeatures } from "../model/features.js";
 import { INT32_MAX } from "volley/extend";
 import { z } from "zod";
 import { asRow, columnError, isMissing, type Numeric, readIndex, toNumber } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
 import { categoriesOf } from "../model/column-features.js";
+import { UNKNOWN_LABEL, valueFeatures } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, parseParams } from "../model/schemas.js";
@@ -49,7 +49,9 @@ export function oneHotEncoder<In extends string, Out extends string, H extends "
   return createStage("oneHotEncoder", async (run, rows) => {
     const { categorySize } = await aggregate(run, rows, categoryRange, settings);
     if (categorySize === 0)
-      throw (await rows.isEmpty(run.action)) ? noRows(run) : columnError(settings.inputCol, "is missing or null in every row");
+      throw (await rows.isEmpty(run.action))
+        ? noRows(run)
+        : columnError(settings.inputCol, "is missing or null in every row");
     // An indexer may reserve an index that no training row has.
     const reserved = categoriesOf(rows, settings.inputCol)?.count ?? 0;
     return model({ ...settings, categorySize: Math.max(categorySize, reserved) });
@@ -73,16 +75,17 @@ const model = defineModel(
   "oneHotEncoder",
   { ...PARAMS, categorySize: z.int().min(1) },
   {
-features(data, input) {
-  const features = input(data.inputCol);
-  const labels = features[0]?.categories?.labels;
-  // Both the indexer and the encoder may reserve an index, and the names must differ.
-  const valueAt = (index: number) => {
-    if (index === data.categorySize) return labels !== undefined && labels.length < index ? "__invalid" : UNKNOWN_LABEL;
-    return labels === undefined ? String(index) : (labels[index] ?? UNKNOWN_LABEL);
-  };
-  return valueFeatures(features, encodedSize(data), valueAt);
-},
+    features(data, input) {
+      const features = input(data.inputCol);
+      const labels = features[0]?.categories?.labels;
+      // Both the indexer and the encoder may reserve an index, and the names must differ.
+      const valueAt = (index: number) => {
+        if (index === data.categorySize)
+          return labels !== undefined && labels.length < index ? "__invalid" : UNKNOWN_LABEL;
+        return labels === undefined ? String(index) : (labels[index] ?? UNKNOWN_LABEL);
+      };
+      return valueFeatures(features, encodedSize(data), valueAt);
+    },
     step({ inputCol, outputCol, dropLast, handleInvalid, categorySize }) {
       const keeps = handleInvalid === "keep";
       const size = encodedSize({ categorySize, handleInvalid, dropLast });

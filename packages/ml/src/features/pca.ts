@@ -1,9 +1,9 @@
-import { numberedFeatures } from "../model/features.js";
 import { EigenvalueDecomposition } from "ml-matrix";
 import { z } from "zod";
 import { columnError, readVector } from "../data/columns.js";
 import { argMax, dot, type VectorLike } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
+import { numberedFeatures } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, matrix, numbers, parseParams } from "../model/schemas.js";
@@ -66,7 +66,7 @@ const model = defineModel(
   "pca",
   { ...PARAMS, pc: matrix, explainedVariance: numbers },
   {
-features: ({ outputCol, k }) => numberedFeatures(outputCol, k),
+    features: ({ outputCol, k }) => numberedFeatures(outputCol, k),
     isConsistent: ({ pc, k }) => pc.length === k,
     step: (data) => (row) => {
       const vector = readVector(row, data.inputCol, data.pc[0]!.length);

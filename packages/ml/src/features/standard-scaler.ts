@@ -1,7 +1,7 @@
-import { rescaled } from "../model/features.js";
 import { z } from "zod";
 import { readVector } from "../data/columns.js";
 import { multiplyElements, toArray, type Vector, type VectorLike } from "../data/vector.js";
+import { rescaled } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, numbers, parseParams } from "../model/schemas.js";
@@ -47,7 +47,7 @@ const model = defineModel(
   "standardScaler",
   { ...PARAMS, mean: numbers, std: numbers },
   {
-features: ({ inputCol, mean }, input) => rescaled(input(inputCol), mean.length),
+    features: ({ inputCol, mean }, input) => rescaled(input(inputCol), mean.length),
     isConsistent: ({ mean, std }) => mean.length === std.length,
     step({ inputCol, outputCol, withMean, withStd, mean, std }) {
       const factors = withStd ? std.map((deviation) => (deviation === 0 ? 0 : 1 / deviation)) : std.map(() => 1);

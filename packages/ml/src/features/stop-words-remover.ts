@@ -51,7 +51,7 @@ export function stopWordsRemover<In extends string, Out extends string>(
 }
 
 const model = defineModel("stopWordsRemover", PARAMS, {
-features: ({ inputCol }, input) => input(inputCol),
+  features: ({ inputCol }, input) => input(inputCol),
   step({ inputCol, outputCol, stopWords, caseSensitive }) {
     const fold = (word: string) => (caseSensitive ? word : word.toLowerCase());
     const removed = new Set(stopWords.map(fold));

@@ -1,4 +1,3 @@
-import { singleFeature } from "../model/features.js";
 import { showValue } from "volley/extend";
 import { z } from "zod";
 import {
@@ -11,6 +10,7 @@ import {
   toNumber,
   wrongValue,
 } from "../data/columns.js";
+import { singleFeature } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { featureColumns, handleInvalid, parseParams } from "../model/schemas.js";
@@ -87,7 +87,12 @@ const model = defineModel(
   "stringIndexer",
   { ...PARAMS, labels: z.array(z.string()) },
   {
-    features: ({ inputCol, labels, handleInvalid }, input) => singleFeature(input(inputCol), { labels, count: labels.length + Number(handleInvalid === "keep"), areStrings: true }),
+    features: ({ inputCol, labels, handleInvalid }, input) =>
+      singleFeature(input(inputCol), {
+        labels,
+        count: labels.length + Number(handleInvalid === "keep"),
+        areStrings: true,
+      }),
     step(data) {
       const indices = new Map<string | undefined, number>(data.labels.map((label, index) => [label, index]));
       return (row) => {

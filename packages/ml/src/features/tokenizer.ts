@@ -28,7 +28,7 @@ export function tokenizer<In extends string, Out extends string>(
 }
 
 const model = defineModel("tokenizer", PARAMS, {
-features: ({ inputCol }, input) => input(inputCol),
+  features: ({ inputCol }, input) => input(inputCol),
   step({ inputCol, outputCol, pattern }) {
     // `split` inserts the capture groups of each separator between the tokens.
     const stride = new RegExp(`${pattern.source}|`, pattern.flags).exec("")!.length;

@@ -32,7 +32,7 @@ export function vectorAssembler<In extends string, Out extends string, H extends
 }
 
 const model = defineModel("vectorAssembler", PARAMS, {
-features: ({ inputCols }, input) => inputCols.flatMap(input),
+  features: ({ inputCols }, input) => inputCols.flatMap(input),
   step: (data) => (row) => {
     const parts = data.inputCols.map((name) => readPart(row, name, data.handleInvalid));
     if (data.handleInvalid === "skip" && parts.some(hasMissing)) return false;

@@ -43,7 +43,8 @@ function addColumns(columns: Columns, model: ModelData): void {
     addColumns(columns, stage);
   }
   const { outputCol, predictionCol, labelCol } = model;
-  if (outputCol !== undefined) columns.set(outputCol, kindOf(model).features?.(model, input) ?? unknownColumn(outputCol));
+  if (outputCol !== undefined)
+    columns.set(outputCol, kindOf(model).features?.(model, input) ?? unknownColumn(outputCol));
   else if (predictionCol !== undefined) {
     // A predicted class has the categories of the label.
     const categories = labelCol === undefined ? undefined : input(labelCol)[0]?.categories;

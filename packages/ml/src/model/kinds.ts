@@ -49,7 +49,8 @@ const kinds = new Map<string, ModelKind<ModelData> & { readonly schema: z.ZodTyp
 export function defineModel<Shape extends z.ZodRawShape>(
   kind: string,
   shape: Shape,
-  definition: ModelKind<z.output<z.ZodObject<Shape>>> & ("outputCol" extends keyof Shape ? { features: object } : unknown),
+  definition: ModelKind<z.output<z.ZodObject<Shape>>> &
+    ("outputCol" extends keyof Shape ? { features: object } : unknown),
 ): (data: z.output<z.ZodObject<Shape>>) => ModelData {
   kinds.set(kind, { ...(definition as ModelKind<unknown>), schema: z.object(shape) });
   const names = Object.keys(shape);

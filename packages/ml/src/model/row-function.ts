@@ -20,7 +20,11 @@ export function rowFunction(data: ModelData): (row: unknown) => Row | undefined 
 export function transformRows(data: ModelData, rows: RDD<unknown>): RDD<unknown> {
   if (isLocal(data)) return inheritFeatures(rows.map(rowFunction(data)).filter(isKept), rows, data);
   if (data.stages === undefined) return inheritFeatures(kindOf(data).transform!(data, rows), rows, data);
-  return inheritFeatures(data.stages.reduce((result, stage) => transformRows(stage, result), rows), rows, data);
+  return inheritFeatures(
+    data.stages.reduce((result, stage) => transformRows(stage, result), rows),
+    rows,
+    data,
+  );
 }
 
 function applyModel(data: ModelData, row: unknown): Row | undefined {

@@ -1,10 +1,10 @@
 /** The model of a stage that a user has defined: saved state, and a function that is attached by name. */
 
-import { unknownColumn } from "./features.js";
 import { VolleyError } from "volley";
 import { checkOptions, showValue, userFunctionError } from "volley/extend";
 import { z } from "zod";
 import { readPresent } from "../data/columns.js";
+import { unknownColumn } from "./features.js";
 import { damagedModel, defineModel, type ModelData } from "./kinds.js";
 import { column } from "./schemas.js";
 
@@ -32,7 +32,7 @@ export const userModel = defineModel(
   "user",
   { ...USER_COLUMNS, stageName: z.string(), state: z.unknown().optional(), compute: z.custom<Compute>().optional() },
   {
-features: ({ outputCol }) => unknownColumn(outputCol),
+    features: ({ outputCol }) => unknownColumn(outputCol),
     isConsistent: ({ inputCol, inputCols }) => (inputCol === undefined) !== (inputCols === undefined),
     step: (data) => (row) => {
       const input = readInput(data, row);

@@ -56,7 +56,10 @@ export interface AlsModel<User extends string, Item extends string, Prediction e
    * @example model.recommendForAllUsers(10, { exclude: ratings })
    * @see Spark's ALSModel.recommendForAllUsers
    */
-  recommendForAllUsers(n: number, options?: RecommendOptions<Column<User | Item, Id>>): RDD<Recommendations<UserId, ItemId>>;
+  recommendForAllUsers(
+    n: number,
+    options?: RecommendOptions<Column<User | Item, Id>>,
+  ): RDD<Recommendations<UserId, ItemId>>;
   /**
    * Like `recommendForAllUsers`, for the users in an RDD of ids or of rows with the users' column. Each has one row in the
    * result, except that a user whom `fit` has not seen has none.
@@ -64,9 +67,16 @@ export interface AlsModel<User extends string, Item extends string, Prediction e
    * @example model.recommendForUserSubset(vc.parallelize([{ user: "ann" }]), 10, { exclude: ratings })
    * @see Spark's ALSModel.recommendForUserSubset
    */
-  recommendForUserSubset<Row extends Id | Column<User, Id>>(users: RDD<Row>, n: number, options?: RecommendOptions<Column<User | Item, Id>>): RDD<Recommendations<UserId, ItemId>>;
+  recommendForUserSubset<Row extends Id | Column<User, Id>>(
+    users: RDD<Row>,
+    n: number,
+    options?: RecommendOptions<Column<User | Item, Id>>,
+  ): RDD<Recommendations<UserId, ItemId>>;
   /** Like `recommendForAllUsers`, but returns the `n` users with the highest predicted ratings for each item. */
-  recommendForAllItems(n: number, options?: RecommendOptions<Column<User | Item, Id>>): RDD<Recommendations<ItemId, UserId>>;
+  recommendForAllItems(
+    n: number,
+    options?: RecommendOptions<Column<User | Item, Id>>,
+  ): RDD<Recommendations<ItemId, UserId>>;
 }
 
 /** The stage that `als` returns. */

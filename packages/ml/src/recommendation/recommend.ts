@@ -47,10 +47,17 @@ interface FactorChunk {
 
 const FACTORS_PER_CHUNK = 4096;
 
-export function recommend(name: string, sides: Sides, n: number, options: RecommendOptions<unknown> = {}): RDD<Recommendations> {
+export function recommend(
+  name: string,
+  sides: Sides,
+  n: number,
+  options: RecommendOptions<unknown> = {},
+): RDD<Recommendations> {
   if (!Number.isSafeInteger(n) || n < 1)
     throw new VolleyError("INVALID_ARGUMENT", `${name} takes a whole number of at least 1, not ${showValue(n)}`);
-  checkOptions(options, name, { exclude: [(value) => value instanceof RDD, "an RDD. For a DataFrame, pass await df.rdd()"] });
+  checkOptions(options, name, {
+    exclude: [(value) => value instanceof RDD, "an RDD. For a DataFrame, pass await df.rdd()"],
+  });
   const { own, ownCol, others, otherCol } = sides;
   const excluded = options.exclude?.map(withArgs(readPair, [ownCol, otherCol] as const));
   const candidates = excluded === undefined ? own : own.keyBy(keyOfFactor).cogroup(excluded).flatMap(withExcluded);
@@ -64,7 +71,10 @@ export function recommend(name: string, sides: Sides, n: number, options: Recomm
 
 /** Returns the factors of the ids in `subset`, each once. Its rows are ids, or have them in `column`. */
 export function factorsOfSubset(factors: RDD<Factor>, subset: RDD<unknown>, column: string): RDD<Factor> {
-  return factors.keyBy(keyOfFactor).cogroup(subset.map(withArgs(markId, column))).flatMap(ifMarked);
+  return factors
+    .keyBy(keyOfFactor)
+    .cogroup(subset.map(withArgs(markId, column)))
+    .flatMap(ifMarked);
 }
 
 function keyOfFactor({ id }: Factor): Id {
@@ -131,7 +141,10 @@ function* bestInChunk(n: number, [own, others]: [FactorChunk, FactorChunk]): Gen
 /** Ids from a CSV file are often strings where those of the model are numbers, and then nothing would be left out. */
 function warnOfOtherType(excluded: Id | undefined, known: readonly Id[]): void {
   if (excluded === undefined || known.some((id) => (typeof id === "string") === (typeof excluded === "string"))) return;
-  const types = typeof excluded === "string" ? "strings, but those of the model are numbers" : "numbers, but those of the model are strings";
+  const types =
+    typeof excluded === "string"
+      ? "strings, but those of the model are numbers"
+      : "numbers, but those of the model are strings";
   warnOnce(`The ids in exclude are ${types}, so they exclude nothing. Convert them first.`);
 }
 

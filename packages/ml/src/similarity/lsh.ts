@@ -1,9 +1,9 @@
-import { numberedFeatures } from "../model/features.js";
 import type { ActionOptions, RDD } from "volley";
 import { type RddLike, requireRdd } from "volley/extend";
 import { z } from "zod";
 import { asRow, type Row } from "../data/columns.js";
 import type { SparseVector, VectorLike } from "../data/vector.js";
+import { numberedFeatures } from "../model/features.js";
 import { defineModel, type ModelKind } from "../model/kinds.js";
 import { createModel } from "../model/model.js";
 import { column, featureColumns, invalidOption, parseParams, seed } from "../model/schemas.js";

@@ -19,7 +19,10 @@ export async function withKnownCategories<Settings extends Columns>(
   settings: Settings,
 ): Promise<Settings & { categoricalFeatures: number[] }> {
   const given = settings.categoricalFeatures;
-  return { ...settings, categoricalFeatures: given === undefined ? await findCategories(run, rows, settings) : [...given] };
+  return {
+    ...settings,
+    categoricalFeatures: given === undefined ? await findCategories(run, rows, settings) : [...given],
+  };
 }
 
 async function findCategories(run: FitRun, rows: RDD<unknown>, { featuresCol }: Columns): Promise<number[]> {
@@ -27,7 +30,11 @@ async function findCategories(run: FitRun, rows: RDD<unknown>, { featuresCol }: 
   if (described.every(({ categories }) => categories === undefined)) return [];
   const features = await withMeasuredSizes(run, rows, featuresCol, described);
   if (features === undefined) {
-    warn(rows, run.name, `cannot find the categories in the column "${featuresCol}"; pass categoricalFeatures, or use a pipeline`);
+    warn(
+      rows,
+      run.name,
+      `cannot find the categories in the column "${featuresCol}"; pass categoricalFeatures, or use a pipeline`,
+    );
     return [];
   }
   const indices: number[] = [];

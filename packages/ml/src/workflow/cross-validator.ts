@@ -44,14 +44,15 @@ export interface CrossValidatorParams<
 }
 
 /** The model of `crossValidator`, which works like its `bestModel`. */
-export type CrossValidatorModel<Params, M> = CompositeModel<M, ColumnsOf<M>> & (M extends NamedFeatures ? NamedFeatures : unknown) & {
-  /** The mean metric over the folds for each combination. The last name of the grid varies fastest. */
-  readonly avgMetrics: number[];
-  /** The first combination with the best mean metric. */
-  readonly bestParams: Params;
-  /** The model for `bestParams`, fitted to all rows. */
-  readonly bestModel: M;
-};
+export type CrossValidatorModel<Params, M> = CompositeModel<M, ColumnsOf<M>> &
+  (M extends NamedFeatures ? NamedFeatures : unknown) & {
+    /** The mean metric over the folds for each combination. The last name of the grid varies fastest. */
+    readonly avgMetrics: number[];
+    /** The first combination with the best mean metric. */
+    readonly bestParams: Params;
+    /** The model for `bestParams`, fitted to all rows. */
+    readonly bestModel: M;
+  };
 
 const PARAMS = {
   estimator: z.custom<(params: object) => unknown>((value) => typeof value === "function", "expected a function"),
@@ -161,5 +162,7 @@ function isOnSide({ fold, isHeldOut }: { fold: number; isHeldOut: boolean }, ass
 const model = defineModel(
   "crossValidator",
   { stages: nestedModels.length(1), avgMetrics: numbers, bestParams: z.record(z.string(), z.unknown()) },
-  { fields: ({ stages }) => ({ bestModel: createModel(stages[0]!), featureNames: withArgs(featureNames, stages[0]!) }) },
+  {
+    fields: ({ stages }) => ({ bestModel: createModel(stages[0]!), featureNames: withArgs(featureNames, stages[0]!) }),
+  },
 );

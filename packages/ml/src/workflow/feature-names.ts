@@ -20,7 +20,8 @@ export function featureNames(model: ModelData, column: string = "features"): str
   const features = columns.get(column);
   if (features === undefined) {
     const nearest = nearestName(String(column), columns.keys());
-    const advice = nearest === undefined ? `its columns are ${[...columns.keys()].join(", ")}` : `did you mean "${nearest}"?`;
+    const advice =
+      nearest === undefined ? `its columns are ${[...columns.keys()].join(", ")}` : `did you mean "${nearest}"?`;
     throw invalidOption("featureNames", `the model has no column ${showValue(column)}; ${advice}`);
   }
   return features.flatMap(({ name, size, nameAt = () => name }) => {
@@ -29,7 +30,8 @@ export function featureNames(model: ModelData, column: string = "features"): str
         "featureNames",
         `the size of the column "${name}" is not known; fit a pipeline in which vectorAssembler or a learner reads it`,
       );
-    if (size > NAMES_MAX) throw invalidOption("featureNames", `the column "${name}" has ${size} features, which are too many to name`);
+    if (size > NAMES_MAX)
+      throw invalidOption("featureNames", `the column "${name}" has ${size} features, which are too many to name`);
     return Array.from({ length: size }, (_, index) => nameAt(index));
   });
 }
@@ -38,7 +40,11 @@ export function featureNames(model: ModelData, column: string = "features"): str
  * Returns the sizes of those input columns of a stage that no earlier stage has described. Only a row can tell whether a
  * column of the user's holds numbers or vectors.
  */
-export async function measureInputs(run: FitRun, stage: ModelData, rows: RDD<unknown>): Promise<[string, ColumnSize][]> {
+export async function measureInputs(
+  run: FitRun,
+  stage: ModelData,
+  rows: RDD<unknown>,
+): Promise<[string, ColumnSize][]> {
   if (stage.kind === "pipeline" || !isLocal(stage)) return [];
   const [first] = leavesOf(stage);
   const inputs = first?.inputCols ?? (first?.featuresCol === undefined ? [] : [first.featuresCol]);
@@ -50,6 +56,9 @@ export async function measureInputs(run: FitRun, stage: ModelData, rows: RDD<unk
 }
 
 /** A row that the stage drops may have null in place of a vector. */
-function measureRow({ columns, dropping }: { columns: readonly string[]; dropping: ModelData | undefined }, row: unknown) {
+function measureRow(
+  { columns, dropping }: { columns: readonly string[]; dropping: ModelData | undefined },
+  row: unknown,
+) {
   return dropping !== undefined && rowFunction(dropping)(row) === undefined ? [] : [sizesInRow(columns, row)];
 }

@@ -56,10 +56,11 @@ export type PipelineModel<Row, Models extends readonly unknown[]> = CompositeMod
     ColumnsOf<Models[number]>["label"],
     ColumnsOf<Models[number]>["dropped"]
   >
-> & NamedFeatures & {
-  /** The model of each stage. */
-  readonly stages: Models;
-};
+> &
+  NamedFeatures & {
+    /** The model of each stage. */
+    readonly stages: Models;
+  };
 
 /**
  * Accepts any stage if `Row` has the columns `Input`. Otherwise no stage is accepted, and the compiler's message shows

@@ -50,6 +50,14 @@ function pipelineOf(stages: readonly unknown[]): object {
 
 const model = defineModel(
   "pipeline",
-  { stages: nestedModels, inputSizes: z.array(z.array(z.tuple([z.string(), z.union([z.int().min(0), z.literal("number")])]))).optional() },
-  { fields: (data) => ({ stages: data.stages.map((stage) => createModel(stage)), featureNames: withArgs(featureNames, { kind: "pipeline", ...data }) }) },
+  {
+    stages: nestedModels,
+    inputSizes: z.array(z.array(z.tuple([z.string(), z.union([z.int().min(0), z.literal("number")])]))).optional(),
+  },
+  {
+    fields: (data) => ({
+      stages: data.stages.map((stage) => createModel(stage)),
+      featureNames: withArgs(featureNames, { kind: "pipeline", ...data }),
+    }),
+  },
 );

@@ -23,11 +23,10 @@ export async function describeStored([file]: readonly InputFile[], settings: Fil
   const { format, header, sep, nullValue } = settings;
   if (file === undefined || format === "json") return undefined;
   return (
-    await (format === "csv" ? csvFormat({ header, sep, nullValue, quote: '"', escape: '"', inferSchema: false }, "skip") : PARQUET).describe(
-      [file],
-      undefined,
-      action,
-    )
+    await (format === "csv"
+      ? csvFormat({ header, sep, nullValue, quote: '"', escape: '"', inferSchema: false }, "skip")
+      : PARQUET
+    ).describe([file], undefined, action)
   ).columns;
 }
 

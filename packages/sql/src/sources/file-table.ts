@@ -167,7 +167,10 @@ export class FileSource {
     requests: readonly ScanRequest[] | undefined,
     action: Action,
   ): TableScan {
-    const onlyCounts = isInferredJson(listing) && !skipsBadRecords(listing.description) && requests?.every((request) => request.bindings.length === 0);
+    const onlyCounts =
+      isInferredJson(listing) &&
+      !skipsBadRecords(listing.description) &&
+      requests?.every((request) => request.bindings.length === 0);
     const layout = { ...listing.description.layout, ...(onlyCounts && { isInferred: false }) };
     const used =
       requests && new Set(requests.flatMap((item) => item.bindings.map(({ index }) => listing.columns[index])));
@@ -201,7 +204,12 @@ export class FileSource {
     const rows = totalBytes(files) / description.bytesPerRow;
     return {
       // Running the scan again would add its bad records to the accumulator twice.
-      source: { ...source, cheap: source.cheap && !skipsBadRecords(description), rows, bytes: rows * Math.max(1, rowBytes) },
+      source: {
+        ...source,
+        cheap: source.cheap && !skipsBadRecords(description),
+        rows,
+        bytes: rows * Math.max(1, rowBytes),
+      },
       input: {
         rdd: action.context.parallelize(splits, splits.length),
         empty: emptyQuery(columns, bindings),

@@ -5,8 +5,8 @@ import { postEvent, separatorHint, showValue } from "volley/extend";
 import { columnNames } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import { type CsvRecord, csvRecords, hasFieldCount } from "../task/csv-records.js";
-import { SKIP_ADVICE } from "../task/text-file.js";
 import type { CsvLayout } from "../task/file-scan.js";
+import { SKIP_ADVICE } from "../task/text-file.js";
 import { isMisreadInFormat } from "../types/misread-text.js";
 import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import { inferText, TEXT } from "./infer-text.js";
@@ -35,7 +35,8 @@ export async function inferCsvColumns(samples: AsyncIterable<Sample>, settings: 
       }
     }
   }
-  if (keyToColumn === undefined) throw new VolleyError("FILE_NOT_FOUND", "the CSV files have no data from which to infer the columns");
+  if (keyToColumn === undefined)
+    throw new VolleyError("FILE_NOT_FOUND", "the CSV files have no data from which to infer the columns");
   const columns: Field[] = [];
   for (const { name, values } of keyToColumn.values()) {
     values.delete(settings.nullValue);

@@ -36,7 +36,8 @@ export function inferText(values: readonly string[]): InferredText {
   if (values.length === 0) return { type: TEXT };
   if (values.every((value) => BOOLEAN_TEXTS.has(value))) return { type: scalarType("BOOLEAN") };
   if (values.every((value) => NUMBER_TEXT.test(value.trim()))) return inferNumbers(values);
-  if (values.every((value) => /^\d/.test(value) && parseIsoDate(value) !== undefined)) return { type: timeType(values) };
+  if (values.every((value) => /^\d/.test(value) && parseIsoDate(value) !== undefined))
+    return { type: timeType(values) };
   return { type: TEXT };
 }
 

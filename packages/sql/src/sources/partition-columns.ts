@@ -20,7 +20,11 @@ export function inferPartitionColumn(name: string, files: readonly InputFile[]):
 }
 
 /** @throws INVALID_DATA if the name of a directory does not have the declared type of its column */
-export async function checkPartitionColumn({ name, type }: TableColumn, files: readonly InputFile[], analyzer: Analyzer) {
+export async function checkPartitionColumn(
+  { name, type }: TableColumn,
+  files: readonly InputFile[],
+  analyzer: Analyzer,
+) {
   if (!canBeMisread(type)) return;
   const literals = [...new Set(files.map((file) => partitionLiteral(file, name)))];
   const table = `unnest(CAST([${literals.join(", ")}] AS VARCHAR[])) t(v)`;

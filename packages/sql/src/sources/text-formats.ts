@@ -1,7 +1,15 @@
 /** CSV and JSON Lines. Their schema is inferred once on the driver, from the first rows of the first files. */
 
 import { VolleyError } from "volley";
-import { alignCsvRanges, collectStep, type InputFile, type Planner, postEvent, separatorHint, splitFiles } from "volley/extend";
+import {
+  alignCsvRanges,
+  collectStep,
+  type InputFile,
+  type Planner,
+  postEvent,
+  separatorHint,
+  splitFiles,
+} from "volley/extend";
 import { columnNames, isTabSeparated } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import { requireWrittenOrder } from "../task/csv-header.js";
@@ -130,7 +138,11 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
         formats,
         badRecords,
       } as const;
-      if (declared !== undefined && !header) requireWrittenOrder(declared.map(({ name }) => name), files[0]?.path ?? "the input");
+      if (declared !== undefined && !header)
+        requireWrittenOrder(
+          declared.map(({ name }) => name),
+          files[0]?.path ?? "the input",
+        );
       const settings = { ...layout, keepsText: dialect.inferSchema === false };
       const columns = declared ?? (await inferCsvColumns(readSamples(files, "csv", layout, action), settings, action));
       return { layout, columns, bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.csv };
@@ -146,7 +158,10 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
       const column = columns.find((each, position) => {
         const byName = names?.findIndex((name) => name.toLowerCase() === each.name.toLowerCase());
         const index = dialect.enforceSchema ? position : (byName ?? position);
-        return isText(each) && records.some(({ fields, quoted }) => fields[index] === "" && (nullValue !== "" || quoted.includes(index)));
+        return (
+          isText(each) &&
+          records.some(({ fields, quoted }) => fields[index] === "" && (nullValue !== "" || quoted.includes(index)))
+        );
       });
       if (column === undefined) return;
       const message =
@@ -165,4 +180,3 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
     },
   };
 }
-

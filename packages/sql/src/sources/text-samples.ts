@@ -72,7 +72,8 @@ export async function readSample(
     const head = Buffer.concat(isMultiLine ? [...arrayLines([stored], file.path, isWhole)] : [stored]);
     if (isWhole) return head;
     const { records, lastRecordEnd } = new CsvScanner(quoting).push(head);
-    if (records > SAMPLE_ROWS || bytes >= MAX_SAMPLE_BYTES) return head.subarray(0, lastRecordEnd || lastAsciiEnd(head));
+    if (records > SAMPLE_ROWS || bytes >= MAX_SAMPLE_BYTES)
+      return head.subarray(0, lastRecordEnd || lastAsciiEnd(head));
   }
 }
 

@@ -23,7 +23,11 @@ const normalize = (name: string) => name.trim().toLowerCase();
  *
  * @throws INVALID_DATA if the header lacks a declared column, and FILE_DAMAGED if it is malformed or differs from an inferred one
  */
-export async function columnsOfFile(layout: CsvLayout, header: CsvRecord | undefined, staging: Staging): Promise<readonly TableColumn[]> {
+export async function columnsOfFile(
+  layout: CsvLayout,
+  header: CsvRecord | undefined,
+  staging: Staging,
+): Promise<readonly TableColumn[]> {
   const { stored } = staging.spec;
   const { file } = staging.file.part;
   if (header === undefined) return stored;

@@ -190,7 +190,10 @@ export async function stageParts(
     const file: StagedFile = { localPath: inPlace ?? scratchPath(`${index}.${layout.format}`), part };
     staged.push(file);
     if (layout.format === "parquet" && layout.table === undefined && part.file.partitionValues?.length)
-      warnOfReplacedColumns(part.file, spec.stored.map(({ name }) => name));
+      warnOfReplacedColumns(
+        part.file,
+        spec.stored.map(({ name }) => name),
+      );
     const own = {
       file,
       isInPlace: inPlace !== undefined,

@@ -33,7 +33,9 @@ export async function misreadError(
   const place = placeOf(part, lineOfRow(row, localPath, spec), layout);
   const message = `cannot read ${place}: ${problem}, such as ${schemaWithText(stored, check.name)}`;
   const skip = layout.format !== "parquet" && !layout.isInferred ? `\n${SKIP_ADVICE}` : "";
-  return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem) + skip, { details: { path: part.file.path } });
+  return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem) + skip, {
+    details: { path: part.file.path },
+  });
 }
 
 /** Names the column in which JSON has something else than the expected list or object, which DuckDB's error does not. */

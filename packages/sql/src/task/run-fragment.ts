@@ -111,7 +111,13 @@ export async function runFragment(
     const scans: StagedFile[][] = [];
     try {
       if (canCacheFooters(received, connection)) await connection.configure({ parquet_metadata_cache: "true" });
-      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv, hasQuotedNulls, reportedParts });
+      const tables = await tablesOf(spec, received, {
+        connection,
+        scans,
+        triesParallelCsv,
+        hasQuotedNulls,
+        reportedParts,
+      });
       return await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
     } catch (error) {
       if (functionError !== undefined) throw functionError;

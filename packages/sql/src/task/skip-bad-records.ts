@@ -75,7 +75,9 @@ export async function skipBadRecords(
     const failed = `CASE ${all.map(({ test }, index) => `WHEN ${test} THEN ${index}`).join(" ")} END`;
     const table = `read_${layout.format}(${fileList([file.localPath])}, ${NO_HIVE_PARTITIONING}${options})`;
     const query = `FROM (SELECT row_number() OVER (), ${failed} AS failed FROM ${table}) WHERE failed IS NOT NULL`;
-    const problems = all.map(({ name }) => `the value of the column ${showValue(name)} does not have its declared type`);
+    const problems = all.map(
+      ({ name }) => `the value of the column ${showValue(name)} does not have its declared type`,
+    );
     for (const [row, index] of all.length === 0 ? [] : await (await connection.run(query)).getRows())
       rowToProblem.set(Number(row), problems[Number(index)] ?? "");
   }
@@ -103,7 +105,8 @@ function* csvTextRecords(path: string, given: Quoting, numFields: number, hasHea
         awaitsHeader = record.text === "";
         return { ...found, isHeader: true };
       }
-      if (record.hasStrayQuote) return { ...found, problem: "it has a quote that is not closed at the end of its field" };
+      if (record.hasStrayQuote)
+        return { ...found, problem: "it has a quote that is not closed at the end of its field" };
       if (record.text === "" || hasFieldCount(record, numFields)) return found;
       return { ...found, problem: `expected ${numFields} fields, but found ${record.fields.length}` };
     });
@@ -126,7 +129,9 @@ function* wholeRecords(path: string, quoting: Quoting): Generator<{ offset: numb
 
 function withoutByteOrderMark(offset: number, text: string): { offset: number; text: string } {
   const mark = asBytes("\ufeff");
-  return offset === 0 && text.startsWith(mark) ? { offset: mark.length, text: text.slice(mark.length) } : { offset, text };
+  return offset === 0 && text.startsWith(mark)
+    ? { offset: mark.length, text: text.slice(mark.length) }
+    : { offset, text };
 }
 
 function* jsonTextRecords(path: string, row: SqlType): Generator<TextRecord[]> {
@@ -152,7 +157,11 @@ export function jsonProblem(line: string, row?: SqlType): string | undefined {
 function hasShape(value: unknown, type: SqlType): boolean {
   if (value === null || value === undefined) return true;
   if (type.id === "LIST") return Array.isArray(value) && value.every((item) => hasShape(item, childType(type)));
-  if (type.id === "MAP") return isRecord(value) && Object.values(value).every((item) => hasShape(item, childType(type, 1)));
+  if (type.id === "MAP")
+    return isRecord(value) && Object.values(value).every((item) => hasShape(item, childType(type, 1)));
   if (type.id !== "STRUCT") return true;
-  return isRecord(value) && type.children.every((field) => !Object.hasOwn(value, field.name) || hasShape(value[field.name], field.type));
+  return (
+    isRecord(value) &&
+    type.children.every((field) => !Object.hasOwn(value, field.name) || hasShape(value[field.name], field.type))
+  );
 }

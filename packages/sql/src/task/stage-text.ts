@@ -37,7 +37,11 @@ export async function stageText(layout: TextLayout, staging: Staging): Promise<R
 }
 
 /** Stages the whole part, or its records within about `maxBytes`. */
-async function stageLines(layout: TextLayout, staging: Staging, maxBytes: number): Promise<Reader & { isComplete: boolean }> {
+async function stageLines(
+  layout: TextLayout,
+  staging: Staging,
+  maxBytes: number,
+): Promise<Reader & { isComplete: boolean }> {
   const { isInPlace } = staging;
   const { localPath: path, part } = staging.file;
   const scanner = new CsvScanner(layout.format === "csv" ? layout.quoting : NO_QUOTING);
@@ -46,7 +50,12 @@ async function stageLines(layout: TextLayout, staging: Staging, maxBytes: number
   let startOffset = part.start;
   if (!isInPlace) {
     const needsRecords = layout.format === "csv" || Number.isFinite(maxBytes);
-    const bytes = layout.format === "csv" ? readExactRange(part) : readLinesInRange(part, (offset) => { startOffset = offset; });
+    const bytes =
+      layout.format === "csv"
+        ? readExactRange(part)
+        : readLinesInRange(part, (offset) => {
+            startOffset = offset;
+          });
     const chunks = layout.format === "json" && layout.isMultiLine ? arrayLines(bytes, part.file.path) : bytes;
     writeChunks(path, chunks, (chunk) => {
       isComplete = !needsRecords || scanner.push(chunk).lastRecordEnd < maxBytes;
@@ -61,7 +70,9 @@ async function stageLines(layout: TextLayout, staging: Staging, maxBytes: number
   if (layout.format === "json") {
     checkJsonFields(layout, staging);
     const create = () => jsonReader(layout, staging);
-    const reader = layout.badRecords ? await skipBadRecords(layout, staging, { startOffset, numFields: 0 }, create) : create();
+    const reader = layout.badRecords
+      ? await skipBadRecords(layout, staging, { startOffset, numFields: 0 }, create)
+      : create();
     return { ...reader, isComplete };
   }
   const header = layout.header ? readHeader(layout, staging) : undefined;
@@ -70,9 +81,13 @@ async function stageLines(layout: TextLayout, staging: Staging, maxBytes: number
   const skip = `skip = ${header === undefined || part.start > 0 ? 0 : header.line - 1}`;
   if (layout.badRecords !== undefined) {
     // The copy has only line feeds, and no quote that is left open.
-    const create = () => csvReader(layout, inFile, `${csvOptions(layout, "\n", false)}, ${skip}`, { ...staging, hasQuotedNulls: true });
+    const create = () =>
+      csvReader(layout, inFile, `${csvOptions(layout, "\n", false)}, ${skip}`, { ...staging, hasQuotedNulls: true });
     await requireWellFormedHeader(layout, inFile, csvOptions(layout, scanner.lineEnd, false), scanner.lineEnd, staging);
-    return { ...(await skipBadRecords(layout, staging, { startOffset, numFields: inFile.length }, create)), isComplete };
+    return {
+      ...(await skipBadRecords(layout, staging, { startOffset, numFields: inFile.length }, create)),
+      isComplete,
+    };
   }
   // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
   // an unclosed quote: the sequential one silently drops the rest of the file.
@@ -115,7 +130,9 @@ function checkJsonFields({ isMultiLine, isInferred }: JsonLayout, { spec, file: 
 
 function declaredFields(type: SqlType): DeclaredField[] {
   if (type.id === "LIST") return declaredFields(childType(type));
-  return type.id === "STRUCT" ? type.children.map((field) => ({ name: field.name, fields: declaredFields(field.type) })) : [];
+  return type.id === "STRUCT"
+    ? type.children.map((field) => ({ name: field.name, fields: declaredFields(field.type) }))
+    : [];
 }
 
 function jsonReader(layout: JsonLayout, staging: Staging): Reader {

@@ -36,8 +36,7 @@ export function textConversions(
     const format = formats[type.id];
     // DuckDB's reader applies a format to the dates inside a list.
     const isChecked = (scalar: SqlType) =>
-      scalar.id === "BLOB" ||
-      (canBeMisread(scalar) && formats[scalar.id] === format && !exactIds.includes(scalar.id));
+      scalar.id === "BLOB" || (canBeMisread(scalar) && formats[scalar.id] === format && !exactIds.includes(scalar.id));
     const asText = withText(type, isChecked);
     const read = quotedNull === undefined ? asText : scalarType("VARCHAR");
     if (read.sql === type.sql) return { name, type };

@@ -16,7 +16,11 @@ export type UnknownFieldFinder = (value: unknown) => string | undefined;
  * Returns undefined for a type whose values need no check. A field that was always null is as unknown as a missing one.
  * The finder also returns a field that has a string, if the id of its type is in `stringless`.
  */
-export function unknownFieldFinder(type: SqlType, path = "", stringless: readonly string[] = []): UnknownFieldFinder | undefined {
+export function unknownFieldFinder(
+  type: SqlType,
+  path = "",
+  stringless: readonly string[] = [],
+): UnknownFieldFinder | undefined {
   if (stringless.includes(type.id)) return (value) => (typeof value === "string" ? path : undefined);
   if (type.id === "SQLNULL" && path !== "")
     return (value) => (value === null || value === undefined ? undefined : path);
@@ -62,7 +66,10 @@ export function requireKnownFields(
 ): { isPlain: boolean } {
   // A string in a column that the query does not use changes no answer.
   const row = structType(
-    columns.map(({ name, type }) => ({ name, type: withText(type, ({ id }) => id !== "SQLNULL" && !usedNames.includes(name)) })),
+    columns.map(({ name, type }) => ({
+      name,
+      type: withText(type, ({ id }) => id !== "SQLNULL" && !usedNames.includes(name)),
+    })),
   );
   const findUnknown = unknownFieldFinder(row);
   const find = unknownFieldFinder(row, "", Object.keys(UNQUOTED_VALUES));

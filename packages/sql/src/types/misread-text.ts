@@ -25,7 +25,9 @@ const containsAny = (text: string, ...parts: string[]) =>
 
 /** Whether `isMisread` has a condition for a type. */
 export function canBeMisread(type: SqlType): boolean {
-  return isInteger(type) || isFloat(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id);
+  return (
+    isInteger(type) || isFloat(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id)
+  );
 }
 
 /** Whether a text is not a value of a type, or the cast would change it. A declared DOUBLE asks for the nearest value. */

@@ -18,7 +18,18 @@ it.each([
   "users/part-00000",
 ])("%s belongs to a dataset", (name) => expect(check(name)).resolves.toBeUndefined());
 
-it.each(["notes.md", ".git/", ".env", "a=b.txt", "year=2026/notes.md", "backup/part-00000", "users/notes.md", "part-1.md"])(
-  "%s does not",
-  (name) => expect(check("part-00000", name)).rejects.toMatchObject({ code: "OUTPUT_EXISTS", message: expect.stringContaining(name) }),
+it.each([
+  "notes.md",
+  ".git/",
+  ".env",
+  "a=b.txt",
+  "year=2026/notes.md",
+  "backup/part-00000",
+  "users/notes.md",
+  "part-1.md",
+])("%s does not", (name) =>
+  expect(check("part-00000", name)).rejects.toMatchObject({
+    code: "OUTPUT_EXISTS",
+    message: expect.stringContaining(name),
+  }),
 );

@@ -21,7 +21,10 @@ export interface ReplacedFiles {
  *
  * @param names the paths that would be deleted, relative to the target. That of a directory may end in a slash.
  */
-export async function rejectForeignFiles(names: readonly string[], { target, readSuccess }: ReplacedFiles): Promise<void> {
+export async function rejectForeignFiles(
+  names: readonly string[],
+  { target, readSuccess }: ReplacedFiles,
+): Promise<void> {
   const others = names.filter((name) => !isSavedPath(name));
   if (others.length === 0) return;
   // A library's save may have subdirectories of any name, which its manifest lists.

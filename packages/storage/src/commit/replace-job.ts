@@ -128,7 +128,8 @@ export class ReplaceJob implements Output {
     return {
       target,
       list: () => this.#listDeep(),
-      readSuccess: async () => ((await store.stat(success))?.kind === "file" ? store.read(success, MANIFEST_BYTES_MAX) : undefined),
+      readSuccess: async () =>
+        (await store.stat(success))?.kind === "file" ? store.read(success, MANIFEST_BYTES_MAX) : undefined,
     };
   }
 

@@ -15,14 +15,7 @@ import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
-import {
-  identify,
-  identifyAll,
-  isSameFile,
-  isSampled,
-  isUntouched,
-  type ReadFile,
-} from "./file-identity.js";
+import { identify, identifyAll, isSameFile, isSampled, isUntouched, type ReadFile } from "./file-identity.js";
 import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */

@@ -127,7 +127,15 @@ export class Transport {
     if (known?.url === url) return known;
     void known?.close();
     const { id, protocol, founders, security, directoryIds, versions } = this.#options;
-    const header = () => ({ protocol, founders, from: id, fromUrl: this.#ownUrl, to, directoryIds: directoryIds.list, code: versions.own });
+    const header = () => ({
+      protocol,
+      founders,
+      from: id,
+      fromUrl: this.#ownUrl,
+      to,
+      directoryIds: directoryIds.list,
+      code: versions.own,
+    });
     const link = new PeerLink(url, { header, refused: () => this.#refusedBy(to) }, security);
     this.#links.set(to, link);
     return link;

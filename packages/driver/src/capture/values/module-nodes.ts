@@ -7,10 +7,10 @@ import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode, Step } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { scriptPath } from "../inspector/scripts.js";
-import { capturePartially } from "./partial-objects.js";
 import { exportUsedBySetup } from "../modules/exported-objects.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 import { isModuleValue, memberNames, readMember, usedMembers } from "../modules/module-values.js";
+import { capturePartially } from "./partial-objects.js";
 
 const ownRequire = createRequire(import.meta.url);
 

@@ -1,8 +1,8 @@
 /** Warns about the variable that makes a capture slow, so that users know why their program paused for seconds. */
 
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
-import type { CaptureWarning } from "./capture-warnings.js";
 import type { GraphNode } from "../graph/graph.js";
+import type { CaptureWarning } from "./capture-warnings.js";
 
 const SLOW_CAPTURE_MS = 3000;
 /** With fewer functions, the cause is something else, such as large data or a busy machine. */

@@ -3,9 +3,9 @@
  * plans, which the event log cannot hold. They name, count, warn and advise, and decide nothing about a job's rows.
  */
 
-import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
+import type { Finding } from "@volley/engine/lib/task-warnings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";

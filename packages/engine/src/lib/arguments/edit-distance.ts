@@ -21,7 +21,8 @@ export function nearestName(name: string, candidates: Iterable<string>): string 
   let nearestDistance = Number.POSITIVE_INFINITY;
   for (const candidate of candidates) {
     const distance = editDistance(name.toLowerCase(), candidate.slice(0, LENGTH_MAX).toLowerCase());
-    if (distance >= nearestDistance || distance >= name.length || distance > Math.max(2, candidate.length / 3)) continue;
+    if (distance >= nearestDistance || distance >= name.length || distance > Math.max(2, candidate.length / 3))
+      continue;
     nearest = candidate;
     nearestDistance = distance;
   }

@@ -1,7 +1,8 @@
 /** Parses ISO 8601 dates. `Date.parse` would use the local zone, accept February 30, and guess at other formats. */
 
 /** It only validates. Reading the digits by position is several times faster than capturing them. */
-export const ISO_DATE = /^(?:\d{4}|[+-]\d{6})-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?)?$/;
+export const ISO_DATE =
+  /^(?:\d{4}|[+-]\d{6})-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?)?$/;
 const ZERO = 48;
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;

@@ -7,10 +7,10 @@
  * be shared with other threads and must not be modified.
  */
 
-import type { Findings } from "../../lib/task-warnings.js";
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
+import type { Findings } from "../../lib/task-warnings.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { CallSession, CountInput } from "../calls/call-host.js";
