@@ -67,7 +67,9 @@ export async function describeInputs(
   }
   for (const { files } of readers.flatMap(listingsOf)) {
     const pathToCount = new Map<string, number>();
-    for (const { path } of files) pathToCount.set(path, (pathToCount.get(path) ?? 0) + 1);
+    for (const { path, start = 0 } of files) {
+      if (start === 0) pathToCount.set(path, (pathToCount.get(path) ?? 0) + 1);
+    }
     for (const [path, count] of pathToCount) {
       if (count > 1 && nameToVersions.has(path)) add(path, `listed ${count} times`);
     }

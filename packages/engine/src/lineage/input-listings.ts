@@ -33,8 +33,8 @@ export interface InputListing {
   readonly subdirectories: "reject" | "skip" | "partitions" | "onlyPartitions" | "all";
   /** The reader's option of this name. */
   readonly includeHidden?: boolean | undefined;
-  /** A file may occur more than once. */
-  readonly files: readonly { readonly path: string; readonly version?: string | undefined }[];
+  /** A file occurs each time that it was listed. Its further splits may follow, with the offsets of their first bytes. */
+  readonly files: readonly { readonly path: string; readonly version?: string | undefined; readonly start?: number }[];
   /** The paths of the files that are read, if the source may skip some. */
   readonly scanned?: Set<string> | undefined;
   /** Set, instead of `paths` and `files`, if the log of a Delta table has named the files. */

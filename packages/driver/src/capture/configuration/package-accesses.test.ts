@@ -50,7 +50,7 @@ it.each([
   [`import { z } from "zod"; const schema: z.ZodType = other; z.config<A>(b as B);`, ["zod.z.config;"]],
   [`import A from "amounts"; const one = new A(1); one.n = 2; one.add(1);`, []],
   [`import { own } from "./own.js"; own.start();`, []],
-  [`import _ from "lodash"; xs.forEach((_) => { _.a = 1; }); function f(_) { _.b(); } // _.c();`, []],
+  [`import _ from "lodash"; export { _ }; xs.forEach((_) => { _.a = 1; }); function f(_) { _.b(); } // _.c();`, []],
   [`import a from "a"; const text = "a.b = 1; a.c();"; const copy = { ...a.defaults }; copy.x = 1;`, []],
 ])("finds the accesses in %s", (source, expected) => {
   expect(touched(source)).toEqual(expected);
