@@ -24,6 +24,10 @@ class GroupValues implements IterableIterator<unknown> {
     throw notAnArray("has no length");
   }
 
+  get 0(): never {
+    throw notAnArray("has no elements by index");
+  }
+
   next(): IteratorResult<unknown> {
     const result = this.#read();
     this.#hasEnded = result.done === true;

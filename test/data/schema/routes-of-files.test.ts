@@ -96,6 +96,33 @@ describe("text has one grammar", () => {
 });
 
 describe("JSON states its types", () => {
+  it("reads large doubles as numbers, and warns if no type holds the numbers", async () => {
+    const rows = [{ x: 9.5 }, { x: 1e20 }, { x: -12345678901234568 }, { x: 1e-20 }];
+    const warnings = warningsOf(vc);
+    expect(await session.read.json(fileOf("json", linesOf(rows))).collect()).toEqual(rows);
+    expect(await session.read.csv(fileOf("csv", `x\n${linesOf(rows.map(({ x }) => x))}`)).collect()).toEqual(rows);
+    expect(warnings).toEqual([]);
+    await session.read.json(fileOf("json", `{"x":1e-30}\n{"x":${"7".repeat(25)}}\n`)).collect();
+    expect(warnings).toEqual([expect.stringContaining('reads "x" as text')]);
+  });
+
+  it("saves fields that are always empty or null, and appends to them", async () => {
+    const table = newPath();
+    await session.read.json(fileOf("json", '{"meta":{},"note":null}\n')).write.parquet(table);
+    await session.createDataFrame([{ note: "a" }]).write.parquet(table, { mode: "append" });
+    const rows = await session.read.parquet(table).orderBy("note").collect();
+    expect(rows).toEqual([
+      { meta: "{}", note: null },
+      { meta: null, note: "a" },
+    ]);
+  });
+
+  it("skips a byte order mark", async () => {
+    const path = fileOf("json", '\ufeff{"id":1}\n{"id":2}\n');
+    for (const each of [session, distributed])
+      expect(await each.read.json(path).collect()).toEqual(await vc.jsonFile(path).collect());
+  });
+
   it("of scalars and objects, in the file's order", async () => {
     const rows = Array.from({ length: 40 }, (_, id) => ({
       zone: "2026-01-05",

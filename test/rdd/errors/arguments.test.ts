@@ -224,12 +224,12 @@ errorSuite(
       { code: "INVALID_ARGUMENT", says: /`i` would be undefined; use zipWithIndex\(\)/ },
       (vc) => vc.range(0, 9).map(wrong((x: number, i: number) => x * i)),
     );
-    rejects("reduce with an initial value", { code: "INVALID_ARGUMENT", says: /use fold, or aggregate/ }, (vc) =>
+    rejects("reduce with an initial value", { code: "INVALID_ARGUMENT", says: /use aggregate\(zero/ }, (vc) =>
       vc.range(0, 9).reduce((a, b) => a + b, wrong(0)),
     );
     rejects(
       "reduce with an object as the initial value",
-      { code: "INVALID_ARGUMENT", says: /use fold, or aggregate/ },
+      { code: "INVALID_ARGUMENT", says: /use aggregate\(zero/ },
       (vc) => vc.range(0, 9).reduce((a, b) => a + b, {}),
     );
     rejects("top by a key", { code: "INVALID_ARGUMENT", says: /\(a, b\) => key\(a\) - key\(b\)/ }, (vc) =>

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { HashPartitioner, type RDD, VolleyContext } from "volley";
 import { Graph } from "volley/graph";
 import { mapReduce } from "volley/mapreduce";
+import { SqlSession } from "volley/sql";
 
 let vc: VolleyContext;
 const warnings: string[] = [];
@@ -242,4 +243,34 @@ describe("habits from arrays", () => {
     const messages = graph.aggregateMessages<number>((edge) => [[edge.dstId, 1]], Math.max);
     await expect(messages.collect()).rejects.toThrow("sendToDst");
   });
+});
+
+describe("what is not part of a row", () => {
+  it("keeps the identity of captured constants and of the entries of a broadcast", async () => {
+    const plans = { gold: { name: "gold" } };
+    const shops = vc.broadcast(new Map([["a", { name: "a" }]]));
+    const rows = vc.range(0, 4, 1, 2).flatMap((id) => [{ id, plan: plans.gold, shop: shops.value.get("a") }]);
+    const marked = rows.map((row) =>
+      Object.assign(row, { isSame: row.plan === plans.gold && row.shop === shops.value.get("a") }),
+    );
+    expect(await marked.map(({ isSame }) => isSame).collect()).toEqual([true, true, true, true]);
+  });
+
+  it("keeps an object together with its closures", async () => {
+    const carts = vc.range(0, 1).flatMap(() => {
+      const items: string[] = [];
+      return [{ items, add: (item: string) => items.push(item) }];
+    });
+    expect(await carts.map((cart) => cart.add("tea") && cart.items).collect()).toEqual([["tea"]]);
+  });
+});
+
+it("does not count the rows from which createDataFrame infers its columns", async () => {
+  const counted = vc.longAccumulator();
+  const rows = vc.range(0, 100, 1, 4).map((id) => {
+    counted.add(1);
+    return { id };
+  });
+  await (await SqlSession.create(vc)).createDataFrame(rows).collect();
+  expect(counted.value).toBe(100);
 });

@@ -197,6 +197,7 @@ class Deserializer {
     // Done last, because a non-extensible object accepts no more properties.
     for (const id of order) applyIntegrityLevel(this.#values[id], this.#reader.record(id).closed);
     this.#reusedCode.takeSnapshots();
+    if (order.length > 0) this.#host.captured?.add(this.#values);
   }
 
   /** Undefined if the node has not been deserialized. */

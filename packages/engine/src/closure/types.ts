@@ -7,6 +7,8 @@
  * becomes one.
  */
 
+import type { CapturedObjects } from "../lib/values/captured-objects.js";
+
 /** The options that capture needs from the driver. */
 export interface CaptureOptions {
   /** Returns the operator name and the user's call site for a root, for error messages. */
@@ -51,6 +53,8 @@ export interface CaptureOptions {
 
 /** The services that deserialization needs from its host. */
 export interface DeserializeHost {
+  /** Receives the values that are deserialized. */
+  readonly captured?: CapturedObjects;
   known(name: string): object;
   /**
    * Returns the value of a handle. For `block` (BLOCK_HANDLE) with `{ id }`, these are the bytes passed to `storeAsBlock`.

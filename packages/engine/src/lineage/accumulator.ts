@@ -1,8 +1,8 @@
 /** Values that tasks add to and the driver reads: Spark's AccumulatorV2. */
 
+import { copyRow } from "../columnar/values/row-copier.js";
 import { rejectSurplusArguments } from "../lib/arguments/argument-count.js";
 import { VolleyError } from "../lib/errors.js";
-import { copyRow } from "../runtime/rows/row-copier.js";
 
 /**
  * The base class of accumulators. Each task adds to its own copy, which starts at zero. When a task attempt is

@@ -2,9 +2,11 @@
 
 import { type Envelope, openEnvelope } from "../closure/deserialize.js";
 import type { DeserializeHost } from "../closure/types.js";
+import { originOf } from "../closure/value-origins.js";
 import { NumberGathers } from "../columnar/encode/number-copy-loops.js";
 import { assert } from "../lib/assert.js";
 import { warnOnce } from "../lib/task-warnings.js";
+import { CapturedObjects } from "../lib/values/captured-objects.js";
 import type { OpenPipeline } from "./modules/inputs.js";
 import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
@@ -122,9 +124,16 @@ function prepareTask(
   setPartitionId: (partition: number) => void,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
-  const handles = new TaskHandles(io, watch.onBroadcast);
+  const captured = new CapturedObjects((value) => originOf(value) === "shared");
+  const handles = new TaskHandles(io, (id, copy) => {
+    captured.add([copy.value]);
+    watch.onBroadcast(id, copy);
+  });
   io.countForBlock = (block) => handles.countForBlock(block);
-  const deserializeHost: DeserializeHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
+  const deserializeHost: DeserializeHost = {
+    ...deserializeHostOf(host, handles, (id, made) => classes.register(id, made)),
+    captured,
+  };
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
   }, numberGathers);

@@ -66,7 +66,7 @@ export class TaskRuntime {
     this.shuffle = new TaskShuffle(io, classes);
     this.tables = new TaskTables(io, classes);
     this.batches = new TaskBatches();
-    this.rows = new TaskRows(io, classes);
+    this.rows = new TaskRows(io, classes, host.captured);
     this.order = new TaskOrder();
     this.sampling = new TaskSampling(io);
     this.files = new TaskFiles(io, classes);

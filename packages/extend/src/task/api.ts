@@ -2,6 +2,7 @@
 
 export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
 export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
+export { copyRow } from "@volley/engine/columnar/values/row-copier.js";
 export { withArgumentCheck } from "@volley/engine/lib/arguments/argument-count.js";
 export { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
@@ -19,7 +20,6 @@ export { withExactIntegers } from "@volley/engine/lib/text/json-integers.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
-export { copyRow } from "@volley/engine/runtime/rows/row-copier.js";
 export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";

@@ -31,13 +31,15 @@ const SUGGESTED_KEYS_MAX = 1000;
 /** @internal */
 export class FieldSearch {
   readonly #file: InputFile;
+  readonly #ignoresCase: boolean;
   readonly #subject: string;
   readonly #root: Objects;
   readonly #all: Objects[] = [];
   #numLines = 0;
 
-  constructor(file: InputFile, fields: readonly DeclaredField[]) {
+  constructor(file: InputFile, fields: readonly DeclaredField[], ignoresCase = false) {
     this.#file = file;
+    this.#ignoresCase = ignoresCase;
     this.#subject = `fields ${JSON.stringify(fields)}`;
     this.#root = this.#objectsAt("", fields);
   }
@@ -103,7 +105,7 @@ export class FieldSearch {
     }
     if (!isRecord(record)) return;
     this.#numLines++;
-    warnOfReplacedColumns(this.#file, Object.keys(record));
+    warnOfReplacedColumns(this.#file, Object.keys(record), this.#ignoresCase);
     addValue(this.#root, record);
   }
 }

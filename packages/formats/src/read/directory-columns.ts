@@ -7,12 +7,14 @@ export function isDirectoryColumn({ partitionValues = [] }: InputFile, name: str
 }
 
 /**
- * In a task, warns of each of a file's own columns that a directory replaces.
+ * In a task, warns of each of a file's own columns that a directory replaces. DataFrames ignore the case of names.
  *
  * @internal
  */
-export function warnOfReplacedColumns(file: InputFile, namesInFile: readonly string[]): void {
-  for (const name of namesInFile.filter((each) => isDirectoryColumn(file, each)))
+export function warnOfReplacedColumns(file: InputFile, namesInFile: readonly string[], ignoresCase = false): void {
+  const fold = (name: string) => (ignoresCase ? name.toLowerCase() : name);
+  const keys = (file.partitionValues ?? []).map(([key]) => fold(key));
+  for (const name of namesInFile.filter((each) => keys.includes(fold(each))))
     warnOnce(
       `Both the files and their directories have a column ${showValue(name)}. Its values come from the directories. ` +
         "To read those of a file instead, pass the path of the file itself.",

@@ -8,8 +8,9 @@ import { PARQUET } from "../sources/parquet-format.js";
 import type { Action } from "../sources/table.js";
 import { csvFormat } from "../sources/text-formats.js";
 import type { FileSettings, SavedKey } from "../task/outputs.js";
+import { withScalars } from "../types/changed-values.js";
 import { declaredText } from "../types/declared-text.js";
-import { type Field, isFloat, scalarType } from "../types/sql-type.js";
+import { type Field, isFloat, type SqlType, scalarType } from "../types/sql-type.js";
 
 /** The type of each kind of partition key, and the types that are converted to it. */
 const KEY_TYPES = {
@@ -65,7 +66,7 @@ export function savedColumns(
     const isFloatKey = isFloat(type) && partitionBy.some((each) => isSameName(each, name));
     const saved =
       format === "parquet" && !isFloatKey
-        ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(type.sql)})`
+        ? `CAST(fragment.c${index} AS ${withoutHugeIntegers(withScalars(type, storedScalar).sql)})`
         : asText(index);
     // Another type of the same family would give the same value a second directory.
     const keyType = key?.type && KEY_TYPES[key.type];
@@ -124,6 +125,12 @@ function familyOf(id: string): string {
 
 export function isSameName(a: string, b: string): boolean {
   return a.toLowerCase() === b.toLowerCase();
+}
+
+/** Parquet has no struct without fields, and nothing could be appended to a column of nulls. RDDs store the same types. */
+function storedScalar(type: SqlType): SqlType {
+  if (type.id === "STRUCT") return scalarType("VARCHAR", "JSON");
+  return type.id === "SQLNULL" ? scalarType("VARCHAR") : type;
 }
 
 /** Parquet has no 128-bit integer, and DuckDB would round such a column to DOUBLE. */

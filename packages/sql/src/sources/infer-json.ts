@@ -70,7 +70,7 @@ export class JsonInference {
   }
 
   /** @throws INVALID_DATA if the records of `path` have no fields, or fields that cannot be columns */
-  columns(path: string): readonly Field[] {
+  columns(path: string, warn: (message: string) => void): readonly Field[] {
     const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${path} ${problem}`, { details: { path } });
     const { fields = new Map<string, Shape>() } = this.#root;
     if (fields.size === 0) throw invalid("has no JSON object with a field, from which to infer the columns");
@@ -81,6 +81,10 @@ export class JsonInference {
     function fieldsOf(shapes: ReadonlyMap<string, Shape>, at: string, depth: number): Field[] {
       const keyToName = new Map<string, string>();
       return Array.from(shapes, ([name, shape]) => {
+        if (name === "")
+          throw invalid(
+            "has a field with an empty name, which a DataFrame cannot have. Pass a schema, or read the file with jsonFile",
+          );
         const other = keyToName.get(name.toLowerCase());
         if (other !== undefined)
           throw invalid(
@@ -103,7 +107,14 @@ export class JsonInference {
       }
       // As in Spark, scalars of several kinds become text.
       if (hasString || isMixed) return TEXT;
-      if (numbers !== undefined) return numberType([...numbers]);
+      if (numbers !== undefined) {
+        const type = numberType([...numbers]);
+        if (type === TEXT)
+          warn(
+            `read.json reads ${showValue(at)} as text, because no type of numbers holds all of its values exactly. Pass a schema to choose one.`,
+          );
+        return type;
+      }
       return hasBoolean ? scalarType("BOOLEAN") : NULL_TYPE;
     }
 

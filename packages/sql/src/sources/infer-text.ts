@@ -44,7 +44,9 @@ export function inferText(values: readonly string[]): InferredText {
 /** Returns the first type that holds all of these numbers unchanged. */
 export function numberType(numbers: readonly string[]): SqlType {
   const unusual = numbers.filter((text) => text.length > SHORT_NUMBER_LENGTH || !INTEGER.test(text));
-  return NUMBER_TYPES.find(([, holds]) => unusual.every(holds))?.[0] ?? TEXT;
+  // Among integers, one beyond 2^53 is an identifier, even if a double happens to hold it.
+  const areIntegers = unusual.every((text) => INTEGER.test(text));
+  return NUMBER_TYPES.find(([{ id }, holds]) => !(areIntegers && id === "DOUBLE") && unusual.every(holds))?.[0] ?? TEXT;
 }
 
 function inferNumbers(values: readonly string[]): InferredText {
@@ -57,13 +59,13 @@ function inferNumbers(values: readonly string[]): InferredText {
   if (values.every((value) => /^\+\d+$/.test(value)))
     return { type: TEXT, whyText: `every value begins with a plus, as a dialing code does` };
   const type = numberType(values);
+  if (type === TEXT) return { type, whyText: "no type of numbers holds all of its values exactly" };
   const merged = findMerged(values, type);
   if (merged === undefined) return { type };
   return { type: TEXT, whyText: `"${merged[0]}" and "${merged[1]}" would become the same number` };
 }
 
 function findMerged(values: readonly string[], { id }: SqlType): [string, string] | undefined {
-  if (id === "VARCHAR") return undefined;
   const numberToText = new Map<unknown, string>();
   for (const text of values) {
     let number: unknown = Number(text);
@@ -81,8 +83,7 @@ function findMerged(values: readonly string[], { id }: SqlType): [string, string
 function isExactDouble(text: string): boolean {
   if (!/\d/.test(text) || (text.length <= SHORT_NUMBER_LENGTH && !/e/i.test(text))) return true;
   const size = Math.abs(Number(text));
-  // An integer beyond 2^53 is an identifier, even if a double happens to hold it.
-  if (INTEGER.test(text)) return size <= Number.MAX_SAFE_INTEGER;
+  if (INTEGER.test(text)) return Number.isSafeInteger(size) || String(size) === text.replace(/^[+-]/, "");
   const underflows = size === 0 && /^[^e]*[1-9]/i.test(text);
   return Number.isFinite(size) && !underflows && !isChanged(text);
 }

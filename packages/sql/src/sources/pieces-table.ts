@@ -19,6 +19,7 @@ import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import { measurePieces, type Piece } from "../task/pieces.js";
+import { uncounted } from "../task/uncounted.js";
 import type { TableColumn } from "../types/sql-type.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan } from "./table.js";
@@ -120,7 +121,9 @@ export async function rowsTable(
   const isArray = !("getNumPartitions" in data);
   let columns: readonly TableColumn[];
   if (schema === undefined) {
-    const sample = isArray ? data : await site.attribute(() => data.take(SAMPLE_ROWS, { signal }));
+    const sample = isArray
+      ? data
+      : await site.attribute(() => data.mapPartitions(uncounted).take(SAMPLE_ROWS, { signal }));
     const stored = isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal });
     const records = sample
       .map(withJsonResults)

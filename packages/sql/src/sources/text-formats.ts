@@ -51,7 +51,9 @@ export function jsonFormat(isMultiLine: boolean, badRecords: SkipOption): FileFo
         if (badRecords === undefined || jsonProblem(line.trim()) === undefined) inference.addLine(line);
       }
     }
-    return inference.columns(files[0]?.path ?? "the input");
+    return inference.columns(files[0]?.path ?? "the input", (message) =>
+      postEvent(action.context, { kind: "log", level: "warn", message }),
+    );
   }
 
   return {

@@ -37,7 +37,7 @@ export async function columnsOfFile(
     throw new VolleyError("FILE_DAMAGED", message, { details: { path: file.path } });
   }
   const names = columnNames(header.fields);
-  warnOfReplacedColumns(file, names);
+  warnOfReplacedColumns(file, names, true);
   if (layout.enforceSchema) {
     checkPositions(stored, names, file);
     if (layout.isHeaderAssumed) await requireHeader(header.fields, stored, layout, file.path, staging.connection);

@@ -15,6 +15,7 @@ import type { FileView, TableLayout } from "./data-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { rejectLegacyDates, type SparkMetadata } from "./legacy-calendar.js";
 import { rejectLegacyLists } from "./legacy-lists.js";
+import { readChunks } from "./pieces.js";
 import type { RowGroupRun } from "./row-groups.js";
 import { partitionLiteral, partitionValue, scanQuery } from "./scan-query.js";
 import { stageParquet } from "./stage-parquet.js";
@@ -22,6 +23,7 @@ import { stageText } from "./stage-text.js";
 import { type StatisticsFilter, statisticsFilter } from "./statistics.js";
 import { type Conversions, conversionsOf } from "./stored-types.js";
 import type { TextCheck } from "./text-conversions.js";
+import { startsWithByteOrderMark } from "./text-file.js";
 
 export type FileLayout = ParquetLayout | TextLayout;
 export type TextLayout = JsonLayout | CsvLayout;
@@ -184,15 +186,17 @@ export async function stageParts(
   for (const [index, part] of parts.entries()) {
     if (rowLimit !== undefined && rowLimit <= 0) break;
     const isWhole = layout.format === "parquet" || (part.length === part.file.size && rowLimit === undefined);
-    const isConverted = layout.format === "json" && layout.isMultiLine;
-    const inPlace =
-      isWhole && !isConverted && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
+    const local = isWhole && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
+    const isConverted =
+      layout.format === "json" && local !== undefined && (layout.isMultiLine || hasByteOrderMark(local));
+    const inPlace = isConverted ? undefined : local;
     const file: StagedFile = { localPath: inPlace ?? scratchPath(`${index}.${layout.format}`), part };
     staged.push(file);
     if (layout.format === "parquet" && layout.table === undefined && part.file.partitionValues?.length)
       warnOfReplacedColumns(
         part.file,
         spec.stored.map(({ name }) => name),
+        true,
       );
     const own = {
       file,
@@ -319,4 +323,9 @@ function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Re
 async function writeEmptyFile(columns: readonly TableColumn[], path: string, connection: KernelConnection) {
   const items = columns.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`);
   await connection.run(`COPY (SELECT ${items.join(", ")} WHERE FALSE) TO ${quoteString(path)} (FORMAT parquet)`);
+}
+
+function hasByteOrderMark(path: string): boolean {
+  const [head] = readChunks(path, 3);
+  return startsWithByteOrderMark(head);
 }

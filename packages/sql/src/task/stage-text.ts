@@ -15,7 +15,7 @@ import { scanQuery } from "./scan-query.js";
 import { skipBadRecords } from "./skip-bad-records.js";
 import { JSON_HEAD_BYTES, keepLongNumbers, requireJsonLines } from "./stage-json.js";
 import { isMisreadError, textConversions } from "./text-conversions.js";
-import { placeOf, readExactRange, readLinesInRange, wholeLines } from "./text-file.js";
+import { placeOf, readExactRange, readLinesInRange, wholeLines, withoutByteOrderMark } from "./text-file.js";
 import { PLAIN_VALUES, requireKnownFields } from "./unknown-fields.js";
 
 /** A scan with a limit copies this much text first, and then ever more until it has enough rows. */
@@ -53,9 +53,11 @@ async function stageLines(
     const bytes =
       layout.format === "csv"
         ? readExactRange(part)
-        : readLinesInRange(part, (offset) => {
-            startOffset = offset;
-          });
+        : withoutByteOrderMark(
+            readLinesInRange(part, (offset) => {
+              startOffset = offset;
+            }),
+          );
     const chunks = layout.format === "json" && layout.isMultiLine ? arrayLines(bytes, part.file.path) : bytes;
     writeChunks(path, chunks, (chunk) => {
       isComplete = !needsRecords || scanner.push(chunk).lastRecordEnd < maxBytes;
@@ -120,7 +122,7 @@ const checkedTasks = new WeakSet<Staging["staged"]>();
 function checkJsonFields({ isMultiLine, isInferred }: JsonLayout, { spec, file: { localPath, part } }: Staging): void {
   const [head = new Uint8Array()] = readChunks(localPath, JSON_HEAD_BYTES);
   if (part.start === 0 && !isMultiLine) requireJsonLines(head, part.file);
-  const search = new FieldSearch(part.file, isInferred ? [] : declaredFields(structType(spec.stored)));
+  const search = new FieldSearch(part.file, isInferred ? [] : declaredFields(structType(spec.stored)), true);
   for (const chunk of wholeLines(readChunks(localPath, SEARCH_BYTES))) {
     search.search(chunk);
     if (search.isDone) break;

@@ -81,3 +81,18 @@ export function placeOf({ file, start }: FileRange, line: number, layout: FileLa
 export function lineToRow(value: string): { value: string } {
   return { value };
 }
+
+const BYTE_ORDER_MARK = Buffer.from("\ufeff");
+
+export function startsWithByteOrderMark(chunk: Uint8Array | undefined): boolean {
+  return chunk !== undefined && BYTE_ORDER_MARK.equals(chunk.subarray(0, BYTE_ORDER_MARK.length));
+}
+
+/** DuckDB rejects the mark in JSON. Spaces take its place, so that the offsets of the lines stay the same. */
+export function* withoutByteOrderMark(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  let isFirst = true;
+  for (const chunk of chunks) {
+    yield isFirst && startsWithByteOrderMark(chunk) ? Buffer.from(chunk).fill(" ", 0, BYTE_ORDER_MARK.length) : chunk;
+    isFirst = false;
+  }
+}

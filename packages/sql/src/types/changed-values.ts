@@ -39,12 +39,13 @@ export function withText(type: SqlType, isText: (scalar: SqlType, path: string) 
   return withScalars(type, (scalar, place) => (isText(scalar, place) ? scalarType("VARCHAR") : scalar), path);
 }
 
-/** Returns `type` with other types for its scalars. */
+/** Returns `type` with other types for its scalars. A struct without fields counts as one. */
 export function withScalars(type: SqlType, replace: (scalar: SqlType, path: string) => SqlType, path = ""): SqlType {
   const child = (index: number) => withScalars(childType(type, index), replace, `${path}/${index}`);
   if (type.id === "LIST") return listType(child(0));
   if (type.id === "MAP") return mapType(child(0), child(1));
-  if (type.id === "STRUCT") return structType(type.children.map(({ name }, index) => ({ name, type: child(index) })));
+  if (type.id === "STRUCT" && type.children.length > 0)
+    return structType(type.children.map(({ name }, index) => ({ name, type: child(index) })));
   return replace(type, path);
 }
 

@@ -111,8 +111,6 @@ function isRoundedDouble(text: string, value: string): string {
   const isShort = `strlen(${text}) <= ${DOUBLE_DIGITS} AND NOT ${containsAny(text, "e", "E")}`;
   const digits = significantDigits(text);
   const printed = `printf('%.*e', CAST(least(greatest(strlen(${digits}) - 1, 0), 100) AS INTEGER), ${value})`;
-  // An integer beyond 2^53 is an identifier, even if a double happens to hold it.
-  const isLongInteger = `abs(${value}) >= ${2 ** 53} AND ${matches(text, String.raw`^[+-]?\d+$`)}`;
   const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${significantDigits(printed)}`;
-  return `CASE WHEN ${text} IS NULL OR ${isShort} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isLongInteger} OR ${isRounded} END`;
+  return `CASE WHEN ${text} IS NULL OR ${isShort} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isRounded} END`;
 }

@@ -1,6 +1,8 @@
 /** `t.rows` in generated code: iterates over and buffers rows. */
 
 import type { ClassRegistry } from "../../columnar/types.js";
+import { RowCopier } from "../../columnar/values/row-copier.js";
+import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { callMemoized, memoHash } from "../calls/call-memoized.js";
 import { callRows } from "../calls/call-rows.js";
 import type { CallSettings } from "../calls/caller.js";
@@ -8,7 +10,6 @@ import { mapPartitionAsync } from "../partitions/async-partition.js";
 import { countedRows, seedCountedInput } from "../partitions/counted-rows.js";
 import { BorrowedIterators } from "../rows/borrowed-iterators.js";
 import { ChunkedRows, emptyChunk } from "../rows/chunked-rows.js";
-import { RowCopier } from "../rows/row-copier.js";
 import { windows } from "../rows/windows.js";
 import { RowBuffer } from "../spill/row-buffer.js";
 import type { TaskIo } from "../task/task-io.js";
@@ -30,8 +31,8 @@ export class TaskRows {
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
 
-  constructor(io: TaskIo, classes: ClassRegistry) {
-    this.copier = new RowCopier(classes);
+  constructor(io: TaskIo, classes: ClassRegistry, captured: CapturedObjects | undefined) {
+    this.copier = new RowCopier(classes, captured);
     this.#io = io;
     this.#classes = classes;
   }

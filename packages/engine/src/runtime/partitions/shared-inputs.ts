@@ -7,7 +7,7 @@
 import { ColumnBatch } from "../../columnar/column-batch.js";
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { ClassRegistry } from "../../columnar/types.js";
-import { RowCopier } from "../rows/row-copier.js";
+import { RowCopier } from "../../columnar/values/row-copier.js";
 import type { TaskInput } from "../task/task-spec.js";
 
 /** The maximum number of times a task reruns one pipeline. More runs indicate nested diamonds in the lineage. */

@@ -4,9 +4,9 @@ import { decodeRows } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { isLeaf } from "../../columnar/values/encoded-kinds.js";
+import { RowCopier } from "../../columnar/values/row-copier.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
-import { RowCopier } from "./row-copier.js";
 
 /**
  * The most objects in a value that is copied directly. Larger values are copied through the row format, which also

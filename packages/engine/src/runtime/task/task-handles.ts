@@ -5,9 +5,9 @@ import { BLOCK_HANDLE } from "../../closure/envelope-format.js";
 import type { DeserializeHost } from "../../closure/types.js";
 import { encodeRows } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
+import { copyRow } from "../../columnar/values/row-copier.js";
 import { assert } from "../../lib/assert.js";
 import { Broadcast } from "../../lineage/broadcast.js";
-import { copyRow } from "../rows/row-copier.js";
 import type { TaskIo } from "./task-io.js";
 
 /** The part of Spark's AccumulatorV2 interface that a task needs. */

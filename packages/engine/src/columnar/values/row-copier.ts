@@ -5,15 +5,16 @@
  * Copying never runs the user's code: an accessor is copied, and not called.
  */
 
-import type { Use } from "../../analysis/uses.js";
-import type { ClassRegistry } from "../../columnar/types.js";
-import { hasOnlyProperties } from "../../columnar/values/row-classes.js";
-import { decodeValue, encodeValue, NO_CLASSES } from "../../columnar/values/value-codec.js";
 import { VolleyError } from "../../lib/errors.js";
+import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { hasDescriptiveHiddenClass, hasHiddenClassOf } from "../../lib/values/hidden-class.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
 import { TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
+import type { Use } from "../../lib/values/use.js";
+import type { ClassRegistry } from "../types.js";
+import { hasOnlyProperties } from "./row-classes.js";
+import { decodeValue, encodeValue, NO_CLASSES } from "./value-codec.js";
 
 type Fields = Record<PropertyKey, unknown>;
 
@@ -37,6 +38,9 @@ export function copyRow<T>(value: T): T {
 
 export class RowCopier {
   readonly #classes: ClassRegistry;
+  readonly #captured: CapturedObjects | undefined;
+  /** The objects that the current row shares instead of copying them. */
+  #shared: CapturedObjects | undefined;
   /** Objects that are known to be records. They are originals, which no function is given to modify. */
   readonly #examples: object[] = [];
   /** The objects of the current row that have been copied, each followed by its copy. */
@@ -48,8 +52,9 @@ export class RowCopier {
   /** The objects of the current row that are known to hold nothing but data. */
   #verified: Set<object> | undefined;
 
-  constructor(classes: ClassRegistry) {
+  constructor(classes: ClassRegistry, captured?: CapturedObjects) {
     this.#classes = classes;
+    this.#captured = captured;
   }
 
   copy(value: unknown): unknown {
@@ -59,8 +64,9 @@ export class RowCopier {
     return copy;
   }
 
-  /** Replaces each of the parts of one row with a value that shares no object which its use lets escape. */
+  /** Replaces each of the parts of one row with a value that shares no object which its use lets escape. Unlike `copy`, it leaves captured objects as they are. */
   copyParts(parts: unknown[], uses: readonly Use[]): unknown[] {
+    this.#shared = this.#captured;
     let isNarrowed = false;
     for (let i = 0; i < parts.length; i++) {
       const use = uses[i] as Use;
@@ -77,7 +83,7 @@ export class RowCopier {
 
   /** Copies the objects in `value` that escape. Returns whether `value` is an object that is used at all. */
   #copyEscaping(value: unknown, use: Use): boolean {
-    if (!isObject(value) || use.kind === "unused" || use.kind === "tested") return false;
+    if (!isObject(value) || use.kind === "unused" || use.kind === "tested" || this.#shared?.has(value)) return false;
     if (use.kind === "object" && this.#isRecord(value)) {
       for (const name in use.fields) this.#copyEscaping(value[name], use.fields[name] as Use);
     } else if (use.kind === "array" && isPlainArray(value)) {
@@ -129,9 +135,10 @@ export class RowCopier {
   }
 
   #start(value: object): object {
+    if (this.#shared?.has(value)) return value;
     if (isPlainArray(value)) return this.#toFinish(value.slice());
     // Spreading keeps the hidden class, and keeps a field named __proto__ as a field.
-    if (this.#isRecord(value)) return this.#toFinish({ ...value });
+    if (this.#isRecord(value)) return hasMethods(value) ? value : this.#toFinish({ ...value });
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (TYPED_PROTOTYPES.has(prototype) && extraKeys(value as Uint8Array).length === 0)
       return (value as Uint8Array).slice();
@@ -250,6 +257,7 @@ export class RowCopier {
     while (this.#pairsEnd > 0) this.#pairs[--this.#pairsEnd] = undefined;
     this.#originalToCopy = undefined;
     this.#verified = undefined;
+    this.#shared = undefined;
   }
 }
 
@@ -264,6 +272,14 @@ class WithProperties {
 
 function isPlainArray(value: object): value is unknown[] {
   return Array.isArray(value) && isBareArray(value);
+}
+
+/** A closure would still refer to the original's parts. */
+function hasMethods(record: Fields): boolean {
+  for (const name in record) {
+    if (typeof record[name] === "function") return true;
+  }
+  return false;
 }
 
 function isBare(value: object): boolean {

@@ -1,8 +1,8 @@
 import { EventEmitter } from "node:events";
 import { expect, it } from "vitest";
 import { ESCAPES, type Use } from "../../analysis/uses.js";
-import { NO_CLASSES } from "../../columnar/values/value-codec.js";
 import { copyRow, RowCopier } from "./row-copier.js";
+import { NO_CLASSES } from "./value-codec.js";
 
 class Item {
   parent: object | undefined;
