@@ -60,7 +60,7 @@ errorSuite("data", FILE, (rejects) => {
   rejects("first of an empty RDD", { code: "EMPTY_COLLECTION", says: /first was called on an empty RDD/ }, (vc) =>
     vc.emptyRDD<number>().first(),
   );
-  rejects("reduce of an empty RDD", { code: "EMPTY_COLLECTION", says: /use fold to provide an initial value/ }, (vc) =>
+  rejects("reduce of an empty RDD", { code: "EMPTY_COLLECTION", says: /use aggregate to provide an initial value/ }, (vc) =>
     vc
       .range(0, 9)
       .filter((x) => x > 9)

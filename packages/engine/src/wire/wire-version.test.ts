@@ -51,7 +51,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   38: "14b772f4f5798eb5",
   39: "ac19938074592c9b",
   40: "67d826eb55e5341f",
-  41: "2f4fa0868de0db13",
+  41: "c8ee9ccdf8847c12",
 };
 
 /**
