@@ -16,6 +16,7 @@ const SECTIONS = {
     "guide/getting-started",
     "guide/from-spark",
     "guide/troubleshooting",
+    "guide/known-issues",
     "guide/platforms",
     "guide/cli",
     "guide/notebooks",

@@ -120,10 +120,11 @@ it("reads a file that replaces another, and warns about one that is modified in 
     expect(await run(linesOf(input))).toEqual([day]);
     expect(await run(linesOf(input))).toEqual([]);
   }
-  expect(warnings).toEqual([]);
+  const readAgain = expect.stringContaining("again from its start");
+  expect(warnings).toEqual([readAgain, readAgain]);
   appendFileSync(join(input, "export"), "thursday\n");
   expect(await run(linesOf(input))).toEqual([]);
-  expect(warnings).toEqual([expect.stringContaining("modified after it had been read")]);
+  expect(warnings.slice(2)).toEqual([expect.stringContaining("modified after it had been read")]);
 });
 
 it.each(["in place", "by a rename"])("reads a file once that failed its batch and was corrected %s", async (how) => {
@@ -164,7 +165,7 @@ it.each([1, 100_000])("warns if a file of %i lines is replaced by one that begin
   await run(linesOf(input));
   addFile(input, "log", [...lines, "more"]);
   expect(await run(linesOf(input))).toHaveLength(count + 1);
-  expect(warnings).toEqual([expect.stringContaining("may be repeated")]);
+  expect(warnings).toEqual([expect.stringContaining("again from its start")]);
 });
 
 it("does not read a directory again that was restored without its modification times", async () => {
@@ -178,7 +179,9 @@ it("does not read a directory again that was restored without its modification t
   cpSync(backup, input, { recursive: true });
   addFile(input, "2", ["sunday"]);
   expect(await run(linesOf(input))).toEqual(["sunday"]);
-  expect(warnings).toEqual([expect.stringContaining("same contents")]);
+  expect(warnings).toHaveLength(2);
+  expect(warnings).toContainEqual(expect.stringContaining("same contents"));
+  expect(warnings).toContainEqual(expect.stringContaining("again from its start"));
 });
 
 it.each(["*", "batch-*/part-*"])("the pattern %s skips a batch that a file sink has not committed", async (pattern) => {

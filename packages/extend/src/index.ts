@@ -87,6 +87,8 @@ export { FULLY_HASHED_BYTES, hashContents } from "@volley/storage/local/contents
 /** @internal */
 export { collectStep } from "./collect-step.js";
 /** @internal */
+export { declaredUpstream } from "./declared-upstream.js";
+/** @internal */
 export { declareListings, listingsOfRdd } from "./input-listings.js";
 /** @internal */
 export { keepableRows } from "./keepable-rows.js";

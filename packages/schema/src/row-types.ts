@@ -1,7 +1,7 @@
 /** Lets the column types of a source follow its rows through the operators that do not replace them. */
 
 import type { RDD } from "volley";
-import { type CallSite, nodeOf, type Planner } from "volley/extend";
+import { type CallSite, declaredUpstream, nodeOf, type Planner } from "volley/extend";
 import { PRECISION_MAX } from "./decimal.js";
 import { typeOfSchema, type ZodSchema } from "./from-zod.js";
 import { isTemporal } from "./stored-type.js";
@@ -15,25 +15,7 @@ interface Action {
   readonly signal: AbortSignal | undefined;
 }
 
-/** A place in the rows of a node: the rows themselves, or the indexes that lead into nested pairs, outermost first. */
-type Place = readonly [node: RddNode, path: string];
-
 const nodeToFindType = new WeakMap<RddNode, FindType>();
-
-/** The operators whose rows are some of the rows of their inputs. */
-const PASSES_ROWS = new Set(
-  `filter filterByRange rangePartitions coalesce repartition partitionBy union partitionerAwareUnion distinct
-  distinctLocally sample poissonSample sampleByKey sampleByKeyExact extend.mergeSmallPartitions limit keptCalls`.split(
-    /\s+/,
-  ),
-);
-/** The operators that make pairs of their rows, with the index of the row in the pair. */
-const ROW_INDEX: Readonly<Record<string, string>> = {
-  keyBy: "1",
-  rowAsKey: "0",
-  zipWithIndex: "0",
-  zipWithUniqueId: "0",
-};
 
 /**
  * Tells writers the stored types of a source's rows. `find` runs on the driver when the rows are saved without a schema.
@@ -80,18 +62,8 @@ function refine(declared: ValueType, column: ValueType): ValueType {
  */
 export async function rowTypeOf(rdd: RDD<unknown>, runner: Planner | Action): Promise<ValueType> {
   const planner = "site" in runner ? plannerOfAction(runner) : runner;
-  const sources = new Set<FindType>();
-  const visited = new Set<string>();
-  const places: Place[] = [[nodeOf(rdd), ""]];
-  for (const [node, path] of places) {
-    if (visited.has(`${node.id} ${path}`)) continue;
-    visited.add(`${node.id} ${path}`);
-    const find = path === "" ? nodeToFindType.get(node) : undefined;
-    const origins = find === undefined ? originsOf(node, path) : [];
-    if (find !== undefined) sources.add(find);
-    else if (origins.length === 0) return UNKNOWN_TYPE;
-    for (const origin of origins) places.push(origin);
-  }
+  const sources = declaredUpstream(rdd, nodeToFindType);
+  if (sources === undefined) return UNKNOWN_TYPE;
   const types: ValueType[] = [];
   for (const find of sources) types.push(await find(planner));
   return types.reduce(commonType);
@@ -103,17 +75,6 @@ export function plannerOfAction({ site, signal }: Action): Planner {
     collect: (rdd) => site.attribute(() => rdd.collect({ signal })),
     numPartitions: (rdd) => site.attribute(() => rdd.getNumPartitions({ signal })),
   };
-}
-
-/** Returns the places in the inputs that the values at `path` come from, or none if a function has made them. */
-function originsOf({ kind, inputs, params }: RddNode, path: string): Place[] {
-  if (kind === "durableFile") return [[(params as { origin: RddNode }).origin, path]];
-  if (PASSES_ROWS.has(kind)) return inputs.map((input) => [input, path]);
-  const first = inputs[0]!;
-  if (kind === "subtractByKey") return [[first, path]];
-  if (kind === "keys" || kind === "commonKeys") return [[first, `0${path}`]];
-  if (kind === "values") return [[first, `1${path}`]];
-  return path !== "" && ROW_INDEX[kind] === path[0] ? [[first, path.slice(1)]] : [];
 }
 
 /**

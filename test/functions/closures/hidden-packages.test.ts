@@ -13,6 +13,7 @@ const PACKAGES = {
   "dual/b.cjs": `class Point {} module.exports = { Point, build: () => "require", make: () => new Point() };`,
   "money/index.js": `let mode = "up"; exports.setMode = (to) => { mode = to; }; exports.mode = () => mode;`,
   "money/even.js": `require("./index.js").setMode("even");`,
+  "money/up.js": `require("money").setMode("half up"); module.exports = { name: "half up" };`,
   "money/plugin.js": `module.exports = (money) => money.setMode("down");`,
   "views/index.js": `class Views { helpers = {}; add(name, f) { this.helpers[name] = f; } run(name) { return this.helpers[name]?.(); } }
     module.exports = new Views();`,
@@ -101,6 +102,15 @@ it("accepts an import for side effects that vc.setup repeats", () => {
     await vc.setup(() => import("money/even.js"));
     await inTask(() => money.mode());`);
   expect(outcome).toEqual({ results: ["even"], warnings: [] });
+});
+
+it("sees that an import whose value is used also changes its package", () => {
+  const imports = `import money from "money"; import up from "money/up.js"; const title = up.name;`;
+  expect(run(`${imports} await inTask(() => money.mode());`)).toEqual({ results: ["half up"], warnings: [] });
+  const missed = run(`${imports} await vc.setup(() => money.mode()); await inTask(() => money.mode());`);
+  expect(missed.warnings).toEqual([about("money/up.js")]);
+  const repeated = run(`${imports} await vc.setup(() => money.setMode(up.name)); await inTask(() => money.mode());`);
+  expect(repeated).toEqual({ results: ["half up"], warnings: [] });
 });
 
 it("does not take an unused import of a package for its configuration", () => {

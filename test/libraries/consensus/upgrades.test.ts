@@ -54,6 +54,13 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     Promise.all(IDS.map((id) => deploy(id, machine, snapshotEvery)));
   const balances = () => Promise.all(Array.from(replicas.values(), (replica) => replica.read((balance) => balance)));
 
+  it("keeps the state with which the group began, although new code has another", async () => {
+    const [a] = await deployAll(STRICT);
+    expect(await a?.propose(-50)).toBe("refused");
+    await deploy("a", { ...STRICT, version: 3, initial: () => 100 });
+    expect(await balances()).toEqual([0, 0, 0]);
+  });
+
   it("a new group begins with the version of its code", async () => {
     const [a] = await Promise.all([deploy("a", STRICT), deploy("b", STRICT)]);
     expect([await a.propose(-5), a.status.version]).toEqual(["refused", 2]);

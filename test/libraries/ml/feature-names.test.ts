@@ -121,3 +121,23 @@ it("scores rows whose label is null, absent or unknown, and leaves them out of a
     errorWith("INVALID_DATA", '"hom" is missing'),
   );
 });
+
+it("keeps categories through operators that pass rows on", async () => {
+  const rows = loans(({ district }) => Number(district.slice(1)) % 2);
+  const prepared = await ml
+    .pipeline<Loan & { label: number }>()
+    .add(ml.stringIndexer({ inputCol: "district", outputCol: "index" }))
+    .add(ml.vectorAssembler({ inputCols: ["index"], outputCol: "features" }))
+    .fit(rows);
+  const all = prepared.transform(rows);
+  const [train = all] = all.randomSplit([0.8, 0.2], 1);
+  for (const some of [train, all.filter(() => true).repartition(2), all.union(prepared.transform(rows))]) {
+    const stump = await ml.decisionTreeRegressor({ maxDepth: 1 }).fit(some);
+    expect(
+      await stump
+        .transform(all)
+        .filter(({ label, prediction }) => label !== prediction)
+        .count(),
+    ).toBe(0);
+  }
+});

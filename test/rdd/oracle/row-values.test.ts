@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
+import { RowCopier } from "@volley/engine/columnar/values/row-copier.js";
 import { useHiddenClasses } from "@volley/engine/lib/values/hidden-class.js";
 import { valueCopier } from "@volley/engine/runtime/rows/value-copier.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -60,6 +61,17 @@ describe.each([false, true])("blocks, with hidden classes %s", (isOn) => {
   it("reject instances of a subclass of a built-in that has no encoding", () => {
     class Cache extends WeakMap {}
     expect(() => encodeRows([new Cache()], classes)).toThrow(/Cache, a subclass of the built-in class WeakMap/);
+  });
+
+  it("copies of a row are faithful", () => {
+    const copier = new RowCopier(classes);
+    for (const seed of seeds(3000)) {
+      const rows = unusualRows(seed, 3);
+      expect(
+        rows.map((row) => print(copier.copy(row))),
+        `seed ${seed}`,
+      ).toEqual(rows.map(print));
+    }
   });
 
   it("copies of a zero value are faithful", () => {

@@ -2,7 +2,7 @@ import type { Entry, Snapshot } from "../core/consensus-node.js";
 import type { Client } from "./client.js";
 import { decode, decodeUserValue } from "./codec.js";
 import type { Settings } from "./settings.js";
-import { type SessionCommand, SessionStateMachine, type VersionEntry } from "./state-machine.js";
+import { type Founding, type SessionCommand, SessionStateMachine, type VersionEntry } from "./state-machine.js";
 import type { ReplicaEvent, Watchers } from "./watchers.js";
 
 /** Large commands cause a snapshot before `snapshotEvery` does, because the log is kept in memory. */
@@ -36,6 +36,10 @@ export class Applier {
   /** The group's version. It is undefined before the first entry. */
   get version(): number | undefined {
     return this.#machine.version;
+  }
+
+  founding(firstVersion: number): Founding {
+    return this.#machine.founding(firstVersion);
   }
 
   /** Throws VERSION_MISMATCH at the first snapshot or entry of a later version than the state machine's. */

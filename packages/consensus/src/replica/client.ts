@@ -4,7 +4,7 @@ import { volleyError } from "../errors.js";
 import { decodeUserValue, encode } from "./codec.js";
 import type { RequestOptions } from "./options.js";
 import type { Operation, Request, RequestQueue } from "./request-queue.js";
-import type { Outcome, Session, SessionCommand } from "./state-machine.js";
+import type { Founding, Outcome, Session, SessionCommand } from "./state-machine.js";
 import type { DesiredState, LeaderReply, LeaderRequest } from "./transport/messages.js";
 
 /** The interval after which a request that may have been lost is sent again. */
@@ -43,15 +43,12 @@ export class Client {
     this.#submit = submit;
   }
 
-  /** `firstVersion` returns undefined once the group has a version. */
-  propose(command: Uint8Array, options: RequestOptions, firstVersion: () => number | undefined): Promise<unknown> {
+  propose(command: Uint8Array, options: RequestOptions, founding: () => Founding): Promise<unknown> {
     const sequence = ++this.#lastSequence;
     const attempt = () => {
       const [firstPending = sequence] = this.#proposals.keys();
       const session = { replicaId: this.#replicaId, incarnation: this.#incarnation };
-      const version = firstVersion();
-      const founding = version === undefined ? undefined : { firstVersion: version };
-      const data = encode({ ...session, sequence, firstPending, command, ...founding } satisfies SessionCommand);
+      const data = encode({ ...session, sequence, firstPending, command, ...founding() } satisfies SessionCommand);
       return TICKS_UNTIL_RETRY[this.#submit({ kind: "propose", data })];
     };
     const cleanUp = () => this.#proposals.delete(sequence);

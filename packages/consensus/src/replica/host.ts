@@ -119,8 +119,7 @@ export class Host {
 
   /** Resolves with the result of a command. A new group begins with the version that its running members support. */
   propose(command: Uint8Array, options: RequestOptions): Promise<unknown> {
-    const firstVersion = () => (this.applier.version === undefined ? this.#versions.commonVersion : undefined);
-    return this.client.propose(command, options, firstVersion);
+    return this.client.propose(command, options, () => this.applier.founding(this.#versions.commonVersion));
   }
 
   handleRequest(request: IncomingMessage, response: ServerResponse): void {

@@ -43,6 +43,8 @@ export interface SessionCommand {
   readonly command: Uint8Array;
   /** The version with which the group begins, if this turns out to be its first entry. The default is 0. */
   readonly firstVersion?: number;
+  /** The state with which the group begins, if this turns out to be its first command. Later code may have another `initial`. */
+  readonly firstState?: Uint8Array;
 }
 
 /** A result is serialized immediately, because it may refer to state that later commands mutate. */
@@ -57,7 +59,14 @@ export interface Session {
   readonly outcomes: Map<number, Outcome>;
 }
 
+/** Every command that is proposed before the first is applied carries the initial state. A larger one is left to the code. */
+const FIRST_STATE_BYTES_MAX = 64 << 10;
+
+/** What the first command of a group records. */
+export type Founding = Pick<SessionCommand, "firstVersion" | "firstState">;
+
 export class SessionStateMachine {
+  readonly #initial: Pick<Founding, "firstState">;
   readonly #machine: StateMachine<unknown, unknown, unknown>;
   #state: unknown;
   #sessions = new Map<string, Session>();
@@ -68,7 +77,9 @@ export class SessionStateMachine {
     this.#machine = machine;
     try {
       // The copy keeps replicas in one process apart if `initial` returns a shared object.
-      this.#state = decodeUserValue(encodeUserValue(machine.initial()));
+      const firstState = encodeUserValue(machine.initial());
+      this.#state = decodeUserValue(firstState);
+      this.#initial = firstState.length <= FIRST_STATE_BYTES_MAX ? { firstState } : {};
     } catch (error) {
       throw volleyError("USER_FUNCTION_FAILED", `stateMachine.initial failed: ${messageOf(error)}`, error);
     }
@@ -81,6 +92,11 @@ export class SessionStateMachine {
   /** The group's version. It is undefined before the first entry. */
   get version(): number | undefined {
     return this.#version;
+  }
+
+  /** Returns what a command must carry because it may be the group's first. `firstVersion` is the one to begin with. */
+  founding(firstVersion: number): Founding {
+    return this.#sessions.size === 0 ? { firstVersion, ...this.#initial } : {};
   }
 
   /** Throws VERSION_MISMATCH, and changes nothing, if the code is older than the version. */
@@ -106,8 +122,10 @@ export class SessionStateMachine {
     firstPending,
     command,
     firstVersion = 0,
+    firstState,
   }: SessionCommand): Outcome | undefined {
     if (this.#version === undefined) this.raiseVersion(firstVersion);
+    if (this.#sessions.size === 0 && firstState !== undefined) this.#state = decodeUserValue(firstState);
     let session = this.#sessions.get(replicaId);
     if (session === undefined || session.incarnation < incarnation) {
       session = { incarnation, firstPending, outcomes: new Map() };

@@ -1,18 +1,29 @@
 /**
  * Follows features from column to column. What is known belongs to the RDD that `transform` returns, so it reaches the next
- * stage of a pipeline, but does not pass through the user's own operators.
+ * stage of a pipeline, and passes through operators such as `filter` and `randomSplit`, but not through the user's `map`.
  */
 
 import type { RDD } from "volley";
+import { declaredUpstream, nodeOf } from "volley/extend";
 import { type Categories, type Features, singleFeature, unknownColumn, withSize } from "./features.js";
 import { kindOf, type ModelData } from "./kinds.js";
 
 type Columns = Map<string, Features>;
 
-const rddToColumns = new WeakMap<RDD<unknown>, ReadonlyMap<string, Features>>();
+const nodeToColumns = new WeakMap<ReturnType<typeof nodeOf>, ReadonlyMap<string, Features>>();
+
+/** After a union, a column is known if all sides describe it alike. */
+function columnsOf(rows: RDD<unknown>): Columns {
+  const [first = [], ...others] = declaredUpstream(rows, nodeToColumns) ?? [];
+  return new Map(
+    [...first].filter(([column, features]) =>
+      others.every((other) => JSON.stringify(other.get(column)) === JSON.stringify(features)),
+    ),
+  );
+}
 
 export function featuresOf(rows: RDD<unknown>, column: string): Features {
-  return rddToColumns.get(rows)?.get(column) ?? unknownColumn(column);
+  return columnsOf(rows).get(column) ?? unknownColumn(column);
 }
 
 /** Returns the categories of a column of single indices. */
@@ -23,9 +34,9 @@ export function categoriesOf(rows: RDD<unknown>, column: string): Categories | u
 
 /** Records that `result` has rows of `source`, with the columns of `model` if there is one. Returns `result`. */
 export function inheritFeatures(result: RDD<unknown>, source: RDD<unknown>, model?: ModelData): RDD<unknown> {
-  const columns = new Map(rddToColumns.get(source));
+  const columns = columnsOf(source);
   if (model !== undefined) addColumns(columns, model);
-  rddToColumns.set(result, columns);
+  nodeToColumns.set(nodeOf(result), columns);
   return result;
 }
 

@@ -21,7 +21,9 @@ export function featureNames(model: ModelData, column: string = "features"): str
   if (features === undefined) {
     const nearest = nearestName(String(column), columns.keys());
     const advice =
-      nearest === undefined ? `its columns are ${[...columns.keys()].join(", ")}` : `did you mean "${nearest}"?`;
+      nearest === undefined
+        ? `its columns are ${[...columns.keys()].join(", ")}. If another model has made the column, ask that one`
+        : `did you mean "${nearest}"?`;
     throw invalidOption("featureNames", `the model has no column ${showValue(column)}; ${advice}`);
   }
   return features.flatMap(({ name, size, nameAt = () => name }) => {

@@ -6,7 +6,7 @@ import { isPartitionDirectory, selfAndAncestors } from "../listing/partition-dir
 import { decodeManifest, SUCCESS_NAME } from "./manifest.js";
 
 /** `part-r-00000` is Hadoop's name, and a leading dot marks a checksum or a file that is being written. */
-const PART = /^\.?part-([mr]-)?\d{5}/;
+const PART = /^\.?part-([mr]-)?(\d{5}|\d+$)/;
 /** A file manager writes these into any directory that it shows, and again when they are missing. */
 const FILE_MANAGER_CACHES = [".DS_Store", "Thumbs.db"];
 

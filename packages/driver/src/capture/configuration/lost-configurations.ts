@@ -1,10 +1,12 @@
 /** Finds configuration that a closure depends on, but that would not reach the executors. */
 
 import { basename } from "node:path";
+import { functionInfo } from "@volley/engine/analysis/function-analysis.js";
 import { ConfigurationError } from "../graph/copied-packages.js";
 import { packageDirectory } from "../modules/module-refs.js";
 import { nameOfPackage, withDependencies } from "../modules/package-dependencies.js";
 import { readSourceFile } from "../modules/user-sources.js";
+import { SourceCode } from "../source/source-code.js";
 import { type PackageAccess, packageAccesses, SourceSet } from "./package-accesses.js";
 import { type Configuration, isMainImport, type ProgramConfiguration, rootOf } from "./package-configuration.js";
 
@@ -43,10 +45,16 @@ export function* lostConfigurations(program: ProgramConfiguration, sent: SentCod
     program.files.some(({ loads }) =>
       loads.some((load) => load.kind === "dynamic" && load.specifier === specifier && isSent(load.text)),
     );
+  const isNamedThere = ({ source, specifier }: PackageAccess) =>
+    [...SourceCode.ofLoadedModule(source.source).importTable.names].some(
+      ([name, load]) =>
+        load.specifier === specifier && sent.sources.some((text) => functionInfo(text).freeNames.includes(name)),
+    );
   const isRepeated = ({ access, root, author }: Configuration): boolean => {
     if (author !== undefined) return targetToLoader.has(author);
     if (isMainImport(access) && targetToLoader.has(root)) return true;
     if (access.kind === "import" && isImportedThere(access.specifier)) return true;
+    if (access.isUsedBinding === true && isNamedThere(access)) return true;
     return program.accesses.some(
       (other) =>
         isSameStatement(access, other) &&
@@ -110,14 +118,18 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   const statement = lost.access.result === "awaited" ? `async () => { await ${quote}; }` : `() => { ${quote}; }`;
   const ofFile = `() => import("./${basename(source.path)}")`;
   let setups = [statement];
-  if (module !== undefined) setups = [`() => import("${module}")`];
+  // `import()` does not find every file that `require` does. A compiler has made the calls whose variables are unused.
+  const isRequired = kind === "import" && text.startsWith("require") && lost.access.isUnusedBinding !== true;
+  if (module !== undefined && !isRequired) setups = [`() => import("${module}")`];
   else if (kind === "decorator") setups = [ofFile];
   // A file that does not use Volley itself can be loaded as a whole.
-  else if (!/["']volley["'/]/.test(source.source)) setups = quote === whole ? [statement, ofFile] : [ofFile];
+  else if (!isRequired && !/["']volley["'/]/.test(source.source))
+    setups = quote === whole ? [statement, ofFile] : [ofFile];
   const advice = setups.map((setup) => `\`await vc.setup(${setup})\``).join(" or ");
+  const orDelete = lost.access.isUnusedBinding === true ? ", or delete the import if it is left over" : "";
   return new ConfigurationError(
     "CLOSURE_CAPTURE",
-    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write ${advice} instead. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
+    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write ${advice} instead${orDelete}. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
   );
 }
 

@@ -40,6 +40,8 @@ export interface PackageAccess extends Origin {
   readonly isPlugin?: boolean;
   /** See `LoadSite`. */
   readonly isUnusedBinding?: boolean;
+  /** The program uses what it imports, and only the imported file shows that it also changes its package. */
+  readonly isUsedBinding?: boolean;
   readonly runs: Runs;
   readonly text: string;
   readonly start: number;

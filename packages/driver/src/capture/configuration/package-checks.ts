@@ -103,6 +103,7 @@ function loadsModules({ analysis: { free } }: FunctionCapture): boolean {
 /** Says why a statement may be no configuration after all, which makes its error a warning. */
 function doubtAbout(access: PackageAccess): string | undefined {
   if (access.isByName === true) return "judging by the name of a property";
+  if (access.isUsedBinding === true) return "unless tasks use what it imports";
   return access.isUnusedBinding === true && isMainImport(access) ? "unless it is an unused import" : undefined;
 }
 

@@ -106,7 +106,11 @@ export class ProgramConfiguration {
 
   /** Returns the statements that may change a package. */
   of(target: string): readonly Configuration[] {
-    const found = this.#rootToConfigurations.get(target) ?? [...this.#byUser(target), ...this.#byPackages(target)];
+    const found = this.#rootToConfigurations.get(target) ?? [
+      ...this.#byUser(target),
+      ...this.#byOwnFiles(target),
+      ...this.#byPackages(target),
+    ];
     this.#rootToConfigurations.set(target, found);
     return found;
   }
@@ -123,6 +127,37 @@ export class ProgramConfiguration {
       const change = changeOf(access, root);
       return change?.roots.has(target) === true ? { ...change, access, root } : [];
     });
+  }
+
+  /** A locale may register itself with its package, whether or not the program also uses its export. */
+  #byOwnFiles(target: string): Configuration[] {
+    const name = nameOfPackage(target);
+    return this.files.flatMap(({ file: source, loads, top }) =>
+      loads.flatMap(({ specifier, isPackage, isForEffects, within, text, start }): Configuration[] => {
+        if (!isPackage || isForEffects || (!specifier.startsWith(`${name}/`) && !specifier.includes(`/${name}/`)))
+          return [];
+        const origin = { specifier, file: source.path, path: [], isIndirect: false, source, text, start };
+        const runs = within === top ? "load" : "driver";
+        const access: PackageAccess = {
+          ...origin,
+          kind: "import",
+          name: "",
+          result: "dropped",
+          hasTarget: false,
+          runs,
+          isUsedBinding: true,
+        };
+        if (
+          rootOf(access) !== target ||
+          isMainImport(access) ||
+          !changesOwnPackage(loadedFile(specifier, source.path), target)
+        )
+          return [];
+        return [
+          { access, root: target, roots: new Set([target]), isDeliberate: true, isGuess: true, isCopyable: true },
+        ];
+      }),
+    );
   }
 
   #byPackages(target: string): Configuration[] {
@@ -181,6 +216,17 @@ function recordEntries(facts: SourceFacts): void {
   const { path, source } = facts.file;
   if (source.length > PARSED_MAX || !facts.loads.some((load) => load.isPackage)) return;
   for (const load of SourceCode.ofLoadedModule(source).importTable.names.values()) recordEntryFile(load, path);
+}
+
+function changesOwnPackage(file: string | undefined, root: string): boolean {
+  const name = nameOfPackage(root);
+  const source = file === undefined ? "" : readSourceFile(file).source;
+  // Only a file that imports its package by name can match.
+  if (file === undefined || !(source.includes(`"${name}"`) || source.includes(`'${name}'`))) return false;
+  return accessesWhileLoading(file).some((access) => {
+    const change = access.kind !== "import" && rootOf(access) === root ? changeOf(access, root) : undefined;
+    return change?.isDeliberate === true && !change.isGuess;
+  });
 }
 
 /** Returns what a package's entry point, and the files that it imports, do with other packages while they load. */

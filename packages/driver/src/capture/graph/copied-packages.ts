@@ -3,7 +3,8 @@
  *
  * A package is imported, unless a fresh load would differ from what the driver has. It is copied in three cases:
  *
- * 1. The program has configured it, as `dayjs.extend(utc)` does. `PackageConfiguration` answers this.
+ * 1. The program has configured it, as `dayjs.extend(utc)` does. `PackageConfiguration` reports a certain change at
+ *    once. For a suspected one, `checkPackages` calls `restartWith` when it has seen the finished graph.
  * 2. The closure holds an instance that the imported class could not rebuild, because it has private fields or its class is
  *    not exported. The encoder that meets the instance calls `requestPackage`.
  * 3. It is an ES module in one of Yarn's archives, which executors cannot require.
@@ -12,6 +13,7 @@
  *
  * Cases 1 and 2 do not apply to a package that `vc.setup` uses, or whose copy has failed before. Case 1 does not apply to one
  * in the option `unconfiguredPackages`. A decision is often made in the middle of a capture, which then starts again.
+ * It is made when an encoder first asks, and holds for the rest of the process.
  */
 
 import { isBuiltin } from "node:module";

@@ -13,7 +13,7 @@ import {
   PROCESS_MODULE,
   UNNAMED_VARIABLES,
 } from "../source/environment-reads.js";
-import { stringOf } from "../source/module-loads.js";
+import { loadAt, stringOf } from "../source/module-loads.js";
 import { COMPUTED_MODULES, SourceCode } from "../source/source-code.js";
 
 /** A module as a file names it. `from` is a path, or "" for code without a file. */
@@ -87,11 +87,11 @@ function specifiersIn({ code, bindings }: Factory, reader: EnvelopeReader): Answ
   const isLoader = (slot: Slot) => slot instanceof NodeRef && LOADER_KINDS.has(reader.record(slot.id).kind);
   const loaders = ["require", PLACEHOLDER.import, ...bindings.flatMap(([name, slot]) => (isLoader(slot) ? name : []))];
   let unknown: string | undefined;
-  const found = code.collect((node) => {
+  const found = code.collect((node, tree) => {
     if (node.type !== "CallExpression") return undefined;
     const callee = calleeOf(node);
     const specifier = stringOf(node.arguments[0]);
-    const loads = loaders.includes(nameOf(callee));
+    const loads = loaders.includes(nameOf(callee)) || loadAt(node, tree) !== undefined;
     if (loads && specifier === undefined) unknown = COMPUTED_MODULES;
     const resolves = callee.type === "MemberExpression" && loaders.includes(nameOf(callee.object));
     // `require` can be passed on under any name, so any call may name a package. Only a real import names a file,

@@ -175,9 +175,10 @@ class Scan {
       this.#evaluate(callee);
     }
     // `Object.keys(process.env)` and the like do not hand the environment to the user's own functions.
-    const isBuiltin = callee.type === "MemberExpression" && /^(Object|JSON|console)$/.test(nameOf(callee.object));
+    const isBuiltin =
+      callee.type === "MemberExpression" && /^(Object|Reflect|JSON|console)$/.test(nameOf(callee.object));
     for (const values of args.map((argument) => this.#evaluate(argument))) {
-      if (isBuiltin) this.#flow.isIncomplete ||= values.includes("env");
+      if (isBuiltin) this.#flow.isIncomplete ||= values.includes("env") || values.includes("process");
       else this.#escape(values);
     }
     return PROCESS_MODULE.test(stringOf(args[0]) ?? "") ? ["process"] : [];

@@ -60,8 +60,8 @@ function isBuiltinIterator(prototype: object): boolean {
   return typeof next === "function" && isNative(next);
 }
 
-/** Types that capture knows how to copy. */
-const COPIED = new Set(
+/** The standard globals that data-nodes.ts encodes. An instance of any other is rejected here, before it gets there. */
+const ENCODED_GLOBALS = new Set(
   `Object Array Function Error Map Set WeakMap WeakSet WeakRef Date RegExp ArrayBuffer SharedArrayBuffer DataView Buffer Number String Boolean
   BigInt Symbol AggregateError EvalError RangeError ReferenceError SyntaxError TypeError URIError SuppressedError %TypedArray% URL URLSearchParams
   TextEncoder TextDecoder Intl DOMException`.split(/\s+/),
@@ -80,7 +80,7 @@ function unserializableClass(value: object): CaptureProblem | undefined {
     if (path === undefined) continue;
     const name = path[0]!;
     if (name.includes("Iterator")) return undefined;
-    if (COPIED.has(name) || name.endsWith("Array")) return undefined;
+    if (ENCODED_GLOBALS.has(name) || name.endsWith("Array")) return undefined;
     return instanceOf(name);
   }
   return undefined;

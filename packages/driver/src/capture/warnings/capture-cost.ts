@@ -21,7 +21,7 @@ export function costWarnings(nodes: readonly GraphNode[], options: CaptureOption
   const [{ step, from }, count] = most;
   const variable = step.kind === "variable" ? step.name : "";
   const { operator, ...place } = options.describe(from?.step.kind === "root" ? from.step.index : 0);
-  const message = `The function passed to ${operator} captures \`${variable}\`, which contains ${count} functions: serializing them took ${Math.round(ms / 1000)} s. Create it inside the function, or at the top level of a module that the function imports; if this is a bundle, exclude packages from it`;
+  const message = `The function passed to ${operator} captures \`${variable}\`, which contains ${count} functions: serializing them took ${Math.round(ms / 1000)} s. If it is a package that the program configures, do that in vc.setup. Otherwise create it inside the function, or at the top level of a module that the function imports; if this is a bundle, exclude packages from it`;
   return [{ variable, place, message }];
 }
 

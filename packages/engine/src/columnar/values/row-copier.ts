@@ -5,6 +5,7 @@
  * Copying never runs the user's code: an accessor is copied, and not called.
  */
 
+import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { hasDescriptiveHiddenClass, hasHiddenClassOf } from "../../lib/values/hidden-class.js";
@@ -145,9 +146,10 @@ export class RowCopier {
     if (prototype === Date.prototype && isBare(value)) return new Date((value as Date).getTime());
     if (prototype === Map.prototype && isBare(value)) return this.#toFinish(new Map(value as Map<unknown, unknown>));
     if (prototype === Set.prototype && isBare(value)) return this.#toFinish(new Set(value as Set<unknown>));
+    if (Array.isArray(value)) return this.#startDecoded(value);
     if (prototype === Object.prototype || prototype === null) return this.#startProperties(value, prototype);
     if (temporalTypeOf(value) !== undefined) return value;
-    if (!hasOnlyProperties(value)) return this.#decodedCopy(value);
+    if (!hasOnlyProperties(value)) return this.#startDecoded(value);
     return this.#holdsOnlyData(value) ? this.#startProperties(value, prototype) : value;
   }
 
@@ -169,8 +171,34 @@ export class RowCopier {
     return copy;
   }
 
+  #startDecoded(value: object): object {
+    const copy = this.#decodedCopy(value);
+    if (copy !== value) this.#unfinished.push(new Decoded(value, copy));
+    return copy;
+  }
+
+  /** Decoding has copied the parts of the object too, but the rest of the row may refer to the same parts. */
+  #relink({ original, copy }: Decoded): void {
+    const keys = types.isTypedArray(original) ? extraKeys(original) : Reflect.ownKeys(original);
+    for (const key of keys) {
+      const part: unknown = Object.getOwnPropertyDescriptor(original, key)?.value;
+      if (isObject(part)) Object.defineProperty(copy, key, { value: this.#copyOf(part) });
+    }
+    // The methods of a subclass are the user's code.
+    if (types.isMap(original)) {
+      Map.prototype.clear.call(copy);
+      for (const [key, value] of Map.prototype.entries.call(original))
+        Map.prototype.set.call(copy, this.#copyOf(key), this.#copyOf(value));
+    } else if (types.isSet(original)) {
+      Set.prototype.clear.call(copy);
+      for (const item of Set.prototype.values.call(original)) Set.prototype.add.call(copy, this.#copyOf(item));
+    }
+  }
+
   #finish(copy: object): void {
-    if (Array.isArray(copy)) {
+    if (copy instanceof Decoded) {
+      this.#relink(copy);
+    } else if (Array.isArray(copy)) {
       for (let i = 0; i < copy.length; i++) {
         if (typeof copy[i] === "object") copy[i] = this.#copyOf(copy[i]);
       }
@@ -270,6 +298,17 @@ class WithProperties {
   }
 }
 
+/** Marks an unfinished copy that was made by encoding and decoding the original. */
+class Decoded {
+  readonly original: object;
+  readonly copy: object;
+
+  constructor(original: object, copy: object) {
+    this.original = original;
+    this.copy = copy;
+  }
+}
+
 function isPlainArray(value: object): value is unknown[] {
   return Array.isArray(value) && isBareArray(value);
 }
@@ -288,7 +327,8 @@ function isBare(value: object): boolean {
 
 /** Returns the values that an object holds, or undefined if they cannot be listed. */
 function partsOf(object: object): Iterable<unknown> | undefined {
-  if (Array.isArray(object) || object instanceof Set) return object;
+  if (Array.isArray(object)) return Object.values(object);
+  if (object instanceof Set) return object;
   if (object instanceof Map) return [...object.keys(), ...object.values()];
   if (object instanceof Date || ArrayBuffer.isView(object)) return [];
   if (!hasOnlyProperties(object)) return undefined;
