@@ -188,6 +188,6 @@ export {
   type WriteOptions,
   type WriteParquetOptions,
 } from "./api/writer.js";
-export type { RefreshReason, RefreshResult } from "./execution/delta-refresh.js";
+export type { RefreshReason, RefreshResult } from "./execution/delta/refresh.js";
 
 defineErrors(ERROR_CODES);

@@ -13,7 +13,7 @@ import type { Parameters } from "../types/parameters.js";
 import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 import { boundPlan, constantsOf } from "./bound-plan.js";
-import { type BoundExpression, castsOf, isCast, makesInstant, ZONED } from "./zone-casts.js";
+import { type BoundExpression, castsOf, makesDay, makesInstant } from "./zone-casts.js";
 
 export interface QueryWithDates {
   readonly sql: string;
@@ -60,7 +60,7 @@ export async function instantParameters(analyzer: Analyzer, query: QueryWithDate
         "Pass the Date separately to each comparison, or cast date.toISOString() to the type that you mean",
     );
   }
-  const readsDays = (found: readonly BoundExpression[]) => found.filter((cast) => isCast(cast, ZONED, /"id":"DATE"/));
+  const readsDays = (found: readonly BoundExpression[]) => found.filter(makesDay);
   const dayCount = readsDays((await casts(chosen)) ?? []).length;
   const instants = [...chosen];
   const tryInstants = async (added: readonly string[]) => {

@@ -2,29 +2,37 @@
 
 import { VolleyError } from "volley";
 import { findAll } from "../logical/syntax-tree.js";
+import { containsType, isTimestamp, isZoned, type SqlType } from "../types/sql-type.js";
+import { type PlanType, typeOf } from "./plan-types.js";
 
 /** The parts of an expression of `json_serialize_plan` that are read here. */
 export interface BoundExpression {
   readonly type: string;
   readonly alias?: string;
-  readonly return_type: object;
+  readonly return_type: PlanType;
   readonly children?: readonly BoundExpression[];
   readonly value?: { readonly value?: unknown };
   /** A default cast does not see the settings of the session. */
   readonly function_data?: { readonly is_default_cast?: boolean };
 }
 
-export const ZONED = /"id":"TIMESTAMP\w* WITH TIME ZONE"/;
+type TypeTest = (type: SqlType) => boolean;
 
-export function isCast(cast: BoundExpression, from: RegExp, to: RegExp): boolean {
+/** Whether a cast has such types in its operand and in its result, at any depth. */
+function isCast({ return_type, children: [operand] = [] }: BoundExpression, from: TypeTest, to: TypeTest): boolean {
   return (
-    to.test(JSON.stringify(cast.return_type)) && from.test(JSON.stringify(cast.children?.[0]?.return_type ?? null))
+    operand !== undefined && containsType(typeOf(return_type), to) && containsType(typeOf(operand.return_type), from)
   );
+}
+
+/** Whether a cast applies the session's zone to find the day of an instant. */
+export function makesDay(cast: BoundExpression): boolean {
+  return isCast(cast, isZoned, ({ id }) => id === "DATE");
 }
 
 /** Whether a cast applies the session's zone to a day or to a time on a wall clock. */
 export function makesInstant(cast: BoundExpression): boolean {
-  return isCast(cast, /"id":"(DATE|TIMESTAMP\w*)"/, ZONED);
+  return isCast(cast, (type) => type.id === "DATE" || (isTimestamp(type) && !isZoned(type)), isZoned);
 }
 
 export function castsOf(plan: object | undefined): BoundExpression[] {

@@ -5,13 +5,10 @@ import { copyOfData, type ValueType } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
 import { sparkCast, TRY_CAST } from "../spark/casts.js";
-import {
-  itemAt,
-  overWindow,
-  SPARK_FUNCTIONS,
-  type SparkFunction,
-  type SparkFunctionName,
-} from "../spark/function-table.js";
+import { SPARK_FUNCTIONS, type SparkFunctionName } from "../spark/function-table.js";
+import { overWindow } from "../spark/functions/aggregate.js";
+import type { SparkFunction } from "../spark/functions/entry.js";
+import { itemAt } from "../spark/functions/nested.js";
 import { typed } from "../spark/placeholders.js";
 import { regexText } from "../spark/regex.js";
 import type { OperationName } from "../spark/typed-operations.js";

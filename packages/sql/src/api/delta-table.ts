@@ -16,9 +16,9 @@ import {
   vacuumDelta,
 } from "volley/formats";
 import { isRecord } from "volley/schema";
-import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta-changes.js";
-import { type RefreshResult, refreshTable } from "../execution/delta-refresh.js";
-import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta-upsert.js";
+import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta/changes.js";
+import { type RefreshResult, refreshTable } from "../execution/delta/refresh.js";
+import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta/upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import { DataFrame, nodeOf } from "./data-frame.js";
 import { fromText, SqlSession, textNode } from "./session.js";

@@ -5,7 +5,7 @@ import { showValue } from "volley/extend";
 import { isValidDate } from "volley/schema";
 import { quoteName } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
-import { isFloat, isInteger, type SqlType } from "../types/sql-type.js";
+import { integerBits, isFloat, isInteger, isTimestamp, isUnsigned, type SqlType } from "../types/sql-type.js";
 import { MS_PER_DAY } from "../types/to-js.js";
 import { project } from "./projections.js";
 import { type Item, itemsOf, positionOf } from "./transformations.js";
@@ -120,15 +120,14 @@ function withoutNan(sql: string, type: SqlType): string {
 function canHold(type: SqlType, value: FillValue): boolean {
   if (typeof value === "string") return type.sql === "VARCHAR";
   if (typeof value === "boolean") return type.id === "BOOLEAN";
-  if (value instanceof Date)
-    return type.id.startsWith("TIMESTAMP") || (type.id === "DATE" && value.getTime() % MS_PER_DAY === 0);
+  if (value instanceof Date) return isTimestamp(type) || (type.id === "DATE" && value.getTime() % MS_PER_DAY === 0);
   if (isInteger(type)) {
-    const bits = 8 * 2 ** ["TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT"].indexOf(type.id.replace(/^U/, ""));
-    const wrap = type.id.startsWith("U") ? BigInt.asUintN : BigInt.asIntN;
+    const bits = integerBits(type);
+    const wrap = isUnsigned(type) ? BigInt.asUintN : BigInt.asIntN;
     return Number.isInteger(Number(value)) && wrap(bits, BigInt(value)) === BigInt(value);
   }
-  const [precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(type.sql)?.slice(1).map(Number) ?? [];
-  if (scale === undefined) return isFloat(type);
+  if (type.id !== "DECIMAL") return isFloat(type);
+  const { precision, scale } = type;
   const number = Number(value);
-  return Math.abs(number) < 10 ** (precision! - scale) && Number(number.toFixed(scale)) === number;
+  return Math.abs(number) < 10 ** (precision - scale) && Number(number.toFixed(scale)) === number;
 }

@@ -3,7 +3,7 @@
 import { isRecord, UNKNOWN_TYPE } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
-import { structOf } from "../spark/function-table.js";
+import { structOf } from "../spark/functions/nested.js";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import {

@@ -10,7 +10,7 @@ import {
 import { CallSite, canonicalEncoding, checkOptions, type OptionRule, withoutSecrets } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { copyOfData, isZodSchema } from "volley/schema";
-import { jsonValue } from "../execution/delta-values.js";
+import { jsonValue } from "../execution/delta/values.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { countInLog, deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";

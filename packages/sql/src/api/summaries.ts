@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import { displayedText, GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
-import { isFloat, isInteger, type SqlType } from "../types/sql-type.js";
+import { isFloat, isNumeric } from "../types/sql-type.js";
 import { aggregate, type Item, itemsOf, positionOf, selectFrom } from "./transformations.js";
 
 /** A value of a pivot column. */
@@ -74,10 +74,6 @@ export async function pivot(
   const cells = aggregates.map(([, sql], index) => `${sql} AS ${EMPTY}${index}`);
   const empty = `SELECT ${cells.join(", ")} FROM (SELECT ${nulls.join(", ")} WHERE FALSE)`;
   return aggregate({ ...grouped, sql: `SELECT * FROM (${grouped.sql}), (${empty})` }, keys, "", items);
-}
-
-function isNumeric(type: SqlType): boolean {
-  return isFloat(type) || isInteger(type) || type.id === "DECIMAL";
 }
 
 /** `names` are the columns to describe. Without any, those are the numeric and the text columns. */

@@ -18,7 +18,7 @@ import { containsMap, withSortedMaps } from "../spark/ordering.js";
 import { typed } from "../spark/placeholders.js";
 import { mixesLocalTime } from "../spark/repeated-hour.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
-import { type Field, fieldType, INSTANT, type SqlType, scalarType, structType } from "../types/sql-type.js";
+import { type Field, fieldType, INSTANT, isOneOf, type SqlType, scalarType, structType } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import { invalidArgument } from "./arguments.js";
 import type { Column } from "./column.js";
@@ -177,7 +177,7 @@ export function ofSameKinds(method: string, combine: (left: Resolved, right: Res
         return { name, type: common };
       }
       refuseConversion(method, { name, type: one }, other, timeZone);
-      const isNarrower = one.id === "SQLNULL" || /^(U?(TINY|SMALL)INT|DATE)$/.test(one.id);
+      const isNarrower = isOneOf(one, "SQLNULL", "TINYINT", "UTINYINT", "SMALLINT", "USMALLINT", "DATE");
       return { name, type: isNarrower && other.id !== "SQLNULL" ? other : one };
     });
     const query =

@@ -1,7 +1,7 @@
 import type { DeltaCommit, SaveCsvOptions, SaveDeltaOptions, SaveParquetOptions, SaveRecordsOptions } from "volley";
 import { CallSite } from "volley/extend";
 import { checkFormatOptions, openDelta, saveSettings } from "volley/formats";
-import { saveToDelta } from "../execution/delta-save.js";
+import { saveToDelta } from "../execution/delta/save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";

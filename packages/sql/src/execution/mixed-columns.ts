@@ -1,8 +1,8 @@
 /** Finds the columns of set operations in which DuckDB would turn numbers into text, because another side has text. */
 
 import type { QueryTree } from "../logical/syntax-tree.js";
-import { anyScalar } from "../types/changed-values.js";
-import { type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
+import { anyScalar, isDateOrTimestamp } from "../types/changed-values.js";
+import { type Field, fieldType, isNumeric, isOneOf, type SqlType, structType } from "../types/sql-type.js";
 import type { QueryBuilder } from "./query-builder.js";
 import { type DescribePart, queriesIn } from "./query-parts.js";
 
@@ -13,10 +13,8 @@ export function mixedColumn(name: string, one: SqlType, other: SqlType): string 
 }
 
 function isTextAndNumber(_: string, ...types: SqlType[]): string | undefined {
-  const has = (ids: RegExp) => types.some(({ id }) => ids.test(id));
-  return has(/^(VARCHAR|ENUM)$/) && has(/INT$|^(INTEGER|FLOAT|DOUBLE|DECIMAL|BOOLEAN|DATE|TIMESTAMP)/)
-    ? "TRUE"
-    : undefined;
+  const isConverted = (type: SqlType) => isNumeric(type) || isDateOrTimestamp(type) || type.id === "BOOLEAN";
+  return types.some((type) => isOneOf(type, "VARCHAR", "ENUM")) && types.some(isConverted) ? "TRUE" : undefined;
 }
 
 /**

@@ -9,13 +9,13 @@ import type { Action } from "../sources/table.js";
 import { csvFormat } from "../sources/text-formats.js";
 import type { FileSettings, SavedKey } from "../task/outputs.js";
 import { declaredText } from "../types/declared-text.js";
-import { type Field, isFloat, scalarType } from "../types/sql-type.js";
+import { type Field, isFloat, isNumeric, isOneOf, isTimestamp, type SqlType, scalarType } from "../types/sql-type.js";
 
 /** The type of each kind of partition key, and the types that are converted to it. */
 const KEY_TYPES = {
-  date: { id: "DATE", respelled: /^TIMESTAMP/ },
-  timestamp: { id: "TIMESTAMP", respelled: /^DATE$/ },
-  integer: { id: "BIGINT", respelled: /^(FLOAT|DOUBLE|DECIMAL)$/ },
+  date: { id: "DATE", isRespelled: isTimestamp },
+  timestamp: { id: "TIMESTAMP", isRespelled: (type: SqlType) => type.id === "DATE" },
+  integer: { id: "BIGINT", isRespelled: (type: SqlType) => isOneOf(type, "FLOAT", "DOUBLE", "DECIMAL") },
 } as const;
 
 /** Returns the columns of the first of a table's files. JSON has none. */
@@ -23,11 +23,10 @@ export async function describeStored([file]: readonly InputFile[], settings: Fil
   const { format, header, sep, nullValue } = settings;
   if (file === undefined || format === "json") return undefined;
   return (
-    await (format === "csv" ? csvFormat({ header, sep, nullValue, quote: '"', escape: '"', inferSchema: false }, "skip") : PARQUET).describe(
-      [file],
-      undefined,
-      action,
-    )
+    await (format === "csv"
+      ? csvFormat({ header, sep, nullValue, quote: '"', escape: '"', inferSchema: false }, "skip")
+      : PARQUET
+    ).describe([file], undefined, action)
   ).columns;
 }
 
@@ -35,7 +34,7 @@ export async function describeStored([file]: readonly InputFile[], settings: Fil
 export function savedKeys(columns: readonly Field[], { keys }: ExistingTable<unknown>): SavedKey[] {
   return keys.map((key) => {
     const column = columns.find(({ name }) => isSameName(name, key.name))!;
-    return { ...key, isText: familyOf(column.type.id) === "text" };
+    return { ...key, isText: familyOf(column.type) === "text" };
   });
 }
 
@@ -70,7 +69,7 @@ export function savedColumns(
         : asText(index);
     // Another type of the same family would give the same value a second directory.
     const keyType = key?.type && KEY_TYPES[key.type];
-    const value = keyType?.respelled.test(type.id)
+    const value = keyType?.isRespelled(type)
       ? exactCast(`fragment.c${index}`, columns[index]!, { name, type: scalarType(keyType.id) }, problem)
       : saved;
     return `${value} AS ${quoteName(key?.name ?? name)}`;
@@ -109,18 +108,19 @@ export function exactCast(value: string, { type: from }: Field, { name, type: to
   if (from.sql === to.sql) return cast;
   const isExact = `TRY_CAST(TRY_CAST(${value} AS ${to.sql}) AS ${from.sql}) IS NOT DISTINCT FROM ${value}`;
   // A bare NULL is an INTEGER, and fits any column.
-  const fits = familyOf(from.id) === familyOf(to.id) ? isExact : `${value} IS NULL`;
+  const fits = familyOf(from) === familyOf(to) ? isExact : `${value} IS NULL`;
   const message = quoteString(
     `${problem}: its column "${name}" has the type ${to.sql}, which cannot hold the ${from.sql} `,
   );
-  const converted = familyOf(from.id) === familyOf(to.id) ? cast : `CAST(NULL AS ${to.sql})`;
+  const converted = familyOf(from) === familyOf(to) ? cast : `CAST(NULL AS ${to.sql})`;
   return `CASE WHEN ${fits} THEN ${converted} ELSE error(${message} || CAST(${value} AS VARCHAR)) END`;
 }
 
-function familyOf(id: string): string {
-  if (/INT$|INTEGER|FLOAT|DOUBLE|DECIMAL|BIGNUM/.test(id)) return "number";
-  if (/^(DATE|TIMESTAMP)/.test(id)) return "time";
-  return /VARCHAR|ENUM|UUID/.test(id) ? "text" : id === "ARRAY" ? "LIST" : id;
+function familyOf(type: SqlType): string {
+  if (isNumeric(type) || type.id === "BIGNUM") return "number";
+  if (type.id === "DATE" || isTimestamp(type)) return "time";
+  if (isOneOf(type, "VARCHAR", "ENUM", "UUID")) return "text";
+  return type.id === "ARRAY" ? "LIST" : type.id;
 }
 
 export function isSameName(a: string, b: string): boolean {

@@ -7,7 +7,7 @@ import { parseIsoDate } from "volley/extend";
 import { isChanged } from "volley/formats";
 import { BOOLEAN_TEXTS, NUMBER_TEXT, unscaledDecimal } from "volley/schema";
 import { CODE } from "../types/misread-text.js";
-import { INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
+import { decimalOf, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 
 export const TEXT = scalarType("VARCHAR");
 
@@ -22,7 +22,7 @@ const NUMBER_TYPES: readonly (readonly [SqlType, (text: string) => boolean])[] =
   [scalarType("BIGINT"), (text) => INTEGER.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text)],
   [scalarType("DOUBLE"), isExactDouble],
   [scalarType("HUGEINT"), (text) => INTEGER.test(text) && BigInt.asIntN(128, BigInt(text)) === BigInt(text)],
-  [scalarType("DECIMAL", "DECIMAL(38,18)"), (text) => unscaledDecimal(text, 38, 18) !== undefined],
+  [decimalOf({ precision: 38, scale: 18 }), (text) => unscaledDecimal(text, 38, 18) !== undefined],
 ];
 
 export interface InferredText {
@@ -36,7 +36,8 @@ export function inferText(values: readonly string[]): InferredText {
   if (values.length === 0) return { type: TEXT };
   if (values.every((value) => BOOLEAN_TEXTS.has(value))) return { type: scalarType("BOOLEAN") };
   if (values.every((value) => NUMBER_TEXT.test(value.trim()))) return inferNumbers(values);
-  if (values.every((value) => /^\d/.test(value) && parseIsoDate(value) !== undefined)) return { type: timeType(values) };
+  if (values.every((value) => /^\d/.test(value) && parseIsoDate(value) !== undefined))
+    return { type: timeType(values) };
   return { type: TEXT };
 }
 

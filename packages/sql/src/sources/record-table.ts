@@ -14,7 +14,7 @@ import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import { ingestRows } from "../task/ingest-rows.js";
 import { partitionLiteral } from "../task/scan-query.js";
-import { scalarType, type TableColumn } from "../types/sql-type.js";
+import { isTimestamp, scalarType, type TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
 import { checkedSplits } from "./checked-splits.js";
 import type { FileFormat } from "./file-format.js";
@@ -112,9 +112,7 @@ async function scanIfValid(
   const fromDirectories = columns.filter(({ name }) => keys.includes(name));
   const stored = columns.filter((column) => !fromDirectories.includes(column));
   const isAsWritten = ({ name, type }: TableColumn) => {
-    const literals = type.id.startsWith("TIMESTAMP")
-      ? undefined
-      : directoryLiterals(files, name, fieldSchema(schema, name)!);
+    const literals = isTimestamp(type) ? undefined : directoryLiterals(files, name, fieldSchema(schema, name)!);
     return files.every((file) => literals?.get(file) === partitionLiteral(file, name));
   };
   if (stored.length === 0 || !fromDirectories.every(isAsWritten)) return undefined;

@@ -9,7 +9,7 @@ import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import { type Bounds, leavesOf, statisticsFilter } from "../task/statistics.js";
 import { tableSqlType } from "../types/delta-types.js";
-import { describeType } from "../types/sql-type.js";
+import { describeType, isTimestamp } from "../types/sql-type.js";
 import type { Action } from "./table.js";
 
 /** Bounds the text of one query. */
@@ -222,7 +222,7 @@ function boundsOf(
   const nulls = count("nullCount", ...names);
   // A string may be cut to a prefix, to which some writers add U+FFFD. Timestamps are cut to milliseconds.
   const afterPrefix = (text: string) => `${text.replace(/\ufffd$/, "")}\u{10ffff}\u{10ffff}`;
-  const margin = (sign: string) => (sqlType.id.startsWith("TIMESTAMP") ? ` ${sign} INTERVAL 1 MILLISECOND` : "");
+  const margin = (sign: string) => (isTimestamp(sqlType) ? ` ${sign} INTERVAL 1 MILLISECOND` : "");
   let bucket: { count: string; index: string } | undefined;
   return {
     mayEqual(constant) {

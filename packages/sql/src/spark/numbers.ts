@@ -1,12 +1,8 @@
 /** Spark's decimals, and its rounding and text of doubles. Operands and results are SQL text. */
 
 import { VolleyError } from "volley";
+import type { Digits } from "../types/sql-type.js";
 import { once } from "./templates.js";
-
-export interface Digits {
-  readonly precision: number;
-  readonly scale: number;
-}
 
 /** An integer or a decimal. */
 export interface Exact extends Digits {

@@ -16,7 +16,9 @@ import {
 } from "../logical/syntax-tree.js";
 import { sparkCast } from "./casts.js";
 import { withSparkClauses } from "./clauses.js";
-import { itemAt, SPARK_FUNCTIONS, type SparkFunction, type SparkFunctionName } from "./function-table.js";
+import { SPARK_FUNCTIONS, type SparkFunctionName } from "./function-table.js";
+import type { SparkFunction } from "./functions/entry.js";
+import { itemAt } from "./functions/nested.js";
 import {
   CALL,
   cutAtCalls,

@@ -9,10 +9,11 @@
 import { VolleyError } from "volley";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { boundPlan, constantsOf, type StandIns } from "../analysis/bound-plan.js";
+import { type PlanField, typeOf } from "../analysis/plan-types.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { findAll } from "../logical/syntax-tree.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
-import { isInteger, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
+import { decimalOf, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
 import { ZONE_AFTER_TIME } from "./casts.js";
 import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
 import { type Operand, TYPED_OPERATIONS, type TypedOperation, UNKNOWN } from "./typed-operations.js";
@@ -178,7 +179,7 @@ class QueryWriter {
     if (integer !== undefined && BigInt.asIntN(64, integer) === integer)
       return { sql, type: scalarType(BigInt.asIntN(32, integer) === integer ? "INTEGER" : "BIGINT"), integer };
     const scale = fraction?.length ?? 0;
-    return { sql, type: scalarType("DECIMAL", `DECIMAL(${Math.max(1, whole.length + scale)},${scale})`) };
+    return { sql, type: decimalOf({ precision: Math.max(1, whole.length + scale), scale }) };
   }
 }
 
@@ -188,22 +189,6 @@ const MAX_CONSTANT_DIGITS = 37;
 function onlyCall(pieces: Pieces): Placeholder | undefined {
   const [call, other] = pieces.filter((piece) => typeof piece !== "string" || piece.trim() !== "");
   return typeof call === "object" && other === undefined ? call : undefined;
-}
-
-/** A type in the result of `json_serialize_plan`. */
-interface PlanType {
-  readonly id: string;
-  readonly type_info?: {
-    readonly width?: number;
-    readonly scale?: number;
-    readonly child_type?: PlanType;
-    readonly child_types?: readonly PlanField[];
-  };
-}
-
-interface PlanField {
-  readonly first?: string;
-  readonly second: PlanType;
 }
 
 /** Returns the types of each probe, by their SQL. */
@@ -216,19 +201,4 @@ function probedTypes(plan: object | undefined): Map<string, Map<string, SqlType>
     found.set(name, (found.get(name) ?? new Map()).set(type.sql, type));
   }
   return found;
-}
-
-function typeOf({ id, type_info: info = {} }: PlanType): SqlType {
-  const fields = ({ child_types = [] }: NonNullable<PlanType["type_info"]>) =>
-    child_types.map(({ first = "", second }) => ({ name: first, type: typeOf(second) }));
-  if (id === "DECIMAL") return scalarType(id, `DECIMAL(${info.width},${info.scale ?? 0})`);
-  if (id === "STRUCT") return structType(fields(info));
-  if (id === "TUPLE") return { ...structType(fields(info)), id };
-  if (id === "MAP") {
-    const [key, value] = fields(info.child_type?.type_info ?? {});
-    return mapType(key?.type ?? UNKNOWN, value?.type ?? UNKNOWN);
-  }
-  if (info.child_type !== undefined) return listType(typeOf(info.child_type));
-  if (id === "TIMESTAMP WITH TIME ZONE") return scalarType("TIMESTAMP_TZ", id);
-  return id === "NULL" ? scalarType("SQLNULL") : scalarType(id);
 }

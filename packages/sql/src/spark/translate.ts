@@ -6,7 +6,10 @@
 
 import { VolleyError } from "volley";
 import { quoteName, quoteString } from "../base/sql-text.js";
-import { overWindow, SPARK_FUNCTIONS, type SparkFunction, structOf } from "./function-table.js";
+import { SPARK_FUNCTIONS } from "./function-table.js";
+import { overWindow } from "./functions/aggregate.js";
+import type { SparkFunction } from "./functions/entry.js";
+import { structOf } from "./functions/nested.js";
 import { deferredCall, INTERPOLATED } from "./placeholders.js";
 import { toRe2 } from "./regex.js";
 import { VALUE_MARK } from "./templates.js";

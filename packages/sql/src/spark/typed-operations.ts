@@ -7,19 +7,23 @@ import { VolleyError } from "volley";
 import { isRoundedToFloat } from "../types/changed-values.js";
 import {
   childType,
+  containsType,
+  type Digits,
   decimalDigits,
+  decimalOf,
   INSTANT,
   isFloat,
   isInteger,
+  isOneOf,
   listType,
   type SqlType,
   scalarType,
+  type TypeId,
 } from "../types/sql-type.js";
 import { textAsNumber } from "./casts.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
   type ArithmeticOperator,
-  type Digits,
   decimalArithmetic,
   decimalAsDouble,
   decimalType,
@@ -79,8 +83,7 @@ const AVERAGE_DIGITS = 4;
 const isDecimal = ({ type }: Operand) => type.id === "DECIMAL";
 const isExact = (operand: Operand) => isDecimal(operand) || isInteger(operand.type);
 const isNumber = (operand: Operand) => isExact(operand) || isFloat(operand.type);
-const has = (operands: readonly Operand[], id: string) => operands.some(({ type }) => type.id === id);
-const decimal = (digits: Digits) => scalarType("DECIMAL", decimalType(digits));
+const has = (operands: readonly Operand[], id: TypeId) => operands.some(({ type }) => type.id === id);
 
 /** Next to a decimal, an integer constant has only the digits that it needs. */
 function exact({ sql, type, integer }: Operand): Exact {
@@ -101,7 +104,7 @@ function mixesFloat(operands: readonly Operand[]): boolean {
 
 function refuseNestedFloat(operands: readonly Operand[]): void {
   const types = operands.map(({ type }) => type).filter(({ children }) => children.length > 0);
-  for (const one of types.filter(({ sql }) => sql.includes("FLOAT"))) {
+  for (const one of types.filter((type) => containsType(type, ({ id }) => id === "FLOAT"))) {
     const other = types.find((each) => isRoundedToFloat(one, each));
     if (other !== undefined)
       throw new VolleyError(
@@ -156,7 +159,7 @@ function withMatchingTimes(value: Operand, others: readonly Operand[]): string {
 function ofCommonType(operands: readonly Operand[]): string[] {
   refuseNestedFloat(operands);
   if (has(operands, INSTANT.id)) return operands.map(amongInstants);
-  if (operands.some(({ type }) => type.children.length > 0 && type.sql.includes(INSTANT.sql)))
+  if (operands.some(({ type }) => type.children.length > 0 && containsType(type, ({ id }) => id === INSTANT.id)))
     return operands.map((operand) => withMatchingTimes(operand, operands));
   const numbers = operands.filter(isNumber);
   const hasText = has(operands, "VARCHAR") && numbers.length > 0;
@@ -200,7 +203,7 @@ function arithmeticType(operator: ArithmeticOperator, left: Operand, right: Oper
     const [other] = both.filter((operand) => !isNumber(operand));
     return isDay || both.some(isNumber) ? (other?.type ?? UNKNOWN) : scalarType("OTHER");
   }
-  if (both.every(isExact) && both.some(isDecimal)) return decimal(resultDigits(operator, exact(left), exact(right)));
+  if (both.every(isExact) && both.some(isDecimal)) return decimalOf(resultDigits(operator, exact(left), exact(right)));
   if (operator === "/" || has(both, "DOUBLE") || mixesFloat(both)) return DOUBLE;
   const width = ({ type }: Operand) => INTEGER_DIGITS[type.id] ?? BIGINT_DIGITS;
   return width(left) >= width(right) ? left.type : right.type;
@@ -225,7 +228,7 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
     if (converts) return `(${asDouble(left)} ${operator} ${asDouble(right)})`;
     if (operator === "/" && left.type.id !== "INTERVAL") return `(${asDouble(left)} / ${right.sql})`;
     // DuckDB would give an integer constant the narrower type of the other operand.
-    const isWidened = isInteger(type) && both.some((operand) => /^(TINY|SMALL)INT$/.test(operand.type.id));
+    const isWidened = isInteger(type) && both.some((operand) => isOneOf(operand.type, "TINYINT", "SMALLINT"));
     const [first, second] = both.map(({ sql }) => (isWidened ? `CAST(${sql} AS ${type.sql})` : sql));
     return `(${first} ${operator} ${second})`;
   };
@@ -335,7 +338,7 @@ function wrongType(name: string, expected: string, { sql }: SqlType): VolleyErro
 
 function integralDivision(...operands: Operand[]): string {
   const [left, right] = operands as [Operand, Operand];
-  const other = operands.find((operand) => !isExact(operand) && !/^(UNKNOWN|SQLNULL)$/.test(operand.type.id));
+  const other = operands.find((operand) => !isExact(operand) && !isOneOf(operand.type, "UNKNOWN", "SQLNULL"));
   if (other !== undefined) throw wrongType("div", "integers and decimals", other.type);
   if (operands.some(isDecimal)) return integralQuotient(exact(left), exact(right));
   return `CAST(CAST(${left.sql} AS BIGINT) // ${right.sql} AS BIGINT)`;

@@ -12,7 +12,7 @@ import {
 } from "volley/formats";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { tableSqlType } from "../types/delta-types.js";
-import { childType, type Field, type SqlType } from "../types/sql-type.js";
+import { childType, type Field, isTimestamp, isZoned, type SqlType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 import type { RowGroupRun } from "./row-groups.js";
 
@@ -149,8 +149,7 @@ function tableValue(sql: string, stored: SqlType, type: TableType, names: NamesB
   if (type.kind === "primitive" && type.name === "string" && stored.id === "BLOB") return `decode(${sql})`;
   // Spark's INT96 has no mark of UTC, so a cast between the two kinds of timestamps would apply the session's zone.
   const wanted = tableSqlType(type).id;
-  const changesKind =
-    stored.id.startsWith("TIMESTAMP") && stored.id.startsWith("TIMESTAMP_TZ") !== wanted.startsWith("TIMESTAMP_TZ");
+  const changesKind = isTimestamp(stored) && isZoned(stored) !== isZoned(tableSqlType(type));
   if (!changesKind) return sql;
   // A conversion between zones would round to microseconds. Text without an offset is in UTC here.
   if (wanted === "TIMESTAMP_TZ_NS") return `CAST(CAST(${sql} AS VARCHAR) || '+00' AS TIMESTAMPTZ_NS)`;

@@ -1,7 +1,7 @@
 /** Decides from the minimum and maximum of columns whether a set of rows can pass the filters of a scan. */
 
 import type { FieldReference, RangeTest } from "../logical/nodes.js";
-import { isFloat, type SqlType } from "../types/sql-type.js";
+import { isFloat, isNumeric, isOneOf, type SqlType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** SQL expressions for the statistics of a field. Each is NULL if it is unknown. */
@@ -21,14 +21,14 @@ export interface Bounds {
 export type StatisticsFilter = (boundsOf: (field: FieldReference) => Bounds | undefined) => string;
 
 /** Casts within each of these families keep the order of values. The text of their statistics is exact. */
-const FAMILIES = [
-  /^(U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)|DECIMAL|FLOAT|DOUBLE)$/,
-  /^(DATE|TIMESTAMP(_S|_MS|_NS)?)$/,
-  /^TIMESTAMP_TZ$/,
-  /^TIME$/,
-  /^VARCHAR$/,
-  /^BOOLEAN$/,
-  /^UUID$/,
+const FAMILIES: readonly ((type: SqlType) => boolean)[] = [
+  isNumeric,
+  (type) => isOneOf(type, "DATE", "TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS"),
+  ({ id }) => id === "TIMESTAMP_TZ",
+  ({ id }) => id === "TIME",
+  ({ id }) => id === "VARCHAR",
+  ({ id }) => id === "BOOLEAN",
+  ({ id }) => id === "UUID",
 ];
 
 /** Returns the tests that are not a combination of others. */
@@ -57,7 +57,7 @@ export async function statisticsFilter(
 
 function mayCompare({ operator, value }: RangeTest & { kind: "compare" }, bounds: Bounds, valueType: SqlType): string {
   const { type, hasValues, hasNan } = bounds;
-  if (!FAMILIES.some((family) => family.test(type.id) && family.test(valueType.id))) return "TRUE";
+  if (!FAMILIES.some((family) => family(type) && family(valueType))) return "TRUE";
   // Some writers store NaN as a bound, which then says nothing.
   const [min, max] = [bounds.min, bounds.max].map(
     (bound) => `TRY_CAST(${isFloat(type) ? `nullif(${bound}, 'nan')` : bound} AS ${valueType.sql})`,

@@ -1,7 +1,17 @@
 /** Writes the SQL conditions under which a cast would silently change a value, at any depth. */
 
 import { quoteString } from "../base/sql-text.js";
-import { childType, fieldType, listType, mapType, type SqlType, scalarType, structType } from "./sql-type.js";
+import {
+  childType,
+  fieldType,
+  integerBits,
+  isTimestamp,
+  listType,
+  mapType,
+  type SqlType,
+  scalarType,
+  structType,
+} from "./sql-type.js";
 
 /** Returns the condition for one scalar, or undefined if the cast cannot change it. */
 type ScalarTest = (value: string, stored: SqlType, type: SqlType) => string | undefined;
@@ -51,19 +61,19 @@ export function withScalars(type: SqlType, replace: (scalar: SqlType, path: stri
 /** Whether one type has a FLOAT where the other has a number that DuckDB would round to match it. */
 export function isRoundedToFloat(one: SqlType, other: SqlType): boolean {
   const isMixed = (_: string, ...types: SqlType[]) => {
-    const has = (ids: RegExp) => types.some(({ id }) => ids.test(id));
-    return has(/^FLOAT$/) && has(/^(DECIMAL|U?(INTEGER|BIGINT|HUGEINT))$/) ? "TRUE" : undefined;
+    const isRoundable = (type: SqlType) => type.id === "DECIMAL" || integerBits(type) >= 32;
+    return types.some(({ id }) => id === "FLOAT") && types.some(isRoundable) ? "TRUE" : undefined;
   };
   return anyScalar("", one, other, isMixed) !== undefined;
 }
 
-export function isDateOrTimestamp({ id }: SqlType): boolean {
-  return /^(DATE|TIMESTAMP)/.test(id);
+export function isDateOrTimestamp(type: SqlType): boolean {
+  return type.id === "DATE" || isTimestamp(type);
 }
 
 /** Whether a cast from one stored type to another rounds. A DECIMAL is meant to become the nearest DOUBLE. */
 export function isRounded(value: string, stored: SqlType, type: SqlType): string | undefined {
   if (["VARCHAR", "VARIANT"].includes(type.id) || stored.id === "SQLNULL") return undefined;
-  if (type.id === "DOUBLE" && !/(BIG|HUGE)INT$/.test(stored.id)) return undefined;
+  if (type.id === "DOUBLE" && integerBits(stored) < 64) return undefined;
   return `TRY_CAST(CAST(${value} AS ${type.sql}) AS ${stored.sql}) IS DISTINCT FROM ${value}`;
 }

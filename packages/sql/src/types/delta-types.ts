@@ -2,16 +2,18 @@ import type { TableField, TableType } from "volley/formats";
 import {
   childType,
   decimalDigits,
+  decimalOf,
   type Field,
   INSTANT,
   listType,
   mapType,
+  type ScalarId,
   type SqlType,
   scalarType,
   structType,
 } from "./sql-type.js";
 
-const PRIMITIVES: Readonly<Record<string, string>> = {
+const PRIMITIVES: Readonly<Record<string, ScalarId>> = {
   string: "VARCHAR",
   byte: "TINYINT",
   short: "SMALLINT",
@@ -43,7 +45,7 @@ export function tableSqlType(type: TableType): SqlType {
       if (type.name === "timestamp") return INSTANT;
       return ICEBERG_TYPES[type.name] ?? scalarType(PRIMITIVES[type.name]!);
     case "decimal":
-      return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);
+      return decimalOf(type);
     case "array":
       return listType(tableSqlType(type.element));
     case "map":

@@ -7,7 +7,7 @@ import { ISO_DATE } from "volley/extend";
 import { BOOLEAN_TEXTS, NUMBER_TEXT } from "volley/schema";
 import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";
-import { decimalDigits, isFloat, isInteger, type SqlType, scalarType } from "./sql-type.js";
+import { decimalDigits, isFloat, isInteger, isZoned, type SqlType, scalarType } from "./sql-type.js";
 
 /** A number that is never inferred as one, because it would lose a leading zero or the plus of a phone number. */
 export const CODE = "^[+-]?0[0-9]|^[+][0-9]{7,}$";
@@ -25,7 +25,9 @@ const containsAny = (text: string, ...parts: string[]) =>
 
 /** Whether `isMisread` has a condition for a type. */
 export function canBeMisread(type: SqlType): boolean {
-  return isInteger(type) || isFloat(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id);
+  return (
+    isInteger(type) || isFloat(type) || isDateOrTimestamp(type) || ["DECIMAL", "TIME", "BOOLEAN"].includes(type.id)
+  );
 }
 
 /** Whether a text is not a value of a type, or the cast would change it. A declared DOUBLE asks for the nearest value. */
@@ -67,7 +69,7 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
 
   const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;
   const losses = [`contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${digits},}[1-9]`)}`];
-  const keepsZone = type.id.includes("_TZ");
+  const keepsZone = type.id === "TIME_TZ" || isZoned(type);
   // The other values of an inferred column without a zone are local times, so a time in UTC fits only a session in UTC.
   const acceptsUtc = isInferred && !keepsZone ? IS_UTC : "TRUE";
   const hasOtherZone = `NOT ends_with(${text}, 'Z') AND ${matches(text, ZONE)} AND NOT ${matches(text, UTC)}`;

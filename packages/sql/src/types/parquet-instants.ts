@@ -2,7 +2,7 @@
 
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { withScalars } from "./changed-values.js";
-import { childType, type Field, INSTANT, type SqlType } from "./sql-type.js";
+import { childType, type Field, INSTANT, isTimestamp, type SqlType } from "./sql-type.js";
 
 /** Returns the query that tells, for each timestamp in a file's schema, whether it is an INT96. */
 export function int96Query(file: string): string {
@@ -14,7 +14,7 @@ export function int96Query(file: string): string {
 export function withInt96Instants(columns: readonly Field[], rows: readonly (readonly unknown[])[]): Field[] {
   if (!rows.some(([isInt96]) => isInt96)) return [...columns];
   const remaining = [...rows];
-  const replace = (scalar: SqlType) => (scalar.id.startsWith("TIMESTAMP") && remaining.shift()?.[0] ? INSTANT : scalar);
+  const replace = (scalar: SqlType) => (isTimestamp(scalar) && remaining.shift()?.[0] ? INSTANT : scalar);
   return columns.map((column) => ({ ...column, type: withScalars(column.type, replace) }));
 }
 

@@ -1,18 +1,38 @@
 /** A description of DuckDB's types as plain data, which can be sent to tasks. */
 
 import type { DuckDBType, DuckDBTypeId } from "@duckdb/node-api";
+import { VolleyError } from "volley";
 import type { ValueType } from "volley/schema";
 import { duckdb } from "../base/duckdb.js";
 import { quoteName } from "../base/sql-text.js";
 
-export interface SqlType {
-  /** The type without its parameters, such as `DECIMAL` or `LIST`. */
-  readonly id: string;
+type NestedId = "LIST" | "ARRAY" | "MAP" | "STRUCT" | "TUPLE" | "UNION";
+
+/** These exist only while the types of an expression are derived. See spark/typed-operations.ts. */
+type DerivedId = "UNKNOWN" | "MOVED_DATE" | "OTHER";
+
+/** The types without parameters. */
+export type ScalarId = Exclude<keyof typeof DuckDBTypeId, NestedId | "DECIMAL"> | DerivedId;
+
+/** A type without its parameters, such as `DECIMAL` or `LIST`. */
+export type TypeId = SqlType["id"];
+
+export interface Digits {
+  readonly precision: number;
+  readonly scale: number;
+}
+
+interface TypeParts {
   /** The type as it is written in a cast. */
   readonly sql: string;
   /** The element of a list or an array, the key and value of a map, or the members of a struct, tuple or union. */
   readonly children: readonly Field[];
 }
+
+export type SqlType =
+  | (TypeParts & { readonly id: ScalarId })
+  | (TypeParts & Digits & { readonly id: "DECIMAL" })
+  | (TypeParts & { readonly id: NestedId });
 
 export interface Field {
   readonly name: string;
@@ -30,12 +50,16 @@ export interface TableColumn extends Field {
   readonly collatedType?: string;
 }
 
-export function scalarType(id: string, sql = id): SqlType {
+export function scalarType(id: ScalarId, sql: string = id): SqlType {
   return { id, sql, children: [] };
 }
 
 /** A point in time, which Spark calls `timestamp`. DuckDB's TIMESTAMP is the time on a wall clock instead. */
 export const INSTANT = scalarType("TIMESTAMP_TZ", "TIMESTAMP WITH TIME ZONE");
+
+export function decimalOf({ precision, scale }: Digits): SqlType {
+  return { id: "DECIMAL", sql: `DECIMAL(${precision},${scale})`, children: [], precision, scale };
+}
 
 export function listType(element: SqlType): SqlType {
   return { id: "LIST", sql: `${element.sql}[]`, children: [{ name: "element", type: element }] };
@@ -57,17 +81,58 @@ export function childType(type: SqlType, index = 0): SqlType {
   return type.children[index]!.type;
 }
 
-export function decimalDigits({ sql }: SqlType): { precision: number; scale: number } {
-  const [, precision, scale] = /\((\d+), ?(\d+)\)/.exec(sql) ?? [];
-  return { precision: Number(precision), scale: Number(scale) };
+export function decimalDigits(type: SqlType): Digits {
+  if (type.id !== "DECIMAL") throw new VolleyError("INTERNAL", `${type.sql} is not a decimal`);
+  return { precision: type.precision, scale: type.scale };
+}
+
+export function isOneOf(type: SqlType, ...ids: TypeId[]): boolean {
+  return ids.includes(type.id);
+}
+
+/** Whether the type, or a part of it at any depth, passes the test. */
+export function containsType(type: SqlType, test: (part: SqlType) => boolean): boolean {
+  return test(type) || type.children.some((child) => containsType(child.type, test));
 }
 
 export function isFloat({ id }: SqlType): boolean {
   return id === "FLOAT" || id === "DOUBLE";
 }
 
-export function isInteger({ id }: SqlType): boolean {
-  return /^U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)$/.test(id);
+const SIGNED_BITS: Partial<Record<TypeId, number>> = {
+  TINYINT: 8,
+  SMALLINT: 16,
+  INTEGER: 32,
+  BIGINT: 64,
+  HUGEINT: 128,
+};
+const UNSIGNED_BITS: typeof SIGNED_BITS = { UTINYINT: 8, USMALLINT: 16, UINTEGER: 32, UBIGINT: 64, UHUGEINT: 128 };
+
+/** Returns the width of an integer, and 0 for any other type. */
+export function integerBits({ id }: SqlType): number {
+  return SIGNED_BITS[id] ?? UNSIGNED_BITS[id] ?? 0;
+}
+
+export function isInteger(type: SqlType): boolean {
+  return integerBits(type) > 0;
+}
+
+export function isUnsigned({ id }: SqlType): boolean {
+  return id in UNSIGNED_BITS;
+}
+
+export function isNumeric(type: SqlType): boolean {
+  return isFloat(type) || isInteger(type) || type.id === "DECIMAL";
+}
+
+/** Whether it is an instant, of any precision. */
+export function isZoned(type: SqlType): boolean {
+  return isOneOf(type, "TIMESTAMP_TZ", "TIMESTAMP_TZ_NS");
+}
+
+/** Whether it is a timestamp of any precision, with or without a zone. */
+export function isTimestamp(type: SqlType): boolean {
+  return isZoned(type) || isOneOf(type, "TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS");
 }
 
 /** Returns the type of a nested field of a struct, if there is one. Names are not case-sensitive. */
@@ -82,23 +147,24 @@ function declarations(fields: readonly Field[]): string {
 }
 
 export function describeType(type: DuckDBType): SqlType {
-  const id = duckdb().DuckDBTypeId[type.typeId as DuckDBTypeId];
   const fields = (names: readonly string[], types: readonly DuckDBType[]) =>
     types.map((member, index) => ({ name: names[index] ?? "", type: describeType(member) }));
   if ("keyType" in type) return mapType(describeType(type.keyType), describeType(type.valueType));
   if ("valueType" in type) {
     const list = listType(describeType(type.valueType));
-    return "length" in type ? { ...list, id, sql: `${childType(list).sql}[${type.length}]` } : list;
+    return "length" in type ? { ...list, id: "ARRAY", sql: `${childType(list).sql}[${type.length}]` } : list;
   }
   if ("memberTags" in type) {
     const children = fields(type.memberTags, type.memberTypes);
-    return { id, sql: `UNION(${declarations(children)})`, children };
+    return { id: "UNION", sql: `UNION(${declarations(children)})`, children };
   }
   if ("entryTypes" in type) {
     const children = fields(type.entryNames, type.entryTypes);
     if (children.every(({ name }) => name !== "")) return structType(children);
     return { id: "TUPLE", sql: `TUPLE(${children.map((child) => child.type.sql).join(", ")})`, children };
   }
+  if ("scale" in type) return decimalOf({ precision: type.width, scale: type.scale });
+  const id = duckdb().DuckDBTypeId[type.typeId as DuckDBTypeId] as ScalarId;
   if (id === "SQLNULL") return scalarType(id, '"NULL"');
   return scalarType(id, type.alias === "JSON" ? "JSON" : type.toString());
 }

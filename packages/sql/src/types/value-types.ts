@@ -13,16 +13,18 @@ import {
 import {
   childType,
   decimalDigits,
+  decimalOf,
   INSTANT,
   listType,
   mapType,
+  type ScalarId,
   type SqlType,
   scalarType,
   structType,
 } from "./sql-type.js";
 
 /** A field that is always null is a VARCHAR. */
-const SCALAR_IDS: Readonly<Record<ScalarKind, string>> = {
+const SCALAR_IDS: Readonly<Record<ScalarKind, ScalarId>> = {
   unknown: "VARCHAR",
   string: "VARCHAR",
   number: "DOUBLE",
@@ -30,7 +32,7 @@ const SCALAR_IDS: Readonly<Record<ScalarKind, string>> = {
   safeint: "BIGINT",
   bigint: "BIGINT",
   boolean: "BOOLEAN",
-  date: INSTANT.id,
+  date: "TIMESTAMP_TZ",
   bytes: "BLOB",
 };
 
@@ -87,7 +89,7 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
     case "map":
       return mapType(child(type.key, `${path}[].key`), child(type.value, `${path}[].value`));
     case "decimal":
-      return scalarType("DECIMAL", `DECIMAL(${type.precision},${type.scale})`);
+      return decimalOf(type);
     default: {
       if (type.isJson === true) return scalarType("VARCHAR", "JSON");
       const usual =
@@ -111,5 +113,5 @@ function storedSqlType(stored: StoredType): SqlType | undefined {
   if (stored.startsWith("timestamp")) return INSTANT;
   if (stored === "json") return scalarType("VARCHAR", "JSON");
   const id = Object.keys(STORED_TYPES).find((name) => STORED_TYPES[name] === stored);
-  return id === undefined ? undefined : scalarType(id);
+  return id === undefined ? undefined : scalarType(id as ScalarId);
 }

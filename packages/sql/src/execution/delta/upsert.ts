@@ -16,15 +16,17 @@ import {
   readsOfTable,
   type TableField,
 } from "volley/formats";
-import { quoteName } from "../base/sql-text.js";
-import { findAll, isExpression } from "../logical/syntax-tree.js";
-import { snapshotTable } from "../sources/delta-table.js";
-import { piecesTable } from "../sources/pieces-table.js";
-import type { Action } from "../sources/table.js";
-import type { Piece } from "../task/pieces.js";
-import { deltaFieldsOf, tableSqlType } from "../types/delta-types.js";
-import { isFloat, scalarType } from "../types/sql-type.js";
-import { BoundQuery } from "./bound-query.js";
+import { quoteName } from "../../base/sql-text.js";
+import { findAll, isExpression } from "../../logical/syntax-tree.js";
+import { snapshotTable } from "../../sources/delta-table.js";
+import { piecesTable } from "../../sources/pieces-table.js";
+import type { Action } from "../../sources/table.js";
+import type { Piece } from "../../task/pieces.js";
+import { deltaFieldsOf, tableSqlType } from "../../types/delta-types.js";
+import { containsType, isFloat, isInteger, isOneOf, type SqlType, scalarType } from "../../types/sql-type.js";
+import { BoundQuery } from "../bound-query.js";
+import type { QueryBuilder, QueryNode } from "../query-builder.js";
+import { isSameName } from "../saved-columns.js";
 import {
   type Change,
   collect,
@@ -38,13 +40,11 @@ import {
   repeatOnConflict,
   rewrite,
   tableNode,
-} from "./delta-changes.js";
-import { convertedColumn } from "./delta-save.js";
-import { nullOf } from "./delta-values.js";
-import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./delta-versions.js";
+} from "./changes.js";
 import { filesWithKeys, KEY, rowColumn } from "./files-with-keys.js";
-import type { QueryBuilder, QueryNode } from "./query-builder.js";
-import { isSameName } from "./saved-columns.js";
+import { convertedColumn } from "./save.js";
+import { nullOf } from "./values.js";
+import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./versions.js";
 
 /** The planner only needs a rough size for rows that have not been computed. */
 const ASSUMED_ROWS_PER_PARTITION = 100_000;
@@ -180,7 +180,7 @@ async function mergeSource(change: Change, source: Source): Promise<DeltaCommit>
       : hasColumn(index, "given.");
   const differences = snapshot.columns.map(({ name, type }, index) => {
     // Only their text tells -0 from 0.
-    const cast = /\b(FLOAT|DOUBLE)\b/.test(tableSqlType(type).sql) ? "::VARCHAR" : "";
+    const cast = containsType(tableSqlType(type), isFloat) ? "::VARCHAR" : "";
     return `${isGiven(index)} AND given.${quoteName(name)}${cast} IS DISTINCT FROM existing.${quoteName(name)}${cast}`;
   });
   const changes = `${wins} AND (given.${DELETES} OR ${differences.join(" OR ")})`;
@@ -325,13 +325,14 @@ async function summarizeKeys(action: Action, given: QueryNode, keys: readonly Ta
 }
 
 /** How a bound of a key passes through the driver without changing. Undefined if statistics have no bounds of the type. */
-function boundForm({ id, sql }: { id: string; sql: string }) {
+function boundForm(type: SqlType) {
+  const { id, sql } = type;
   if (id === "TIMESTAMP_TZ")
     return {
       toText: (value: string) => `CAST(timezone('UTC', ${value}) AS VARCHAR) || '+00'`,
       fromText: (text: string) => `CAST(${text} AS ${sql})`,
     };
-  if (!/INT|^(DECIMAL|VARCHAR|DATE|TIMESTAMP)$/.test(id)) return undefined;
+  if (!isInteger(type) && !isOneOf(type, "DECIMAL", "VARCHAR", "DATE", "TIMESTAMP")) return undefined;
   return {
     toText: (value: string) => `CAST(${value} AS VARCHAR)`,
     fromText: (text: string) => `CAST(${text} AS ${sql})`,

@@ -11,11 +11,11 @@ import {
   type TableField,
   writeDelta,
 } from "volley/formats";
-import { type DeltaPiece, saveDeltaPieces } from "../task/delta-output.js";
-import { deltaFieldsOf } from "../types/delta-types.js";
-import type { BoundQuery } from "./bound-query.js";
-import { fileColumns, nullOf, partitionNames, tableValue } from "./delta-values.js";
-import { isSameName } from "./saved-columns.js";
+import { type DeltaPiece, saveDeltaPieces } from "../../task/delta-output.js";
+import { deltaFieldsOf } from "../../types/delta-types.js";
+import type { BoundQuery } from "../bound-query.js";
+import { isSameName } from "../saved-columns.js";
+import { fileColumns, nullOf, partitionNames, tableValue } from "./values.js";
 
 /** Implements `DataFrameWriter.delta`. */
 export async function saveToDelta(query: BoundQuery, target: DeltaTarget): Promise<DeltaCommit> {

@@ -18,14 +18,14 @@ import {
   unpackFiles,
   wasRefreshed,
 } from "volley/formats";
-import { totalBytes } from "../sources/split-size.js";
-import type { Action } from "../sources/table.js";
-import { deltaFieldsOf, tableSqlType } from "../types/delta-types.js";
-import { BoundQuery } from "./bound-query.js";
-import { tableNode } from "./delta-changes.js";
-import { writeQuery } from "./delta-save.js";
+import { totalBytes } from "../../sources/split-size.js";
+import type { Action } from "../../sources/table.js";
+import { deltaFieldsOf, tableSqlType } from "../../types/delta-types.js";
+import { BoundQuery } from "../bound-query.js";
+import type { QueryNode } from "../query-builder.js";
+import { isSameName } from "../saved-columns.js";
+import { tableNode } from "./changes.js";
 import { rowColumn } from "./files-with-keys.js";
-import type { QueryNode } from "./query-builder.js";
 import { describeQuery, type InputTrace, type QueryFacts, traceInputs } from "./refresh-analysis.js";
 import {
   type ChangedInput,
@@ -35,7 +35,7 @@ import {
   rowsWithKeys,
   storeChangedKeys,
 } from "./refresh-keys.js";
-import { isSameName } from "./saved-columns.js";
+import { writeQuery } from "./save.js";
 
 /**
  * Why `DeltaTable.refresh` has computed the whole table. See docs/guide/delta-pipelines.md.

@@ -4,14 +4,14 @@
  */
 
 import type { DataFile, DeltaSnapshot, TableField } from "volley/formats";
-import { quoteName } from "../base/sql-text.js";
-import { type ExpressionTree, findAll, isExpression, type SelectTree } from "../logical/syntax-tree.js";
-import { rowsTable } from "../sources/pieces-table.js";
-import type { Action } from "../sources/table.js";
-import { boundsOfColumn } from "../sources/table-statistics.js";
-import { tableSqlType } from "../types/delta-types.js";
-import { collect, queryNode, ROWS, tableNode } from "./delta-changes.js";
-import type { QueryNode } from "./query-builder.js";
+import { quoteName } from "../../base/sql-text.js";
+import { type ExpressionTree, findAll, isExpression, type SelectTree } from "../../logical/syntax-tree.js";
+import { rowsTable } from "../../sources/pieces-table.js";
+import type { Action } from "../../sources/table.js";
+import { boundsOfColumn } from "../../sources/table-statistics.js";
+import { tableSqlType } from "../../types/delta-types.js";
+import type { QueryNode } from "../query-builder.js";
+import { collect, queryNode, ROWS, tableNode } from "./changes.js";
 
 /** The name of the column of a query of keys. */
 export const KEY = "_volley_key";

@@ -1,5 +1,5 @@
 /**
- * Deletes and compacts by copy on write, as delta-upsert.ts upserts. One query finds the files that have a match, skipping others by their
+ * Deletes and compacts by copy on write, as upsert.ts upserts. One query finds the files that have a match, skipping others by their
  * statistics, and a second one rewrites those. Values stay in DuckDB, so they keep all digits.
  */
 
@@ -14,15 +14,15 @@ import {
   type TableField,
   unpackFiles,
 } from "volley/formats";
-import { withTables } from "../base/sql-text.js";
-import { findAll, isExpression } from "../logical/syntax-tree.js";
-import { snapshotTable } from "../sources/delta-table.js";
-import type { NarrowedSnapshot } from "../sources/snapshot-table.js";
-import type { Action, Table } from "../sources/table.js";
-import { tableSqlType } from "../types/delta-types.js";
-import { BoundQuery } from "./bound-query.js";
-import { writeFiles } from "./delta-save.js";
-import type { QueryBuilder, QueryNode } from "./query-builder.js";
+import { withTables } from "../../base/sql-text.js";
+import { findAll, isExpression } from "../../logical/syntax-tree.js";
+import { snapshotTable } from "../../sources/delta-table.js";
+import type { NarrowedSnapshot } from "../../sources/snapshot-table.js";
+import type { Action, Table } from "../../sources/table.js";
+import { tableSqlType } from "../../types/delta-types.js";
+import { BoundQuery } from "../bound-query.js";
+import type { QueryBuilder, QueryNode } from "../query-builder.js";
+import { writeFiles } from "./save.js";
 
 /** The index of a row's file in `NumberedFiles.files`. */
 export const FILE = "_volley_file";

@@ -1,11 +1,11 @@
 /** Reduces the rows of an upsert to one for each key, which has the effect of applying them one by one. */
 
 import type { TableField } from "volley/formats";
-import { quoteName } from "../base/sql-text.js";
-import type { Action } from "../sources/table.js";
-import { BoundQuery } from "./bound-query.js";
-import { collect, DELETES, queryNode, tableNode } from "./delta-changes.js";
-import type { QueryNode } from "./query-builder.js";
+import { quoteName } from "../../base/sql-text.js";
+import type { Action } from "../../sources/table.js";
+import { BoundQuery } from "../bound-query.js";
+import type { QueryNode } from "../query-builder.js";
+import { collect, DELETES, queryNode, tableNode } from "./changes.js";
 
 /** One character for each column of the table, which is "1" if a row of an upsert has that column. */
 export const GIVEN = "_volley_given";

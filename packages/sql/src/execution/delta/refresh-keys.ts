@@ -2,12 +2,13 @@
 
 import type { DeltaCommit } from "volley";
 import { type ChangedFiles, type DataFile, type DeltaSnapshot, type TableField, unpackFiles } from "volley/formats";
-import { quoteName } from "../base/sql-text.js";
-import { snapshotTable } from "../sources/delta-table.js";
-import type { Action, Table } from "../sources/table.js";
-import { tableSqlType } from "../types/delta-types.js";
-import type { SqlType } from "../types/sql-type.js";
-import { BoundQuery } from "./bound-query.js";
+import { quoteName } from "../../base/sql-text.js";
+import { snapshotTable } from "../../sources/delta-table.js";
+import type { Action, Table } from "../../sources/table.js";
+import { tableSqlType } from "../../types/delta-types.js";
+import { containsType, isOneOf, isTimestamp, type SqlType } from "../../types/sql-type.js";
+import { BoundQuery } from "../bound-query.js";
+import type { QueryNode } from "../query-builder.js";
 import {
   type Change,
   collect,
@@ -18,15 +19,15 @@ import {
   ROWS,
   rewrite,
   tableNode,
-} from "./delta-changes.js";
-import { tableValue } from "./delta-values.js";
+} from "./changes.js";
 import { filesWithKeys, KEY, rowColumn } from "./files-with-keys.js";
-import type { QueryNode } from "./query-builder.js";
 import type { InputTrace } from "./refresh-analysis.js";
+import { tableValue } from "./values.js";
 
 const SIGN = "_volley_sign";
 /** Statistics leave out NaN, and a nested value can hold a null. */
-const SKIPPABLE_TYPES = /^((TINY|SMALL|BIG)INT|INTEGER|DECIMAL|VARCHAR|DATE|TIMESTAMP.*)$/;
+const isSkippable = (type: SqlType) =>
+  isTimestamp(type) || isOneOf(type, "TINYINT", "SMALLINT", "INTEGER", "BIGINT", "DECIMAL", "VARCHAR", "DATE");
 
 export interface ChangedInput {
   readonly trace: InputTrace;
@@ -45,7 +46,9 @@ function changedRows(action: Action, { trace, changes }: ChangedInput): QueryNod
   const rows = signed.join(" UNION ALL ");
   if (new Set(changes.map(({ sign }) => sign)).size === 1) return queryNode(action, tables, () => rows);
   // Only their text tells -0 from 0.
-  const inexact = read.filter((column) => /\b(FLOAT|DOUBLE|VARIANT)\b/.test(tableSqlType(column.type).sql));
+  const inexact = read.filter((column) =>
+    containsType(tableSqlType(column.type), (part) => isOneOf(part, "FLOAT", "DOUBLE", "VARIANT")),
+  );
   const groups = [...names, ...inexact.map(({ name }) => `CAST(${quoteName(name)} AS VARCHAR)`)];
   const grouping = groups.length === 0 ? "" : `GROUP BY ${groups.join(", ")}`;
   const items = [...names, "count(*) AS _volley_count"].join(", ");
@@ -137,7 +140,7 @@ export async function rowsWithKeys(
 /** Only a join with `=` on a plain column lets a scan skip row groups, but it matches no null. */
 async function mayUseEquality(action: Action, { columns }: DeltaSnapshot, keys: QueryNode, expression: string) {
   const column = columns.find(({ name }) => rowColumn(name) === expression);
-  if (column === undefined || !SKIPPABLE_TYPES.test(tableSqlType(column.type).id)) return false;
+  if (column === undefined || !isSkippable(tableSqlType(column.type))) return false;
   const nulls = queryNode(action, { keys }, () => `SELECT 1 FROM keys WHERE ${KEY} IS NULL LIMIT 1`);
   return (await collect(action, nulls)).rows.length === 0;
 }

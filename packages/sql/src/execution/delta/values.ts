@@ -2,13 +2,13 @@
 
 import { type DeltaFileLayout, hasJson, type TableField, type TableType } from "volley/formats";
 import { childPath } from "volley/schema";
-import { INVALID_DATA_MARK } from "../base/duckdb.js";
-import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
-import { isDateOrTimestamp } from "../types/changed-values.js";
-import { tableSqlType } from "../types/delta-types.js";
-import { isMisread } from "../types/misread-text.js";
-import { childType, type SqlType } from "../types/sql-type.js";
-import { exactCast, isSameName } from "./saved-columns.js";
+import { INVALID_DATA_MARK } from "../../base/duckdb.js";
+import { GENERATED_PREFIX, quoteName, quoteString } from "../../base/sql-text.js";
+import { isDateOrTimestamp } from "../../types/changed-values.js";
+import { tableSqlType } from "../../types/delta-types.js";
+import { isMisread } from "../../types/misread-text.js";
+import { childType, type SqlType } from "../../types/sql-type.js";
+import { exactCast, isSameName } from "../saved-columns.js";
 
 const CANNOT_SAVE = `${INVALID_DATA_MARK}cannot save a row`;
 const INSTANT = "^\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,6})?(Z|[+-]\\d\\d(:\\d\\d)?)$";

@@ -2,17 +2,17 @@
 
 import { VolleyError } from "volley";
 import type { DeltaSnapshot, RefreshRecord } from "volley/formats";
-import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
-import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../base/sql-text.js";
-import { TABLE_FUNCTION } from "../logical/builder.js";
-import type { ScanNode } from "../logical/nodes.js";
-import { type ExpressionTree, findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
-import { type Key, type Origin, substitute, traceKey } from "../logical/trace-key.js";
-import { unabridged } from "../sources/snapshot-table.js";
-import type { Action } from "../sources/table.js";
-import { tableSqlType } from "../types/delta-types.js";
-import type { BoundQuery } from "./bound-query.js";
-import { ROWS } from "./delta-changes.js";
+import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
+import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../../base/sql-text.js";
+import { TABLE_FUNCTION } from "../../logical/builder.js";
+import type { ScanNode } from "../../logical/nodes.js";
+import { type ExpressionTree, findAll, isExpression, readsClock } from "../../logical/syntax-tree.js";
+import { type Key, type Origin, substitute, traceKey } from "../../logical/trace-key.js";
+import { unabridged } from "../../sources/snapshot-table.js";
+import type { Action } from "../../sources/table.js";
+import { tableSqlType } from "../../types/delta-types.js";
+import type { BoundQuery } from "../bound-query.js";
+import { ROWS } from "./changes.js";
 import { rowColumn } from "./files-with-keys.js";
 
 /** The types whose equal values can be told apart, like 0 and -0, or a month and 30 days. */

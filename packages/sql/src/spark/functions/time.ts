@@ -1,0 +1,191 @@
+/** Spark's functions of dates and times. */
+
+import { VolleyError } from "volley";
+import { IS_UTC, quoteString } from "../../base/sql-text.js";
+import {
+  asDate,
+  asInstant,
+  asLocalTime,
+  fromText,
+  instantAt,
+  isInstant,
+  isTemporal,
+  localTimeAt,
+  type OnError,
+  sparkCast,
+  TRY_CAST,
+} from "../casts.js";
+import { parsingSteps, printingFormat } from "../date-patterns.js";
+import { unquoted } from "../placeholders.js";
+import { choose, failure, once } from "../templates.js";
+import { entry, integer, isTrue, type SparkFunction } from "./entry.js";
+
+const DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
+const UNITS = "year quarter month week day hour minute second millisecond microsecond".split(" ");
+const UNIT_ALIASES: Readonly<Record<string, string>> = {
+  yyyy: "year",
+  yy: "year",
+  mon: "month",
+  mm: "month",
+  dd: "day",
+};
+
+const PRINTING = { index: 1, convert: (pattern: string) => [printingFormat(pattern)] };
+const PARSING = { index: 1, convert: parsingSteps };
+
+const ofDate = (name: string) => entry(1, 1, (x) => integer(`${name}(${asDate(x)})`));
+const ofTime = (name: string) => entry(1, 1, (x) => integer(`${name}(${asLocalTime(x)})`));
+const dayOfWeek = (x: string) => integer(`dayofweek(${asDate(x)}) + 1`);
+/** Converts `value` to a DATE or a TIMESTAMPTZ. `steps` are the results of `parsingSteps`, or none without a pattern. */
+function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: string, steps: readonly string[]): string {
+  const [regex, rewrite, format] = steps;
+  if (format === undefined) return type === "DATE" ? asDate(value, onError) : asInstant(value, onError);
+  const convert = (time: string, hasZone: string) =>
+    type === "DATE"
+      ? `CAST(${time} AS DATE)`
+      : `CASE WHEN ${hasZone} THEN CAST(${time} AS TIMESTAMPTZ) ELSE ${instantAt(`CAST(${time} AS TIMESTAMP)`)} END`;
+  const parse = (text: string) => {
+    const rewritten = `replace(regexp_replace(${text}, ${regex}, ${rewrite}), '|Z', '|+00')`;
+    const time = `try_strptime(CASE WHEN ${rewrite} = '' THEN ${text} ELSE ${rewritten} END, ${format})`;
+    return `CASE WHEN regexp_matches(${text}, ${regex}) THEN ${convert(time, `contains(${format}, '%z')`)} END`;
+  };
+  return choose(
+    value,
+    (x) => `CASE WHEN ${isTemporal(x)} THEN ${convert(x, isInstant(x))}
+      ELSE ${fromText(x, parse, type, onError, "does not fit the datetime pattern")} END`,
+  );
+}
+
+function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction {
+  return entry(1, 2, (x, ...steps) => parsed(type, onError, x, steps), { constant: PARSING });
+}
+
+/** Spark reads an inferred column in the session's time zone, and a `timestamp_ntz` in UTC. A TIMESTAMP can be either. */
+function unixTimestamp(value = "current_timestamp", ...given: string[]): string {
+  const steps = given.length > 0 ? given : parsingSteps(DEFAULT_PATTERN).map(quoteString);
+  const instant = (x: string) => parsed("TIMESTAMPTZ", { instead: "tryToTimestamp" }, x, steps);
+  const problem =
+    "has no time zone, which unix_timestamp needs. Cast it to timestamp to read it in the session's timeZone";
+  const seconds = (x: string) =>
+    `CASE WHEN typeof(${x}) LIKE 'TIMESTAMP%' AND NOT (${isInstant(x)} OR ${IS_UTC})
+      THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "DOUBLE")} ELSE epoch_us(${instant(x)}) / 1000000 END`;
+  return `CAST(trunc(${choose(value, seconds)}) AS BIGINT)`;
+}
+
+function truncationUnit(written: string): string[] {
+  const unit = UNITS.find((name) => name === (UNIT_ALIASES[written.toLowerCase()] ?? written.toLowerCase()));
+  if (unit !== undefined) return [unit];
+  throw new VolleyError("INVALID_ARGUMENT", `dateTrunc takes one of ${UNITS.join(", ")} as unit, not "${written}"`);
+}
+
+function dateTrunc(unit: string, value: string): string {
+  return once([asInstant(value)], (instant) => {
+    const local = `CAST(${instant} AS TIMESTAMP)`;
+    const truncated = (time: string) => `system.main.date_trunc(${unit}, ${time})`;
+    // Within the hour that the clock shows twice, the result keeps the offset of the value.
+    return `CASE WHEN ${IS_UTC} THEN make_timestamptz(epoch_us(${truncated(`make_timestamp(epoch_us(${instant}))`)}))
+      WHEN ${unit} IN ('year', 'quarter', 'month', 'week', 'day') THEN ${instantAt(truncated(local))}
+      ELSE make_timestamptz(epoch_us(${instant}) - epoch_us(${local}) + epoch_us(${truncated(local)})) END`;
+  });
+}
+
+/** A part of a month counts as a fraction of 31 days, unless both days have the same number or both end their months. */
+function monthsBetween(end: string, start: string, rounds = "true"): string {
+  const difference = once([asInstant(end), asInstant(start)], (...instants) => {
+    const minus = (part: (day: string, instant: string) => string) =>
+      `(${instants.map((instant) => part(`CAST(${instant} AS DATE)`, instant)).join(" - ")})`;
+    const months = minus((day) => `(year(${day}) * 12 + month(${day}))`);
+    const days = minus((day) => `day(${day})`);
+    const seconds = minus(
+      (day, instant) => `((epoch_us(${instant}) - epoch_us(${instantAt(`CAST(${day} AS TIMESTAMP)`)})) // 1000000)`,
+    );
+    const areLast = instants.map((instant) => `CAST(${instant} AS DATE) = last_day(CAST(${instant} AS DATE))`);
+    return `${months} + CASE WHEN ${days} = 0 OR (${areLast.join(" AND ")}) THEN 0e0 ELSE (${days} * 86400 + ${seconds}) / 2678400e0 END`;
+  });
+  return isTrue(rounds) ? `(floor(${difference} * 1e8 + 5e-1) / 1e8)` : difference;
+}
+
+const WEEKDAYS = "sunday monday tuesday wednesday thursday friday saturday".split(" ");
+
+function weekdayNumber(written: string): string[] {
+  const name = written.toLowerCase();
+  const index = WEEKDAYS.findIndex((day) => [day, day.slice(0, 2), day.slice(0, 3)].includes(name));
+  if (index >= 0) return [String(index)];
+  throw new VolleyError("INVALID_ARGUMENT", `nextDay takes a day of the week, such as "Mon", not "${written}"`);
+}
+
+function nextDay(date: string, weekday: string): string {
+  return once([asDate(date)], (day) => `${day} + ${integer(`(${integer(weekday)} + 6 - dayofweek(${day})) % 7 + 1`)}`);
+}
+
+/** The fields of `extract`, by their names in Spark. */
+const FIELDS: readonly (readonly [names: string, sql: (x: string) => string])[] = [
+  ["year y years yr yrs", ofDate("year").sql],
+  ["yearofweek", ofDate("isoyear").sql],
+  ["quarter qtr", ofDate("quarter").sql],
+  ["month mon mons months", ofDate("month").sql],
+  ["week w weeks", ofDate("weekofyear").sql],
+  ["day d days", ofDate("day").sql],
+  ["dayofweek dow", dayOfWeek],
+  ["dayofweek_iso dow_iso", ofDate("isodow").sql],
+  ["doy", ofDate("dayofyear").sql],
+  ["hour h hours hr hrs", ofTime("hour").sql],
+  ["minute m min mins minutes", ofTime("minute").sql],
+  ["second s sec seconds secs", (x) => `CAST(microsecond(${asLocalTime(x)}) * 0.000001 AS DECIMAL(8,6))`],
+];
+
+function fieldNamed(name: string): (x: string) => string {
+  const [, sql] = FIELDS.find(([names]) => names.split(" ").includes(name.toLowerCase())) ?? [];
+  if (sql !== undefined) return sql;
+  const known = FIELDS.map(([names]) => names.split(" ")[0]).join(", ");
+  throw new VolleyError("INVALID_ARGUMENT", `extract takes one of ${known} as field, not "${name}"`);
+}
+
+function checkedField(name: string): string[] {
+  fieldNamed(name);
+  return [name];
+}
+
+const EXTRACT = entry(2, 2, (name, x) => fieldNamed(unquoted(name))(x), {
+  constant: { index: 0, convert: checkedField, shapesSql: true },
+});
+
+export const TIME_FUNCTIONS = {
+  add_months: entry(2, 2, (date, months) => `CAST(${asDate(date)} + to_months(${integer(months)}) AS DATE)`),
+  current_date: entry(0, 0, () => "CAST(current_timestamp AS DATE)"),
+  current_timestamp: entry(0, 0, () => "current_timestamp"),
+  date: entry(1, 1, (x) => asDate(x)),
+  date_add: entry(2, 2, (date, days) => `(${asDate(date)} + ${integer(days)})`),
+  date_format: entry(2, 2, (x, format) => `strftime(${asLocalTime(x)}, ${format})`, { constant: PRINTING }),
+  date_part: EXTRACT,
+  date_sub: entry(2, 2, (date, days) => `(${asDate(date)} - ${integer(days)})`),
+  date_trunc: entry(2, 2, dateTrunc, { constant: { index: 0, convert: truncationUnit } }),
+  datediff: entry(2, 2, (end, start) => integer(`${asDate(end)} - ${asDate(start)}`)),
+  day: ofDate("day"),
+  dayofmonth: ofDate("day"),
+  dayofweek: entry(1, 1, dayOfWeek),
+  dayofyear: ofDate("dayofyear"),
+  extract: EXTRACT,
+  from_unixtime: entry(
+    1,
+    2,
+    (seconds, format = quoteString(printingFormat(DEFAULT_PATTERN))) =>
+      `strftime(${choose(`to_timestamp(${sparkCast(seconds, "bigint", TRY_CAST)})`, localTimeAt)}, ${format})`,
+    { constant: PRINTING },
+  ),
+  hour: ofTime("hour"),
+  last_day: entry(1, 1, (x) => `last_day(${asDate(x)})`),
+  minute: ofTime("minute"),
+  month: ofDate("month"),
+  months_between: entry(2, 3, monthsBetween),
+  next_day: entry(2, 2, nextDay, { constant: { index: 1, convert: weekdayNumber } }),
+  quarter: ofDate("quarter"),
+  second: ofTime("second"),
+  to_date: parsing("DATE", { instead: "tryToDate" }),
+  to_timestamp: parsing("TIMESTAMPTZ", { instead: "tryToTimestamp" }),
+  try_to_date: parsing("DATE", "null"),
+  try_to_timestamp: parsing("TIMESTAMPTZ", "null"),
+  unix_timestamp: entry(0, 2, unixTimestamp, { constant: PARSING }),
+  weekofyear: ofDate("weekofyear"),
+  year: ofDate("year"),
+} satisfies Record<string, SparkFunction>;
