@@ -59,6 +59,10 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
+export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
+/** @internal */
+export { type AnyNode, childrenOf, isFunctionNode, isNode } from "@volley/engine/analysis/syntax.js";
+/** @internal */
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/text/format-table.js";

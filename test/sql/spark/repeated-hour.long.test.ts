@@ -35,6 +35,8 @@ describe.each(["auto", "always"] as const)(
       "v where i in ('2020-01-01 15:00:0Z', '2024-11-03 7:30:0+02:00')",
       "v where array(i) <> array(timestamp_ntz '2024-06-01 08:00:00')",
       "v where i = s",
+      "v where '2024-11-03 01:30:00' in (select i from v)",
+      "v where '2024-11-03 01:30:00' in (select t from v)",
       "v where i in ('2020-01-01 10:00:00', '2024-11-03 01:30:00')",
       "v where i < '2024-11-03 01:15:00-05:00'",
       "v where i - t = i - i and t - i = i - i",
@@ -45,6 +47,9 @@ describe.each(["auto", "always"] as const)(
 
     it.each([
       "array(t) = array(i)",
+      "(t, 1) <= (i, 1)",
+      "((t, 1), 1) = ((i, 1), 1)",
+      "(array(i), 1) = (array(t), 1)",
       "named_struct('a', t) = named_struct('a', i)",
       "coalesce(array(t), array(i))[0] = i",
     ])("fails only for the repeated hour in %s", async (condition) => {
@@ -68,6 +73,11 @@ describe.each(["auto", "always"] as const)(
     it.each([
       ["sparkSql", "i in (select t from v)"],
       ["sql", "i in (select t from v)"],
+      ["sparkSql", "(i, 1) = (s, 1)"],
+      ["sparkSql", "('2020-01-01 10:00:00', 1) in ((i, 1))"],
+      ["sparkSql", "array(s) = array(i)"],
+      ["sparkSql", "struct(s as a) = struct(i as a)"],
+      ["sql", "[s] = [i]"],
       ["sql", "i not in (select t::date from v)"],
       ["sql", "(i, 1) in (select t, 1 from v)"],
       ["sql", "i > all (select t from v other where other.id = v.id)"],

@@ -422,7 +422,8 @@ export class Column<out T = unknown> {
   }
 
   /**
-   * Like `cast`, but a value that cannot be converted becomes null.
+   * Like `cast`, but a value that cannot be converted becomes null. That includes the text "4.99" as an integer, which
+   * Spark 3 read as 4. For that result, write `tryCast("decimal(38, 18)").tryCast("int")`.
    *
    * @example c.age.tryCast("int")
    */

@@ -2,6 +2,7 @@ import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
 import { CallSite, checkOptions, formatTable, requireInteger, requirePeer, withCallSite } from "volley/extend";
 import { copyOfData, declareRowType, isRecord } from "volley/schema";
+import { requireDistinct } from "../analysis/schema.js";
 import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
@@ -22,6 +23,7 @@ import {
   type Widen,
 } from "./column.js";
 import { count } from "./functions.js";
+import { refuseIgnoredDefaults } from "./ignored-defaults.js";
 import {
   type DropnaOptions,
   dropMissing,
@@ -109,7 +111,7 @@ export class DataFrame<T = Row> {
     );
   }
 
-  /** Replaces the column `name` in place, or appends it. */
+  /** Replaces the column `name` in place, also if it is written in another case, or appends it. */
   withColumn<K extends string, V>(
     name: K,
     column: (c: Columns<T>) => Column<V>,
@@ -375,6 +377,7 @@ export class DataFrame<T = Row> {
   join<R>(other: DataFrame<R>, on: unknown, type: JoinType = "inner"): unknown {
     const how = sql.joinKind(type);
     if (typeof on === "function") {
+      refuseIgnoredDefaults(on, "join", "rows");
       const [{ render }, checkUnused] = trackColumns("join", "condition", () =>
         requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join"),
       );
@@ -806,15 +809,21 @@ export class DataFrame<T = Row> {
   }
 
   #withColumns<U>(method: string, columns: readonly (readonly [string, Column])[], check: Check): DataFrame<U> {
+    const added = columns.map(([name]) => name);
     const build: Build = async (input, builder) => {
       await check(input, builder);
+      requireDistinct(added);
       const items = new Map(
-        [...sql.itemsOf(input), ...sql.renderItems(columns, input, builder)].map((item) => [item[0], item]),
+        [...sql.itemsOf(input), ...sql.renderItems(columns, input, builder)].map((item) => [
+          item[0].toLowerCase(),
+          item,
+        ]),
       );
       return project(input, [...items.values()]);
     };
     const { names } = this.node;
-    return this.#derive(method, build, names && [...new Set([...names, ...columns.map(([name]) => name)])]);
+    const byLowerCase = names && new Map([...names, ...added].map((name) => [name.toLowerCase(), name]));
+    return this.#derive(method, build, byLowerCase && [...byLowerCase.values()]);
   }
 
   /** `required` are the columns that must exist. */
@@ -1012,6 +1021,7 @@ function columnsOf(table = "", list = (): sql.Names => undefined): object {
 function evaluate(callback: unknown, method: string, list?: () => sql.Names): unknown {
   if (typeof callback !== "function")
     throw invalidArgument(method, "a function of the columns, such as (c) => c.total", callback);
+  refuseIgnoredDefaults(callback, method, "rows");
   return callback(columnsOf("", list));
 }
 

@@ -95,8 +95,8 @@ export function fromUnixtime<T extends number | bigint | Missing>(
 
 /**
  * Formats a date or a time in English. The pattern has the fields
- * `yyyy yy MMMM MMM MM M dd d HH H hh h mm ss SSS SSSSSS a E EEE EEEE`, and text in single quotes. Any other letter throws
- * `INVALID_ARGUMENT`.
+ * `yyyy yy MMMM MMM MM M dd d HH H hh h mm ss SSS SSSSSS a E EEE EEEE`, runs of `Z` and `X` for the offset, and text in
+ * single quotes. Any other letter throws * `INVALID_ARGUMENT`.
  *
  * @example dateFormat(c.day, "yyyy-MM")
  */

@@ -1,11 +1,12 @@
 /** Functions of columns. Each returns what Spark's function of the same name returns, or fails. */
 
 import { checkOptions } from "volley/extend";
-import type { ValueType } from "volley/schema";
+import { copyOfData, type ValueType } from "volley/schema";
+import { replaceCalledNames } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import type { SparkFunctionName } from "../spark/function-table.js";
 import { SPARK_TEXT, typed } from "../spark/placeholders.js";
-import { translate } from "../spark/translate.js";
+import { isSparkFunction, translate } from "../spark/translate.js";
 import { invalidArgument, requireUnquotedValues, templateParts } from "./arguments.js";
 import {
   Column,
@@ -18,6 +19,7 @@ import {
   type NullIn,
   type Numeric,
   nullLiterals,
+  type Render,
   type Result,
   renderOperand,
   requireColumn,
@@ -73,34 +75,48 @@ export function lit<T>(value: T): Column<Widen<T>> {
 /**
  * Returns any expression of DuckDB's SQL. Interpolated columns and identifiers are inserted, and other values
  * become parameters. As in `session.sql`, an array in `IN (...)` is a list, and a comparison with null is an error. The
- * text is read as it is written, with its backslashes. The type argument is not checked.
+ * text is read as it is written, with its backslashes, and may call registered functions. The type argument is not checked.
  *
  * @example expr<string>`strftime(${c.day}, ${"%Y-%m"})`
  */
 export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
-  return fromTemplate(templateParts(strings, "expr", "a template literal, as in expr`a + 1`"), operands);
+  return fromText(templateText(templateParts(strings, "expr", "a template literal, as in expr`a + 1`"), operands));
 }
 
 /**
  * Returns an expression in the subset of Spark's SQL that `session.sparkSql` accepts, with Spark's meaning. Values are
  * interpolated as in `expr`. The type argument is not checked.
  *
- * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset
+ * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset. An action throws it for a
+ * function that is neither Spark's nor registered.
  * @example orders.where((c) => sparkExpr`country = "FR" and cast(${c.total} as int) > ${least}`)
  * @experimental
  */
 export function sparkExpr<T = Row[string]>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
   const parts = templateParts(strings, "sparkExpr", "a template literal, as in sparkExpr`a + 1`");
-  const text = translate({ parts, values: operands, isExpression: (value) => value instanceof Column });
-  return fromTemplate(text.parts, text.values, text.generators > 0 ? "generator" : "expression", SPARK_TEXT);
+  const values = operands.map((value) =>
+    value instanceof Column || value instanceof Identifier ? value : copyOfData(value),
+  );
+  const translated = (isRegistered: (name: string) => boolean) => {
+    const text = translate({ parts, values, isRegistered, isExpression: (value) => value instanceof Column });
+    const kind: ColumnKind = text.generators > 0 ? "generator" : "expression";
+    return { kind, text: templateText(text.parts, text.values) };
+  };
+  // Only an action knows the registered functions. Until then, any unknown name may be one.
+  const { kind } = translated((name) => !isSparkFunction(name));
+  return fromText(
+    (builder) => translated((name) => builder.action.functions.has(name)).text(builder),
+    kind,
+    SPARK_TEXT,
+  );
 }
 
-function fromTemplate<T>(
-  parts: readonly string[],
-  operands: readonly unknown[],
-  kind: ColumnKind = "expression",
-  placeholder = "",
-): Column<T> {
+function fromText<T>(text: Render, kind: ColumnKind = "expression", placeholder = ""): Column<T> {
+  const finish = (sql: string) => `${placeholder}(${sql})`;
+  return new Column((builder) => finish(text(builder)), { call: text, finish, kind });
+}
+
+function templateText(parts: readonly string[], operands: readonly unknown[]): Render {
   requireUnquotedValues(parts, "expr");
   requireInertNames(parts, operands, "expr");
   const checked = (value: string | null) => new Column((builder) => builder.checkedParameter(value));
@@ -112,11 +128,16 @@ function fromTemplate<T>(
     const items = operand.map((item) => renderOperand(item === null ? checked(item) : item));
     return new Column((builder) => items.map((item) => item(builder)).join(", ") || "SELECT NULL WHERE FALSE");
   });
-  // The line break ends a trailing comment.
-  const inner = compose(columns, (...sql) => `${parts.map((part, index) => part + (sql[index] ?? "")).join("")}\n`);
-  const render = renderOperand(inner);
-  const finish = (sql: string) => `${placeholder}(${sql})`;
-  return new Column((builder) => finish(render(builder)), { call: render, finish, kind });
+  const renders = columns.map(renderOperand);
+  return (builder) => {
+    const registered = (name: string) => {
+      const definition = builder.action.functions.get(name.toLowerCase());
+      return definition && builder.function(definition, name);
+    };
+    const pieces = parts.map((part, index) => replaceCalledNames(part, registered) + (renders[index]?.(builder) ?? ""));
+    // The line break ends a trailing comment.
+    return `${pieces.join("")}\n`;
+  };
 }
 
 /** Counts the rows, or the values of a column that are not null. */

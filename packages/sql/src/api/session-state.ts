@@ -41,13 +41,13 @@ export class SessionState {
   /** Runs an action, which may have several queries. The web UI shows it as `text`. */
   async perform<R>(text: string, call: Call, use: (action: Action) => Promise<R>): Promise<R> {
     const { site, signal, isDryRun = false } = call;
-    const { context, settings } = this;
+    const { context, settings, functions } = this;
     try {
       requireActionOptions({ signal }, site.operator);
       throwIfCancelled(call);
       const body = () =>
         Analyzer.using(settings.timeZone, (analyzer) =>
-          use({ context, settings, analyzer, site, signal, isDryRun, scannedFiles: new Map() }),
+          use({ context, settings, functions, analyzer, site, signal, isDryRun, scannedFiles: new Map() }),
         );
       const computation = { library: "sql", name: site.operator, site, text };
       return await (isDryRun ? body() : runComputation(context, computation, body));

@@ -135,7 +135,7 @@ export function regexpReplace<T extends string | Missing, O extends Textual>(
 }
 
 /**
- * Returns a group, from 0 to 9, of the first match of a regular expression, which is written as for `split`. Group 0 is the
+ * Returns a group of the first match of a regular expression, which is written as for `split`. Group 0 is the
  * whole match. Without a match, the result is the empty string.
  *
  * @example regexpExtract(c.title, /\((\d{4})\)/, 1)

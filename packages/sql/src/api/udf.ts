@@ -24,7 +24,7 @@ const definitions = new WeakMap<object, FunctionDefinition>();
 
 /**
  * Turns a synchronous closure into a function of columns. The closure is captured when an action runs, like the function
- * of an RDD. Arguments are cast to the types in `args`. If one is null, the result is null and `f` is not called,
+ * of an RDD. Arguments are converted to the types in `args` as by `cast`. If one is null, the result is null and `f` is not called,
  * unless `passNulls` is true.
  *
  * An action fails with `USER_FUNCTION_FAILED` if `f` throws, and with `INVALID_DATA` if its result is not of the type

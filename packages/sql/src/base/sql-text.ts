@@ -58,6 +58,16 @@ export function replaceQuotedNames(sql: string, replace: (name: string) => strin
   return sql.replace(COMMENT_OR_QUOTED, (part) => (part.startsWith('"') ? replace(part) : part));
 }
 
+const QUOTED_OR_WORD = new RegExp(`${COMMENT_OR_QUOTED.source}|[\\p{L}\\p{N}_$]+`, "gu");
+
+/** Replaces the name in each call of an unqualified function. `replace` returns undefined to keep it. */
+export function replaceCalledNames(sql: string, replace: (name: string) => string | undefined): string {
+  return sql.replace(QUOTED_OR_WORD, (part: string, _: unknown, index: number) => {
+    if (sql[index - 1] === "." || !/^\s*\(/.test(sql.slice(index + part.length))) return part;
+    return replace(part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part) ?? part;
+  });
+}
+
 /** Returns SQL text without its strings, quoted names and comments. */
 export function withoutQuotedParts(sql: string): string {
   return sql.replace(COMMENT_OR_QUOTED, " ");

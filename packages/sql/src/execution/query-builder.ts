@@ -29,7 +29,7 @@ import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
-import type { FunctionDefinition } from "./user-function.js";
+import { type FunctionDefinition, withCastArguments } from "./user-function.js";
 
 /** A query, and the names of its columns. */
 export interface Resolved {
@@ -401,8 +401,8 @@ export class QueryBuilder {
     const known = this.#executables.get(query);
     if (known !== undefined) return known;
     const { analyzer } = this.action;
-    await this.#declareFunctions();
-    const typed = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    const typed = (await this.#declareFunctions()).reduce(withCastArguments, written);
     const sql = await specialize(analyzer, {
       sql: typed,
       timeZone: this.action.settings.timeZone,
@@ -442,7 +442,7 @@ export class QueryBuilder {
 
   async #refuseIgnoredZone(sql: string): Promise<void> {
     const { analyzer, settings } = this.action;
-    if (settings.timeZone === "UTC" || !/\b(IN|ANY|ALL|SOME)\b/i.test(sql)) return;
+    if (settings.timeZone === "UTC") return;
     const constants = await constantsOf(analyzer, this.#parametersOf(sql));
     const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
     refuseIgnoredZone(await boundPlan(analyzer, sql, { constants, columnsOfTable }));

@@ -6,6 +6,7 @@ import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { quoteName, withTables } from "../base/sql-text.js";
 import {
+  columnReference,
   type ExpressionTree,
   findAll,
   isExpression,
@@ -175,10 +176,15 @@ function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builde
     const name = builder.function(definition, node.function_name);
     const path = "qualified_name" in node ? (node.qualified_name as { path: string[] }).path : [];
     // In a method call such as `x.f()`, the qualifier is the first argument.
+    const call = rewriteChildren(node, replace);
+    const operands = call.arguments ?? [];
+    const isMethod = path.length > 1 && operands.length < definition.typeNames.length - 1;
+    const receiver = { expression: { ...columnReference(""), column_names: path.slice(0, -1) } };
     return {
-      ...rewriteChildren(node, replace),
+      ...call,
       function_name: name,
-      qualified_name: { path: [...path.slice(0, -1), name] },
+      qualified_name: { path: [name] },
+      arguments: isMethod ? [receiver, ...operands] : operands,
     };
   };
   return rewrite(tree, replace);

@@ -3,9 +3,11 @@
 import type { Analyzer } from "../analysis/analyzer.js";
 import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
+import { sparkCast, TRY_CAST } from "../spark/casts.js";
+import { replaceCalls } from "../spark/placeholders.js";
 import { scalarFunction, type UserFunction } from "../task/user-functions.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
-import { listType, type SqlType, transferType } from "../types/sql-type.js";
+import { listType, type SqlType, type TypeId, transferType } from "../types/sql-type.js";
 
 let lastId = 0;
 
@@ -49,4 +51,23 @@ export class FunctionDefinition {
     await analyzer.query(definition);
     return { ...signature, f: this.f, passNulls: this.passNulls, macro: { name: this.macro, definition } };
   }
+}
+
+/** The names by which `cast` knows the types that DuckDB writes otherwise. */
+const CAST_NAMES: Partial<Record<TypeId, string>> = {
+  TIMESTAMP: "timestamp_ntz",
+  TIMESTAMP_TZ: "timestamp",
+  BLOB: "binary",
+};
+
+/** Converts the arguments of each call as `cast` does. The macro's own casts are DuckDB's, which would round 1.5 to 2. */
+export function withCastArguments(sql: string, { macro, args }: UserFunction): string {
+  const convert = (operand: string, type: SqlType | undefined) =>
+    type === undefined || type.children.length > 0
+      ? operand
+      : sparkCast(operand, CAST_NAMES[type.id] ?? type.sql, TRY_CAST);
+  return replaceCalls(sql, macro.name, (...operands) => {
+    const converted = operands.map((operand, index) => (operand === "" ? operand : convert(operand, args[index])));
+    return `${macro.name}(${converted.join(", ")})`;
+  });
 }

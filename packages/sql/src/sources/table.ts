@@ -5,6 +5,7 @@ import type { CallSite, InputListing } from "volley/extend";
 import type { RefreshInput } from "volley/formats";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
+import type { FunctionDefinition } from "../execution/user-function.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import type { PlannerSettings } from "../planner/context.js";
@@ -22,6 +23,8 @@ export interface SessionSettings
 
 /** One call of an action. */
 export interface Action {
+  /** The functions that are registered in the session, by name in lower case. */
+  readonly functions: ReadonlyMap<string, FunctionDefinition>;
   readonly context: VolleyContext;
   readonly settings: SessionSettings;
   readonly analyzer: Analyzer;

@@ -44,7 +44,7 @@ export function sparkCast(value: string, written: string, onError: OnError): str
     const parse = (text: string) => parseInteger(text, type);
     return choose(
       value,
-      (x) => `CASE WHEN ${isText(x)} THEN ${fromText(x, parse, type, onError)}
+      (x) => `CASE WHEN ${isText(x)} THEN ${fromText(x, parse, type, withFractionAdvice(onError))}
         WHEN typeof(${x}) IN ('DOUBLE', 'FLOAT') THEN ${cast(`trunc(CAST(${x} AS DOUBLE))`)}
         WHEN typeof(${x}) LIKE 'DECIMAL%' THEN ${cast(`trunc(${cast(x, "DECIMAL(38, 18)")})`)}
         WHEN typeof(${x}) LIKE 'TIMESTAMP%' THEN ${cast(`floor(${unixSeconds(x)})`)} ELSE ${cast(x)} END`,
@@ -68,6 +68,12 @@ export function sparkCast(value: string, written: string, onError: OnError): str
   return choose(value, (x) => `CASE WHEN ${isText(x)} THEN ${fromText(x, parse, type, onError)} ELSE ${cast(x)} END`);
 }
 
+/** Spark 3 read the text 4.99 as 4, so a job that is ported with `tryCast` would lose those values. */
+function withFractionAdvice(onError: OnError): OnError {
+  if (onError === "null") return onError;
+  return { instead: `${onError.instead}. To read 4.99 as 4, as Spark 3 did, cast it to decimal(38, 18) first` };
+}
+
 function parseFractional(text: string, type: string): string {
   // Java's floating-point numbers may end in a letter for their type.
   const suffix = type.includes("(") ? "" : "[dDfF]?";
@@ -82,7 +88,7 @@ function parseInteger(text: string, type: string): string {
 /** Like `sparkCast`, for a value that is known to be text. */
 export function textAsNumber(text: string, type: "bigint" | "double"): string {
   const parse = type === "bigint" ? parseInteger : parseFractional;
-  return fromText(text, (x) => parse(x, type), type, TRY_CAST);
+  return fromText(text, (x) => parse(x, type), type, type === "bigint" ? withFractionAdvice(TRY_CAST) : TRY_CAST);
 }
 
 /** Converts `x` as text. `parse` returns null for text that is not of `type`, which `expected` describes in the error. */

@@ -48,15 +48,30 @@ function partsOf(pattern: string): Part[] {
 function invalidPattern(pattern: string, part: string): VolleyError {
   return new VolleyError(
     "INVALID_ARGUMENT",
-    `the datetime pattern "${pattern}" cannot have ${part}. Use ${Object.keys(FIELDS).join(" ")}, and text in single ` +
-      "quotes. A pattern for parsing has each field once, and may also have runs of S, Z and X",
+    `the datetime pattern "${pattern}" cannot have ${part}. Use ${Object.keys(FIELDS).join(" ")}, runs of Z and X, and text in single ` +
+      "quotes. A pattern for parsing has each field once, and may have any run of S",
   );
 }
 
-/** @throws INVALID_ARGUMENT */
-export function printingFormat(pattern: string): string {
+/** Encloses a field of an offset in a format. `strftime` has no such fields, so they are replaced in its result. */
+export const OFFSET_MARK = "\x01";
+
+const isOffset = (field: string) => OFFSETS.some(([fits]) => fits.test(field));
+
+/**
+ * Returns the format of a pattern, followed by its fields of offsets.
+ *
+ * @throws INVALID_ARGUMENT
+ */
+export function printingSteps(pattern: string): string[] {
+  const offsets = partsOf(pattern).flatMap((part) => ("field" in part && isOffset(part.field) ? [part.field] : []));
+  return [printingFormat(pattern), ...offsets];
+}
+
+function printingFormat(pattern: string): string {
   const formats = partsOf(pattern).map((part) => {
     if ("text" in part) return part.text;
+    if (isOffset(part.field)) return `${OFFSET_MARK}${part.field}${OFFSET_MARK}`;
     const [format] = FIELDS[part.field] ?? [];
     if (format === undefined) throw invalidPattern(pattern, part.field);
     return format;

@@ -141,6 +141,8 @@ function withSearchedValue(node: ExpressionTree): object {
     return [{ ...node, ...parts, alias: "", subquery: { ...subquery, node: query } } as object as ExpressionTree];
   };
   const names = fieldsOf(child)?.map((_, index) => `${GENERATED_PREFIX}field${index}`);
+  if (child.literal?.kind === "STRING" && /^\s*\d{4}-.*\d:\d/.test(child.literal.text))
+    return { ...node, child: typedCall("searched_time", [child, ...scalar(subquery.node)]) };
   if (names === undefined) return { ...node, child: searched(child, scalar(subquery.node)) };
   const table = {
     type: "SUBQUERY",

@@ -30,11 +30,14 @@ export function firstInstant(sql: string, type: SqlType): string {
   return `(CASE WHEN ${IS_UTC} THEN CAST(${sql} AS TIMESTAMPTZ) ELSE ${inZone} END)`;
 }
 
-/** Where only DuckDB can convert between `type` and `others`, fails for a value that it would match differently. */
-export function outsideRepeatedHour(sql: string, type: SqlType, others: readonly SqlType[]): string {
+/**
+ * Where only DuckDB can convert between `type` and `others`, fails for a value that it would match differently.
+ * `isOnlyCheck` is set if the other side is not checked.
+ */
+export function outsideRepeatedHour(sql: string, type: SqlType, others: readonly SqlType[], isOnlyCheck = false): string {
   // A list or a struct is checked on the side of its local times, so that an unrelated instant does not fail the query.
   const test = (scalar: string, own: SqlType, other: SqlType) =>
-    areMixed([own, other]) && (isLocal(own) || type.id === INSTANT.id) ? isRepeated(scalar) : undefined;
+    areMixed([own, other]) && (isLocal(own) || isOnlyCheck || type.id === INSTANT.id) ? isRepeated(scalar) : undefined;
   const conditions = (value: string) => new Set(others.flatMap((other) => anyScalar(value, type, other, test) ?? []));
   if (conditions(sql).size === 0) return sql;
   const checked = once([sql], (value) => {

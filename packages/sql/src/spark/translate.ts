@@ -80,6 +80,13 @@ export function translate(text: SparkText): Translation {
   return new Translator(text).run();
 }
 
+/** The functions whose operands have a syntax of their own. */
+const SPECIAL_FUNCTIONS = words("cast try_cast struct named_struct range");
+
+export function isSparkFunction(name: string): boolean {
+  return Object.hasOwn(SPARK_FUNCTIONS, name) || SPECIAL_FUNCTIONS.has(name);
+}
+
 class Translator {
   readonly #text: SparkText;
   readonly #bound: { name: string; value: unknown }[] = [];

@@ -117,7 +117,12 @@ function refuseNestedFloat(operands: readonly Operand[]): void {
 /** A value that is compared with others, of which only the types are used. */
 function searched(value: Operand, ...others: Operand[]): string {
   refuseNestedFloat([value, ...others]);
-  return mixesFloat([value, ...others]) ? asDouble(value) : withMatchingTimes(value, others);
+  return mixesFloat([value, ...others]) ? asDouble(value) : withMatchingTimes(value, others, true);
+}
+
+/** Constant text with a time of day, which is compared with the column of a subquery. */
+function searchedTime(text: Operand, column: Operand): string {
+  return column.type.id === INSTANT.id ? amongInstants(text) : `cast_to_type(${text.sql}, ${column.sql})`;
 }
 
 /** The value of `array_contains`. Here Spark widens a FLOAT only next to a decimal. */
@@ -146,12 +151,13 @@ function amongInstants({ sql, type, isParameter, hasFixedOffset }: Operand): str
 }
 
 /** Returns a value whose times match those of `others` as in Spark, or that fails. */
-function withMatchingTimes(value: Operand, others: readonly Operand[]): string {
+function withMatchingTimes(value: Operand, others: readonly Operand[], isOnlyCheck = false): string {
   if (value.type.id !== INSTANT.id && has(others, INSTANT.id)) return amongInstants(value);
   return outsideRepeatedHour(
     value.sql,
     value.type,
     others.map(({ type }) => type),
+    isOnlyCheck,
   );
 }
 
@@ -247,7 +253,11 @@ function choice(name: string): TypedOperation {
 
 /** A comparison that depends on the order of the values. */
 function ordered({ write }: TypedOperation): TypedOperation {
-  const asKey = (operand: Operand) => ({ ...operand, sql: sortKey(operand.sql, operand.type) });
+  const asKey = (operand: Operand, _: number, all: readonly Operand[]): Operand => {
+    if (!isNested(operand.type)) return operand;
+    refuseNestedFloat(all);
+    return { sql: sortKey(withMatchingTimes(operand, all), operand.type), type: scalarType("OTHER") };
+  };
   return { write: (...operands) => write(...operands.map(asKey)), isComparison: true };
 }
 
@@ -393,6 +403,7 @@ export const TYPED_OPERATIONS = {
   },
 
   searched: { write: searched },
+  searched_time: { write: searchedTime },
   searched_list: { write: searchedList },
   searched_item: { write: searchedItem },
   "=": infix("="),

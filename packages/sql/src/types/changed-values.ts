@@ -33,6 +33,13 @@ export function anyScalar(
   if (stored.id === "LIST" && type.id === "LIST") return inList(value, 0);
   if (stored.id === "MAP" && type.id === "MAP")
     return anyOf([inList(`map_keys(${value})`, 0), inList(`map_values(${value})`, 1)]);
+  if (stored.id === "TUPLE" && type.id === "TUPLE")
+    return anyOf(
+      stored.children.map((child, index) => {
+        const target = type.children[index]?.type;
+        return target && anyScalar(`struct_extract(${value}, ${index + 1})`, child.type, target, test, depth);
+      }),
+    );
   if (stored.id !== "STRUCT" || type.id !== "STRUCT") return test(value, stored, type);
   return anyOf(
     stored.children.map((child) => {

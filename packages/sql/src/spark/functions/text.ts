@@ -18,6 +18,21 @@ function substring(text: string, start: string, ...size: string[]): string {
   return `substring(${[text, position, ...length].join(", ")})`;
 }
 
+/** DuckDB's `regexp_extract` stops at the ninth group, but is faster than finding all matches. */
+function regexpExtract(value: string, regex: string, group = "1"): string {
+  const index = integer(group);
+  return choose(
+    value,
+    (text) => `CASE WHEN ${index} <= 9 THEN regexp_extract(${text}, ${regex}, least(${index}, 9))
+      WHEN ${index} > 9 THEN ${once([allMatches(text, regex, group)], (all) => `CASE WHEN len(${all}) = 0 THEN '' ELSE ${all}[1] END`)} END`,
+  );
+}
+
+/** A group that takes no part in a match is empty. */
+function allMatches(text: string, regex: string, group = "1"): string {
+  return eachItem(`regexp_extract_all(${text}, ${regex}, ${integer(group)})`, (match) => `coalesce(${match}, '')`);
+}
+
 function concatWs(separator: string, ...values: string[]): string {
   return `concat_ws(${separator}, ${values.map((value) => typed("strings", value)).join(", ")})`;
 }
@@ -59,7 +74,7 @@ export const TEXT_FUNCTIONS = {
   lower: entry(1, 1, lower),
   lpad: padding("lpad"),
   md5: native("md5"),
-  regexp_extract: entry(2, 3, (text, regex, group = "1") => `regexp_extract(${text}, ${regex}, ${integer(group)})`, {
+  regexp_extract: entry(2, 3, regexpExtract, {
     constant: REGEX,
   }),
   regexp_replace: entry(3, 3, (text, regex, by) => `regexp_replace(${text}, ${regex}, ${re2Replacement(by)}, 'g')`, {

@@ -15,7 +15,7 @@ import {
   sparkCast,
   TRY_CAST,
 } from "../casts.js";
-import { parsingSteps, printingFormat } from "../date-patterns.js";
+import { OFFSET_MARK, parsingSteps, printingSteps } from "../date-patterns.js";
 import { unquoted } from "../placeholders.js";
 import { choose, failure, once } from "../templates.js";
 import { entry, integer, isTrue, type SparkFunction } from "./entry.js";
@@ -30,7 +30,7 @@ const UNIT_ALIASES: Readonly<Record<string, string>> = {
   dd: "day",
 };
 
-const PRINTING = { index: 1, convert: (pattern: string) => [printingFormat(pattern)] };
+const PRINTING = { index: 1, convert: (pattern: string) => printingSteps(pattern) };
 const PARSING = { index: 1, convert: parsingSteps };
 
 const ofDate = (name: string) => entry(1, 1, (x) => integer(`${name}(${asDate(x)})`));
@@ -70,6 +70,40 @@ function unixTimestamp(value = "current_timestamp", ...given: string[]): string 
     `CASE WHEN typeof(${x}) LIKE 'TIMESTAMP%' AND NOT (${isInstant(x)} OR ${IS_UTC})
       THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "DOUBLE")} ELSE epoch_us(${instant(x)}) / 1000000 END`;
   return `CAST(trunc(${choose(value, seconds)}) AS BIGINT)`;
+}
+
+/** `offsets` are the fields of the format that print the offset from UTC. */
+function dateFormat(value: string, format: string, ...offsets: string[]): string {
+  if (offsets.length === 0) return `strftime(${asLocalTime(value)}, ${format})`;
+  const mark = quoteString(OFFSET_MARK);
+  return once([asInstant(value)], (instant) => {
+    const local = localTimeAt(instant);
+    const seconds = `((epoch_us(${local}) - epoch_us(${instant})) // 1000000)`;
+    const fill = (text: string, field: string) =>
+      `replace(${text}, ${mark} || ${field} || ${mark}, ${offsetText(seconds, field)})`;
+    return offsets.reduce(fill, `strftime(${local}, ${format})`);
+  });
+}
+
+function offsetText(seconds: string, field: string): string {
+  return once([seconds], (offset) => {
+    const colon = `CASE WHEN ${field} IN ('XXX', 'XXXXX', 'ZZZZZ') THEN ':' ELSE '' END`;
+    const minutes = `abs(${offset}) // 60 % 60`;
+    const part = (value: string, isShown: string) =>
+      `CASE WHEN ${isShown} THEN ${colon} || printf('%02d', ${value}) ELSE '' END`;
+    return `CASE WHEN ${offset} = 0 AND ${field} NOT IN ('Z', 'ZZ', 'ZZZ') THEN 'Z'
+      ELSE CASE WHEN ${offset} < 0 THEN '-' ELSE '+' END || printf('%02d', abs(${offset}) // 3600)
+        || ${part(minutes, `${field} <> 'X' OR ${minutes} > 0`)}
+        || ${part(`abs(${offset}) % 60`, `length(${field}) > 3 AND ${offset} % 60 <> 0`)} END`;
+  });
+}
+
+function fromUnixtime(seconds: string, ...given: string[]): string {
+  const [format = "", ...offsets] = given.length > 0 ? given : printingSteps(DEFAULT_PATTERN).map(quoteString);
+  const instant = `to_timestamp(${sparkCast(seconds, "bigint", TRY_CAST)})`;
+  return offsets.length > 0
+    ? dateFormat(instant, format, ...offsets)
+    : `strftime(${choose(instant, localTimeAt)}, ${format})`;
 }
 
 function truncationUnit(written: string): string[] {
@@ -156,7 +190,7 @@ export const TIME_FUNCTIONS = {
   current_timestamp: entry(0, 0, () => "current_timestamp"),
   date: entry(1, 1, (x) => asDate(x)),
   date_add: entry(2, 2, (date, days) => `(${asDate(date)} + ${integer(days)})`),
-  date_format: entry(2, 2, (x, format) => `strftime(${asLocalTime(x)}, ${format})`, { constant: PRINTING }),
+  date_format: entry(2, 2, dateFormat, { constant: PRINTING }),
   date_part: EXTRACT,
   date_sub: entry(2, 2, (date, days) => `(${asDate(date)} - ${integer(days)})`),
   date_trunc: entry(2, 2, dateTrunc, { constant: { index: 0, convert: truncationUnit } }),
@@ -166,13 +200,7 @@ export const TIME_FUNCTIONS = {
   dayofweek: entry(1, 1, dayOfWeek),
   dayofyear: ofDate("dayofyear"),
   extract: EXTRACT,
-  from_unixtime: entry(
-    1,
-    2,
-    (seconds, format = quoteString(printingFormat(DEFAULT_PATTERN))) =>
-      `strftime(${choose(`to_timestamp(${sparkCast(seconds, "bigint", TRY_CAST)})`, localTimeAt)}, ${format})`,
-    { constant: PRINTING },
-  ),
+  from_unixtime: entry(1, 2, fromUnixtime, { constant: PRINTING }),
   hour: ofTime("hour"),
   last_day: entry(1, 1, (x) => `last_day(${asDate(x)})`),
   minute: ofTime("minute"),
