@@ -15,6 +15,9 @@ interface Row {
   x: number;
   price: number;
   rate: number;
+  amount: number;
+  units: number;
+  y: number;
   digits: string;
   words: string;
   day: string;
@@ -28,6 +31,7 @@ const PAIRS: Record<string, [typed: Compute, nearest: F.Column]> = {
   "cast of a double to a decimal": [(c) => c.x.cast("decimal(18, 2)"), F.expr`x::decimal(18, 2)`],
   "exact rounding of a decimal": [(c) => F.round(c.rate, 2), F.expr`round(rate, 2)`],
   "division of decimals": [(c) => c.price.div(c.rate), F.expr`price / rate`],
+  "division of two decimal(12, 2), against doubles": [(c) => c.amount.div(c.units), F.expr`x / y`],
   "division of a decimal by an integer": [(c) => c.price.div(3), F.expr`price / 3`],
   "cast of a double to int": [(c) => c.x.cast("int"), F.expr`x::int`],
   "cast of text to int": [(c) => c.digits.cast("int"), F.expr`digits::int`],
@@ -46,6 +50,7 @@ const session = await F.SqlSession.create(vc);
 try {
   await session.sql`select i / 7 as x, i::varchar as digits, concat(i, ',a,', i % 97) as words,
       (i % 1000000 * 0.01)::decimal(10, 2) as price, (1 + i % 9973 * 0.0001)::decimal(8, 4) as rate,
+      (i * 7919 % 100000000 * 0.01)::decimal(12, 2) as amount, (1 + i % 99973 * 0.01)::decimal(12, 2) as units, 1 + i % 99973 / 100 as y,
       strftime(t, '%d/%m/%Y') as day, t::varchar as time, t::timestamptz as instant
     from (select i, make_timestamp(i * 997000000) as t from range(${Math.ceil(Number(options.scale) * 1e6)}) r(i))`.write.parquet(
     join(directory, "rows"),
@@ -58,7 +63,7 @@ try {
     const [seconds, baseline] = [await cost(typed), await cost(() => nearest)];
     const note = `${seconds.toFixed(2)} and ${baseline.toFixed(2)} CPU s`;
     console.log(
-      figureRow({ name: `${name}, relative to DuckDB's`, value: seconds / baseline, unit: "times", goal: 2, note }),
+      figureRow({ name: `${name}, relative to DuckDB's`, value: seconds / baseline, unit: "times", goal: name.endsWith("doubles") ? 5 : 2, note }),
     );
   }
 } finally {

@@ -241,6 +241,10 @@ export const COMMANDS = {
       "run-source test/data/delta/record.ts",
     ),
     dataframes: command("Spark's answers to DataFrame functions", "run-source test/sql/spark/record.ts"),
+    functions: command(
+      "Spark's answers to the generated calls of every function",
+      "run-source test/sql/spark/record-samples.ts",
+    ),
     hadoop: command(
       "Records the files and counters of Hadoop's local runner for `test/libraries/mapreduce/hadoop.test.ts`. Needs Python and a JDK 17.",
       "run-source test/libraries/mapreduce/hadoop/record.ts",

@@ -9,22 +9,24 @@ import * as F from "volley/sql";
 import { SPARK_FUNCTIONS } from "../../../packages/sql/src/spark/function-table.ts";
 import { startFixture } from "../fixture.ts";
 import { ANSWERS, compareWithSpark, plain } from "./compare.ts";
-import { AGGREGATES, QUERIES, SCALARS } from "./expressions.ts";
 import { CALLS, DIFFERENCES, SESSION_CALLS, tableUnder } from "./guide-rows.ts";
+import { SAMPLE_CALLS, SAMPLE_QUESTIONS, WITHOUT_FIXED_VALUES } from "./samples.ts";
 import { FILES } from "./tables.ts";
 
 const { vc, directory: root } = await startFixture();
 
 describe("as one query, with daylight saving time", () => compareWithSpark(vc, "America/New_York", "auto"));
 
-it("has a case for every entry of the table of functions, and for every typed function of one", () => {
-  const cases = [...SCALARS, ...AGGREGATES, ...QUERIES];
-  const strings = cases.map(([text]) => text.replace(/count\(distinct /, "count_distinct(")).join(" ");
-  expect(Object.keys(SPARK_FUNCTIONS).filter((name) => !new RegExp(`\\b${name}\\(`).test(strings))).toEqual([]);
-  const source = readFileSync(new URL("expressions.ts", import.meta.url), "utf8");
-  const names = new Set(Object.keys(SPARK_FUNCTIONS).map((name) => name.replaceAll("_", "")));
-  const typed = Object.keys(F).filter((name) => names.has(name.toLowerCase()));
-  expect(typed.filter((name) => !new RegExp(`F\\.${name}\\b`).test(source))).toEqual([]);
+it("has Spark's answers to the generated calls of every entry, which samples.long.test.ts compares", () => {
+  const answers: Record<string, unknown[]> = JSON.parse(
+    readFileSync(new URL("sample-answers.json", import.meta.url), "utf8"),
+  );
+  expect(Object.keys(answers), "run npm run record functions").toEqual(Object.keys(SAMPLE_QUESTIONS));
+  const answered = SAMPLE_CALLS.filter(({ inSpark }) =>
+    answers[inSpark]?.some((value) => value !== "error" && value !== null),
+  );
+  const unanswered = Object.keys(SPARK_FUNCTIONS).filter((name) => !answered.some((call) => call.name === name));
+  expect(unanswered.sort()).toEqual([...WITHOUT_FIXED_VALUES].sort());
 });
 
 describe("the guide for users of Spark", async () => {

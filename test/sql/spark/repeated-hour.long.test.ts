@@ -36,6 +36,7 @@ describe.each(["auto", "always"] as const)(
       "v where array(i) <> array(timestamp_ntz '2024-06-01 08:00:00')",
       "v where i = s",
       "v where '2024-11-03 01:30:00' in (select i from v)",
+      "v where ('2024-11-03 01:30:00', 1) in (select i, 1 from v)",
       "v where '2024-11-03 01:30:00' in (select t from v)",
       "v where i in ('2020-01-01 10:00:00', '2024-11-03 01:30:00')",
       "v where i < '2024-11-03 01:15:00-05:00'",
@@ -73,11 +74,6 @@ describe.each(["auto", "always"] as const)(
     it.each([
       ["sparkSql", "i in (select t from v)"],
       ["sql", "i in (select t from v)"],
-      ["sparkSql", "(i, 1) = (s, 1)"],
-      ["sparkSql", "('2020-01-01 10:00:00', 1) in ((i, 1))"],
-      ["sparkSql", "array(s) = array(i)"],
-      ["sparkSql", "struct(s as a) = struct(i as a)"],
-      ["sql", "[s] = [i]"],
       ["sql", "i not in (select t::date from v)"],
       ["sql", "(i, 1) in (select t, 1 from v)"],
       ["sql", "i > all (select t from v other where other.id = v.id)"],
@@ -86,6 +82,15 @@ describe.each(["auto", "always"] as const)(
       await expect(session[method](`select 1 from v where ${condition}`).count()).rejects.toThrow(
         "would ignore timeZone",
       );
+    });
+
+    it.each([
+      "(i, 1) = (s, 1)",
+      "('2020-01-01 10:00:00', 1) in ((i, 1))",
+      "array(s) = array(i)",
+      "struct(s as a) = struct(i as a)",
+    ])("is refused as text in %s", async (condition) => {
+      await expect(count(`select 1 from v where ${condition}`)).rejects.toThrow("Cast the text to timestamp");
     });
 
     it("is converted by the methods of a DataFrame", async () => {

@@ -41,20 +41,11 @@ export function castsOf(plan: object | undefined): BoundExpression[] {
 
 /**
  * In `instant IN (subquery)`, and with ANY and ALL, DuckDB converts the subquery's days and local times as if they were UTC.
- * It does the same with text that it compares with an instant inside a tuple, a struct or a list.
  *
  * @throws SQL_UNSUPPORTED
  */
 export function refuseIgnoredZone(plan: object | undefined): void {
-  const casts = castsOf(plan).filter((cast) => cast.function_data?.is_default_cast);
-  const isNested = (cast: BoundExpression) => typeOf(cast.return_type).children.length > 0;
-  if (casts.some((cast) => isNested(cast) && isCast(cast, ({ id }) => id === "VARCHAR", isZoned)))
-    throw new VolleyError(
-      "SQL_UNSUPPORTED",
-      "comparing text with an instant inside a tuple, a struct or a list would ignore timeZone. " +
-        "Cast the text to TIMESTAMPTZ, or to timestamp in Spark's SQL",
-    );
-  if (!casts.some(makesInstant)) return;
+  if (!castsOf(plan).some((cast) => cast.function_data?.is_default_cast && makesInstant(cast))) return;
   throw new VolleyError(
     "SQL_UNSUPPORTED",
     "comparing an instant with the DATE or TIMESTAMP column of a subquery would ignore timeZone. " +

@@ -80,3 +80,9 @@ export function requireUnquotedParameters(text: string, names: readonly string[]
     );
   }
 }
+
+export function requireFractions<T extends number | readonly number[]>(fractions: T, method: string): T {
+  if ([fractions].flat().every((fraction) => typeof fraction === "number" && fraction >= 0 && fraction <= 1))
+    return fractions;
+  throw invalidArgument(method, "fractions from 0 to 1", fractions);
+}

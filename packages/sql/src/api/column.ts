@@ -15,7 +15,7 @@ import type { OperationName } from "../spark/typed-operations.js";
 import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
-import type { ValueOf } from "./row-types.js";
+import type { Simplify, ValueOf } from "./row-types.js";
 import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
 /** @internal Writes the SQL of an expression, and registers its parameters and functions. */
@@ -337,6 +337,33 @@ export class Column<out T = unknown> {
     return infix(this, "%", other);
   }
 
+  /**
+   * The AND of the bits of two integers.
+   *
+   * @example c.flags.bitwiseAnd(4)
+   */
+  bitwiseAnd<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+    return sparkFunction("bitwise_and", [this, other]);
+  }
+
+  /**
+   * The OR of the bits of two integers.
+   *
+   * @example c.flags.bitwiseOr(4)
+   */
+  bitwiseOr<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+    return sparkFunction("bitwise_or", [this, other]);
+  }
+
+  /**
+   * The exclusive OR of the bits of two integers.
+   *
+   * @example c.flags.bitwiseXor(4)
+   */
+  bitwiseXor<A extends number | bigint | Missing, O extends Numeric>(this: Column<A>, other: O): Result<number, A, O> {
+    return sparkFunction("bitwise_xor", [this, other]);
+  }
+
   /** `IS NULL` */
   isNull(): Column<boolean> {
     return compose([this], (value) => `(${value} IS NULL)`, CONDITION);
@@ -371,6 +398,16 @@ export class Column<out T = unknown> {
     // Only without an escape can DuckDB turn a pattern into a range or a search for a substring.
     const clause = typeof pattern === "string" && !pattern.includes("\\") ? "" : " ESCAPE '\\'";
     return compose([this, pattern], (text, like) => `(${text} LIKE ${like}${clause})`, CONDITION);
+  }
+
+  /**
+   * Like `like`, but ignores case.
+   *
+   * @example c.name.ilike("ada%")
+   */
+  ilike<A extends string | Missing, O extends Textual>(this: Column<A>, pattern: O): Result<boolean, A, O> {
+    const { sql: lower } = SPARK_FUNCTIONS.lower;
+    return compose([this, pattern], (text, like) => `(${lower(text)} LIKE ${lower(like)} ESCAPE '\\')`, CONDITION);
   }
 
   /**
@@ -438,6 +475,38 @@ export class Column<out T = unknown> {
     return compose([this], (value) => typed("field", value, quoteString(name)), {
       declared: (input) => declaredField(this.declared(input), name),
     });
+  }
+
+  /**
+   * Replaces a field of a struct in place, or appends it. A dot in the name reaches into a nested struct. A null struct
+   * stays null.
+   *
+   * @example c.address.withField("country", lit("FR"))
+   */
+  withField<A extends object | Missing, K extends string, V>(
+    this: Column<A>,
+    name: K,
+    value: Column<V>,
+  ): Result<K extends `${string}.${string}` ? NonNullable<A> : Simplify<Omit<NonNullable<A>, K> & { [P in K]: V }>, A> {
+    requireNames([name], "withField");
+    return compose([this, requireColumn(value, "withField")], (struct, sql) =>
+      typed("edit_field", struct, quoteString(name), sql),
+    );
+  }
+
+  /**
+   * Removes fields of a struct, and ignores the names that it lacks. A dot in a name reaches into a nested struct.
+   *
+   * @example c.address.dropFields("zip")
+   */
+  dropFields<A extends object | Missing, K extends string>(
+    this: Column<A>,
+    ...names: K[]
+  ): Result<Simplify<Omit<NonNullable<A>, K>>, A> {
+    requireNames(names, "dropFields", 1);
+    return compose([this], (value) =>
+      names.reduce((struct, name) => typed("edit_field", struct, quoteString(name)), value),
+    );
   }
 
   /**

@@ -7,11 +7,14 @@ import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
 import { declaredIn, type QueryBuilder, type QueryNode, type Resolved } from "../execution/query-builder.js";
+import { resolveText } from "../execution/sql-text-query.js";
+import { translate } from "../spark/translate.js";
 import { arrowSchema } from "../types/arrow-schema.js";
 import { schemaTree } from "../types/schema-tree.js";
 import { structType } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
-import { invalidArgument, requireNames } from "./arguments.js";
+import { count } from "./aggregate-functions.js";
+import { invalidArgument, requireFractions, requireNames } from "./arguments.js";
 import {
   Column,
   type Condition,
@@ -22,7 +25,6 @@ import {
   type SortKey,
   type Widen,
 } from "./column.js";
-import { count } from "./functions.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
 import {
   type DropnaOptions,
@@ -35,9 +37,9 @@ import {
 } from "./missing-values.js";
 import { filter, project, rememberHidden, withHiddenColumns } from "./projections.js";
 import type { ColumnName, Joined, JoinKind, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
-import { randomRows, rowsWithDraw } from "./sampling.js";
+import { fractionOfStratum, randomRows, rowsWithDraw } from "./sampling.js";
 import type { SessionState } from "./session-state.js";
-import { describeColumns, findPivot, type PivotValue, pivot } from "./summaries.js";
+import { describeColumns, findPivot, type PivotValue, pivot, quantiles, requireStatistics } from "./summaries.js";
 import * as sql from "./transformations.js";
 import { trackColumns } from "./unused-columns.js";
 import { DataFrameWriter } from "./writer.js";
@@ -109,6 +111,57 @@ export class DataFrame<T = Row> {
       },
       columns.map(([name]) => name),
     );
+  }
+
+  /**
+   * Computes columns from expressions in the subset of Spark's SQL that `session.sparkSql` accepts. Each may have an
+   * alias, or be `*`. The type argument is not checked.
+   *
+   * @example orders.selectExpr("country", "round(total * 1.2, 2) as gross")
+   */
+  selectExpr<U = Row>(...expressions: string[]): DataFrame<U> {
+    requireNames(expressions, "selectExpr", 1);
+    const { functions } = this.session;
+    // A line break ends a comment.
+    const sparkText = `select ${expressions.join("\n, ")}\nfrom selected_rows`;
+    const text = translate({ parts: [sparkText], values: [], isRegistered: (name) => functions.has(name) }).parts.join(
+      "",
+    );
+    const query = { text, sparkText, parameters: {}, views: new Map([["selected_rows", this.node]]), functions };
+    return this.#derive("selectExpr", (_, builder) => resolveText(query, builder), null);
+  }
+
+  /**
+   * Renames all columns, in their order. An action fails with `SQL_ANALYSIS` unless there is one name for each.
+   *
+   * @example orders.select("country", "total").toDF("land", "amount")
+   */
+  toDF<K extends string>(...names: K[]): DataFrame<Record<K, Row[string]>> {
+    requireNames(names, "toDF", 1);
+    const build: Build = (input) => {
+      if (input.names.length !== names.length)
+        throw new VolleyError(
+          "SQL_ANALYSIS",
+          `toDF has ${names.length} names for the columns ${input.names.map(quoteName).join(", ")}`,
+        );
+      return sql.selectFrom(
+        sql.itemsOf(input).map(([name, ...value], index) => [names[index] ?? name, ...value]),
+        `(${input.sql})`,
+      );
+    };
+    return this.#derive("toDF", build, names);
+  }
+
+  /**
+   * Returns `f(this)`, so that your own steps can be part of a chain.
+   *
+   * @example orders.transform((rows) => rows.limit(10))
+   */
+  transform<Self, U>(this: Self, f: (frame: Self) => DataFrame<U>): DataFrame<U> {
+    if (typeof f !== "function") throw invalidArgument("transform", "a function", f);
+    const result = f(this);
+    if (result instanceof DataFrame) return result;
+    throw invalidArgument("transform", "a function that returns a DataFrame", result);
   }
 
   /** Replaces the column `name` in place, also if it is written in another case, or appends it. */
@@ -266,6 +319,32 @@ export class DataFrame<T = Row> {
   }
 
   /**
+   * Keeps each row with the fraction of its value in a column, and no rows of the other values. The keys of an object are
+   * text, so use a Map for numbers. The seed works as in `sample`.
+   *
+   * @example orders.sampleBy("country", { FR: 0.5, DE: 0.1 }, 42)
+   */
+  sampleBy(
+    name: ColumnName<T>,
+    fractions: ReadonlyMap<PivotValue, number> | Readonly<Record<string, number>>,
+    seed?: number,
+  ): DataFrame<T> {
+    requireNames([name], "sampleBy");
+    if (!(fractions instanceof Map) && !isRecord(fractions))
+      throw invalidArgument("sampleBy", "a Map or an object of fractions", fractions);
+    const strata: [PivotValue, number][] = fractions instanceof Map ? [...fractions] : Object.entries(fractions);
+    requireFractions(
+      strata.map(([, fraction]) => fraction),
+      "sampleBy",
+    );
+    if (seed !== undefined) requireInteger(seed, "sampleBy", "the seed", Number.MIN_SAFE_INTEGER);
+    return this.#derive("sampleBy", (input, builder) => {
+      const to = fractionOfStratum(quoteName(name), strata, builder);
+      return seed === undefined ? randomRows(input, to) : rowsWithDraw(input, { seed, from: 0, to }, builder);
+    });
+  }
+
+  /**
    * Splits the rows at random, in proportion to the weights. Every row is in exactly one part, in every action, because
    * the first action computes this DataFrame once and caches it for all parts. Each part shuffles the rows. This
    * DataFrame itself still sees new files.
@@ -303,9 +382,22 @@ export class DataFrame<T = Row> {
     requireNames(names, "describe");
     return this.#derive(
       "describe",
-      (input, builder) => describeColumns(input, names, builder),
+      (input, builder) => describeColumns(input, names, ["count", "mean", "stddev", "min", "max"], builder),
       names.length > 0 ? ["summary", ...names] : null,
     );
+  }
+
+  /**
+   * Like `describe` of all numeric and text columns, with the quartiles too, or with the given statistics: `count`,
+   * `count_distinct`, `approx_count_distinct`, `mean`, `stddev`, `min`, `max`, and percentiles such as `"90%"`, which are
+   * those of `percentileApprox`.
+   *
+   * @example await orders.summary("count", "50%", "max").show()
+   */
+  summary(...statistics: string[]): DataFrame<Record<string, string | null>> {
+    const chosen = statistics.length > 0 ? statistics : ["count", "mean", "stddev", "min", "25%", "50%", "75%", "max"];
+    requireStatistics(chosen);
+    return this.#derive("summary", (input, builder) => describeColumns(input, [], chosen, builder), null);
   }
 
   /**
@@ -670,6 +762,41 @@ export class DataFrame<T = Row> {
     }
     const [row] = await this.agg(() => ({ count: count() })).#collect<{ count: number }>("count", options);
     return (row as { count: number }).count;
+  }
+
+  /**
+   * Returns the values of a numeric column at the given fractions, without null and NaN, or `[]` if it has no others. They
+   * are exact, which is within every `relativeError`, and one task needs memory for the whole column.
+   *
+   * @example const [median] = await orders.approxQuantile("total", [0.5], 0.01)
+   */
+  approxQuantile(
+    name: ColumnName<T>,
+    fractions: readonly number[],
+    relativeError: number,
+    options?: ActionOptions,
+  ): Promise<number[]>;
+  /** Returns the values for each of several columns. */
+  approxQuantile(
+    names: readonly ColumnName<T>[],
+    fractions: readonly number[],
+    relativeError: number,
+    options?: ActionOptions,
+  ): Promise<number[][]>;
+  async approxQuantile(
+    given: unknown,
+    fractions: readonly number[],
+    relativeError: number,
+    options: ActionOptions = {},
+  ): Promise<unknown> {
+    const names: unknown[] = [given].flat();
+    requireNames(names, "approxQuantile", 1);
+    checkOptions(options, "approxQuantile", ["signal"]);
+    if (!(relativeError >= 0)) throw invalidArgument("approxQuantile", "a relative error of at least 0", relativeError);
+    const wanted = [requireFractions(fractions, "approxQuantile")].flat();
+    const frame = this.#derive("approxQuantile", (input, builder) => quantiles(input, names, wanted, builder), null);
+    const [row] = await frame.#collect<{ lists: number[][] }>("approxQuantile", options);
+    return Array.isArray(given) ? row?.lists : row?.lists[0];
   }
 
   /**

@@ -1,6 +1,14 @@
 /** Spark's functions of dates and times. They read an instant, which is a TIMESTAMPTZ, in the session's time zone. */
 
-import { type Column, type Missing, type Numeric, type Result, sparkFunction, type TypeOf } from "./column.js";
+import {
+  type Column,
+  type Missing,
+  type Numeric,
+  type Result,
+  sparkFunction,
+  type Textual,
+  type TypeOf,
+} from "./column.js";
 import { flag } from "./functions.js";
 
 /** The units of `dateTrunc`. A week begins on Monday. */
@@ -288,4 +296,81 @@ export function monthsBetween<T extends string | Date | Missing, O extends Colum
  */
 export function nextDay<T extends string | Date | Missing>(column: Column<T>, dayOfWeek: string): Result<Date, T> {
   return sparkFunction("next_day", [column, dayOfWeek]);
+}
+
+/**
+ * Returns the whole seconds, from 0 to 59.
+ *
+ * @example second(c.time)
+ */
+export function second<T extends string | Date | Missing>(column: Column<T>): Result<number, T> {
+  return sparkFunction("second", [column]);
+}
+
+/**
+ * Returns the last day of the month, as a DATE.
+ *
+ * @example lastDay(c.day)
+ */
+export function lastDay<T extends string | Date | Missing>(column: Column<T>): Result<Date, T> {
+  return sparkFunction("last_day", [column]);
+}
+
+/**
+ * Returns the DATE of a year, a month and a day. One that does not exist is `SQL_EXECUTION`.
+ *
+ * @example makeDate(c.year, 12, 31)
+ */
+export function makeDate<Y extends Numeric, M extends Numeric, D extends Numeric>(
+  year: Y,
+  month: M,
+  day: D,
+): Result<Date, TypeOf<Y>, M | D> {
+  return sparkFunction("make_date", [year, month, day]);
+}
+
+/**
+ * Returns the DATE on which the year, quarter, month or week begins. Any other unit throws `INVALID_ARGUMENT`.
+ *
+ * @example trunc(c.day, "month")
+ */
+export function trunc<T extends string | Date | Missing>(
+  column: Column<T>,
+  unit: DateUnit | Uppercase<DateUnit>,
+): Result<Date, T> {
+  return sparkFunction("trunc", [column, unit]);
+}
+
+/**
+ * Returns the instant of seconds since 1970, which may have a fraction.
+ *
+ * @example timestampSeconds(c.seconds)
+ */
+export function timestampSeconds<T extends number | bigint | Missing>(column: Column<T>): Result<Date, T> {
+  return sparkFunction("timestamp_seconds", [column]);
+}
+
+/**
+ * Moves an instant forward by the offset of a zone, so that its time in UTC is the zone's local time. The zone is a name
+ * or an offset such as `+05:30`.
+ *
+ * @example fromUtcTimestamp(c.time, "Asia/Tokyo")
+ */
+export function fromUtcTimestamp<T extends string | Date | Missing, O extends Textual>(
+  column: Column<T>,
+  zone: O,
+): Result<Date, T, O> {
+  return sparkFunction("from_utc_timestamp", [column, zone]);
+}
+
+/**
+ * The inverse of `fromUtcTimestamp`: takes the time of an instant in UTC for a local time of the zone.
+ *
+ * @example toUtcTimestamp(c.time, "Asia/Tokyo")
+ */
+export function toUtcTimestamp<T extends string | Date | Missing, O extends Textual>(
+  column: Column<T>,
+  zone: O,
+): Result<Date, T, O> {
+  return sparkFunction("to_utc_timestamp", [column, zone]);
 }

@@ -1,6 +1,5 @@
 /** Functions of columns. Each returns what Spark's function of the same name returns, or fails. */
 
-import { checkOptions } from "volley/extend";
 import { copyOfData, type ValueType } from "volley/schema";
 import { replaceCalledNames } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
@@ -17,10 +16,8 @@ import {
   declaredByAny,
   type Missing,
   type NullIn,
-  type Numeric,
   nullLiterals,
   type Render,
-  type Result,
   renderOperand,
   requireColumn,
   type SortKey,
@@ -50,7 +47,7 @@ export function listOf(item: ValueType): ValueType {
   return { kind: "list", item };
 }
 
-function required(type: ValueType): ValueType {
+export function required(type: ValueType): ValueType {
   return { ...type, isOptional: false };
 }
 
@@ -140,119 +137,6 @@ function templateText(parts: readonly string[], operands: readonly unknown[]): R
   };
 }
 
-/** Counts the rows, or the values of a column that are not null. */
-export function count(column?: Column<unknown>): Column<number> {
-  return sparkFunction("count", [column]);
-}
-
-/**
- * Counts the different combinations of values, and leaves out the rows that have a null in any of the columns.
- *
- * @example countDistinct(c.country, c.city)
- */
-export function countDistinct(...columns: [Column<unknown>, ...Column<unknown>[]]): Column<number> {
-  return sparkFunction(
-    "count_distinct",
-    columns.map((column) => requireColumn(column, "countDistinct")),
-  );
-}
-
-/** Returns the sum, or null if there are no values. A sum of integers has 128 bits, and is saved as a BIGINT. */
-export function sum(column: Column<number | bigint | Missing>): Column<number | null> {
-  return sparkFunction("sum", [column]);
-}
-
-/** Returns the arithmetic mean, or null if there are no values. That of decimals is a decimal with four more places. */
-export function avg(column: Column<number | bigint | Missing>): Column<number | null> {
-  return sparkFunction("avg", [column]);
-}
-
-/** Returns the smallest value, or null if there are none. */
-export function min<T>(column: Column<T>): Column<T | null> {
-  return ofValues("min", [requireColumn(column, "min")]);
-}
-
-/** Returns the largest value, or null if there are none. */
-export function max<T>(column: Column<T>): Column<T | null> {
-  return ofValues("max", [requireColumn(column, "max")]);
-}
-
-/** Returns the exact median. For an even number of numbers, it is the mean of the middle two. */
-export function median(column: Column<number | bigint | Missing>): Column<number | null> {
-  return sparkFunction("median", [column]);
-}
-
-/**
- * Returns the smallest value that has at least `fraction` of the values at or below it. The result is exact, which is
- * within every `accuracy`, and needs memory for all values of a group.
- *
- * @example percentileApprox(c.total, 0.95)
- */
-export function percentileApprox<T extends number | bigint | Date | Missing>(
-  column: Column<T>,
-  fraction: number,
-  accuracy?: number,
-): Column<T | null>;
-/** Returns a value for each of the fractions. */
-export function percentileApprox<T extends number | bigint | Date | Missing>(
-  column: Column<T>,
-  fractions: readonly number[],
-  accuracy?: number,
-): Column<NonNullable<T>[] | null>;
-export function percentileApprox(column: Column, fractions: number | readonly number[], accuracy?: number): Column {
-  if (![fractions].flat().every((fraction) => fraction >= 0 && fraction <= 1))
-    throw invalidArgument("percentileApprox", "fractions from 0 to 1", fractions);
-  return sparkFunction("percentile_approx", [column, fractions, accuracy]);
-}
-
-/**
- * Joins the text of the values that are not null, in no particular order. Without values, it is null.
- *
- * @example listagg(c.product, ", ")
- */
-export function listagg(column: Column<unknown>, separator?: string): Column<string | null> {
-  return sparkFunction("listagg", [requireColumn(column, "listagg"), separator]);
-}
-
-/** Returns the sample standard deviation, or null for fewer than two values. */
-export function stddev(column: Column<number | bigint | Missing>): Column<number | null> {
-  return sparkFunction("stddev", [column]);
-}
-
-/**
- * Returns the values of a group that are not null, in no particular order. Without values, the list is empty.
- *
- * @example collectList(c.product)
- */
-export function collectList<T>(column: Column<T>): Column<NonNullable<T>[]> {
-  return ofValues("collect_list", [column], (type) => listOf(required(type)));
-}
-
-/**
- * Like `collectList`, but returns each value once.
- *
- * @example sortArray(collectSet(c.product))
- */
-export function collectSet<T>(column: Column<T>): Column<NonNullable<T>[]> {
-  return ofValues("collect_set", [column], (type) => listOf(required(type)));
-}
-
-/**
- * Returns the first value of a window, or any value of a group. With `ignoreNulls`, it is null only if all values are.
- *
- * @example first(c.price, { ignoreNulls: true }).over(Window.partitionBy(c.product).orderBy(c.day))
- */
-export function first<T>(
-  column: Column<T>,
-  options: { readonly ignoreNulls?: boolean | undefined } = {},
-): Column<T | null> {
-  checkOptions(options, "first", ["ignoreNulls"]);
-  return ofValues("first", [
-    requireColumn(column, "first"),
-    flag(options.ignoreNulls ?? false, "first", "ignoreNulls"),
-  ]);
-}
-
 /** `null` if all operands can be null. */
 export type NullInAll<Operands> = Operands extends readonly [infer First, ...infer Rest]
   ? NullIn<TypeOf<First>> & NullInAll<Rest>
@@ -290,133 +174,6 @@ export function least<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
   ...rest: Rest
 ): Column<OneOf<T, Rest>> {
   return ofValues("least", [first, ...rest], required);
-}
-
-/** Rounds half away from zero, to a constant number of places (0 by default). A double counts as its shortest text, so 1.005 becomes 1.01. */
-export function round<T extends number | bigint | Missing>(
-  column: Column<T>,
-  digits?: Exclude<Numeric, null>,
-): Result<number, T> {
-  return sparkFunction("round", [column, digits]);
-}
-
-/** Returns the absolute value. */
-export function abs<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
-  return sparkFunction("abs", [column]);
-}
-
-/**
- * Rounds down to a BIGINT.
- *
- * @example floor(c.age.div(10))
- */
-export function floor<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
-  return sparkFunction("floor", [column]);
-}
-
-/**
- * Rounds up to a BIGINT.
- *
- * @example ceil(c.age.div(10))
- */
-export function ceil<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
-  return sparkFunction("ceil", [column]);
-}
-
-/**
- * Returns `base` to the power of `exponent`, as a DOUBLE.
- *
- * @example pow(c.radius, 2)
- */
-export function pow<A extends Numeric, B extends Numeric>(base: A, exponent: B): Result<number, TypeOf<A>, B> {
-  return sparkFunction("pow", [base, exponent]);
-}
-
-/**
- * Returns the natural logarithm, or null for a value that is not positive.
- *
- * @example log(c.income)
- */
-export function log(column: Column<number | bigint | Missing>): Column<number | null>;
-/**
- * Returns the logarithm to a base, or null for a value that is not positive.
- *
- * @example log(2, c.size)
- */
-export function log(base: Numeric, column: Column<number | bigint | Missing>): Column<number | null>;
-export function log(first: Numeric, second?: Numeric): Column<number | null> {
-  return sparkFunction("log", [first, second]);
-}
-
-/**
- * Returns the logarithm to the base 10, or null for a value that is not positive.
- *
- * @example log10(c.population)
- */
-export function log10(column: Column<number | bigint | Missing>): Column<number | null> {
-  return sparkFunction("log10", [column]);
-}
-
-/**
- * Divides like `div`, but returns null if the divisor is 0.
- *
- * @example tryDivide(c.clicks, c.views)
- */
-export function tryDivide(dividend: Numeric, divisor: Numeric): Column<number | null> {
-  return sparkFunction("try_divide", [dividend, divisor]);
-}
-
-/**
- * Returns the remainder, which is not negative if the divisor is positive.
- *
- * @example pmod(c.offset, 24)
- */
-export function pmod<A extends Numeric, B extends Numeric>(dividend: A, divisor: B): Result<number, TypeOf<A>, B> {
-  return sparkFunction("pmod", [dividend, divisor]);
-}
-
-/**
- * Divides integers or decimals, and drops the fraction, like Spark's operator `div`. The method `div` is `/` instead.
- *
- * @example div(c.seconds, 60)
- */
-export function div<A extends Numeric, B extends Numeric>(dividend: A, divisor: B): Result<number, TypeOf<A>, B> {
-  return sparkFunction("div", [dividend, divisor]);
-}
-
-/**
- * Gives each row another BIGINT, from 0 and increasing with the order of the rows. All rows pass through one task. Unless
- * the rows are sorted or cached, another action may number them differently.
- *
- * @example orders.withColumn("key", () => monotonicallyIncreasingId())
- */
-export function monotonicallyIncreasingId(): Column<number> {
-  return sparkFunction("monotonically_increasing_id", []);
-}
-
-/** Numbers the rows of a window partition from 1. Call `over` on the result. */
-export function rowNumber(): Column<number> {
-  return sparkFunction("row_number", []);
-}
-
-/** Ranks the rows of a window partition from 1, with gaps after ties. Call `over` on the result. */
-export function rank(): Column<number> {
-  return sparkFunction("rank", []);
-}
-
-/** Ranks the rows of a window partition from 1, without gaps. Call `over` on the result. */
-export function denseRank(): Column<number> {
-  return sparkFunction("dense_rank", []);
-}
-
-/** Returns the value `offset` rows earlier in the window partition, or else `fallback`. Call `over` on the result. */
-export function lag<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofValues("lag", [requireColumn(column, "lag"), offset, fallback]);
-}
-
-/** Returns the value `offset` rows later in the window partition, or else `fallback`. Call `over` on the result. */
-export function lead<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofValues("lead", [requireColumn(column, "lead"), offset, fallback]);
 }
 
 /** A `CASE` expression. Until `otherwise` is called, it is null for the rows that pass no test. */
@@ -480,3 +237,21 @@ export const Window = {
   /** The current row, and in `rangeBetween` also its peers. */
   currentRow: 0,
 };
+
+/**
+ * Returns a random UUID of version 4 for each row, as text. A task that is retried repeats its values.
+ *
+ * @example orders.withColumn("key", () => uuid())
+ */
+export function uuid(): Column<string> {
+  return sparkFunction("uuid", []);
+}
+
+/**
+ * Fails the action with `SQL_EXECUTION` and this message, if a row reaches it.
+ *
+ * @example when(c.total.ge(0), c.total).otherwise(raiseError("a total is negative"))
+ */
+export function raiseError(message: Column<string | Missing> | string): Column<never> {
+  return sparkFunction("raise_error", [message instanceof Column ? message : lit(message)]);
+}

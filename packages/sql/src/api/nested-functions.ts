@@ -3,6 +3,7 @@
 import { isRecord, UNKNOWN_TYPE } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
+import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { structOf } from "../spark/functions/nested.js";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
@@ -15,6 +16,8 @@ import {
   type KeyOf,
   type Missing,
   type NullIn,
+  type Numeric,
+  type Operand,
   type Result,
   requireColumn,
   sparkFunction,
@@ -167,4 +170,275 @@ export function toJson<T extends object | Missing>(column: Column<T>): Result<st
  */
 export function getJsonObject(column: Column<string | Missing>, path: string): Column<string | null> {
   return sparkFunction("get_json_object", [column, path]);
+}
+
+/**
+ * Returns the elements that the other list lacks, each once.
+ *
+ * @example arrayExcept(c.tags, c.labels)
+ */
+export function arrayExcept<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
+  column: Column<T>,
+  other: Column<O>,
+): Column<T | NullIn<O>> {
+  return ofValues("array_except", [column, other]);
+}
+
+/**
+ * Returns the elements that both lists have, each once.
+ *
+ * @example arrayIntersect(c.tags, c.labels)
+ */
+export function arrayIntersect<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
+  column: Column<T>,
+  other: Column<O>,
+): Column<T | NullIn<O>> {
+  return ofValues("array_intersect", [column, other]);
+}
+
+/**
+ * Returns the elements of both lists, each once.
+ *
+ * @example arrayUnion(c.tags, c.labels)
+ */
+export function arrayUnion<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
+  column: Column<T>,
+  other: Column<O>,
+): Column<T | O> {
+  return ofValues("array_union", [column, other]);
+}
+
+/**
+ * Whether two lists have a common element. If not, it is null when neither is empty and one has a null.
+ *
+ * @example arraysOverlap(c.tags, c.labels)
+ */
+export function arraysOverlap<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
+  column: Column<T>,
+  other: Column<O>,
+): Column<boolean | null> {
+  return sparkFunction("arrays_overlap", [column, other], { kind: "condition" });
+}
+
+/**
+ * Joins the elements with a separator. Nulls are skipped, unless they have a replacement.
+ *
+ * @example arrayJoin(c.tags, ", ")
+ */
+export function arrayJoin<T extends readonly unknown[] | Missing>(
+  column: Column<T>,
+  separator: string,
+  nullReplacement?: string,
+): Result<string, T> {
+  return sparkFunction("array_join", [column, separator, nullReplacement]);
+}
+
+/**
+ * Returns the largest element that is not null, or null if there is none.
+ *
+ * @example arrayMax(c.scores)
+ */
+export function arrayMax<T extends readonly unknown[] | Missing>(
+  column: Column<T>,
+): Column<ItemOf<NonNullable<T>> | null> {
+  return ofValues("array_max", [column], declaredItem);
+}
+
+/**
+ * Returns the smallest element that is not null, or null if there is none.
+ *
+ * @example arrayMin(c.scores)
+ */
+export function arrayMin<T extends readonly unknown[] | Missing>(
+  column: Column<T>,
+): Column<ItemOf<NonNullable<T>> | null> {
+  return ofValues("array_min", [column], declaredItem);
+}
+
+/**
+ * Returns the position from 1 of the first element that equals a value, or 0 if there is none.
+ *
+ * @example arrayPosition(c.tags, "sale")
+ */
+export function arrayPosition<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(
+  column: Column<T>,
+  value: O,
+): Result<number, T, O> {
+  return sparkFunction("array_position", [column, value]);
+}
+
+/**
+ * Removes all elements that equal a value.
+ *
+ * @example arrayRemove(c.tags, "sale")
+ */
+export function arrayRemove<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(
+  column: Column<T>,
+  value: O,
+): Column<T | NullIn<TypeOf<O>>> {
+  return ofValues("array_remove", [column, value]);
+}
+
+/**
+ * Returns a list that has a value `count` times.
+ *
+ * @example arrayRepeat(c.name, 3)
+ */
+export function arrayRepeat<V, O extends Numeric>(value: V, count: O): Result<TypeOf<V>[], never, O> {
+  return sparkFunction("array_repeat", [value, count]);
+}
+
+/**
+ * Sorts a list in ascending order, with nulls last.
+ *
+ * @example arraySort(c.scores)
+ */
+export function arraySort<T extends readonly unknown[] | Missing>(column: Column<T>): Column<T> {
+  return ofValues("array_sort", [column]);
+}
+
+/**
+ * Returns a struct for each position, with null where a list is shorter. A field is named after its column, or else
+ * after its index from 0. The type argument is not checked.
+ *
+ * @example arraysZip(c.tags, c.scores)
+ */
+export function arraysZip<T = Row>(...columns: Column<readonly unknown[] | Missing>[]): Column<T[] | null> {
+  return sparkFunction("arrays_zip", columns);
+}
+
+/**
+ * Joins a list of lists. The result is null if one of them is.
+ *
+ * @example flatten(array(c.tags, c.labels))
+ */
+export function flatten<T extends readonly (readonly unknown[] | Missing)[] | Missing>(
+  column: Column<T>,
+): Column<ItemOf<NonNullable<T>> | NullIn<T>> {
+  return ofValues("flatten", [column], declaredItem);
+}
+
+/**
+ * Returns the integers, dates or timestamps from `start` to `stop`, with both included. The step is 1 or one day by
+ * default, up or down. For times, it is an interval, such as `` sparkExpr`interval 1 month` ``.
+ *
+ * @example sequence(1, c.count)
+ */
+export function sequence<A extends Numeric | Column<Date | Missing>, B extends Numeric | Column<Date | Missing>>(
+  start: A,
+  stop: B,
+  step?: Column<unknown> | number,
+): Result<NonNullable<TypeOf<A>>[], TypeOf<A>, B> {
+  return sparkFunction("sequence", [start, stop, step]);
+}
+
+/**
+ * Returns at most `size` elements from the position `start`, which counts from 1, or from the end if it is negative.
+ *
+ * @example slice(c.tags, 1, 2)
+ */
+export function slice<T extends readonly unknown[] | Missing>(
+  column: Column<T>,
+  start: Operand<number>,
+  size: Operand<number>,
+): Column<T> {
+  return ofValues("slice", [column, start, size]);
+}
+
+function withPositions<P, T>(
+  name: "posexplode" | "posexplode_outer",
+  column: Column,
+): { pos: Column<P>; col: Column<T> } {
+  const col = ofValues<T>(name, [column], declaredItem);
+  return { pos: compose([column], (list) => SPARK_FUNCTIONS[name].position?.(list) ?? ""), col };
+}
+
+/**
+ * Like `explode`, but returns two columns: `pos` is the index from 0, and `col` the element.
+ *
+ * @example orders.withColumns((c) => posexplode(c.tags))
+ */
+export function posexplode<T>(column: Column<readonly T[] | Missing>): { pos: Column<number>; col: Column<T> } {
+  return withPositions("posexplode", column);
+}
+
+/**
+ * Like `posexplode`, but returns one row with nulls for an empty or null list.
+ *
+ * @example orders.withColumns((c) => posexplodeOuter(c.tags))
+ */
+export function posexplodeOuter<T>(column: Column<readonly T[] | Missing>): {
+  pos: Column<number | null>;
+  col: Column<T | null>;
+} {
+  return withPositions("posexplode_outer", column);
+}
+
+/**
+ * Returns the keys of a map.
+ *
+ * @example mapKeys(c.prices)
+ */
+export function mapKeys<T extends ReadonlyMap<unknown, unknown> | Missing>(
+  column: Column<T>,
+): Result<KeyOf<NonNullable<T>>[], T> {
+  return sparkFunction("map_keys", [column]);
+}
+
+/**
+ * Returns the values of a map, in the order of its keys.
+ *
+ * @example mapValues(c.prices)
+ */
+export function mapValues<T extends ReadonlyMap<unknown, unknown> | Missing>(
+  column: Column<T>,
+): Result<ItemOf<NonNullable<T>>[], T> {
+  return sparkFunction("map_values", [column]);
+}
+
+/**
+ * Returns the entries of a map, as structs with the fields `key` and `value`.
+ *
+ * @example mapEntries(c.prices)
+ */
+export function mapEntries<T extends ReadonlyMap<unknown, unknown> | Missing>(
+  column: Column<T>,
+): Result<{ key: KeyOf<NonNullable<T>>; value: ItemOf<NonNullable<T>> }[], T> {
+  return sparkFunction("map_entries", [column]);
+}
+
+/**
+ * Returns the entries of all maps, sorted by key. A repeated key is `SQL_EXECUTION`.
+ *
+ * @example mapConcat(c.prices, c.fees)
+ */
+export function mapConcat<T extends ReadonlyMap<unknown, unknown> | Missing>(
+  column: Column<T>,
+  ...others: Column<NoInfer<T> | Missing>[]
+): Column<T | null> {
+  return sparkFunction("map_concat", [column, ...others]);
+}
+
+/**
+ * Returns the map of two lists of one length, sorted by key. A null or repeated key is `SQL_EXECUTION`.
+ *
+ * @example mapFromArrays(c.tags, c.scores)
+ */
+export function mapFromArrays<K, V>(
+  keys: Column<readonly K[] | Missing>,
+  values: Column<readonly V[] | Missing>,
+): Column<Map<NonNullable<K>, V> | null> {
+  return sparkFunction("map_from_arrays", [keys, values]);
+}
+
+/**
+ * Returns the map of structs that have a key and then a value, sorted by key. A null or repeated key is `SQL_EXECUTION`.
+ * The type arguments are not checked.
+ *
+ * @example mapFromEntries(mapEntries(c.prices))
+ */
+export function mapFromEntries<K = Row[string], V = Row[string]>(
+  column: Column<readonly (object | Missing)[] | Missing>,
+): Column<Map<K, V> | null> {
+  return sparkFunction("map_from_entries", [column]);
 }

@@ -1,19 +1,38 @@
-/** The SQL of `sample` and `randomSplit`. */
+/** The SQL of `sample`, `sampleBy` and `randomSplit`. */
 
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
+import { typed } from "../spark/placeholders.js";
 import { isFloat } from "../types/sql-type.js";
 
 const DRAW = `${GENERATED_PREFIX}draw`;
 const POPULATION = `${GENERATED_PREFIX}population`;
 
+/** A fraction, or the SQL that computes it for each row. */
+type Bound = number | string;
+
+const double = (value: number) => `CAST('${value}' AS DOUBLE)`;
+
+/** Returns the fraction for each value of a column, which is 0 for a value that has none. */
+export function fractionOfStratum(
+  column: string,
+  strata: readonly (readonly [unknown, number])[],
+  builder: QueryBuilder,
+): Bound {
+  const branches = strata.map(
+    ([value, fraction]) =>
+      `WHEN ${typed("IS NOT DISTINCT FROM", column, builder.parameter(value))} THEN ${double(fraction)}`,
+  );
+  return branches.length === 0 ? 0 : `CASE ${branches.join(" ")} ELSE 0 END`;
+}
+
 /** Keeps each row with a probability. DuckDB would move a plain filter on `random()` below a DISTINCT or an EXCEPT. */
-export function randomRows(input: Resolved, fraction: number): Resolved {
+export function randomRows(input: Resolved, fraction: Bound): Resolved {
   return { ...input, sql: withDrawIn("random()", `(${input.sql})`, 0, fraction) };
 }
 
-function withDrawIn(draw: string, source: string, from: number, to: number): string {
-  const inRange = `${DRAW} >= CAST('${from}' AS DOUBLE) AND ${DRAW} < CAST('${to}' AS DOUBLE)`;
+function withDrawIn(draw: string, source: string, from: number, to: Bound): string {
+  const inRange = `${DRAW} >= ${double(from)} AND ${DRAW} < ${typeof to === "number" ? double(to) : to}`;
   return `SELECT * EXCLUDE (${DRAW}) FROM (SELECT *, ${draw} AS ${DRAW} FROM ${source}) WHERE ${inRange}`;
 }
 
@@ -24,7 +43,7 @@ function withDrawIn(draw: string, source: string, from: number, to: number): str
  */
 export async function rowsWithDraw(
   input: Resolved,
-  { seed, from, to }: { readonly seed: number; readonly from: number; readonly to: number },
+  { seed, from, to }: { readonly seed: number; readonly from: number; readonly to: Bound },
   builder: QueryBuilder,
 ): Promise<Resolved> {
   const columns = (await builder.describe(input.sql)).map(({ type }, index) => ({

@@ -1,10 +1,12 @@
-/** The SQL of `pivot` and `describe`. */
+/** The SQL of `pivot`, `describe`, `summary` and `approxQuantile`. */
 
 import { VolleyError } from "volley";
-import { displayedText, GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
+import { displayedText, GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
-import { isFloat, isNumeric } from "../types/sql-type.js";
+import { typed } from "../spark/placeholders.js";
+import { type Field, isFloat, isNumeric } from "../types/sql-type.js";
+import { invalidArgument } from "./arguments.js";
 import { aggregate, type Item, itemsOf, positionOf, selectFrom } from "./transformations.js";
 
 /** A value of a pivot column. */
@@ -76,10 +78,45 @@ export async function pivot(
   return aggregate({ ...grouped, sql: `SELECT * FROM (${grouped.sql}), (${empty})` }, keys, "", items);
 }
 
+const STATISTIC = /^(count|(approx_)?count_distinct|mean|stddev|min|max|(100|\d\d?(\.\d+)?)%)$/;
+
+export function requireStatistics(statistics: readonly string[]): void {
+  for (const name of statistics) {
+    if (!STATISTIC.test(name))
+      throw invalidArgument(
+        "summary",
+        'count, count_distinct, mean, stddev, min, max or a percentile such as "75%"',
+        name,
+      );
+  }
+}
+
+/** Returns one row, whose column `lists` has the quantiles of each named column. */
+export async function quantiles(
+  input: Resolved,
+  names: readonly string[],
+  fractions: readonly number[],
+  builder: QueryBuilder,
+): Promise<Resolved> {
+  const columns = await builder.describe(input.sql);
+  const lists = names.map((name) => {
+    const { type } = columns[positionOf(name, input)] as Field;
+    if (!isNumeric(type))
+      throw new VolleyError(
+        "SQL_ANALYSIS",
+        `approxQuantile takes numbers, but "${name}" is a ${type.sql}. Cast it first`,
+      );
+    const value = `nullif(${typed("double", quoteName(name))}, CAST('NaN' AS DOUBLE))`;
+    return fractions.length === 0 ? "[]" : `coalesce(quantile_disc(${value}, ${builder.parameter(fractions)}), [])`;
+  });
+  return aggregate(input, [], "", [["lists", `[${lists.join(", ")}]`]]);
+}
+
 /** `names` are the columns to describe. Without any, those are the numeric and the text columns. */
 export async function describeColumns(
   input: Resolved,
   names: readonly string[],
+  statistics: readonly string[],
   builder: QueryBuilder,
 ): Promise<Resolved> {
   const columns = await builder.describe(input.sql);
@@ -99,11 +136,16 @@ export async function describeColumns(
       isFloat(type) || isText
         ? `CASE WHEN bool_and(isfinite(${number})) IS FALSE THEN CAST('nan' AS DOUBLE) ELSE stddev(CASE WHEN isfinite(${number}) THEN ${number} END) END`
         : `stddev(${number})`;
-    const moments = isNumeric(type) || isText ? [`avg(${number})`, deviation] : ["NULL", "NULL"];
-    const statistics = [`count(${value})`, ...moments, `min(${value})`, `max(${value})`];
-    return [name, `[${statistics.map((sql) => `CAST(${sql} AS VARCHAR)`).join(", ")}]`];
+    const write = (statistic: string) => {
+      if (/^(count|min|max)$/.test(statistic)) return `${statistic}(${value})`;
+      if (statistic.endsWith("distinct")) return `count(DISTINCT ${value})`;
+      if (!isNumeric(type) && !isText) return "NULL";
+      if (statistic.endsWith("%")) return `quantile_disc(${number}, ${statistic.slice(0, -1)} * 0.01)`;
+      return statistic === "mean" ? `avg(${number})` : deviation;
+    };
+    return [name, `[${statistics.map((statistic) => `CAST(${write(statistic)} AS VARCHAR)`).join(", ")}]`];
   });
-  const row = aggregate(input, [], "", [["summary", "['count', 'mean', 'stddev', 'min', 'max']"], ...lists]);
+  const row = aggregate(input, [], "", [["summary", `[${statistics.map(quoteString).join(", ")}]`], ...lists]);
   return selectFrom(
     itemsOf(row).map(([name, sql]) => [name, `unnest(${sql})`]),
     `(${row.sql})`,

@@ -7,7 +7,7 @@ import { VolleyError } from "volley";
 import type { QueryBuilder } from "../execution/query-builder.js";
 
 /** "condition" is the result of a boolean operator. Whether the others are boolean is known only once the query binds. */
-export type ColumnKind = "condition" | "reference" | "expression" | "generator" | "window";
+export type ColumnKind = "condition" | "reference" | "parameter" | "expression" | "generator" | "window";
 
 interface Renderable {
   readonly render: (builder: QueryBuilder) => string;
@@ -26,7 +26,8 @@ let windows = 0;
 export function markBuilt(column: Renderable, kind: ColumnKind): void {
   if (kind === "generator") generators++;
   if (kind === "window") windows++;
-  unused?.set(column, kind);
+  // A lambda need not use its parameters.
+  if (kind !== "parameter") unused?.set(column, kind);
 }
 
 export function markUsed(column: Renderable): void {

@@ -19,7 +19,9 @@ import { findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
+import { ROW_POSITION, replaceCalls } from "../spark/placeholders.js";
 import { specialize } from "../spark/specialize.js";
+import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
@@ -29,7 +31,7 @@ import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
-import { type FunctionDefinition, withCastArguments } from "./user-function.js";
+import { FunctionDefinition, withCastArguments } from "./user-function.js";
 
 /** A query, and the names of its columns. */
 export interface Resolved {
@@ -79,6 +81,8 @@ export interface QueryNode {
 const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
 const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
+
+const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false);
 
 export class QueryBuilder {
   readonly action: Action;
@@ -402,7 +406,9 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     const { analyzer } = this.action;
     const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
-    const typed = (await this.#declareFunctions()).reduce(withCastArguments, written);
+    let sites = 0;
+    const positioned = replaceCalls(written, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
+    const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
     const sql = await specialize(analyzer, {
       sql: typed,
       timeZone: this.action.settings.timeZone,
@@ -442,7 +448,7 @@ export class QueryBuilder {
 
   async #refuseIgnoredZone(sql: string): Promise<void> {
     const { analyzer, settings } = this.action;
-    if (settings.timeZone === "UTC") return;
+    if (settings.timeZone === "UTC" || !/\b(IN|ANY|ALL|SOME)\b/i.test(sql)) return;
     const constants = await constantsOf(analyzer, this.#parametersOf(sql));
     const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
     refuseIgnoredZone(await boundPlan(analyzer, sql, { constants, columnsOfTable }));

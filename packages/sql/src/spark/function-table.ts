@@ -1,7 +1,7 @@
 /**
  * Spark's functions, as DuckDB's SQL. The typed functions, the translator of Spark's SQL and the guide's list all use this
- * table. Where Spark 4 returns a value, an entry must return the same value or fail. After changing one, add its cases to
- * test/sql/spark/ and run `npm run record dataframes`.
+ * table. Where Spark 4 returns a value, an entry must return the same value or fail. After changing one, run
+ * `npm run record functions`, which asks Spark about the kinds of operands that it takes, and test/sql/spark/samples.long.test.ts.
  */
 
 import { AGGREGATE_FUNCTIONS } from "./functions/aggregate.js";

@@ -15,11 +15,14 @@ const MIN_ADJUSTED_SCALE = 6;
 /** Up to this precision, DuckDB stores a decimal in 64 bits, and does not widen the result of an operator. */
 const NARROW_PRECISION = 18;
 /** Every decimal number with this many digits survives the way to a double and back. */
-const DOUBLE_DIGITS = 15;
+export const DOUBLE_DIGITS = 15;
 /** The shortest text of a double has at most this many digits. */
-const MAX_DOUBLE_DIGITS = 17;
+export const MAX_DOUBLE_DIGITS = 17;
 /** The greatest power of ten that a double holds exactly. */
 const MAX_EXACT_POWER = 22;
+
+/** With more steps, long division is no faster than one division in 128 bits. */
+const MAX_DIVISION_STEPS = 4;
 
 export function decimalType({ precision, scale }: Digits): string {
   return `DECIMAL(${precision},${scale})`;
@@ -72,11 +75,43 @@ function shifted(value: Exact, exponent: number): string {
 /** DuckDB divides decimals as doubles. This divides integers, with one more digit, which the last cast rounds. */
 function quotient(left: Exact, right: Exact, result: Digits): string {
   const scale = result.scale + 1;
+  const narrow = narrowQuotient(left, right, result);
+  if (narrow !== undefined) return narrow;
   const excess = Math.max(0, left.scale - right.scale - scale);
   const dividend = shifted(left, right.scale + scale + excess);
   const precision = left.precision - left.scale + right.scale + scale < NARROW_PRECISION ? NARROW_PRECISION : 38;
   const truncated = `CAST(${dividend} // ${shifted(right, right.scale + excess)} AS DECIMAL(${precision},0))`;
   return `CAST(${truncated} * .${"1".padStart(scale, "0")} AS ${decimalType(result)})`;
+}
+
+/**
+ * Long division in 64 bits, which is several times faster than one division in 128. The head has as many places as the
+ * dividend has room for, and each step adds as many as the remainder has. Returns undefined if that is not possible or not needed.
+ */
+function narrowQuotient(left: Exact, right: Exact, result: Digits): string | undefined {
+  const headShift = NARROW_PRECISION - left.precision;
+  const headScale = headShift + left.scale - right.scale;
+  const stepDigits = NARROW_PRECISION - right.precision;
+  const tailScale = result.scale + 1;
+  const tailDigits = tailScale - headScale;
+  if (headShift < 0 || headScale < 0 || tailScale >= NARROW_PRECISION) return undefined;
+  if (tailDigits < 1 || tailDigits > MAX_DIVISION_STEPS * stepDigits) return undefined;
+  const withScale = (digits: string, scale: number) =>
+    `CAST(${digits} AS DECIMAL(${NARROW_PRECISION},0))${scale === 0 ? "" : ` * .${"1".padStart(scale, "0")}`}`;
+  return once([left.sql, right.sql], (x, y) => {
+    const divisor = shifted({ ...right, sql: y }, right.scale);
+    let dividend = shifted({ ...left, sql: x }, left.scale + headShift);
+    const head = withScale(`${dividend} // ${divisor}`, headScale);
+    const terms: string[] = [];
+    for (let missing = tailDigits; missing > 0; missing -= stepDigits) {
+      const digits = Math.min(missing, stepDigits);
+      dividend = `(${dividend} % ${divisor} * ${10n ** BigInt(digits)})`;
+      terms.push(`${dividend} // ${divisor} * ${10n ** BigInt(missing - digits)}`);
+    }
+    // Both parts have the same sign, so rounding the tail rounds the sum.
+    const tail = `CAST(${withScale(terms.join(" + "), tailScale)} AS DECIMAL(${NARROW_PRECISION},${result.scale}))`;
+    return `CAST(CAST(${head} AS ${decimalType(result)}) + ${tail} AS ${decimalType(result)})`;
+  });
 }
 
 /** Returns the quotient without its fraction, as a BIGINT. */

@@ -117,10 +117,14 @@ function fieldsOf(node: ExpressionTree | undefined): ExpressionTree[] | undefine
   return node?.function_name === "row" ? node.arguments?.map(({ expression }) => expression) : undefined;
 }
 
+const isConstant = (value: ExpressionTree) => value.literal?.kind === "STRING" || value.class === "PARAMETER";
+
 /** Gives a value the type in which Spark compares it with `others`. DuckDB must stay free to convert text. */
 function searched(value: ExpressionTree, others: readonly ExpressionTree[]): ExpressionTree {
-  const isText = value.literal?.kind === "STRING" || value.class === "PARAMETER";
-  return isText || others.length === 0 ? value : typedCall("searched", [value, ...others]);
+  const [column] = others;
+  if (column?.class === "SUBQUERY" && isConstant(value) && /^\s*\d{4}-.*\d:\d/.test(value.literal?.text ?? ""))
+    return typedCall("searched_time", [value, column]);
+  return isConstant(value) || others.length === 0 ? value : typedCall("searched", [value, ...others]);
 }
 
 /** Does the same for each field of a row. */
@@ -141,8 +145,6 @@ function withSearchedValue(node: ExpressionTree): object {
     return [{ ...node, ...parts, alias: "", subquery: { ...subquery, node: query } } as object as ExpressionTree];
   };
   const names = fieldsOf(child)?.map((_, index) => `${GENERATED_PREFIX}field${index}`);
-  if (child.literal?.kind === "STRING" && /^\s*\d{4}-.*\d:\d/.test(child.literal.text))
-    return { ...node, child: typedCall("searched_time", [child, ...scalar(subquery.node)]) };
   if (names === undefined) return { ...node, child: searched(child, scalar(subquery.node)) };
   const table = {
     type: "SUBQUERY",
@@ -162,7 +164,11 @@ function withSearchedRows(node: ExpressionTree): ExpressionTree {
   const [first, ...others] = node.children ?? [node.left, node.right];
   if (first === undefined || fieldsOf(first) === undefined) return node;
   const row = searchedRow(first, (index) => others.flatMap((other) => fieldsOf(other)?.[index] ?? []));
-  return node.children === undefined ? { ...node, left: row } : { ...node, children: [row, ...node.children.slice(1)] };
+  // A constant in the first row is not converted, so the other rows are checked against it.
+  const constantsAt = (index: number) => (fieldsOf(first) ?? []).slice(index, index + 1).filter(isConstant);
+  const checked = others.map((other) => (other && fieldsOf(other) ? searchedRow(other, constantsAt) : other));
+  if (node.children === undefined) return { ...node, left: row, right: checked[0] as ExpressionTree };
+  return { ...node, children: [row, ...(checked as ExpressionTree[])] };
 }
 
 function asTypedOperation(node: object): object | undefined {

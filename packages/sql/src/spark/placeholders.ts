@@ -15,6 +15,9 @@ export const SPARK_TEXT = `${GENERATED_PREFIX}spark`;
 /** Encloses a column that is interpolated in `sparkExpr`, and keeps its own meaning. */
 export const INTERPOLATED = `${GENERATED_PREFIX}interpolated`;
 
+/** The position of a row among those of its stage. The query builder replaces it by a function that counts in each task. */
+export const ROW_POSITION = `${GENERATED_PREFIX}row_position`;
+
 export function typed(operation: OperationName, ...operands: string[]): string {
   return `${TYPED}(${[quoteString(operation), ...operands].join(", ")})`;
 }

@@ -15,8 +15,9 @@ import { findAll } from "../logical/syntax-tree.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { decimalOf, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
 import { ZONE_AFTER_TIME } from "./casts.js";
+import { type Operand, type TypedOperation, UNKNOWN } from "./operands.js";
 import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
-import { type Operand, TYPED_OPERATIONS, type TypedOperation, UNKNOWN } from "./typed-operations.js";
+import { TYPED_OPERATIONS } from "./typed-operations.js";
 
 export interface TypedQuery {
   readonly sql: string;

@@ -39,8 +39,14 @@ export function choose(operand: string, write: (operand: string) => string): str
 
 /** Returns `list_transform` of a list, with the expression that `write` returns for one element. */
 export function eachItem(list: string, write: (item: string) => string): string {
-  const variable = freeVariable([]);
-  return `list_transform(${list}, lambda ${variable}: ${insideLambda(() => write(variable))})`;
+  const variable = variableAt(depth);
+  return `list_transform(${list}, lambda ${variable}: ${atDepth(depth + 1, () => write(variable))})`;
+}
+
+/** Returns the elements of a list for which the condition of `write` is true. */
+export function keptItems(list: string, write: (item: string) => string): string {
+  const variable = variableAt(depth);
+  return `list_filter(${list}, lambda ${variable}: ${atDepth(depth + 1, () => write(variable))})`;
 }
 
 /** DuckDB compares maps entry by entry, so equal maps must have their keys in the same order. */
@@ -48,20 +54,21 @@ export function sortedMap(keys: string, values: string): string {
   return `map_from_entries(list_sort(map_entries(map(${keys}, ${values}))))`;
 }
 
+const variableAt = (level: number) => `${GENERATED_PREFIX}v${level}`;
+const VARIABLE = new RegExp(`^${GENERATED_PREFIX}v(\\d+)`);
+
 /** A typed operation is written after the lambdas around it, so its operands may already use their variables. */
-function freeVariable(operands: readonly string[]): string {
-  const name = (level: number) => `${GENERATED_PREFIX}v${level}`;
-  let level = depth;
-  while (operands.some((sql) => sql === name(level) || sql.startsWith(`${name(level)}.`))) level++;
-  return name(level);
+function freeLevel(operands: readonly string[]): number {
+  return Math.max(depth, ...operands.map((sql) => Number(VARIABLE.exec(sql)?.[1] ?? -1) + 1));
 }
 
-function insideLambda(write: () => string): string {
-  depth++;
+function atDepth(level: number, write: () => string): string {
+  const outer = depth;
+  depth = level;
   try {
     return write();
   } finally {
-    depth--;
+    depth = outer;
   }
 }
 
@@ -71,12 +78,13 @@ function bind(
   write: (...operands: string[]) => string,
 ): string {
   const bound = operands.filter((sql) => !canRepeat(sql));
-  if (bound.length === 0) return `(${write(...operands)})`;
-  const variable = freeVariable(operands);
+  const level = freeLevel(operands);
+  if (bound.length === 0) return `(${atDepth(level, () => write(...operands))})`;
+  const variable = variableAt(level);
   const fields = bound.map((sql, index) => `f${index} := ${sql}`);
   const value = bound.length === 1 ? bound[0] : `struct_pack(${fields.join(", ")})`;
   const reference = (sql: string) => (bound.length === 1 ? variable : `${variable}.f${bound.indexOf(sql)}`);
-  const body = insideLambda(() => write(...operands.map((sql) => (bound.includes(sql) ? reference(sql) : sql))));
+  const body = atDepth(level + 1, () => write(...operands.map((sql) => (bound.includes(sql) ? reference(sql) : sql))));
   return `list_transform([${value}], lambda ${variable}: ${body})[1]`;
 }
 

@@ -320,6 +320,8 @@ class Translator {
     const hasClauses = is(rest[0], "over") || sql !== call;
     if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
     if (is(rest[0], "over")) sql = overWindow(sql, this.#sequence(rest.splice(0, 2).slice(1)));
+    if (entry.position !== undefined)
+      return { sql: `${entry.position(operands[0] ?? "")} AS pos, ${sql}`, columnName: "col" };
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
     const isGenerated = entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);

@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "volley";
-import { isRoundedToFloat } from "../types/changed-values.js";
+import { anyScalar, isRoundedToFloat } from "../types/changed-values.js";
 import {
   childType,
   containsType,
@@ -15,95 +15,71 @@ import {
   isFloat,
   isInteger,
   isOneOf,
+  isZoned,
   listType,
   type SqlType,
   scalarType,
-  type TypeId,
 } from "../types/sql-type.js";
 import { textAsNumber } from "./casts.js";
+import { FUNCTION_OPERATIONS } from "./function-operations.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
   type ArithmeticOperator,
   decimalArithmetic,
-  decimalAsDouble,
   decimalType,
   doubleAsDecimal,
-  type Exact,
   integralQuotient,
   MAX_PRECISION,
   resultDigits,
-  roundedDouble,
 } from "./numbers.js";
+import {
+  asDouble,
+  BIGINT_DIGITS,
+  exact,
+  has,
+  INTEGER_DIGITS,
+  isDecimal,
+  isExact,
+  isNumber,
+  type Operand,
+  type TypedOperation,
+  UNKNOWN,
+  wrongType,
+} from "./operands.js";
 import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
 import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "./repeated-hour.js";
 import { eachItem } from "./templates.js";
-import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
-
-export interface Operand {
-  readonly sql: string;
-  /** It is UNKNOWN until the operand has been bound. */
-  readonly type: SqlType;
-  /** The value, if the operand is an integer constant or parameter. */
-  readonly integer?: bigint | undefined;
-  readonly isParameter?: boolean;
-  /** Whether it is constant text that has a zone or is read in UTC. As an instant, it then needs no conversion. */
-  readonly hasFixedOffset?: boolean;
-}
-
-export const UNKNOWN = scalarType("UNKNOWN");
-
-export interface TypedOperation {
-  readonly write: (...operands: Operand[]) => string;
-  /** Returns the type of the result, as far as arithmetic needs it. A long sum then needs only the types of its terms. */
-  readonly resultType?: (...operands: Operand[]) => SqlType;
-  /** Returns the expression whose type counts as that of the operand. */
-  readonly typedBy?: (sql: string) => string;
-  /** Whether the result is a boolean, although DuckDB may not accept the operands as they are. */
-  readonly isComparison?: boolean;
-  /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then replaces the result. */
-  readonly mayNotBind?: boolean;
-}
+import { scalarText } from "./value-text.js";
 
 const DOUBLE = scalarType("DOUBLE");
 /** A date plus whole days or months. It is a date in Spark, and a TIMESTAMP in DuckDB. */
 const MOVED_DATE = scalarType("MOVED_DATE");
-const INTEGER_DIGITS: Readonly<Record<string, number>> = {
-  TINYINT: 3,
-  SMALLINT: 5,
-  INTEGER: 10,
-  UTINYINT: 5,
-  USMALLINT: 10,
-};
-/** Also of a sum of integers, which is a BIGINT in Spark. */
-const BIGINT_DIGITS = 20;
 /** The digits that Spark adds to the precision of a sum, and to the precision and the scale of an average. */
 const SUM_DIGITS = 10;
 const AVERAGE_DIGITS = 4;
-
-const isDecimal = ({ type }: Operand) => type.id === "DECIMAL";
-const isExact = (operand: Operand) => isDecimal(operand) || isInteger(operand.type);
-const isNumber = (operand: Operand) => isExact(operand) || isFloat(operand.type);
-const has = (operands: readonly Operand[], id: TypeId) => operands.some(({ type }) => type.id === id);
-
-/** Next to a decimal, an integer constant has only the digits that it needs. */
-function exact({ sql, type, integer }: Operand): Exact {
-  if (type.id === "DECIMAL") return { sql, ...decimalDigits(type) };
-  const own = integer === undefined ? undefined : String(integer).replace("-", "").length;
-  return { sql, precision: own ?? INTEGER_DIGITS[type.id] ?? BIGINT_DIGITS, scale: 0 };
-}
-
-function asDouble(operand: Operand): string {
-  if (operand.type.id === "VARCHAR") return textAsNumber(operand.sql, "double");
-  return isDecimal(operand) ? decimalAsDouble(exact(operand)) : `CAST(${operand.sql} AS DOUBLE)`;
-}
 
 /** In Spark, a FLOAT and any other number have the common type DOUBLE. In DuckDB, it is FLOAT. */
 function mixesFloat(operands: readonly Operand[]): boolean {
   return has(operands, "FLOAT") && operands.some(isExact);
 }
 
-function refuseNestedFloat(operands: readonly Operand[]): void {
+function mixesText(one: SqlType, other: SqlType): boolean {
+  const test = (_: string, first: SqlType, second: SqlType) =>
+    isZoned(first) && second.id === "VARCHAR" ? "TRUE" : undefined;
+  return anyScalar("", one, other, test) !== undefined;
+}
+
+/** Inside a nested value, DuckDB would compare the text of the instant. */
+function textAmongInstants(): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    "text cannot be matched with an instant inside a tuple, a struct or a list. Cast the text to timestamp",
+  );
+}
+
+function refuseNestedMix(operands: readonly Operand[]): void {
   const types = operands.map(({ type }) => type).filter(({ children }) => children.length > 0);
+  if (types.some((one) => types.some((other) => mixesText(one, other)))) throw textAmongInstants();
   for (const one of types.filter((type) => containsType(type, ({ id }) => id === "FLOAT"))) {
     const other = types.find((each) => isRoundedToFloat(one, each));
     if (other !== undefined)
@@ -116,7 +92,8 @@ function refuseNestedFloat(operands: readonly Operand[]): void {
 
 /** A value that is compared with others, of which only the types are used. */
 function searched(value: Operand, ...others: Operand[]): string {
-  refuseNestedFloat([value, ...others]);
+  refuseNestedMix([value, ...others]);
+  if (others.some(({ type }) => mixesText(value.type, type))) throw textAmongInstants();
   return mixesFloat([value, ...others]) ? asDouble(value) : withMatchingTimes(value, others, true);
 }
 
@@ -163,7 +140,7 @@ function withMatchingTimes(value: Operand, others: readonly Operand[], isOnlyChe
 
 /** Returns the operands in a form for which DuckDB finds Spark's common type. */
 function ofCommonType(operands: readonly Operand[]): string[] {
-  refuseNestedFloat(operands);
+  refuseNestedMix(operands);
   if (has(operands, INSTANT.id)) return operands.map(amongInstants);
   if (operands.some(({ type }) => type.children.length > 0 && containsType(type, ({ id }) => id === INSTANT.id)))
     return operands.map((operand) => withMatchingTimes(operand, operands));
@@ -255,7 +232,7 @@ function choice(name: string): TypedOperation {
 function ordered({ write }: TypedOperation): TypedOperation {
   const asKey = (operand: Operand, _: number, all: readonly Operand[]): Operand => {
     if (!isNested(operand.type)) return operand;
-    refuseNestedFloat(all);
+    refuseNestedMix(all);
     return { sql: sortKey(withMatchingTimes(operand, all), operand.type), type: scalarType("OTHER") };
   };
   return { write: (...operands) => write(...operands.map(asKey)), isComparison: true };
@@ -299,22 +276,6 @@ function average(call: (name: string) => string, digits: Digits): string {
   return decimalArithmetic("/", sum, count, withMoreDigits(digits, AVERAGE_DIGITS, AVERAGE_DIGITS));
 }
 
-function round(value: Operand, digits?: Operand): string {
-  const { sql, type } = value;
-  const isText = type.id === "VARCHAR";
-  if (!isFloat(type) && !isDecimal(value) && !isText) return `round(${sql}, ${digits?.sql ?? 0})`;
-  if (digits !== undefined && digits.integer === undefined)
-    throw new VolleyError("SQL_UNSUPPORTED", "round takes an integer constant as the number of places");
-  const places = Number(digits?.integer ?? 0);
-  if (type.id === "DOUBLE") return roundedDouble(sql, places);
-  if (!isDecimal(value)) return `CAST(${roundedDouble(asDouble(value), places)} AS ${isText ? "DOUBLE" : "FLOAT"})`;
-  const given = decimalDigits(type);
-  const scale = Math.max(0, Math.min(given.scale, places));
-  const precision = Math.min(MAX_PRECISION, Math.max(given.precision - given.scale + 1, 1 - places) + scale);
-  const rounded = places < 0 ? `round(CAST(${sql} AS DECIMAL(${MAX_PRECISION},${given.scale})), ${places})` : sql;
-  return `CAST(${rounded} AS ${decimalType({ precision, scale })})`;
-}
-
 function toDecimal(cast: string): TypedOperation {
   const write = (value: Operand, precision: Operand, scale: Operand) => {
     const digits = { precision: Number(precision.integer), scale: Number(scale.integer) };
@@ -335,35 +296,12 @@ function whole(name: string): TypedOperation {
   return { write };
 }
 
-/** A conversion of one value to text. `provisional` writes it while the type is unknown. */
-function unary(write: (sql: string, type: SqlType) => string, provisional: (sql: string) => string): TypedOperation {
-  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)) };
-}
-
-const plainText = (sql: string) => `CAST(${sql} AS VARCHAR)`;
-
-function wrongType(name: string, expected: string, { sql }: SqlType): VolleyError {
-  return new VolleyError("SQL_ANALYSIS", `${name} takes ${expected}, not a value of type ${sql}. Cast it first`);
-}
-
 function integralDivision(...operands: Operand[]): string {
   const [left, right] = operands as [Operand, Operand];
   const other = operands.find((operand) => !isExact(operand) && !isOneOf(operand.type, "UNKNOWN", "SQLNULL"));
   if (other !== undefined) throw wrongType("div", "integers and decimals", other.type);
   if (operands.some(isDecimal)) return integralQuotient(exact(left), exact(right));
   return `CAST(CAST(${left.sql} AS BIGINT) // ${right.sql} AS BIGINT)`;
-}
-
-function hex(sql: string, type: SqlType): string {
-  if (isInteger(type)) return `hex(CAST(${sql} AS BIGINT))`;
-  if (["VARCHAR", "BLOB", "SQLNULL"].includes(type.id)) return `hex(${sql})`;
-  throw wrongType("hex", "an integer, a string or bytes", type);
-}
-
-function sha2(value: Operand, { integer: bits }: Operand): string {
-  if (bits !== 256n && bits !== 0n)
-    throw new VolleyError("SQL_UNSUPPORTED", "sha2 supports only the constant 256 as length");
-  return `sha256(${value.type.id === "BLOB" ? value.sql : scalarText(value.sql, value.type)})`;
 }
 
 function concatenation(...operands: Operand[]): string {
@@ -403,7 +341,7 @@ export const TYPED_OPERATIONS = {
   },
 
   searched: { write: searched },
-  searched_time: { write: searchedTime },
+  searched_time: { write: searchedTime, typedBy: (sql) => sql },
   searched_list: { write: searchedList },
   searched_item: { write: searchedItem },
   "=": infix("="),
@@ -426,11 +364,11 @@ export const TYPED_OPERATIONS = {
   distinct_key: { write: ({ sql, type }) => withSortedMaps(sql, type) },
   percentile_value: { write: percentileValue },
   sort_ascending: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS FIRST'") },
+  sort_nulls_last: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS LAST'") },
   sort_descending: { write: ({ sql, type }) => sortedList(sql, type, "'DESC', 'NULLS LAST'") },
 
   sum: aggregate((call, digits) => `CAST(${call("sum")} AS ${decimalType(withMoreDigits(digits, SUM_DIGITS))})`),
   avg: aggregate(average),
-  round: { write: round },
   ceil: whole("ceil"),
   floor: whole("floor"),
   to_decimal: toDecimal("CAST"),
@@ -440,12 +378,7 @@ export const TYPED_OPERATIONS = {
   fallback: { write: fallback },
   frame_offset: { write: ({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql) },
 
-  text: unary(scalarText, plainText),
-  strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
-  string: unary(castText, plainText),
-  json: unary(jsonText, plainText),
-  hex: unary(hex, plainText),
-  sha2: { write: sha2 },
+  ...FUNCTION_OPERATIONS,
   field: { write: field, mayNotBind: true },
 } satisfies Record<string, TypedOperation>;
 

@@ -2,18 +2,17 @@
 
 import { VolleyError } from "volley";
 import { typed } from "../placeholders.js";
-import { once } from "../templates.js";
-import { entry, isTrue, MANY, native, type SparkFunction } from "./entry.js";
+import { eachItem, once } from "../templates.js";
+import { asDouble, entry, isTrue, native, type SparkFunction } from "./entry.js";
 import { structOf } from "./nested.js";
 
-const aggregate = (name: string) => native(name, 1, 1, { kind: "aggregate" });
-const windowed = (name: string, operands = 0) => native(name, operands, operands, { kind: "call" });
+const windowed = (name: string, takes = "") => native(name, takes, { kind: "call" });
 const withoutNulls = (list: string) => `coalesce(list_filter(${list}, lambda item: item IS NOT NULL), [])`;
 
 function offset(name: string): SparkFunction {
   const write = (x: string, rows = "1", fallback?: string) =>
     `${name}(${x}, ${rows}${fallback === undefined ? "" : `, ${typed("fallback", fallback, x)}`})`;
-  return entry(1, 3, write, { kind: "call" });
+  return entry("number rank? number?", write, { kind: "call" });
 }
 
 function countDistinct(...values: string[]): string {
@@ -23,7 +22,7 @@ function countDistinct(...values: string[]): string {
   return `count(DISTINCT ${typed("distinct_key", once(values, key))})`;
 }
 
-const AVERAGE = native("avg", 1, 1, { kind: "aggregate", operation: "avg" });
+const AVERAGE = native("avg", "number", { kind: "aggregate", operation: "avg" });
 const ROW_ID = "(row_number() OVER () - 1)";
 
 /**
@@ -46,40 +45,118 @@ export function overWindow(call: string, window: string): string {
   );
 }
 
+function ofNumbers(
+  name: string,
+  takes = "number",
+  more: Partial<SparkFunction> = { kind: "aggregate" },
+): SparkFunction {
+  return entry(takes, (...values) => `${name}(${values.map(asDouble).join(", ")})`, more);
+}
+
+function extremeBy(name: string): SparkFunction {
+  return entry("value order", (x, key) => `${name}(${x}, ${typed("sort_key", key)})`, { kind: "call" });
+}
+
+const IGNORE_NULLS = " IGNORE NULLS";
+const nullTreatment = (ignoresNulls: string) => (isTrue(ignoresNulls) ? IGNORE_NULLS : "");
+
+/** DuckDB takes IGNORE NULLS only with OVER, and FILTER only without it. */
+function lastOfGroup(call: string): string {
+  if (!call.endsWith(`${IGNORE_NULLS})`)) return call;
+  const value = call.slice("last(".length, -`${IGNORE_NULLS})`.length);
+  return `last(${value}) FILTER (WHERE ${value} IS NOT NULL)`;
+}
+
+/**
+ * A standardized moment of the population. DuckDB's own functions sum the powers of the values, which loses all digits if
+ * the mean is large, so this keeps the values and subtracts their mean first.
+ */
+function moment(power: number, finish: (ratio: string) => string): SparkFunction {
+  const ofList = (call: string) =>
+    once([call], (values) => {
+      const centered = once([`list_avg(${values})`], (mean) => eachItem(values, (x) => `${x} - ${mean}`));
+      const ratio = once([centered], (deviations) => {
+        const central = (exponent: number) => `list_avg(${eachItem(deviations, (x) => `pow(${x}, ${exponent})`)})`;
+        return `${central(power)} / pow(${central(2)}, ${power / 2})`;
+      });
+      return `CASE WHEN list_max(${values}) - list_min(${values}) <> 0 THEN ${finish(ratio)} END`;
+    });
+  return ofNumbers("list", "number", { kind: "aggregate", finish: ofList });
+}
+
 export const AGGREGATE_FUNCTIONS = {
+  // DuckDB's estimate is often off by more than Spark's 5%. The exact count is within every bound.
+  approx_count_distinct: entry("value deviation?", (x) => countDistinct(x), { kind: "call" }),
   avg: AVERAGE,
-  collect_list: native("list", 1, 1, { kind: "aggregate", finish: withoutNulls }),
-  collect_set: entry(1, 1, (x) => `list(DISTINCT ${typed("distinct_key", x)})`, { kind: "call", finish: withoutNulls }),
-  corr: native("corr", 2, 2, { kind: "call", finish: (call) => `nullif(${call}, CAST('NaN' AS DOUBLE))` }),
-  count: native("count", 0, 1, { kind: "aggregate" }),
-  count_distinct: entry(1, MANY, countDistinct, { kind: "call" }),
-  first: entry(1, 2, (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`, {
+  collect_list: native("list", "value", { kind: "aggregate", finish: withoutNulls }),
+  collect_set: entry("value", (x) => `list(DISTINCT ${typed("distinct_key", x)})`, {
+    kind: "call",
+    finish: withoutNulls,
+  }),
+  // Without variance, the correlation is null. DuckDB's is NaN, as for a value that is NaN.
+  corr: ofNumbers("corr", "finite finite", {
+    kind: "call",
+    finish: (call) => `nullif(${call}, CAST('NaN' AS DOUBLE))`,
+  }),
+  count: native("count", "value?", { kind: "aggregate" }),
+  count_distinct: entry("value value...", countDistinct, { kind: "call" }),
+  count_if: entry("boolean", (test) => `count(CASE WHEN ${test} THEN 1 END)`, { kind: "call" }),
+  covar_pop: ofNumbers("covar_pop", "number number", { kind: "call" }),
+  covar_samp: ofNumbers("covar_samp", "number number", { kind: "call" }),
+  cume_dist: windowed("cume_dist"),
+  dense_rank: windowed("dense_rank"),
+  first: entry("value flag?", (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`, {
     kind: "call",
   }),
-  grouping: windowed("grouping", 1),
-  listagg: entry(1, 2, (x) => `list(${x})`, {
+  grouping: windowed("grouping", "key"),
+  kurtosis: moment(4, (ratio) => `${ratio} - 3`),
+  lag: offset("lag"),
+  last: entry("value flag?", (x, ignoresNulls = "false") => `last(${x}${nullTreatment(ignoresNulls)})`, {
+    kind: "call",
+    finish: lastOfGroup,
+  }),
+  lead: offset("lead"),
+  listagg: entry("text separator?", (x) => `list(${x})`, {
     kind: "aggregate",
     finish: (list, separator = "''") =>
       `list_aggregate(${typed("strings", list)}, 'string_agg', coalesce(${separator}, ''))`,
   }),
-  max: native("max", 1, 1, { kind: "aggregate", operation: "min_or_max" }),
+  max: native("max", "number | text | list", { kind: "aggregate", operation: "min_or_max" }),
+  max_by: extremeBy("arg_max_null"),
   mean: AVERAGE,
   // DuckDB's median of decimals has their scale, which may lose half a unit.
-  median: entry(1, 1, (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
-  min: native("min", 1, 1, { kind: "aggregate", operation: "min_or_max" }),
-  // The exact percentile is within every accuracy.
-  percentile_approx: entry(2, 3, (x, fraction) => `quantile_disc(${typed("percentile_value", x)}, ${fraction})`, {
+  median: entry("finite", (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
+  min: native("min", "number | text | list", { kind: "aggregate", operation: "min_or_max" }),
+  min_by: extremeBy("arg_min_null"),
+  monotonically_increasing_id: entry("", () => ROW_ID, { kind: "call" }),
+  nth_value: entry(
+    "value rank flag?",
+    (x, rank, ignoresNulls = "false") => `nth_value(${x}, ${rank}${nullTreatment(ignoresNulls)})`,
+    { kind: "call" },
+  ),
+  ntile: windowed("ntile", "rank"),
+  percent_rank: windowed("percent_rank"),
+  percentile: entry("finite fraction", (x, fraction) => `quantile_cont(${asDouble(x)}, ${fraction})`, {
     kind: "aggregate",
   }),
-  stddev: aggregate("stddev"),
-  sum: native("sum", 1, 1, { kind: "aggregate", operation: "sum" }),
-  variance: aggregate("variance"),
-
-  dense_rank: windowed("dense_rank"),
-  lag: offset("lag"),
-  lead: offset("lead"),
-  monotonically_increasing_id: entry(0, 0, () => ROW_ID, { kind: "call" }),
-  ntile: windowed("ntile", 1),
+  // The exact percentile is within every accuracy.
+  percentile_approx: entry(
+    "finite fraction accuracy?",
+    (x, fraction) => `quantile_disc(${typed("percentile_value", x)}, ${fraction})`,
+    {
+      kind: "aggregate",
+    },
+  ),
+  product: ofNumbers("product"),
   rank: windowed("rank"),
   row_number: windowed("row_number"),
+  skewness: moment(3, (ratio) => ratio),
+  stddev: ofNumbers("stddev"),
+  stddev_pop: ofNumbers("stddev_pop"),
+  stddev_samp: ofNumbers("stddev_samp"),
+  sum: native("sum", "number", { kind: "aggregate", operation: "sum" }),
+  sum_distinct: entry("number", (x) => `sum(DISTINCT ${x})`, { kind: "call", operation: "sum" }),
+  var_pop: ofNumbers("var_pop"),
+  var_samp: ofNumbers("var_samp"),
+  variance: ofNumbers("variance"),
 } satisfies Record<string, SparkFunction>;

@@ -1,11 +1,12 @@
 /** Spark's functions of lists, maps and JSON. */
 
 import { VolleyError } from "volley";
+import { quoteName } from "../../base/sql-text.js";
 import { isList } from "../casts.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "../json.js";
-import { typed, unquoted } from "../placeholders.js";
-import { choose, once, sortedMap } from "../templates.js";
-import { byType, entry, integer, isTrue, MANY, native, type SparkFunction } from "./entry.js";
+import { TYPED, typed, unquoted } from "../placeholders.js";
+import { choose, eachItem, failure, keptItems, once, sortedMap } from "../templates.js";
+import { asInteger, byType, entry, integer, isTrue, native, type SparkFunction, unlessNull } from "./entry.js";
 
 function arrayContains(list: string, value: string): string {
   return once(
@@ -31,31 +32,135 @@ function mapOf(...operands: string[]): string {
   return sortedMap(side(0), side(1));
 }
 
-export const NESTED_FUNCTIONS = {
-  array: byType("array", 0, MANY),
-  array_contains: entry(2, 2, arrayContains),
-  array_distinct: entry(1, 1, (list) =>
-    once([list], (x) => `list_filter(${x}, lambda __item, __index: list_position(${x}, __item) = __index)`),
-  ),
-  element_at: entry(2, 2, (x, key) => `(${x})[${key}]`),
-  explode: native("unnest", 1, 1, { kind: "generator" }),
-  explode_outer: entry(
-    1,
-    1,
-    (list) => `unnest(${once([list], (x) => `CASE WHEN len(${x}) > 0 THEN ${x} ELSE [NULL] END`)})`,
-    {
-      kind: "generator",
-    },
-  ),
-  map: entry(0, MANY, mapOf),
-  size: entry(1, 1, (x) => integer(`cardinality(${x})`)),
-  sort_array: entry(1, 2, (list, isAscending = "true") =>
-    typed(isTrue(isAscending) ? "sort_ascending" : "sort_descending", list),
-  ),
+const isPresent = (item: string) => `${item} IS NOT NULL`;
+const hasNoNull = (list: string) => `list_count(${list}) = len(${list})`;
+const orNullItem = (list: string) => once([list], (x) => `CASE WHEN len(${x}) > 0 THEN ${x} ELSE [NULL] END`);
 
-  from_json: entry(2, 2, (text, schema) => fromJson(text, unquoted(schema)), {
+function distinct(list: string): string {
+  return once([list], (x) => `list_filter(${x}, lambda __item, __index: list_position(${x}, __item) = __index)`);
+}
+
+/** A function of two lists, which it receives with their common type. It is null if one of them is. */
+function ofLists(write: (first: string, second: string) => string): SparkFunction {
+  return entry("integers integers | texts texts | doubles doubles", (first, second) =>
+    once([typed("array", first, second)], (both) => unlessNull([`${both}[1]`, `${both}[2]`], write)),
+  );
+}
+
+/** A function that looks for a value in a list. It is null if one of them is. */
+function search(write: (items: string, value: string) => string): SparkFunction {
+  return entry("integers days | texts part | doubles number", (list, value) =>
+    unlessNull([typed("searched_list", list, value), typed("searched_item", value, list)], write),
+  );
+}
+
+/** Without a common element, the result is null if a null could be one. */
+function overlap(first: string, second: string): string {
+  return `CASE WHEN len(${keptItems(first, (item) => `list_contains(${second}, ${item})`)}) > 0 THEN TRUE
+    WHEN len(${first}) = 0 OR len(${second}) = 0 OR (${hasNoNull(first)} AND ${hasNoNull(second)}) THEN FALSE END`;
+}
+
+function arrayJoin(list: string, separator: string, replacement?: string): string {
+  return unlessNull([typed("strings", list), separator, replacement ?? "''"], (texts, by, other) => {
+    const items = replacement === undefined ? texts : eachItem(texts, (text) => `coalesce(${text}, ${other})`);
+    return `concat_ws(${by}, ${items})`;
+  });
+}
+
+/** Matches a column or a field, and captures its name. */
+const NAMED = new RegExp(
+  String.raw`^(?:(?:\w+|"(?:""|[^"])*")\.)*(?:([a-z]\w*)|"((?:""|[^"])*)")$|^${TYPED}\('field', .*, '([^']*)'\)$`,
+  "is",
+);
+
+/** As in Spark, a field is named after its column, or else after its position. */
+function arraysZip(...values: string[]): string {
+  const names = values.map((sql, index) => {
+    const [, word, quoted, field] = NAMED.exec(sql) ?? [];
+    return quoteName(word ?? quoted?.replaceAll('""', '"') ?? field ?? String(index));
+  });
+  return unlessNull(values, (...lists) =>
+    eachItem(`range(1, greatest(${lists.map((list) => `len(${list})`).join(", ")}) + 1)`, (position) =>
+      structOf(names.map((name, index) => [name, `${lists[index]}[${position}]`])),
+    ),
+  );
+}
+
+function mapFromEntries(entries: string): string {
+  return `map_from_entries(list_sort(map_entries(map_from_entries(${entries}))))`;
+}
+
+/** DuckDB returns the elements of all generators of a SELECT side by side. */
+function withPositions(complete: (list: string) => string): SparkFunction {
+  const position = (list: string) => `unnest(${complete(`CAST(range(len(${list})) AS INTEGER[])`)})`;
+  return entry("list", (list) => `unnest(${complete(list)})`, { kind: "generator", position });
+}
+
+function slice(value: string, position: string, size: string): string {
+  return unlessNull([value, asInteger(position), asInteger(size)], (list, start, count) => {
+    const first = `CASE WHEN ${start} < 0 THEN len(${list}) + ${start} + 1 ELSE ${start} END`;
+    const problem = failure(
+      `${start} || ', ' || ${count}`,
+      "is not a start other than 0 and a length from 0, which slice needs",
+      "BIGINT",
+    );
+    const last = `CASE WHEN ${start} = 0 OR ${count} < 0 THEN ${problem} WHEN ${first} < 1 THEN 0 ELSE CAST(${first} AS BIGINT) + ${count} - 1 END`;
+    return `list_slice(${list}, greatest(${first}, 1), ${last})`;
+  });
+}
+
+export const NESTED_FUNCTIONS = {
+  array: byType("array", "number... | text..."),
+  array_contains: entry("integers count | texts part", arrayContains),
+  array_distinct: entry("list", distinct),
+  array_except: ofLists((first, second) =>
+    distinct(keptItems(first, (item) => `list_position(${second}, ${item}) IS NULL`)),
+  ),
+  array_intersect: ofLists((first, second) =>
+    distinct(keptItems(first, (item) => `list_position(${second}, ${item}) > 0`)),
+  ),
+  array_join: entry("texts part part?", arrayJoin),
+  array_max: entry("list", (list) => `(${typed("sort_descending", list)})[1]`),
+  array_min: entry("list", (list) => `(${typed("sort_ascending", keptItems(list, isPresent))})[1]`),
+  array_position: search((items, x) => `CAST(coalesce(list_position(${items}, ${x}), 0) AS BIGINT)`),
+  array_remove: search((items, x) => keptItems(items, (item) => `NOT list_contains([${item}], ${x})`)),
+  array_repeat: entry("value count", (value, times) =>
+    once([value, asInteger(times)], (x, count) => eachItem(`range(${count})`, () => x)),
+  ),
+  array_sort: byType("sort_nulls_last", "list"),
+  array_union: ofLists((first, second) => distinct(`list_concat(${first}, ${second})`)),
+  arrays_overlap: ofLists(overlap),
+  arrays_zip: entry("list list...", arraysZip),
+  element_at: entry("list count | map key", (x, key) => `(${x})[${key}]`),
+  explode: native("unnest", "list", { kind: "generator" }),
+  explode_outer: entry("list", (list) => `unnest(${orNullItem(list)})`, { kind: "generator" }),
+  flatten: entry("lists", (value) =>
+    once([value], (lists) => `CASE WHEN ${hasNoNull(lists)} THEN flatten(${lists}) END`),
+  ),
+  from_json: entry("json schema", (text, schema) => fromJson(text, unquoted(schema)), {
     constant: { index: 1, convert: checkedSchema, shapesSql: true },
   }),
-  get_json_object: entry(2, 2, getJsonObject, { constant: { index: 1, convert: jsonPath } }),
-  to_json: byType("json"),
+  get_json_object: entry("json path", getJsonObject, { constant: { index: 1, convert: jsonPath } }),
+  map: entry("key? value...", mapOf),
+  map_concat: entry("map map...", (...values) =>
+    unlessNull(values, (...maps) =>
+      mapFromEntries(`list_concat(${maps.map((map) => `map_entries(${map})`).join(", ")})`),
+    ),
+  ),
+  map_entries: native("map_entries", "map"),
+  map_from_arrays: entry("keys keys", (keys, values) => unlessNull([keys, values], sortedMap)),
+  map_from_entries: entry("entries", (value) =>
+    once([value], (entries) => `CASE WHEN ${hasNoNull(entries)} THEN ${mapFromEntries(entries)} END`),
+  ),
+  map_keys: native("map_keys", "map"),
+  map_values: native("map_values", "map"),
+  posexplode: withPositions((list) => list),
+  posexplode_outer: withPositions(orNullItem),
+  sequence: byType("sequence", "days days days? | date date step? | instant instant step"),
+  size: entry("list | map", (x) => integer(`cardinality(${x})`)),
+  slice: entry("list count count", slice),
+  sort_array: entry("list flag?", (list, isAscending = "true") =>
+    typed(isTrue(isAscending) ? "sort_ascending" : "sort_descending", list),
+  ),
+  to_json: byType("json", "list | map | entries"),
 } satisfies Record<string, SparkFunction>;

@@ -1,11 +1,12 @@
 /** Spark's functions of numbers. */
 
-import { typed } from "../placeholders.js";
-import { once } from "../templates.js";
-import { byType, entry, native, type SparkFunction } from "./entry.js";
+import { asText } from "../casts.js";
+import { ROW_POSITION, typed } from "../placeholders.js";
+import { eachItem, once } from "../templates.js";
+import { asBigint, asDouble, asInteger, byType, entry, native, type SparkFunction, unlessNull } from "./entry.js";
 
 /** Spark's logarithm is null where DuckDB's is NaN or infinite. */
-const positive = (x: string) => `nullif(greatest(CAST(${x} AS DOUBLE), 0), 0)`;
+const positive = (x: string) => `nullif(greatest(${asDouble(x)}, 0), 0)`;
 function pmod(dividend: string, divisor: string): string {
   const remainder = typed("%", dividend, divisor);
   return once(
@@ -14,28 +15,143 @@ function pmod(dividend: string, divisor: string): string {
   );
 }
 
+const ofDouble = (name: string) => entry("number", (x) => `${name}(${asDouble(x)})`);
+
+/** Those of 0 to 20, which fit in a BIGINT. */
+const FACTORIALS = [1n];
+for (let n = 1n; n <= 20n; n++) FACTORIALS.push(n * (FACTORIALS.at(-1) ?? 1n));
+
+/** This and `log1p` cancel the rounding error near 0 by Kahan's method. */
+function expm1(value: string): string {
+  return once(
+    [asDouble(value)],
+    (x) => `CASE WHEN exp(${x}) = 1 THEN ${x}
+    WHEN abs(${x}) < 1 THEN (exp(${x}) - 1) * ${x} / ln(exp(${x})) ELSE exp(${x}) - 1 END`,
+  );
+}
+
+function log1p(value: string): string {
+  return once(
+    [asDouble(value)],
+    (x) => `CASE WHEN 1 + ${x} = 1 THEN ${x} WHEN ${x} >= 1 THEN ln(1 + ${x})
+    WHEN ${x} > -1 THEN ln(1 + ${x}) * ${x} / (1 + ${x} - 1) END`,
+  );
+}
+
+/** Scaling by a power of two is exact, and keeps the squares from overflowing. */
+function hypot(first: string, second: string): string {
+  return unlessNull([asDouble(first), asDouble(second)], (x, y) => {
+    const larger = `greatest(abs(${x}), abs(${y}))`;
+    const scale = `pow(2, CASE WHEN ${larger} > 1e150 THEN -600 WHEN ${larger} < 1e-150 THEN 600 ELSE 0 END)`;
+    return `CASE WHEN isinf(${x}) OR isinf(${y}) THEN CAST('inf' AS DOUBLE)
+      ELSE sqrt(pow(${x} * ${scale}, 2) + pow(${y} * ${scale}, 2)) / ${scale} END`;
+  });
+}
+
+const DIGITS = "'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ'";
+
+/** The number ends before the first character that is not a digit. It has 64 bits, and a sign only for a negative target base. */
+function conv(value: string, fromBase: string, toBase: string): string {
+  return once([`upper(trim(${asText(value)}, ' '))`, asInteger(fromBase), asInteger(toBase)], (text, from, to) => {
+    const digits = `regexp_extract(${text}, '^-?([' || left(${DIGITS}, ${from}) || ']*)', 1)`;
+    const values = eachItem(
+      `string_split('0' || ${digits}, '')`,
+      (digit) => `CAST(strpos(${DIGITS}, ${digit}) - 1 AS HUGEINT)`,
+    );
+    const parsed = `CAST(CAST(list_reduce(${values}, lambda __total, __digit: __total * ${from} + __digit) AS UBIGINT) AS HUGEINT)`;
+    const converted = once([parsed], (n) => {
+      const hasMinus = `starts_with(${text}, '-')`;
+      const isHigh = `${n} >= ${2n ** 63n}`;
+      const bits = `CASE WHEN ${to} > 0 AND ${hasMinus} AND ${isHigh} THEN ${2n ** 64n - 1n}
+        WHEN ${n} > 0 AND CASE WHEN ${to} > 0 THEN ${hasMinus} ELSE ${isHigh} END THEN ${2n ** 64n} - ${n} ELSE ${n} END`;
+      const written = (part: string) => `to_base(CAST(${part} AS BIGINT), abs(${to}))`;
+      const unsigned = once(
+        [bits],
+        (x) => `ltrim(${written(`${x} // abs(${to})`)}, '0') || ${written(`${x} % abs(${to})`)}`,
+      );
+      return `CASE WHEN ${to} < 0 AND (${hasMinus} OR ${isHigh}) THEN '-' ELSE '' END || ${unsigned}`;
+    });
+    return `CASE WHEN ${text} <> '' AND ${from} BETWEEN 2 AND 36 AND abs(${to}) BETWEEN 2 AND 36 THEN ${converted} END`;
+  });
+}
+
+/** `write` receives independent draws from 0 up to 1. With a seed, they are hashes of the row's position in its stage. */
+function draws(seed: string | undefined, write: (uniform: (index: number) => string) => string): string {
+  if (seed === undefined) return `(${write(() => "random()")})`;
+  return once([`${ROW_POSITION}()`, `coalesce(${asBigint(seed)}, 0)`], (position, key) =>
+    write((index) => `((hash(hash(hash(${key}) >> 1, ${position} * 2 + ${index})) >> 11) / ${2 ** 53})`),
+  );
+}
+
 export const NUMBER_FUNCTIONS = {
-  abs: native("abs"),
-  ceil: byType("ceil"),
-  div: byType("//", 2),
-  exp: native("exp"),
-  floor: byType("floor"),
-  isnan: entry(1, 1, (x) => `coalesce(isnan(${x}), FALSE)`),
-  ln: entry(1, 1, (x) => `ln(${positive(x)})`),
+  abs: native("abs", "number"),
+  acos: ofDouble("acos"),
+  asin: ofDouble("asin"),
+  atan: ofDouble("atan"),
+  // Adding 0 removes the sign of -0, as Spark does.
+  atan2: entry("number number", (y, x) => `atan2(${asDouble(y)} + 0e0, ${asDouble(x)} + 0e0)`),
+  bin: entry("integer | count", (x) => `bin(${asBigint(x)})`),
+  bitwise_and: entry("integer integer", (x, y) => `(${x} & ${y})`),
+  bitwise_not: entry("integer", (x) => `(~(${x}))`),
+  bitwise_or: entry("integer integer", (x, y) => `(${x} | ${y})`),
+  bitwise_xor: native("xor", "integer integer"),
+  bround: byType("bround", "number places?"),
+  cbrt: ofDouble("cbrt"),
+  ceil: byType("ceil", "finite"),
+  conv: entry("digits base base", conv),
+  cos: ofDouble("cos"),
+  cosh: ofDouble("cosh"),
+  cot: entry("number", (x) => `(1 / tan(${asDouble(x)}))`),
+  degrees: ofDouble("degrees"),
+  div: byType("//", "exact exact"),
+  exp: ofDouble("exp"),
+  expm1: entry("number", expm1),
+  factorial: entry("count", (n) =>
+    once([asInteger(n)], (index) => `CASE WHEN ${index} >= 0 THEN [${FACTORIALS.join(", ")}][${index} + 1] END`),
+  ),
+  floor: byType("floor", "finite"),
+  hypot: entry("number number", hypot),
+  isnan: entry("number", (x) => `coalesce(isnan(${x}), FALSE)`),
+  ln: entry("number", (x) => `ln(${positive(x)})`),
   log: entry(
-    1,
-    2,
+    "number number?",
     (...values) =>
       `(${values
         .map((x) => `ln(${positive(x)})`)
         .reverse()
         .join(" / ")})`,
   ),
-  log10: entry(1, 1, (x) => `log10(${positive(x)})`),
-  pmod: entry(2, 2, pmod),
-  pow: native("pow", 2),
-  power: native("pow", 2),
-  round: byType("round", 1, 2),
-  sqrt: native("sqrt"),
-  try_divide: byType("try_divide", 2),
+  log10: entry("number", (x) => `log10(${positive(x)})`),
+  log1p: entry("number", log1p),
+  log2: entry("number", (x) => `(ln(${positive(x)}) / ln(2))`),
+  nanvl: entry("number number", (value, other) =>
+    once([asDouble(value), asDouble(other)], (x, y) => `CASE WHEN isnan(${x}) THEN ${y} ELSE ${x} END`),
+  ),
+  pmod: entry("exact exact", pmod),
+  pow: native("pow", "number number"),
+  power: native("pow", "number number"),
+  radians: ofDouble("radians"),
+  rand: entry("seed?", (seed?: string) => draws(seed, (uniform) => uniform(0))),
+  // The Box-Muller transform
+  randn: entry("seed?", (seed?: string) =>
+    draws(seed, (uniform) => `sqrt(-2 * ln(1 - ${uniform(0)})) * cos(2 * pi() * ${uniform(1)})`),
+  ),
+  rint: entry("number", (value) =>
+    once(
+      [asDouble(value)],
+      (x) => `CASE WHEN abs(${x} - trunc(${x})) = 5e-1 THEN 2 * round(${x} / 2) ELSE round(${x}) END`,
+    ),
+  ),
+  round: byType("round", "number places?"),
+  shiftleft: byType("shift_left", "integer distance"),
+  shiftright: byType("shift_right", "integer distance"),
+  signum: entry("number", (value) =>
+    once([asDouble(value)], (x) => `CASE WHEN isnan(${x}) THEN ${x} ELSE sign(${x}) END`),
+  ),
+  sin: ofDouble("sin"),
+  sinh: ofDouble("sinh"),
+  sqrt: ofDouble("sqrt"),
+  tan: ofDouble("tan"),
+  tanh: ofDouble("tanh"),
+  try_divide: byType("try_divide", "finite finite"),
 } satisfies Record<string, SparkFunction>;

@@ -1,20 +1,24 @@
 /** Spark's functions of text. */
 
+import { VolleyError } from "volley";
 import { quoteString } from "../../base/sql-text.js";
 import { asText } from "../casts.js";
-import { typed } from "../placeholders.js";
+import { typed, unquoted } from "../placeholders.js";
 import { plainText, re2Replacement, toRe2 } from "../regex.js";
-import { choose, eachItem, once } from "../templates.js";
-import { byType, entry, integer, MANY, native, type SparkFunction } from "./entry.js";
+import { choose, eachItem, failure, keptItems, once } from "../templates.js";
+import { asInteger, byType, entry, integer, native, type SparkFunction, unlessNull } from "./entry.js";
 
 const REGEX = { index: 1, convert: (regex: string) => [toRe2(regex)] };
 function padding(name: string): SparkFunction {
-  return entry(2, 3, (text, size, pad = "' '") => `${name}(${asText(text)}, ${integer(size)}, ${pad})`);
+  return entry(
+    "text count padding?",
+    (text, size, pad = "' '") => `${name}(${asText(text)}, ${asInteger(size)}, ${pad})`,
+  );
 }
 
 function substring(text: string, start: string, ...size: string[]): string {
-  const position = once([start], (n) => `CASE WHEN ${n} = 0 THEN 1 ELSE ${n} END`);
-  const length = size.map((value) => once([value], (n) => `CASE WHEN ${n} < 0 THEN 0 ELSE ${n} END`));
+  const position = once([asInteger(start)], (n) => `CASE WHEN ${n} = 0 THEN 1 ELSE ${n} END`);
+  const length = size.map((value) => once([asInteger(value)], (n) => `CASE WHEN ${n} < 0 THEN 0 ELSE ${n} END`));
   return `substring(${[text, position, ...length].join(", ")})`;
 }
 
@@ -62,33 +66,189 @@ function initcap(text: string): string {
   return `array_to_string(${eachItem(`string_split(${lower(text)}, ' ')`, capitalized)}, ' ')`;
 }
 
+const asBytes = (x: string) => typed("bytes", x);
+const characters = (text: string) => `regexp_extract_all(${text}, '(?s).')`;
+
+const CHARSET = {
+  index: 1,
+  shapesSql: true,
+  convert(written: string): string[] {
+    if (["UTF-8", "ISO-8859-1", "US-ASCII"].includes(written.toUpperCase())) return [written.toUpperCase()];
+    throw new VolleyError(
+      "SQL_UNSUPPORTED",
+      `encode and decode support UTF-8, ISO-8859-1 and US-ASCII, not "${written}"`,
+    );
+  },
+};
+
+/** Fails for text that a charset with one byte per character cannot hold. */
+function inCharset(value: string, charset: string): string {
+  const allowed = String.raw`'[\x00-\x${charset === "US-ASCII" ? "7f" : "ff"}]*'`;
+  return once(
+    [value],
+    (text) =>
+      `CASE WHEN regexp_full_match(${text}, ${allowed}) THEN ${text} ELSE ${failure(text, `is not ${charset}`, "VARCHAR")} END`,
+  );
+}
+
+function encode(text: string, charset: string): string {
+  if (unquoted(charset) === "UTF-8") return `encode(${asText(text)})`;
+  const digits = eachItem(
+    characters(inCharset(asText(text), unquoted(charset))),
+    (each) => `printf('%02x', unicode(${each}))`,
+  );
+  return `unhex(array_to_string(${digits}, ''))`;
+}
+
+function decode(bytes: string, charset: string): string {
+  if (unquoted(charset) === "UTF-8") return `decode(${asBytes(bytes)})`;
+  const decoded = eachItem(
+    `regexp_extract_all(hex(${asBytes(bytes)}), '..')`,
+    (pair) => `chr(CAST('0x' || ${pair} AS INTEGER))`,
+  );
+  return inCharset(`array_to_string(${decoded}, '')`, unquoted(charset));
+}
+
+/** Spark skips the characters that are not digits of base 64, and needs no padding. */
+function unbase64(value: string): string {
+  const digits = `rtrim(regexp_replace(${asText(value)}, '[^A-Za-z0-9+/=]', '', 'g'), '=')`;
+  return once([digits], (text) => `from_base64(${text} || repeat('=', (4 - length(${text}) % 4) % 4))`);
+}
+
+/** The format is a string constant with some of the specifiers of Java's `Formatter`. */
+function formatString(format: string, ...values: string[]): string {
+  const remaining = [...values];
+  const parts = (unquoted(format).match(/[^%]+|%[^a-zA-Z%]*.?/gs) ?? []).map((part) => {
+    if (!part.startsWith("%")) return quoteString(part);
+    if (part === "%%" || part === "%n") return part === "%%" ? "'%'" : "chr(10)";
+    if (!/^%(-?([1-9]\d*)?(\.\d+)?s|[-0]?,?([1-9]\d*)?(d|(\.\d+)?f))$/.test(part))
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        `format_string supports %s, %d and %f, with a width, a precision and the flags "-0,", but not ${part}`,
+      );
+    const value = remaining.shift();
+    if (value === undefined) throw new VolleyError("INVALID_ARGUMENT", `format_string has no value for ${part}`);
+    return typed("formatted", value, quoteString(part));
+  });
+  return `(${["''", ...parts].join(" || ")})`;
+}
+
+/** DuckDB counts bytes, so other text is first translated to ASCII. */
+function levenshtein(left: string, right: string): string {
+  const distance = unlessNull([asText(left), asText(right)], (first, second) => {
+    const both = `(${first} || ${second})`;
+    const translated = once([`array_to_string(list_distinct(${characters(both)}), '')`], (alphabet) => {
+      const ascii = `array_to_string(${eachItem("range(1, 128)", (code) => `chr(${integer(code)})`)}, '')`;
+      return `CASE WHEN length(${alphabet}) < 128 THEN levenshtein(translate(${first}, ${alphabet}, ${ascii}), translate(${second}, ${alphabet}, ${ascii}))
+        ELSE ${failure(both, "has more than 127 different characters, which is the limit of levenshtein", "BIGINT")} END`;
+    });
+    return `CASE WHEN strlen(${both}) = length(${both}) THEN levenshtein(${first}, ${second}) ELSE ${translated} END`;
+  });
+  return integer(distance);
+}
+
+function locate(searched: string, value: string, from = "1"): string {
+  const position = once(
+    [asText(searched), asText(value), asInteger(from)],
+    (part, text, start) => `CASE WHEN ${start} IS NULL THEN 0 WHEN ${part} IS NULL OR ${text} IS NULL THEN NULL
+      WHEN ${start} < 1 THEN 0 WHEN ${part} = '' THEN 1
+      ELSE coalesce(nullif(instr(substring(${text}, ${start}), ${part}), 0) + ${start} - 1, 0) END`,
+  );
+  return integer(position);
+}
+
+function overlay(value: string, replacement: string, position: string, size = "-1"): string {
+  return unlessNull(
+    [asText(value), asText(replacement), asInteger(position), asInteger(size)],
+    (text, by, start, count) => {
+      const end = `${start} + CASE WHEN ${count} < 0 THEN length(${by}) ELSE ${count} END`;
+      return `left(${text}, greatest(${start} - 1, 0)) || ${by} || ${substring(text, `(${end})`)}`;
+    },
+  );
+}
+
+function splitPart(value: string, separator: string, position: string): string {
+  return unlessNull(
+    [asText(value), asText(separator), asInteger(position)],
+    (text, by, index) =>
+      `coalesce((CASE WHEN ${by} = '' THEN [${text}] ELSE string_split(${text}, ${by}) END)[${index}], '')`,
+  );
+}
+
+/** Occurrences of the separator may overlap, as those of `aa` do in `aaa`. */
+function substringIndex(value: string, separator: string, occurrences: string): string {
+  return unlessNull([asText(value), asText(separator), asInteger(occurrences)], (text, by, count) => {
+    const starts = keptItems(
+      `range(1, length(${text}) + 1)`,
+      (start) => `substring(${text}, ${start}, length(${by})) = ${by}`,
+    );
+    const found = `(${starts})[${count}]`;
+    return `CASE WHEN ${by} = '' OR ${count} = 0 THEN '' WHEN ${count} > 0 THEN coalesce(left(${text}, ${found} - 1), ${text})
+      ELSE coalesce(substring(${text}, ${found} + length(${by})), ${text}) END`;
+  });
+}
+
 export const TEXT_FUNCTIONS = {
-  concat: entry(1, MANY, (...values) => `(${values.map(asText).join(" || ")})`),
-  concat_ws: entry(2, MANY, concatWs),
-  contains: native("contains", 2),
-  endswith: native("ends_with", 2),
-  hex: byType("hex"),
-  initcap: entry(1, 1, initcap),
-  instr: entry(2, 2, (text, part) => integer(`instr(${text}, ${part})`)),
-  length: entry(1, 1, (text) => integer(`length(${text})`)),
-  lower: entry(1, 1, lower),
+  ascii: entry("text", (text) => `ascii(${asText(text)})`),
+  // As in MIME, a line has 76 characters.
+  base64: entry(
+    "text | bytes",
+    (x) => `array_to_string(regexp_extract_all(to_base64(${asBytes(x)}), '.{1,76}'), chr(13) || chr(10))`,
+  ),
+  concat: entry("value value...", (...values) => `(${values.map(asText).join(" || ")})`),
+  concat_ws: entry("part value value... | part texts value...", concatWs),
+  contains: native("contains", "text part"),
+  decode: entry("bytes charset", decode, { constant: CHARSET }),
+  encode: entry("text charset", encode, { constant: CHARSET }),
+  endswith: native("ends_with", "text part"),
+  format_number: byType("format_number", "number places"),
+  format_string: entry("format value...", formatString, {
+    constant: { index: 0, convert: (format) => [format], shapesSql: true },
+  }),
+  hex: byType("hex", "text | integer | bytes"),
+  initcap: entry("text", initcap),
+  instr: entry("text part", (text, part) => integer(`instr(${text}, ${part})`)),
+  length: entry("text", (text) => integer(`length(${text})`)),
+  levenshtein: entry("text text | text part", levenshtein),
+  locate: entry("part text count?", locate),
+  lower: entry("text", lower),
   lpad: padding("lpad"),
-  md5: native("md5"),
-  regexp_extract: entry(2, 3, regexpExtract, {
+  ltrim: entry("text", (text) => `ltrim(${asText(text)}, ' ')`),
+  md5: entry("text | bytes", (x) => `md5(${asBytes(x)})`),
+  octet_length: entry("text | bytes | number", (x) => integer(`octet_length(${asBytes(x)})`)),
+  overlay: entry("text part count count?", overlay),
+  regexp_extract: entry("text regex group?", regexpExtract, {
     constant: REGEX,
   }),
-  regexp_replace: entry(3, 3, (text, regex, by) => `regexp_replace(${text}, ${regex}, ${re2Replacement(by)}, 'g')`, {
-    constant: REGEX,
-  }),
-  replace: entry(2, 3, (text, search, by = "''") => `replace(${text}, ${search}, ${by})`),
-  rlike: native("regexp_matches", 2, 2, { constant: REGEX }),
+  regexp_extract_all: entry("text regex group?", allMatches, { constant: REGEX }),
+  regexp_replace: entry(
+    "text regex replacement",
+    (text, regex, by) => `regexp_replace(${text}, ${regex}, ${re2Replacement(by)}, 'g')`,
+    {
+      constant: REGEX,
+    },
+  ),
+  repeat: entry("text count", (text, times) => `repeat(${asText(text)}, ${asInteger(times)})`),
+  replace: entry("text part part?", (text, search, by = "''") => `replace(${text}, ${search}, ${by})`),
+  reverse: byType("reverse", "text | list | integer"),
+  rlike: native("regexp_matches", "text regex", { constant: REGEX }),
   rpad: padding("rpad"),
-  sha2: byType("sha2", 2),
-  split: entry(2, 2, split, { constant: { index: 1, convert: (regex) => [toRe2(regex), plainText(regex)] } }),
-  startswith: native("starts_with", 2),
-  substr: entry(2, 3, substring),
-  substring: entry(2, 3, substring),
-  translate: native("translate", 3),
-  trim: entry(1, 1, (text) => `trim(${text}, ' ')`),
-  upper: entry(1, 1, (text) => `upper(replace(${text}, 'ß', 'SS'))`),
+  rtrim: entry("text", (text) => `rtrim(${asText(text)}, ' ')`),
+  sha1: entry("text | bytes", (x) => `sha1(${asBytes(x)})`),
+  sha2: byType("sha2", "text bits | bytes bits"),
+  split: entry("text separator", split, {
+    constant: { index: 1, convert: (regex) => [toRe2(regex), plainText(regex)] },
+  }),
+  split_part: entry("text part count", splitPart),
+  startswith: native("starts_with", "text part"),
+  substr: entry("text count count?", substring),
+  substring: entry("text count count?", substring),
+  substring_index: entry("text part count", substringIndex),
+  translate: native("translate", "text part part"),
+  trim: entry("text", (text) => `trim(${text}, ' ')`),
+  unbase64: entry("base64", unbase64),
+  unhex: entry("digits", (value) =>
+    once([asText(value)], (text) => `CASE WHEN regexp_full_match(${text}, '[[:xdigit:]]*') THEN unhex(${text}) END`),
+  ),
+  upper: entry("text", (text) => `upper(replace(${text}, 'ß', 'SS'))`),
 } satisfies Record<string, SparkFunction>;

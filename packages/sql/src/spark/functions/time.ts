@@ -11,6 +11,7 @@ import {
   isInstant,
   isTemporal,
   localTimeAt,
+  MICROSECONDS_PER_DAY,
   type OnError,
   sparkCast,
   TRY_CAST,
@@ -18,7 +19,7 @@ import {
 import { OFFSET_MARK, parsingSteps, printingSteps } from "../date-patterns.js";
 import { unquoted } from "../placeholders.js";
 import { choose, failure, once } from "../templates.js";
-import { entry, integer, isTrue, type SparkFunction } from "./entry.js";
+import { asInteger, entry, integer, isTrue, type SparkFunction, unlessNull } from "./entry.js";
 
 const DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
 const UNITS = "year quarter month week day hour minute second millisecond microsecond".split(" ");
@@ -33,8 +34,8 @@ const UNIT_ALIASES: Readonly<Record<string, string>> = {
 const PRINTING = { index: 1, convert: (pattern: string) => printingSteps(pattern) };
 const PARSING = { index: 1, convert: parsingSteps };
 
-const ofDate = (name: string) => entry(1, 1, (x) => integer(`${name}(${asDate(x)})`));
-const ofTime = (name: string) => entry(1, 1, (x) => integer(`${name}(${asLocalTime(x)})`));
+const ofDate = (name: string) => entry("time", (x) => integer(`${name}(${asDate(x)})`));
+const ofTime = (name: string) => entry("time", (x) => integer(`${name}(${asLocalTime(x)})`));
 const dayOfWeek = (x: string) => integer(`dayofweek(${asDate(x)}) + 1`);
 /** Converts `value` to a DATE or a TIMESTAMPTZ. `steps` are the results of `parsingSteps`, or none without a pattern. */
 function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: string, steps: readonly string[]): string {
@@ -57,7 +58,7 @@ function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: string, s
 }
 
 function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction {
-  return entry(1, 2, (x, ...steps) => parsed(type, onError, x, steps), { constant: PARSING });
+  return entry("time | dated parsing", (x, ...steps) => parsed(type, onError, x, steps), { constant: PARSING });
 }
 
 /** Spark reads an inferred column in the session's time zone, and a `timestamp_ntz` in UTC. A TIMESTAMP can be either. */
@@ -180,40 +181,84 @@ function checkedField(name: string): string[] {
   return [name];
 }
 
-const EXTRACT = entry(2, 2, (name, x) => fieldNamed(unquoted(name))(x), {
+const EXTRACT = entry("field time", (name, x) => fieldNamed(unquoted(name))(x), {
   constant: { index: 0, convert: checkedField, shapesSql: true },
 });
 
+function periodUnit(written: string): string[] {
+  const unit = UNIT_ALIASES[written.toLowerCase()] ?? written.toLowerCase();
+  if (["year", "quarter", "month", "week"].includes(unit)) return [unit];
+  throw new VolleyError("INVALID_ARGUMENT", `trunc takes year, quarter, month or week as unit, not "${written}"`);
+}
+
+/** Spark drops what a double has below a microsecond. */
+function timestampSeconds(seconds: string): string {
+  const microseconds = choose(
+    seconds,
+    (x) => `CASE WHEN typeof(${x}) NOT IN ('DOUBLE', 'FLOAT') THEN CAST(CAST(${x} AS DECIMAL(25,6)) * 1000000 AS BIGINT)
+      WHEN isfinite(CAST(${x} AS DOUBLE)) THEN CAST(trunc(CAST(${x} AS DOUBLE) * 1e6) AS BIGINT) END`,
+  );
+  return `make_timestamptz(${microseconds})`;
+}
+
+const FIXED_OFFSET = String.raw`'^(?:UTC|GMT|UT)?(?:Z|([+-])(\d\d?)(?::?(\d\d))?)$'`;
+
+/** Moves an instant by the offset of a zone, which is a name or a fixed offset. `direction` is from or to UTC. */
+function inZone(value: string, timeZone: string, direction: "from" | "to"): string {
+  return unlessNull([`epoch_us(${asInstant(value)})`, timeZone], (micros, zone) => {
+    const part = (group: number) => `regexp_extract(${zone}, ${FIXED_OFFSET}, ${group})`;
+    const signed = (group: number) => `CAST(${part(1)} || '0' || ${part(group)} AS BIGINT)`;
+    const offset = `(${signed(2)} * 60 + ${signed(3)}) * 60000000`;
+    const toLocal = (instant: string) => `epoch_us(timezone(${zone}, make_timestamptz(${instant})))`;
+    const toInstant = (local: string) => `epoch_us(timezone(${zone}, make_timestamp(${local})))`;
+    // As in `instantAt`, a local time that occurs twice is the first of its instants.
+    const earlier = `${toInstant(`${micros} - ${MICROSECONDS_PER_DAY}`)} + ${MICROSECONDS_PER_DAY}`;
+    const named =
+      direction === "from"
+        ? toLocal(micros)
+        : `CASE WHEN ${toLocal(earlier)} = ${micros} THEN ${earlier} ELSE ${toInstant(micros)} END`;
+    return `make_timestamptz(CASE WHEN regexp_matches(${zone}, ${FIXED_OFFSET})
+      THEN ${micros} ${direction === "from" ? "+" : "-"} ${offset} ELSE ${named} END)`;
+  });
+}
+
 export const TIME_FUNCTIONS = {
-  add_months: entry(2, 2, (date, months) => `CAST(${asDate(date)} + to_months(${integer(months)}) AS DATE)`),
-  current_date: entry(0, 0, () => "CAST(current_timestamp AS DATE)"),
-  current_timestamp: entry(0, 0, () => "current_timestamp"),
-  date: entry(1, 1, (x) => asDate(x)),
-  date_add: entry(2, 2, (date, days) => `(${asDate(date)} + ${integer(days)})`),
-  date_format: entry(2, 2, dateFormat, { constant: PRINTING }),
+  add_months: entry("time count", (date, months) => `CAST(${asDate(date)} + to_months(${asInteger(months)}) AS DATE)`),
+  current_date: entry("", () => "CAST(current_timestamp AS DATE)"),
+  current_timestamp: entry("", () => "current_timestamp"),
+  date: entry("time", (x) => asDate(x)),
+  date_add: entry("time days", (date, days) => `(${asDate(date)} + ${integer(days)})`),
+  date_format: entry("time printing", dateFormat, { constant: PRINTING }),
   date_part: EXTRACT,
-  date_sub: entry(2, 2, (date, days) => `(${asDate(date)} - ${integer(days)})`),
-  date_trunc: entry(2, 2, dateTrunc, { constant: { index: 0, convert: truncationUnit } }),
-  datediff: entry(2, 2, (end, start) => integer(`${asDate(end)} - ${asDate(start)}`)),
+  date_sub: entry("time days", (date, days) => `(${asDate(date)} - ${integer(days)})`),
+  date_trunc: entry("unit time", dateTrunc, { constant: { index: 0, convert: truncationUnit } }),
+  datediff: entry("time time", (end, start) => integer(`${asDate(end)} - ${asDate(start)}`)),
   day: ofDate("day"),
   dayofmonth: ofDate("day"),
-  dayofweek: entry(1, 1, dayOfWeek),
+  dayofweek: entry("time", dayOfWeek),
   dayofyear: ofDate("dayofyear"),
   extract: EXTRACT,
-  from_unixtime: entry(1, 2, fromUnixtime, { constant: PRINTING }),
+  from_unixtime: entry("seconds printing?", fromUnixtime, { constant: PRINTING }),
+  from_utc_timestamp: entry("time zone", (x, zone) => inZone(x, zone, "from")),
   hour: ofTime("hour"),
-  last_day: entry(1, 1, (x) => `last_day(${asDate(x)})`),
+  last_day: entry("time", (x) => `last_day(${asDate(x)})`),
+  make_date: entry("year count count", (...parts) => `make_date(${parts.map(asInteger).join(", ")})`),
   minute: ofTime("minute"),
   month: ofDate("month"),
-  months_between: entry(2, 3, monthsBetween),
-  next_day: entry(2, 2, nextDay, { constant: { index: 1, convert: weekdayNumber } }),
+  months_between: entry("time time flag?", monthsBetween),
+  next_day: entry("time weekday", nextDay, { constant: { index: 1, convert: weekdayNumber } }),
   quarter: ofDate("quarter"),
   second: ofTime("second"),
+  timestamp_seconds: entry("seconds", timestampSeconds),
   to_date: parsing("DATE", { instead: "tryToDate" }),
   to_timestamp: parsing("TIMESTAMPTZ", { instead: "tryToTimestamp" }),
+  to_utc_timestamp: entry("time zone", (x, zone) => inZone(x, zone, "to")),
+  trunc: entry("time period", (x, unit) => `CAST(system.main.date_trunc(${unit}, ${asDate(x)}) AS DATE)`, {
+    constant: { index: 1, convert: periodUnit },
+  }),
   try_to_date: parsing("DATE", "null"),
   try_to_timestamp: parsing("TIMESTAMPTZ", "null"),
-  unix_timestamp: entry(0, 2, unixTimestamp, { constant: PARSING }),
+  unix_timestamp: entry("dated? parsing?", unixTimestamp, { constant: PARSING }),
   weekofyear: ofDate("weekofyear"),
   year: ofDate("year"),
 } satisfies Record<string, SparkFunction>;

@@ -1,31 +1,33 @@
 /** Spark's functions of values of any type: casts, nulls and choices. */
 
-import { sparkCast } from "../casts.js";
+import { asText, sparkCast } from "../casts.js";
 import { typed } from "../placeholders.js";
 import { once } from "../templates.js";
-import { byType, entry, MANY, type SparkFunction } from "./entry.js";
+import { byType, entry, type SparkFunction } from "./entry.js";
 
-const castFunction = (type: string) => entry(1, 1, (x) => sparkCast(x, type, { instead: "try_cast" }));
+const castFunction = (type: string) =>
+  entry("number | boolean | time", (x) => sparkCast(x, type, { instead: "try_cast" }));
 
 export const VALUE_FUNCTIONS = {
   bigint: castFunction("bigint"),
   boolean: castFunction("boolean"),
+  coalesce: byType("coalesce", "number number... | text text..."),
   double: castFunction("double"),
   float: castFunction("float"),
+  greatest: byType("greatest", "number number number... | text text text..."),
+  if: byType("CASE", "boolean number number"),
+  ifnull: byType("coalesce", "number number"),
   int: castFunction("int"),
+  isnull: entry("value", (x) => `(${x} IS NULL)`),
+  least: byType("least", "number number number... | text text text..."),
+  nullif: entry("number number | text text", (value, other) =>
+    once([value, other], (x, y) => `CASE WHEN ${typed("=", x, y)} THEN NULL ELSE ${x} END`),
+  ),
+  nvl: byType("coalesce", "number number"),
+  raise_error: entry("text", (message) => `error(coalesce(${asText(message)}, 'null'))`),
   smallint: castFunction("smallint"),
   string: castFunction("string"),
   timestamp: castFunction("timestamp"),
   tinyint: castFunction("tinyint"),
-
-  coalesce: byType("coalesce", 1, MANY),
-  greatest: byType("greatest", 2, MANY),
-  if: byType("CASE", 3),
-  ifnull: byType("coalesce", 2),
-  isnull: entry(1, 1, (x) => `(${x} IS NULL)`),
-  least: byType("least", 2, MANY),
-  nullif: entry(2, 2, (value, other) =>
-    once([value, other], (x, y) => `CASE WHEN ${typed("=", x, y)} THEN NULL ELSE ${x} END`),
-  ),
-  nvl: byType("coalesce", 2),
+  uuid: entry("", () => "CAST(uuid() AS VARCHAR)"),
 } satisfies Record<string, SparkFunction>;

@@ -1,0 +1,266 @@
+/** The typed operations that serve single functions. typed-operations.ts states the rules for writing one. */
+
+import { VolleyError } from "volley";
+import { IS_UTC, quoteName, quoteString } from "../base/sql-text.js";
+import {
+  decimalDigits,
+  decimalOf,
+  type Field,
+  integerBits,
+  isFloat,
+  isInteger,
+  isOneOf,
+  type SqlType,
+  scalarType,
+} from "../types/sql-type.js";
+import { textAsNumber } from "./casts.js";
+import { hasTimeUnit } from "./intervals.js";
+import {
+  DOUBLE_DIGITS,
+  decimalType,
+  doubleAsDecimal,
+  floatingText,
+  MAX_DOUBLE_DIGITS,
+  MAX_PRECISION,
+  roundedDouble,
+} from "./numbers.js";
+import {
+  asDouble,
+  exact,
+  isDecimal,
+  isExact,
+  isNumber,
+  type Operand,
+  type TypedOperation,
+  UNKNOWN,
+  wrongType,
+} from "./operands.js";
+import { unquoted } from "./placeholders.js";
+import { eachItem, failure, keptItems, once } from "./templates.js";
+import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
+
+/** A conversion of one value to text. `provisional` writes it while the type is unknown. */
+function unary(write: (sql: string, type: SqlType) => string, provisional: (sql: string) => string): TypedOperation {
+  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)) };
+}
+
+const plainText = (sql: string) => `CAST(${sql} AS VARCHAR)`;
+
+function round(value: Operand, digits?: Operand): string {
+  const { sql, type } = value;
+  const isText = type.id === "VARCHAR";
+  if (!isFloat(type) && !isDecimal(value) && !isText) return `round(${sql}, ${digits?.sql ?? 0})`;
+  const places = placesOf("round", digits);
+  if (type.id === "DOUBLE") return roundedDouble(sql, places);
+  if (!isDecimal(value)) return `CAST(${roundedDouble(asDouble(value), places)} AS ${isText ? "DOUBLE" : "FLOAT"})`;
+  const given = decimalDigits(type);
+  const scale = Math.max(0, Math.min(given.scale, places));
+  const precision = Math.min(MAX_PRECISION, Math.max(given.precision - given.scale + 1, 1 - places) + scale);
+  const rounded = places < 0 ? `round(CAST(${sql} AS DECIMAL(${MAX_PRECISION},${given.scale})), ${places})` : sql;
+  return `CAST(${rounded} AS ${decimalType({ precision, scale })})`;
+}
+
+function hex(sql: string, type: SqlType): string {
+  if (isInteger(type)) return `hex(CAST(${sql} AS BIGINT))`;
+  if (["VARCHAR", "BLOB", "SQLNULL"].includes(type.id)) return `hex(${sql})`;
+  throw wrongType("hex", "an integer, a string or bytes", type);
+}
+
+function sha2(value: Operand, { integer: bits }: Operand): string {
+  if (bits !== 256n && bits !== 0n)
+    throw new VolleyError("SQL_UNSUPPORTED", "sha2 supports only the constant 256 as length");
+  return `sha256(${value.type.id === "BLOB" ? value.sql : scalarText(value.sql, value.type)})`;
+}
+
+function placesOf(name: string, digits: Operand | undefined): number {
+  if (digits === undefined || digits.integer !== undefined) return Number(digits?.integer ?? 0);
+  throw new VolleyError("SQL_UNSUPPORTED", `${name} takes an integer constant as the number of places`);
+}
+
+const isPending = ({ type }: Operand) => isOneOf(type, "UNKNOWN", "SQLNULL");
+
+/** Returns the literal `digit * 10 ** exponent`. */
+function scaled(digit: number, exponent: number): string {
+  return exponent < 0 ? `.${String(digit).padStart(-exponent, "0")}` : `${digit}${"0".repeat(exponent)}`;
+}
+
+/** Rounds half to even. It truncates the halves that follow an even digit, and leaves all other values to `round`. */
+function bround(value: Operand, digits?: Operand): string {
+  const { sql, type } = value;
+  const places = placesOf("bround", digits);
+  if (Math.abs(places) > MAX_DOUBLE_DIGITS)
+    throw new VolleyError("SQL_UNSUPPORTED", `bround cannot round to ${places} places`);
+  if (isPending(value) || (isExact(value) && exact(value).scale <= places)) return round(value, digits);
+  const truncatedHalf = (x: string) =>
+    `CASE WHEN abs(${x}) % ${scaled(2, -places)} = ${scaled(5, -places - 1)} THEN ${x} - ${x} % ${scaled(1, -places)} END`;
+  if (isExact(value))
+    return round({ type, sql: once([sql], (x) => `coalesce(CAST(${truncatedHalf(x)} AS ${type.sql}), ${x})`) }, digits);
+  const adjusted = once([asDouble(value)], (x) => {
+    const shortest = `CAST(CAST(${x} AS VARCHAR) AS DECIMAL(${MAX_PRECISION - 1},${places + MAX_DOUBLE_DIGITS + 1}))`;
+    const truncated = `CAST(CAST(${once([shortest], truncatedHalf)} AS VARCHAR) AS DOUBLE)`;
+    return `coalesce(CASE WHEN abs(${x}) < 1e${MAX_DOUBLE_DIGITS - places} THEN ${truncated} END, ${x})`;
+  });
+  return `CAST(${roundedDouble(adjusted, places)} AS ${type.id === "FLOAT" ? "FLOAT" : "DOUBLE"})`;
+}
+
+/** Spark drops the fraction of a number that stands where an integer is expected, whereas DuckDB's cast rounds it. */
+function truncated(value: Operand): string {
+  if (value.type.id === "VARCHAR") return textAsNumber(value.sql, "bigint");
+  return isNumber(value) && !isInteger(value.type) ? `trunc(${value.sql})` : value.sql;
+}
+
+/** As in Java, only the lowest bits of the distance count, and the bits that leave the value are lost. */
+function shift(direction: "left" | "right"): TypedOperation {
+  const write = (value: Operand, distance: Operand) => {
+    if (!isInteger(value.type) && !isPending(value)) throw wrongType(`shift${direction}`, "an integer", value.type);
+    const isLong = integerBits(value.type) > 32 || value.type.id === "UINTEGER";
+    const [bits, type] = isLong ? [64n, "BIGINT"] : [32n, "INTEGER"];
+    const by = `(CAST(${truncated(distance)} AS INTEGER) & ${bits - 1n})`;
+    if (direction === "right") return `(CAST(${value.sql} AS ${type}) >> ${by})`;
+    const half = 2n ** (bits - 1n);
+    const product = `CAST(${value.sql} AS HUGEINT) * (CAST(1 AS HUGEINT) << ${by})`;
+    return `CAST(((${product} + ${half}) & ${2n * half - 1n}) - ${half} AS ${type})`;
+  };
+  return { write };
+}
+
+/** Returns the digits of a number that is not negative, with commas between the thousands. */
+function withCommas(text: string): string {
+  return once([text], (digits) => {
+    const grouped = String.raw`reverse(regexp_replace(reverse(split_part(${digits}, '.', 1)), '(\d{3})', '\1,', 'g'))`;
+    return `ltrim(${grouped}, ',') || regexp_extract(${digits}, '[.].*')`;
+  });
+}
+
+function decimalText(sql: string, scale: number): string {
+  const type = decimalOf({ precision: MAX_PRECISION, scale });
+  return scalarText(`CAST(${sql} AS ${type.sql})`, type);
+}
+
+/** Java rounds the exact value of a double half to even, but prints no more digits than its shortest text has. */
+function formatNumber(value: Operand, digits: Operand): string {
+  const places = placesOf("format_number", digits);
+  if (places < 0) return "CAST(NULL AS VARCHAR)";
+  return once([isExact(value) ? value.sql : asDouble(value)], (x) => {
+    const type = isExact(value) ? value.type : scalarType("DOUBLE");
+    const rounded = bround({ sql: `abs(${x})`, type }, digits);
+    if (isExact(value)) return `CASE WHEN ${x} < 0 THEN '-' ELSE '' END || ${withCommas(decimalText(rounded, places))}`;
+    const text = `CASE WHEN abs(${x}) < 1e${DOUBLE_DIGITS - 1 - places} THEN printf('%.${places}f', abs(${x}))
+      ELSE ${decimalText(`CAST(${rounded} AS VARCHAR)`, places)} END`;
+    return `CASE WHEN isnan(${x}) THEN 'NaN' ELSE CASE WHEN signbit(${x}) THEN '-' ELSE '' END ||
+      CASE WHEN isinf(${x}) THEN '∞' ELSE ${withCommas(text)} END END`;
+  });
+}
+
+/** Returns the text of a value for one specifier of `format_string`, which is a string constant. */
+function formatted(value: Operand, specifier: Operand): string {
+  const [written, flags = "", width = "0", precision, conversion] =
+    /^%([-0,]*)(\d+)?(?:\.(\d+))?(.)$/.exec(unquoted(specifier.sql)) ?? [];
+  const padded = (text: string, pad = " ", size = width) =>
+    once(
+      [text],
+      (x) =>
+        `${flags.includes("-") ? "rpad" : "lpad"}(${x}, CAST(greatest(length(${x}), ${size}) AS INTEGER), '${pad}')`,
+    );
+  const cut = (text: string) => (precision === undefined ? text : `left(${text}, ${precision})`);
+  if (isPending(value)) return padded(cut(`coalesce(${plainText(value.sql)}, 'null')`));
+  const fits = {
+    s: isNumber(value) || isOneOf(value.type, "VARCHAR", "BOOLEAN"),
+    d: isInteger(value.type),
+    f: isNumber(value) && !isInteger(value.type),
+  }[conversion as "s" | "d" | "f"];
+  if (!fits) throw wrongType("format_string", `a value that fits ${written}`, value.type);
+  if (conversion === "s") return padded(cut(`coalesce(${scalarText(value.sql, value.type)}, 'null')`));
+  const scale = conversion === "d" ? 0 : Number(precision ?? 6);
+  return once([isExact(value) ? value.sql : asDouble(value)], (x) => {
+    const number = isExact(value)
+      ? `abs(${x})`
+      : doubleAsDecimal(`abs(${x})`, { precision: MAX_PRECISION, scale }, "CAST");
+    const digits = flags.includes(",") ? withCommas(decimalText(number, scale)) : decimalText(number, scale);
+    const isNegative = isExact(value) ? `${x} < 0` : `signbit(${x})`;
+    const filled = flags.includes("0") ? padded(digits, "0", `${width} - CAST(${isNegative} AS INTEGER)`) : digits;
+    const text = `CASE WHEN ${isNegative} THEN '-' ELSE '' END || ${filled}`;
+    const finite = isExact(value) ? text : `CASE WHEN isfinite(${x}) THEN ${text} ELSE ${floatingText(x)} END`;
+    return padded(`coalesce(${finite}, ${cut("'null'")})`);
+  });
+}
+
+/** DuckDB would keep a letter and its accents together, whereas Spark reverses the code points. */
+function reversed({ sql, type }: Operand): string {
+  if (type === UNKNOWN) return sql;
+  if (isOneOf(type, "LIST", "ARRAY")) return `list_reverse(${sql})`;
+  return `array_to_string(list_reverse(string_split(${scalarText(sql, type)}, '')), '')`;
+}
+
+/** Each element is computed from the start, so that the 31st of a month stays the 31st after February. */
+function sequence(start: Operand, stop: Operand, step?: Operand): string {
+  const both = [start, stop];
+  if (both.some(isPending)) return `[${start.sql}]`;
+  const isTime = start.type.id === stop.type.id && isOneOf(start.type, "DATE", "TIMESTAMP", "TIMESTAMP_TZ");
+  if (!isTime && !both.every(({ type }) => isInteger(type)))
+    throw wrongType("sequence", "two integers, dates or timestamps of one type", start.type);
+  if (start.type.id === "DATE" && step !== undefined && hasTimeUnit(step.sql))
+    throw new VolleyError("SQL_UNSUPPORTED", "a sequence of dates takes a step in days, months or years");
+  const { sql: type } = isTime || integerBits(start.type) >= integerBits(stop.type) ? start.type : stop.type;
+  const unit = isTime ? "INTERVAL 1 DAY" : "1";
+  return once([start.sql, stop.sql, step?.sql ?? unit], (first, last, given) => {
+    const by = step === undefined ? `(${given} * CASE WHEN ${first} <= ${last} THEN 1 ELSE -1 END)` : given;
+    const series = `generate_series(${first}, ${last}, ${by})`;
+    if (!isTime) return `CAST(${series} AS ${type}[])`;
+    const times = eachItem(`range(len(${series}) + 1)`, (index) => `CAST(${first} + ${by} * ${index} AS ${type})`);
+    const list = keptItems(times, (time) => `${time} BETWEEN least(${first}, ${last}) AND greatest(${first}, ${last})`);
+    const problem = "is a step of days for instants outside UTC. Cast them to date or timestamp_ntz";
+    const isPlain = start.type.id === "TIMESTAMP_TZ" ? `${IS_UTC} OR abs(epoch(${by})) < 86400` : "TRUE";
+    return `CASE WHEN ${isPlain} THEN ${list} ELSE ${failure(`CAST(${by} AS VARCHAR)`, problem, `${type}[]`)} END`;
+  });
+}
+
+/** Replaces, appends or, without a value, removes the field at a path. */
+function editedStruct(sql: string, type: SqlType, [name = "", ...rest]: readonly string[], value?: string): string {
+  if (type.id !== "STRUCT") throw wrongType(value === undefined ? "dropFields" : "withField", "a struct", type);
+  const isNamed = (field: Field) => field.name.toLowerCase() === name.toLowerCase();
+  if (rest.length > 0 && !type.children.some(isNamed))
+    throw new VolleyError("SQL_ANALYSIS", `there is no field "${name}" in ${type.sql}`);
+  return once([sql, value ?? "NULL"], (struct, added) => {
+    const fields = type.children.flatMap((field) => {
+      const old = `struct_extract(${struct}, ${quoteString(field.name)})`;
+      if (!isNamed(field)) return [`${quoteName(field.name)} := ${old}`];
+      if (rest.length > 0) return [`${quoteName(name)} := ${editedStruct(old, field.type, rest, value && added)}`];
+      return value === undefined ? [] : [`${quoteName(name)} := ${added}`];
+    });
+    if (value !== undefined && !type.children.some(isNamed)) fields.push(`${quoteName(name)} := ${added}`);
+    if (fields.length === 0) throw new VolleyError("SQL_ANALYSIS", "dropFields cannot remove all fields of a struct");
+    return `CASE WHEN ${struct} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+  });
+}
+
+/** The path is a string constant. The SQL for an unknown type lacks the new field, so it may not bind. */
+const EDIT_FIELD: TypedOperation = {
+  write: (struct: Operand, path: Operand, value?: Operand) =>
+    isPending(struct) ? struct.sql : editedStruct(struct.sql, struct.type, unquoted(path.sql).split("."), value?.sql),
+  mayNotBind: true,
+};
+
+export const FUNCTION_OPERATIONS = {
+  round: { write: round },
+  bround: { write: bround },
+  double: { write: asDouble },
+  truncated: { write: truncated },
+  shift_left: shift("left"),
+  shift_right: shift("right"),
+  format_number: { write: formatNumber },
+  formatted: { write: formatted },
+  bytes: unary(
+    (sql, type) => (type.id === "BLOB" ? sql : `encode(${scalarText(sql, type)})`),
+    (sql) => `encode(${plainText(sql)})`,
+  ),
+  reverse: { write: reversed },
+  sequence: { write: sequence },
+  edit_field: EDIT_FIELD,
+  text: unary(scalarText, plainText),
+  strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
+  string: unary(castText, plainText),
+  json: unary(jsonText, plainText),
+  hex: unary(hex, plainText),
+  sha2: { write: sha2 },
+} satisfies Record<string, TypedOperation>;
