@@ -16,7 +16,11 @@ const ANSWERS: Record<string, unknown[]> = JSON.parse(
 const CALLS_PER_QUERY = 12;
 
 /** The calls that fail although Spark has a value. Every other call must have Spark's values. */
-const REFUSED: readonly RegExp[] = [];
+const REFUSED: readonly RegExp[] = [
+  // Spark prints the number of days since 1970.
+  /^format_string\('%s', d\)/,
+  /^regexp_replace\(\w+, '\(\.\*\)'/,
+];
 
 const { vc, directory } = await startFixture();
 const path = join(directory, "samples");
@@ -48,9 +52,8 @@ function plain(value: unknown, expected: unknown): unknown {
   return Object.fromEntries(entries.map(([key, item]) => [key, plain(item, at(key))]));
 }
 
-/** Their values depend on the order of the rows in a group. Over a window, they are compared in expressions.ts. */
-const ANY_VALUE = /^(first|last|listagg)$/;
-const ANY_ORDER = /^collect_/;
+/** The order of their elements, or characters, depends on the order of the rows in a group. */
+const ANY_ORDER = /^(collect_|listagg)/;
 /** Their rounding errors depend on the order and the method of summation. */
 const SUMMED = /^(avg|mean|corr|covar|var|stddev|skewness|kurtosis)/;
 
@@ -60,11 +63,12 @@ interface Case extends Pick<SampleCall, "name" | "shape" | "text" | "inSpark"> {
 
 /** Returns the call of the typed function, if there is one and it takes the same operands. */
 function typedCall({ name, operands, shape }: SampleCall): Case["typed"] {
+  // A flag, an expression or a decimal is not written as in SQL.
   const [, typed] = Object.entries(F).find(([other]) => other.toLowerCase() === name.replaceAll("_", "")) ?? [];
   if (
     typeof typed !== "function" ||
     shape === "generator" ||
-    operands.some((text) => /^(interval|-id|true|false)/.test(text))
+    operands.some((text) => /^(-id|true|false|[^'].* )|^interval|^0\.\d*0$/.test(text))
   )
     return undefined;
   if (shape !== "window" && !operands.some((text) => text in schema)) return undefined;
@@ -135,15 +139,17 @@ describe.each([
         const value = shape === "generator" ? own.map((row) => Object.values(row).slice(1)) : own[0]?.[`c${index}`];
         const expected = ANSWERS[inSpark]?.[key];
         const written = (result: unknown) =>
-          JSON.stringify(ANY_ORDER.test(name) ? (result as unknown[]).map(String).sort() : result, sortedKeys);
+          JSON.stringify(
+            ANY_ORDER.test(name) ? result && Array.from(result as unknown[], String).sort() : result,
+            sortedKeys,
+          );
         const actual = plain(value, expected);
         const isNear =
           SUMMED.test(name) &&
           typeof expected === "number" &&
           typeof actual === "number" &&
           Math.abs(actual - expected) <= 1e-6 * Math.max(1e-6, Math.abs(expected));
-        const isFree = ANY_VALUE.test(name) && distribute === "always";
-        return isNear || isFree || written(actual) === written(expected)
+        return isNear || written(actual) === written(expected)
           ? []
           : [`${key}: ${written(actual)} instead of ${written(expected)}`];
       });
@@ -157,9 +163,7 @@ describe.each([
     async (shape) => {
       const keysToCases = new Map<string, Case[]>();
       for (const each of cases.filter((other) => other.shape === shape)) {
-        const keys = (ANSWERS[each.inSpark] as unknown[])
-          .flatMap((value, key) => (value === "error" ? [] : [key]))
-          .join();
+        const keys = (ANSWERS[each.inSpark] ?? []).flatMap((value, key) => (value === "error" ? [] : [key])).join();
         if (keys !== "") keysToCases.set(keys, [...(keysToCases.get(keys) ?? []), each]);
       }
       const all: string[] = [];

@@ -59,7 +59,6 @@ export const SAMPLE_COLUMNS: Record<string, [spark: string, volley: string, valu
   d: ["date", "date", ["2024-01-31", "2024-02-29", null, "2023-12-31", "2024-03-10"]],
   d2: ["date", "date", ["2024-05-31", "2024-02-27", "2024-01-31"]],
   t: ["timestamp", "timestamptz", INSTANTS],
-  t2: ["timestamp", "timestamptz", ["2024-03-11T09:00:00Z", "2024-11-03T09:00:00Z"]],
   wall: ["string", "varchar", ["2024-03-10 02:30:00", "2024-11-03 01:30:00", null, "1969-12-31 23:59:59"]],
   zone: [
     "string",
@@ -151,8 +150,8 @@ const KINDS: Record<string, string[]> = {
   bits: ["256"],
   charset: ["'utf-8'", "'ISO-8859-1'", "'US-ASCII'"],
   time: ["t", "d", "wall"],
-  date: ["d", "d2"],
-  instant: ["t", "t2"],
+  date: ["d", "date_add(d, 5)"],
+  instant: ["t", "t + interval 20 hours"],
   dated: ["wall"],
   step: ["interval 1 month", "interval -2 days", "interval 7 hours"],
   zone: ["zone", "'America/New_York'"],
@@ -188,7 +187,7 @@ export const WITHOUT_FIXED_VALUES = [
   "grouping",
 ];
 
-const WINDOW_FUNCTIONS = /^(lag|lead|nth_value|ntile|row_number|\w*rank|cume_dist)$/;
+const WINDOW_FUNCTIONS = /^(first|last|lag|lead|nth_value|ntile|row_number|\w*rank|cume_dist)$/;
 
 /** How Spark's SQL writes the functions that only its DataFrames have by these names. */
 const SPELLINGS: Record<string, (...operands: string[]) => string> = {
@@ -196,6 +195,8 @@ const SPELLINGS: Record<string, (...operands: string[]) => string> = {
   bitwise_and: (x, y) => `${x} & ${y}`,
   bitwise_or: (x, y) => `${x} | ${y}`,
   bitwise_xor: (x, y) => `${x} ^ ${y}`,
+  // Volley's count is exact.
+  approx_count_distinct: (x) => `count(distinct ${x})`,
   count_distinct: (...values) => `count(distinct ${values.join(", ")})`,
   sum_distinct: (x) => `sum(distinct ${x})`,
   product: (x) => `if(count(${x}) = 0, null, aggregate(collect_list(${x}), 1D, (a, b) -> a * b))`,
@@ -227,7 +228,7 @@ function operandsOf(written: readonly string[]): string[][] {
 /** Further operands, where the combinations of the kinds miss an important case. */
 const FURTHER: Record<string, string[][]> = {
   format_string: [
-    ["'%08.2f|%,d|%-5d|%.2s'", "x", "i", "n", "s"],
+    ["'%08.2f|%,d|%-5d|%.2s'", "x", "i", "n", "p"],
     ["'%s %f %s'", "x", "f", "b"],
   ],
   format_number: [
@@ -237,12 +238,23 @@ const FURTHER: Record<string, string[][]> = {
     ["i", "1"],
     ["x", "16"],
   ],
+  regexp_replace: [
+    ["s", "' *'", "''"],
+    ["s", "'^ *'", "'-'"],
+  ],
+  corr: [["x", "y"]],
+  median: [["x"]],
+  percentile: [["x", "0.5"]],
   bround: [
     ["x", "2"],
     ["y", "2"],
     ["m", "1"],
     ["m", "0"],
     ["x", "-1"],
+  ],
+  sequence: [
+    ["d", "d2", "interval 1 month"],
+    ["d2", "d", "interval -1 month"],
   ],
   try_divide: [
     ["m", "m"],

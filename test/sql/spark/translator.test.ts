@@ -55,7 +55,7 @@ describe("values", () => {
 
 it.each([
   ["select strftime(d, '%Y')", "the function strftime"],
-  ["select `log2`(8)", "the function log2"],
+  ["select `gamma`(8)", "the function gamma"],
   ["select constructor(1)", "the function constructor"],
   ["select main.log(8)", "the qualified function log"],
   ["select distinct on (a) log(a) from t", "DISTINCT ON"],

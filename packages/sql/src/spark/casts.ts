@@ -136,6 +136,7 @@ export function asInstant(value: string, onError: OnError = { instead: "tryToTim
     value,
     (x) => `CASE WHEN ${isInstant(x)} THEN CAST(${x} AS TIMESTAMPTZ)
       WHEN ${isText(x)} THEN ${fromText(x, parseInstant, "TIMESTAMPTZ", onError, "is not a timestamp")}
+      WHEN typeof(${x}) IN ('DOUBLE', 'FLOAT') THEN make_timestamptz(CAST(trunc(CAST(${x} AS DOUBLE) * 1e6) AS BIGINT))
       WHEN ${isNumber(x)} THEN to_timestamp(CAST(${x} AS DOUBLE)) ELSE ${instantAt(`CAST(${x} AS TIMESTAMP)`)} END`,
   );
 }

@@ -32,6 +32,19 @@ function regexpExtract(value: string, regex: string, group = "1"): string {
   );
 }
 
+/** Java also replaces an empty match that directly follows another match, and RE2 does not. */
+function regexpReplace(value: string, regex: string, replacement: string): string {
+  const by = re2Replacement(replacement);
+  return choose(value, (text) => {
+    const replaced = `regexp_replace(${text}, ${regex}, ${by}, 'g')`;
+    const replacements = String.raw`strlen(regexp_replace(${text}, ${regex}, '\0.', 'g')) - strlen(${text})`;
+    const problem =
+      "has an empty match right after another match. Change the regular expression, for example from * to +";
+    return `CASE WHEN regexp_replace('', ${regex}, ${by}) = '' THEN ${replaced}
+      WHEN ${replacements} <> len(regexp_extract_all(${text}, ${regex})) THEN ${failure(text, problem, "VARCHAR")} ELSE ${replaced} END`;
+  });
+}
+
 /** A group that takes no part in a match is empty. */
 function allMatches(text: string, regex: string, group = "1"): string {
   return eachItem(`regexp_extract_all(${text}, ${regex}, ${integer(group)})`, (match) => `coalesce(${match}, '')`);
@@ -221,13 +234,9 @@ export const TEXT_FUNCTIONS = {
     constant: REGEX,
   }),
   regexp_extract_all: entry("text regex group?", allMatches, { constant: REGEX }),
-  regexp_replace: entry(
-    "text regex replacement",
-    (text, regex, by) => `regexp_replace(${text}, ${regex}, ${re2Replacement(by)}, 'g')`,
-    {
-      constant: REGEX,
-    },
-  ),
+  regexp_replace: entry("text regex replacement", regexpReplace, {
+    constant: REGEX,
+  }),
   repeat: entry("text count", (text, times) => `repeat(${asText(text)}, ${asInteger(times)})`),
   replace: entry("text part part?", (text, search, by = "''") => `replace(${text}, ${search}, ${by})`),
   reverse: byType("reverse", "text | list | integer"),
