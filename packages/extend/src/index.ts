@@ -61,6 +61,10 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 /** @internal */
 export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
 /** @internal */
+export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
+/** @internal */
+export { type AnyNode, childrenOf, isFunctionNode, isNode } from "@volley/engine/analysis/syntax.js";
+/** @internal */
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 /** @internal */
 export { formatTable } from "@volley/engine/lib/text/format-table.js";

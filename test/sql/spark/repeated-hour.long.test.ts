@@ -35,6 +35,9 @@ describe.each(["auto", "always"] as const)(
       "v where i in ('2020-01-01 15:00:0Z', '2024-11-03 7:30:0+02:00')",
       "v where array(i) <> array(timestamp_ntz '2024-06-01 08:00:00')",
       "v where i = s",
+      "v where '2024-11-03 01:30:00' in (select i from v)",
+      "v where ('2024-11-03 01:30:00', 1) in (select i, 1 from v)",
+      "v where '2024-11-03 01:30:00' in (select t from v)",
       "v where i in ('2020-01-01 10:00:00', '2024-11-03 01:30:00')",
       "v where i < '2024-11-03 01:15:00-05:00'",
       "v where i - t = i - i and t - i = i - i",
@@ -45,6 +48,9 @@ describe.each(["auto", "always"] as const)(
 
     it.each([
       "array(t) = array(i)",
+      "(t, 1) <= (i, 1)",
+      "((t, 1), 1) = ((i, 1), 1)",
+      "(array(i), 1) = (array(t), 1)",
       "named_struct('a', t) = named_struct('a', i)",
       "coalesce(array(t), array(i))[0] = i",
     ])("fails only for the repeated hour in %s", async (condition) => {
@@ -76,6 +82,15 @@ describe.each(["auto", "always"] as const)(
       await expect(session[method](`select 1 from v where ${condition}`).count()).rejects.toThrow(
         "would ignore timeZone",
       );
+    });
+
+    it.each([
+      "(i, 1) = (s, 1)",
+      "('2020-01-01 10:00:00', 1) in ((i, 1))",
+      "array(s) = array(i)",
+      "struct(s as a) = struct(i as a)",
+    ])("is refused as text in %s", async (condition) => {
+      await expect(count(`select 1 from v where ${condition}`)).rejects.toThrow("Cast the text to timestamp");
     });
 
     it("is converted by the methods of a DataFrame", async () => {

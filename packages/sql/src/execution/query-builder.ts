@@ -18,7 +18,9 @@ import { scanRequests } from "../logical/scan-requests.js";
 import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
 import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
+import { ROW_POSITION, replaceCalls } from "../spark/placeholders.js";
 import { specialize } from "../spark/specialize.js";
+import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
@@ -28,7 +30,7 @@ import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
-import type { FunctionDefinition } from "./user-function.js";
+import { FunctionDefinition, withCastArguments } from "./user-function.js";
 import { variesBetweenRuns } from "./varying-queries.js";
 
 /** A query, and the names of its columns. */
@@ -79,6 +81,8 @@ export interface QueryNode {
 const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
 const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
+
+const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false);
 
 export class QueryBuilder {
   readonly action: Action;
@@ -406,8 +410,10 @@ export class QueryBuilder {
     const known = this.#executables.get(query);
     if (known !== undefined) return known;
     const { analyzer } = this.action;
-    await this.#declareFunctions();
-    const typed = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    let sites = 0;
+    const positioned = replaceCalls(written, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
+    const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
     const sql = await specialize(analyzer, {
       sql: typed,
       timeZone: this.action.settings.timeZone,

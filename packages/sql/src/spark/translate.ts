@@ -6,7 +6,10 @@
 
 import { VolleyError } from "volley";
 import { quoteName, quoteString } from "../base/sql-text.js";
-import { overWindow, SPARK_FUNCTIONS, type SparkFunction, structOf } from "./function-table.js";
+import { SPARK_FUNCTIONS } from "./function-table.js";
+import { overWindow } from "./functions/aggregate.js";
+import type { SparkFunction } from "./functions/entry.js";
+import { structOf } from "./functions/nested.js";
 import { deferredCall, INTERPOLATED } from "./placeholders.js";
 import { toRe2 } from "./regex.js";
 import { VALUE_MARK } from "./templates.js";
@@ -75,6 +78,13 @@ const CAST_TYPE =
 /** @throws SQL_UNSUPPORTED outside the subset, SQL_PARSE, SQL_ANALYSIS for a missing parameter, or INVALID_ARGUMENT */
 export function translate(text: SparkText): Translation {
   return new Translator(text).run();
+}
+
+/** The functions whose operands have a syntax of their own. */
+const SPECIAL_FUNCTIONS = words("cast try_cast struct named_struct range");
+
+export function isSparkFunction(name: string): boolean {
+  return Object.hasOwn(SPARK_FUNCTIONS, name) || SPECIAL_FUNCTIONS.has(name);
 }
 
 class Translator {
@@ -310,6 +320,8 @@ class Translator {
     const hasClauses = is(rest[0], "over") || sql !== call;
     if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
     if (is(rest[0], "over")) sql = overWindow(sql, this.#sequence(rest.splice(0, 2).slice(1)));
+    if (entry.position !== undefined)
+      return { sql: `${entry.position(operands[0] ?? "")} AS pos, ${sql}`, columnName: "col" };
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
     const isGenerated = entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);

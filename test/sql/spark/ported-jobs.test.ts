@@ -1,0 +1,173 @@
+/** What jobs that are ported from PySpark rely on, besides the values of functions. */
+
+import { describe, expect, it } from "vitest";
+import * as F from "volley/sql";
+import { startFixture } from "../fixture.ts";
+
+const { vc } = await startFixture();
+
+describe.each(["auto", "always"] as const)("with distribute: %s", async (distribute) => {
+  const session = await F.SqlSession.create(vc, { distribute });
+  const rows = session.createDataFrame([
+    { Item: "tea", price: 17.6, tip: 10 },
+    { Item: "jam", price: -1.5, tip: null },
+  ]);
+  const valuesOf = async (frame: F.DataFrame<{ v: unknown }>) => (await frame.collect()).map(({ v }) => v);
+
+  it("finds registered functions in expr and sparkExpr", async () => {
+    const spark = rows.select(() => ({ v: F.sparkExpr`concat(Shout(item), 'shout(')` }));
+    await expect(spark.collect()).rejects.toThrow("the function shout");
+    session.udf.register(
+      "shout",
+      F.udf((text) => `${text}!`, { args: ["varchar"], returns: "varchar" }),
+    );
+    expect(await valuesOf(spark)).toEqual(["tea!shout(", "jam!shout("]);
+    const duck = rows.select((c) => ({ v: F.expr`SHOUT (shout(${c.Item})) || 'shout('` }));
+    expect(await valuesOf(duck)).toEqual(["tea!!shout(", "jam!!shout("]);
+  });
+
+  it("replaces a column that is named in another case", async () => {
+    const replaced = rows.withColumn("ITEM", (c) => F.upper(c.Item));
+    expect(await replaced.columns()).toEqual(["ITEM", "price", "tip"]);
+    expect(await replaced.first()).toEqual({ ITEM: "TEA", price: 17.6, tip: 10 });
+    await expect(rows.withColumns((c) => ({ a: c.tip, A: c.price })).collect()).rejects.toThrow("two columns");
+  });
+
+  it("converts the arguments of a UDF as cast does, on every route", async () => {
+    const same = F.udf((n) => n, { args: ["integer"], returns: "integer" });
+    session.udf.register("same", same);
+    for (const frame of [
+      rows.select((c) => ({ v: same(c.price) })),
+      rows.select(() => ({ v: F.expr`same(price)` })),
+      session.sql<{ v: unknown }>`select same(price) v from ${rows}`,
+      session.sql<{ v: unknown }>`select price.same() v from ${rows}`,
+      session.sparkSql<{ v: unknown }>`select same(price) v from ${rows}`,
+    ])
+      expect(await valuesOf(frame)).toEqual([17, -1]);
+    await expect(session.sql`select same('4.99')`.collect()).rejects.toThrow("decimal(38, 18)");
+    const text = F.udf((value) => value, { args: ["varchar"], returns: "varchar" });
+    expect(await valuesOf(rows.select((c) => ({ v: text(F.expr`${c.price} * 1e7`) })))).toEqual(["1.76E8", "-1.5E7"]);
+  });
+
+  it("reads text with a fraction as Spark 3 did, by the advice of the error", async () => {
+    const texts = session.createDataFrame([{ s: "4.99" }, { s: "-4.99" }, { s: "many" }]);
+    await expect(texts.select((c) => ({ v: c.s.cast("int") })).collect()).rejects.toThrow("decimal(38, 18) first");
+    const advised = texts.select((c) => ({ v: c.s.tryCast("decimal(38, 18)").tryCast("int") }));
+    expect(await valuesOf(advised)).toEqual([4, -4, null]);
+  });
+
+  it("refuses a default after a column, but not after an ordinary value", async () => {
+    expect(() => rows.agg((c) => ({ v: F.avg(c.tip ?? 0) }))).toThrow("coalesce");
+    expect(() => rows.agg((c) => ({ v: F.avg(c.tip) ?? 0 }))).toThrow("coalesce");
+    expect(() => rows.withColumn("v", ({ tip }) => tip.plus(1) || 0)).toThrow("coalesce");
+    expect(() => rows.orderBy((c) => c["tip"] ?? c.price)).toThrow("coalesce");
+    expect(() => rows.join(rows, (a, b) => a.price.eq(b.tip ?? 0))).toThrow("coalesce");
+    const options: { tip?: number } = {};
+    const quiet = rows.select((c) => ({
+      v: F.coalesce(c.tip, options.tip ?? [options].map((c) => c.tip ?? 3)[0] ?? 0),
+    }));
+    expect(await valuesOf(quiet)).toEqual([10, 3]);
+  });
+
+  it("has selectExpr, toDF and transform", async () => {
+    const selected = rows.selectExpr("*", "cast(price as int) whole -- truncated", "sqrt(tip - 1) as root");
+    expect(await selected.transform((all) => all.select("whole", "root").toDF("a", "b")).collect()).toEqual([
+      { a: 17, b: 3 },
+      { a: -1, b: null },
+    ]);
+    await expect(rows.toDF("a").collect()).rejects.toThrow("toDF has 1 names");
+  });
+
+  it("has summary and approxQuantile", async () => {
+    const numbers = session.createDataFrame(
+      [4, 1, null, 3, 2].map((n) => ({ n, none: Number.NaN })),
+      { n: "integer", none: "double" },
+    );
+    const summary = await numbers.select("n").summary().collect();
+    expect(summary.map(({ n }) => n)).toEqual(["4", "2.5", "1.2909944487358056", "1", "1", "2", "3", "4"]);
+    expect(await numbers.approxQuantile("n", [0, 0.5, 0.51, 1], 0.1)).toEqual([1, 2, 3, 4]);
+    expect(await numbers.approxQuantile(["n", "none"], [0.25], 0)).toEqual([[1], []]);
+    expect(() => numbers.summary("median")).toThrow("75%");
+  });
+
+  it.each([undefined, 7])("samples each stratum by its fraction, with the seed %s", async (seed) => {
+    const keyed = session.range(4000).withColumn("k", (c) => c.id.mod(4));
+    const sample = keyed.sampleBy(
+      "k",
+      new Map([
+        [0, 1],
+        [1, 0.5],
+        [2, 0],
+      ]),
+      seed,
+    );
+    const [all, half, ...others] = await sample.groupBy("k").count().orderBy("k").collect();
+    expect([all, others]).toEqual([{ k: 0, count: 1000 }, []]);
+    expect(Math.abs((half?.count ?? 0) - 500)).toBeLessThan(120);
+  });
+
+  it("repeats the draws of a seed, and no draw of another partition", async () => {
+    const ids = session.createDataFrame(
+      vc.parallelize(
+        Array.from({ length: 6000 }, (_, id) => ({ id })),
+        3,
+      ),
+      { id: "integer" },
+    );
+    const draws = ids.select((c) => ({
+      id: c.id,
+      v: F.rand(42),
+      same: F.sparkExpr<number>`rand(42)`,
+      other: F.rand(43),
+      z: F.randn(1),
+    }));
+    const first = await draws.collect();
+    expect(await draws.collect()).toEqual(first);
+    expect(await valuesOf(draws.select("v"))).toEqual(first.map(({ v }) => v));
+    expect(first.filter(({ v, same }) => v !== same || v < 0 || v >= 1)).toEqual([]);
+    expect(new Set(first.flatMap(({ v, other }) => [v, other])).size).toBe(12_000);
+    expect(await draws.where((c) => c.v.lt(0.3)).count()).toBe(first.filter(({ v }) => v < 0.3).length);
+    expect(await valuesOf(draws.cache().where((c) => c.id.ge(5990)))).toEqual(first.slice(5990).map(({ v }) => v));
+    const moments = await draws
+      .agg((c) => ({ v: F.mean(c.v), z: F.mean(c.z), spread: F.stddev(c.z), r: F.corr(c.v, c.other) }))
+      .first();
+    expect(moments).toEqual({
+      v: expect.closeTo(0.5, 1),
+      z: expect.closeTo(0, 1),
+      spread: expect.closeTo(1, 1),
+      r: expect.closeTo(0, 1),
+    });
+    const unseeded = await ids.select(() => ({ v: F.rand(), z: F.randn(), key: F.uuid() })).collect();
+    expect(new Set(unseeded.flatMap(Object.values)).size).toBe(18_000);
+  });
+
+  it("fills forward with last, marks totals with grouping, and fails with raiseError", async () => {
+    const filled = rows.select((c) => ({
+      v: F.last(c.tip, { ignoreNulls: true }).over(F.Window.orderBy(c.price.desc())),
+    }));
+    expect(await valuesOf(filled)).toEqual([10, 10]);
+    expect(await valuesOf(rows.agg((c) => ({ v: F.last(c.tip, { ignoreNulls: true }) })))).toEqual([10]);
+    expect(
+      await valuesOf(
+        rows
+          .rollup("Item")
+          .agg((c) => ({ v: F.grouping(c.Item) }))
+          .orderBy("v"),
+      ),
+    ).toEqual([0, 0, 1]);
+    const checked = (least: number) =>
+      rows.select((c) => ({ v: F.when(c.price.gt(least), c.price).otherwise(F.raiseError("too cheap")) }));
+    expect(await valuesOf(checked(-2))).toEqual([17.6, -1.5]);
+    await expect(checked(0).collect()).rejects.toThrow("too cheap");
+  });
+
+  it("returns the positions of posexplode, and refuses a default in a lambda", async () => {
+    const lists = session.createDataFrame([{ xs: ["a", "b"] }, { xs: [] }], { xs: "varchar[]" });
+    expect(await lists.select((c) => F.posexplodeOuter(c.xs)).collect()).toEqual([
+      { pos: 0, col: "a" },
+      { pos: 1, col: "b" },
+      { pos: null, col: null },
+    ]);
+    expect(() => lists.withColumn("v", (c) => F.transform(c.xs, (x) => x ?? "none"))).toThrow("coalesce");
+  });
+});
