@@ -1,6 +1,6 @@
 /** Files through which a test and its tasks signal each other across processes. */
 
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
@@ -10,6 +10,23 @@ export function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "markers-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   return directory;
+}
+
+/** Counts calls in any process. Unlike an accumulator, it also counts those of a partition that is computed again. */
+export class CallCounter {
+  readonly path = join(temporaryDirectory(), "calls");
+
+  constructor() {
+    writeFileSync(this.path, "");
+  }
+
+  add(): void {
+    appendFileSync(this.path, ".");
+  }
+
+  get value(): number {
+    return statSync(this.path).size;
+  }
 }
 
 /** Resolves when a task has created the file. */

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { mapReduce } from "volley/mapreduce";
 import { liveHeapBytes } from "../../kit/live-bytes.ts";
-import { startCluster } from "../../kit/local-cluster.ts";
+import { startCluster } from "../../kit/local-cluster.js";
+import { CallCounter } from "../../kit/marker-files.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "volley-mapreduce-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -12,10 +13,10 @@ afterAll(() => rmSync(directory, { recursive: true }));
 it("counts a map task once if it runs again after its executor was killed", { timeout: 120_000 }, async () => {
   const vc = await startCluster({ logLevel: "silent" }, 1);
   const marker = join(directory, "killed");
-  const mapperCalls = vc.longAccumulator();
+  const mapperCalls = new CallCounter();
   const job = mapReduce({
     mapper(key: number, value: number) {
-      mapperCalls.add(1);
+      mapperCalls.add();
       return [[key % 10, value]];
     },
     reducer(key, values) {

@@ -22,6 +22,7 @@ import { Prng } from "@volley/engine/lib/math/prng.js";
 import { readBlockFile } from "@volley/executor/internal/io/read-block-file.js";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { StorageLevel, VolleyContext } from "volley";
+import { CallCounter } from "../../kit/marker-files.ts";
 
 const crc32 = zlibCrc32 as (bytes: Uint8Array) => number;
 const FLIPS = 1_000;
@@ -89,11 +90,11 @@ it("each of a thousand flipped bits is detected", () => {
 
 it("corrupt, truncated or missing cached partitions are recomputed", async () => {
   const vc = await start("local-cluster[2,1,256]");
-  const computed = vc.longAccumulator();
+  const computed = new CallCounter();
   const cached = vc
     .range(0, 60_000, 1, 6)
     .map((index) => {
-      computed.add(1);
+      computed.add();
       return `${index}`;
     })
     .persist(StorageLevel.DISK_ONLY);

@@ -6,6 +6,7 @@
 import { describe, expect, it } from "vitest";
 import { StorageLevel, type VolleyContext, type VolleyError } from "volley";
 import { added, pidsOf, removed, startCluster } from "../../kit/local-cluster.js";
+import { CallCounter } from "../../kit/marker-files.ts";
 import { isRunning } from "../../kit/script-process.js";
 
 /** Resolves when the executor reports a running task. A task that the driver has launched may still be in transit. */
@@ -20,17 +21,17 @@ const untilRunningTask = (vc: VolleyContext, executorId: string) =>
 
 /** Groups whose map side and cached parents count what they compute. */
 function counted(vc: VolleyContext, level: StorageLevel) {
-  const [cachedRows, mapped] = [vc.longAccumulator(), vc.longAccumulator()];
+  const [cachedRows, mapped] = [new CallCounter(), new CallCounter()];
   const cached = vc
     .range(0, 8_000, 1, 8)
     .map((x) => {
-      cachedRows.add(1);
+      cachedRows.add();
       return x;
     })
     .persist(level);
   const groups = cached
     .map((x) => {
-      mapped.add(1);
+      mapped.add();
       return [x % 10, x];
     })
     .groupByKey(4)

@@ -3,6 +3,7 @@
 import { expect, it } from "vitest";
 import { StorageLevel, type VolleyContext, type VolleyError } from "volley";
 import { pidsOf, removed, sharedCluster, startCluster } from "../../kit/local-cluster.js";
+import { CallCounter } from "../../kit/marker-files.ts";
 
 const cluster = sharedCluster();
 
@@ -30,11 +31,11 @@ it("spills to disk under memory pressure even if the RDD was MEMORY_ONLY, whethe
 
 it("stays when the RDD is unpersisted, because its lineage is gone", async () => {
   const vc = await cluster();
-  const computed = vc.longAccumulator();
+  const computed = new CallCounter();
   const rows = vc
     .range(0, 100, 1, 4)
     .map((x) => {
-      computed.add(1);
+      computed.add();
       return x;
     })
     .localCheckpoint();

@@ -3,13 +3,13 @@
  * recomputed.
  */
 
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { VolleyError } from "volley";
 import { added, pidsOf, removed, startCluster } from "../../kit/local-cluster.js";
-import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { CallCounter } from "../../kit/marker-files.ts";
 import { isRunning } from "../../kit/script-process.js";
 
 it("a killed executor is detected by its exit and replaced", async () => {
@@ -47,18 +47,19 @@ it("only the map outputs and cached partitions of the lost executor are recomput
   const vc = await startCluster();
   const mapped = vc.longAccumulator();
   const cachedRows = vc.longAccumulator();
-  const log = join(temporaryDirectory(), "computed");
+  const cachedPartitions = new CallCounter();
+  const mappedPartitions = new CallCounter();
   const cached = vc
     .range(0, 8_000, 1, 8)
     .map((x) => {
-      if (x % 1_000 === 0) appendFileSync(log, "cached\n");
+      if (x % 1_000 === 0) cachedPartitions.add();
       cachedRows.add(1);
       return x;
     })
     .cache();
   const groups = cached
     .map((x) => {
-      if (x % 1_000 === 0) appendFileSync(log, "mapped\n");
+      if (x % 1_000 === 0) mappedPartitions.add();
       mapped.add(1);
       return [x % 10, x];
     })
@@ -79,12 +80,9 @@ it("only the map outputs and cached partitions of the lost executor are recomput
   await loss;
   expect(await answer()).toEqual(expected);
   // Some partitions were recomputed, but not all, and they add nothing to the accumulators.
-  for (const step of ["cached", "mapped"]) {
-    const computed = readFileSync(log, "utf8")
-      .split("\n")
-      .filter((line) => line === step);
-    expect(computed.length).toBeGreaterThan(8);
-    expect(computed.length).toBeLessThan(16);
+  for (const { value } of [cachedPartitions, mappedPartitions]) {
+    expect(value).toBeGreaterThan(8);
+    expect(value).toBeLessThan(16);
   }
   expect([cachedRows.value, mapped.value]).toEqual([8_000, 8_000]);
 }, 40_000);

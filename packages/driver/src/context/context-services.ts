@@ -93,7 +93,7 @@ export class ContextServices implements RddServices, DriverOwner {
     // Lineages, and what they have stored.
     const settings = new RddSettingsTable();
     const metadata = new MetadataStore(settings);
-    const stored = new StoredResults<JobCapture>({ driver, settings, metadata, sources, gc });
+    const stored = new StoredResults<JobCapture>({ driver, settings, metadata, sources, gc, shared: closures.shared });
     const listeners = jobListeners(driver, metadata);
     const lineage = new Lineage({ settings, metadata, stored, listeners });
     const checkpoints = new Checkpoints(driver.config.applicationId, lineage, stored);

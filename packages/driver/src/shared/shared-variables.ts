@@ -182,6 +182,17 @@ export class SharedVariables {
     }
     return updates.map(({ update }) => update);
   }
+
+  /** After an RDD's cache has been dropped on purpose, its partitions count again when they are computed. */
+  forgetCounted(rddId: number): void {
+    for (const reference of this.#accumulators.values()) {
+      const accumulator = reference.deref();
+      const counted = accumulator && this.#counted.get(accumulator);
+      for (const name of counted ?? []) {
+        if (name.startsWith(`rdd_${rddId}_`)) counted?.delete(name);
+      }
+    }
+  }
 }
 
 /**

@@ -41,6 +41,7 @@ export interface StoredResultsParts {
   readonly metadata: MetadataStore;
   readonly sources: Pick<SourceStore, "remove">;
   readonly gc: Pick<GcScheduler, "released">;
+  readonly shared: { forgetCounted(rddId: number): void };
 }
 
 /** What is freed when the garbage collector has found a node or a capture. It must not refer to either. */
@@ -104,7 +105,8 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
 
   /** Frees the cached partitions of an RDD, in all versions. */
   async #dropBlocks(rddId: number): Promise<void> {
-    const { driver, gc } = this.#parts;
+    const { driver, gc, shared } = this.#parts;
+    shared.forgetCounted(rddId);
     gc.released("rdd", rddId);
     if (!driver.isStopped) await driver.releaseRdd(rddId);
   }

@@ -77,12 +77,19 @@ export function binaryClassificationEvaluator<
   });
 }
 
+const isVector = (value: unknown): value is Vector => typeof value === "object" && value !== null;
+
+/** The probabilities of more than two classes belong to another model. */
+function defaultScoreCol({ probability, rawPrediction }: Record<string, unknown>): string {
+  const isOfOtherModel = rawPrediction !== undefined && isVector(probability) && sizeOf(probability) > 2;
+  return probability === undefined || isOfOtherModel ? "rawPrediction" : "probability";
+}
+
 /** Scores may be infinite, as those of a model that was fitted to one class are. */
 function scoreRow({ labelCol, rawPredictionCol, weightCol }: Settings, row: unknown): [score: number, counts: Counts] {
-  const scoreCol = rawPredictionCol ?? (asRow(row).probability === undefined ? "rawPrediction" : "probability");
+  const scoreCol = rawPredictionCol ?? defaultScoreCol(asRow(row));
   const raw = asRow(row)[scoreCol];
-  const isPair = typeof raw === "object" && raw !== null && sizeOf(raw as Vector) === 2;
-  const score = isPair ? elementAt(raw as Vector, 1) : toNumber(raw);
+  const score = isVector(raw) && sizeOf(raw) === 2 ? elementAt(raw, 1) : toNumber(raw);
   if (typeof score !== "number" || Number.isNaN(score))
     throw wrongValue(asRow(row), scoreCol, "numbers or vectors of two numbers");
   const label = readIndex(row, labelCol, 2, "classes");
