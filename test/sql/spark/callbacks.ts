@@ -59,6 +59,11 @@ export const CALLBACKS: (readonly [text: string, typed: Typed])[] = [
     "if(box is null, null, struct(s as u, box.w as w, n + 1 as z))",
     (c) => c.box.withField("u", c.s).withField("z", c.n.plus(1)),
   ],
+  [
+    "if(box is null, null, struct(if(box.w is null, null, struct(n as a, box.w.b as b)) as w))",
+    (c) => c.box.dropFields("u").withField("w.a", c.n),
+  ],
+  ["to_json(if(box is null, null, struct(box.u as u)))", (c, F) => F.toJson(c.box.dropFields("w"))],
   ["if(box is null, null, n) * 2", (c) => c.box.withField("z", c.n).getField("z").times(2)],
   [
     "if(box is null, null, struct(if(box.w is null, null, struct(box.w.b as b)) as w))",

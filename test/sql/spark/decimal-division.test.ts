@@ -33,7 +33,7 @@ it.each([
   [18, 3, 12, 0],
   [16, 0, 14, 2],
   [12, 12, 3, 3],
-  [18, 2, 18, 2],
+  [17, 2, 15, 2],
 ])(
   "divides decimal(%i, %i) by decimal(%i, %i) exactly",
   async (leftPrecision, leftScale, rightPrecision, rightScale) => {

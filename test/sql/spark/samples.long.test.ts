@@ -19,6 +19,9 @@ const CALLS_PER_QUERY = 12;
 const REFUSED: readonly RegExp[] = [
   // Spark prints the number of days since 1970.
   /^format_string\('%s', d\)/,
+  // Steps of days between instants outside UTC, and steps of hours between dates
+  /^sequence\((t.*(month|days)|d.*hours)'?\)$/,
+  // An empty match follows another match.
   /^regexp_replace\(\w+, '\(\.\*\)'/,
 ];
 

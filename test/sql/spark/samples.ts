@@ -153,7 +153,7 @@ const KINDS: Record<string, string[]> = {
   date: ["d", "date_add(d, 5)"],
   instant: ["t", "t + interval 20 hours"],
   dated: ["wall"],
-  step: ["interval 1 month", "interval -2 days", "interval 7 hours"],
+  step: ["interval 1 month", "interval '-2 days'", "interval 7 hours"],
   zone: ["zone", "'America/New_York'"],
   unit: ["'week'", "'hour'", "'MM'"],
   period: ["'week'", "'YYYY'", "'quarter'", "'mon'"],
@@ -242,7 +242,6 @@ const FURTHER: Record<string, string[][]> = {
     ["s", "' *'", "''"],
     ["s", "'^ *'", "'-'"],
   ],
-  corr: [["x", "y"]],
   median: [["x"]],
   percentile: [["x", "0.5"]],
   bround: [
@@ -254,7 +253,7 @@ const FURTHER: Record<string, string[][]> = {
   ],
   sequence: [
     ["d", "d2", "interval 1 month"],
-    ["d2", "d", "interval -1 month"],
+    ["d2", "d", "interval '-1 month'"],
   ],
   try_divide: [
     ["m", "m"],

@@ -55,6 +55,6 @@ export async function boundPlan(
     { values: { sql }, types: { sql: duckdb().VARCHAR } },
   );
   // DuckDB writes constants that are not finite as bare words, which JSON does not have.
-  const plan = JSON.parse(String(row?.[0]).replace(/(?<=[^\\]":)-?(NaN|Infinity)\b/g, "null")) as { error: boolean };
+  const plan = JSON.parse(String(row?.[0]).replace(/(?<=[^\\]":)-?(NaN|Infinity)\b/gi, "null")) as { error: boolean };
   return plan.error ? undefined : plan;
 }

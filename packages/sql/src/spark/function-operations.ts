@@ -5,7 +5,6 @@ import { IS_UTC, quoteName, quoteString } from "../base/sql-text.js";
 import {
   decimalDigits,
   decimalOf,
-  type Field,
   integerBits,
   isFloat,
   isInteger,
@@ -35,7 +34,7 @@ import {
   UNKNOWN,
   wrongType,
 } from "./operands.js";
-import { unquoted } from "./placeholders.js";
+import { STAND_IN, unquoted } from "./placeholders.js";
 import { eachItem, failure, keptItems, once } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -215,31 +214,23 @@ function sequence(start: Operand, stop: Operand, step?: Operand): string {
   });
 }
 
-/** Replaces, appends or, without a value, removes the field at a path. */
-function editedStruct(sql: string, type: SqlType, [name = "", ...rest]: readonly string[], value?: string): string {
-  if (type.id !== "STRUCT") throw wrongType(value === undefined ? "dropFields" : "withField", "a struct", type);
-  const isNamed = (field: Field) => field.name.toLowerCase() === name.toLowerCase();
-  if (rest.length > 0 && !type.children.some(isNamed))
-    throw new VolleyError("SQL_ANALYSIS", `there is no field "${name}" in ${type.sql}`);
-  return once([sql, value ?? "NULL"], (struct, added) => {
+function withoutField(sql: string, type: SqlType, [name = "", ...rest]: readonly string[]): string {
+  if (type.id !== "STRUCT") throw wrongType("dropFields", "a struct", type);
+  return once([sql], (struct) => {
     const fields = type.children.flatMap((field) => {
-      const old = `struct_extract(${struct}, ${quoteString(field.name)})`;
-      if (!isNamed(field)) return [`${quoteName(field.name)} := ${old}`];
-      if (rest.length > 0) return [`${quoteName(name)} := ${editedStruct(old, field.type, rest, value && added)}`];
-      return value === undefined ? [] : [`${quoteName(name)} := ${added}`];
+      const value = `struct_extract(${struct}, ${quoteString(field.name)})`;
+      if (field.name.toLowerCase() !== name.toLowerCase()) return [`${quoteName(field.name)} := ${value}`];
+      return rest.length === 0 ? [] : [`${quoteName(field.name)} := ${withoutField(value, field.type, rest)}`];
     });
-    if (value !== undefined && !type.children.some(isNamed)) fields.push(`${quoteName(name)} := ${added}`);
     if (fields.length === 0) throw new VolleyError("SQL_ANALYSIS", "dropFields cannot remove all fields of a struct");
     return `CASE WHEN ${struct} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
   });
 }
 
-/** The path is a string constant. The SQL for an unknown type lacks the new field, so it may not bind. */
-const EDIT_FIELD: TypedOperation = {
-  write: (struct: Operand, path: Operand, value?: Operand) =>
-    isPending(struct) ? struct.sql : editedStruct(struct.sql, struct.type, unquoted(path.sql).split("."), value?.sql),
-  mayNotBind: true,
-};
+/** The path is a string constant. Until the type is known, the unchanged struct would give other operations the wrong fields. */
+function dropField(struct: Operand, path: Operand): string {
+  return isPending(struct) ? STAND_IN : withoutField(struct.sql, struct.type, unquoted(path.sql).split("."));
+}
 
 export const FUNCTION_OPERATIONS = {
   round: { write: round },
@@ -256,7 +247,7 @@ export const FUNCTION_OPERATIONS = {
   ),
   reverse: { write: reversed },
   sequence: { write: sequence },
-  edit_field: EDIT_FIELD,
+  drop_field: { write: dropField },
   text: unary(scalarText, plainText),
   strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
   string: unary(castText, plainText),

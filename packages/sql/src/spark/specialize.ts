@@ -16,7 +16,7 @@ import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { decimalOf, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
 import { ZONE_AFTER_TIME } from "./casts.js";
 import { type Operand, type TypedOperation, UNKNOWN } from "./operands.js";
-import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
+import { cutAtCalls, joinPieces, type Pieces, type Placeholder, STAND_IN, TYPED, unquoted } from "./placeholders.js";
 import { TYPED_OPERATIONS } from "./typed-operations.js";
 
 export interface TypedQuery {
@@ -29,8 +29,6 @@ export interface TypedQuery {
 }
 
 const PROBE = `${GENERATED_PREFIX}type`;
-/** The types that follow from this are not final. */
-const STAND_IN = `NULL /* ${PROBE} */`;
 
 export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise<string> {
   if (!query.sql.includes(TYPED)) return query.sql;

@@ -53,6 +53,12 @@ function ofNumbers(
   return entry(takes, (...values) => `${name}(${values.map(asDouble).join(", ")})`, more);
 }
 
+/** DuckDB's correlation is NaN without variance, where Spark's is null. In both, it is NaN if a value is not finite. */
+function correlation(call: string): string {
+  const nan = "CAST('NaN' AS DOUBLE)";
+  return `CASE WHEN isnan(${call.replace("corr", "covar_samp")}) THEN ${nan} ELSE nullif(${call}, ${nan}) END`;
+}
+
 function extremeBy(name: string): SparkFunction {
   return entry("value order", (x, key) => `${name}(${x}, ${typed("sort_key", key)})`, { kind: "call" });
 }
@@ -93,11 +99,7 @@ export const AGGREGATE_FUNCTIONS = {
     kind: "call",
     finish: withoutNulls,
   }),
-  // Without variance, the correlation is null. DuckDB's is NaN, as for a value that is NaN.
-  corr: ofNumbers("corr", "finite finite", {
-    kind: "call",
-    finish: (call) => `nullif(${call}, CAST('NaN' AS DOUBLE))`,
-  }),
+  corr: ofNumbers("corr", "number number", { kind: "call", finish: correlation }),
   count: native("count", "value?", { kind: "aggregate" }),
   count_distinct: entry("value value...", countDistinct, { kind: "call" }),
   count_if: entry("boolean", (test) => `count(CASE WHEN ${test} THEN 1 END)`, { kind: "call" }),
