@@ -8,7 +8,7 @@ import { sparkCast, TRY_CAST } from "../spark/casts.js";
 import { SPARK_FUNCTIONS, type SparkFunctionName } from "../spark/function-table.js";
 import { overWindow } from "../spark/functions/aggregate.js";
 import type { SparkFunction } from "../spark/functions/entry.js";
-import { itemAt, withField } from "../spark/functions/nested.js";
+import { itemAt } from "../spark/functions/nested.js";
 import { typed } from "../spark/placeholders.js";
 import { regexText } from "../spark/regex.js";
 import type { OperationName } from "../spark/typed-operations.js";
@@ -489,7 +489,7 @@ export class Column<out T = unknown> {
     value: Column<V>,
   ): Result<K extends `${string}.${string}` ? NonNullable<A> : Simplify<Omit<NonNullable<A>, K> & { [P in K]: V }>, A> {
     requireNames([name], "withField");
-    return compose([this, requireColumn(value, "withField")], (struct, sql) => withField(struct, name.split("."), sql));
+    return compose([this, requireColumn(value, "withField")], (struct, sql) => typed("set_field", struct, quoteString(name), sql));
   }
 
   /**

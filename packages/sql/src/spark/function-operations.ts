@@ -214,6 +214,19 @@ function sequence(start: Operand, stop: Operand, step?: Operand): string {
   });
 }
 
+/** Replaces or appends the field at a path. A null struct stays null. */
+function withField(value: string, [name = "", ...rest]: readonly string[], field: string): string {
+  return once([value, field], (struct, added) => {
+    const inner = rest.length === 0 ? added : withField(`struct_extract(${struct}, ${quoteString(name)})`, rest, added);
+    return `CASE WHEN ${struct} IS NOT NULL THEN struct_update(${struct}, ${quoteName(name)} := ${inner}) END`;
+  });
+}
+
+/** The path is a string constant. The SQL needs no types, but does not bind around the stand-in of `dropField`. */
+function setField(struct: Operand, path: Operand, value: Operand): string {
+  return struct.type.id === "SQLNULL" ? STAND_IN : withField(struct.sql, unquoted(path.sql).split("."), value.sql);
+}
+
 function withoutField(sql: string, type: SqlType, [name = "", ...rest]: readonly string[]): string {
   if (type.id !== "STRUCT") throw wrongType("dropFields", "a struct", type);
   return once([sql], (struct) => {
@@ -247,6 +260,7 @@ export const FUNCTION_OPERATIONS = {
   ),
   reverse: { write: reversed },
   sequence: { write: sequence },
+  set_field: { write: setField, mayNotBind: true },
   drop_field: { write: dropField },
   text: unary(scalarText, plainText),
   strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),

@@ -1,7 +1,7 @@
 /** Spark's functions of lists, maps and JSON. */
 
 import { VolleyError } from "volley";
-import { quoteName, quoteString } from "../../base/sql-text.js";
+import { quoteName } from "../../base/sql-text.js";
 import { isList } from "../casts.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "../json.js";
 import { TYPED, typed, unquoted } from "../placeholders.js";
@@ -19,14 +19,6 @@ function arrayContains(list: string, value: string): string {
 /** Returns a struct of the values, by their quoted names. */
 export function structOf(fields: readonly (readonly [name: string, value: string])[]): string {
   return `struct_pack(${fields.map(([name, value]) => `${name} := ${value}`).join(", ")})`;
-}
-
-/** Replaces or appends the field at a path. A null struct stays null. */
-export function withField(value: string, [name = "", ...rest]: readonly string[], field: string): string {
-  return once([value, field], (struct, added) => {
-    const inner = rest.length === 0 ? added : withField(`struct_extract(${struct}, ${quoteString(name)})`, rest, added);
-    return `CASE WHEN ${struct} IS NOT NULL THEN struct_update(${struct}, ${quoteName(name)} := ${inner}) END`;
-  });
 }
 
 /** Returns `value[key]` for a number: the element of a list, counted from 0, or the value of a map. */
