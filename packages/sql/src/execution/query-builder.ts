@@ -16,7 +16,7 @@ import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
 import { findAll, isExpression, readsClock } from "../logical/syntax-tree.js";
-import type { Action, Table, TableScan, WholeTable } from "../sources/table.js";
+import type { Action, RegisteredFunction, Table, TableScan, WholeTable } from "../sources/table.js";
 import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
 import { ROW_POSITION, replaceCalls } from "../spark/placeholders.js";
@@ -92,7 +92,7 @@ export class QueryBuilder {
   readonly #inProgress = new Set<QueryNode>();
   readonly #parameters = new Map<string, QueryParameter>();
   readonly #checked = new Map<string, unknown>();
-  readonly #definitions = new Set<FunctionDefinition>();
+  readonly #definitions = new Set<RegisteredFunction>();
   readonly #tables = new Map<number, Table>();
   /** The user's names for generated ones. */
   readonly #labels = new Map<string, string>();
@@ -195,7 +195,7 @@ export class QueryBuilder {
   }
 
   /** Returns the name by which the query calls a user-defined function. */
-  function(definition: FunctionDefinition, label = "udf"): string {
+  function(definition: RegisteredFunction, label = "udf"): string {
     this.#definitions.add(definition);
     this.#labels.set(definition.macro, label);
     return definition.macro;

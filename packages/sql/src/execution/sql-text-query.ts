@@ -4,6 +4,7 @@ import { VolleyError } from "volley";
 import { isValidDate, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
+import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { quoteName, withTables } from "../base/sql-text.js";
 import {
   columnReference,
@@ -17,7 +18,7 @@ import {
   type SelectTree,
 } from "../logical/syntax-tree.js";
 import { withSparkClauses } from "../spark/clauses.js";
-import { printSparkQuery } from "../spark/operators.js";
+import { printSparkQuery, withColumnNames } from "../spark/operators.js";
 import { CALL, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
 import { refuseConvertedKeys } from "./converted-keys.js";
@@ -89,7 +90,9 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   declareAliases(tree, declared);
   let bound = bindNames(tree, query, builder);
   const print = async (part: QueryTree) =>
-    isSpark ? printSparkQuery(part, analyzer) : (await analyzer.print([part])).join();
+    isSpark
+      ? printSparkQuery(part, analyzer)
+      : (await analyzer.print([await withColumnNames(part, analyzer, callsFunction)])).join();
   const withViews = (body: string) => (tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body));
   const describePart = partDescriber(tables, builder, print);
   if (isSpark) {
@@ -115,6 +118,15 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   const names = generated.map((name) => builder.restoreNames(name));
   if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
   return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };
+}
+
+/** The arguments of a registered function get casts, which must not appear in the name of its column. */
+function callsFunction(item: ExpressionTree): boolean {
+  const parts = findAll(item, isExpression);
+  return (
+    parts.some((part) => part.function_name?.startsWith(FUNCTION_PREFIX)) &&
+    !parts.some((part) => part.class === "STAR")
+  );
 }
 
 /** A computed value that takes the name of a column is not converted like it, which could merge elements or parse text. */

@@ -5,12 +5,12 @@ import type { CallSite, InputListing } from "volley/extend";
 import type { RefreshInput } from "volley/formats";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
-import type { FunctionDefinition } from "../execution/user-function.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import type { PlannerSettings } from "../planner/context.js";
 import type { ScanSource } from "../planner/physical.js";
 import type { InputSpec } from "../task/run-fragment.js";
+import type { UserFunction } from "../task/user-functions.js";
 import { decode } from "../types/exchange-encoding.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
@@ -21,10 +21,18 @@ export interface SessionSettings
   readonly distribute: "auto" | "always";
 }
 
+/** What a query needs of a user-defined function. */
+export interface RegisteredFunction extends Pick<UserFunction, "f" | "passNulls"> {
+  readonly macro: string;
+  /** The type of the result, and then those of the arguments. */
+  readonly typeNames: readonly string[];
+  declare(analyzer: Analyzer): Promise<UserFunction>;
+}
+
 /** One call of an action. */
 export interface Action {
   /** The functions that are registered in the session, by name in lower case. */
-  readonly functions: ReadonlyMap<string, FunctionDefinition>;
+  readonly functions: ReadonlyMap<string, RegisteredFunction>;
   readonly context: VolleyContext;
   readonly settings: SessionSettings;
   readonly analyzer: Analyzer;

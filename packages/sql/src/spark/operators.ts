@@ -220,9 +220,13 @@ export function typedCall(
 }
 
 /** DuckDB names a column without an alias after its SQL, which is of no use if that is generated. */
-async function withColumnNames(tree: QueryTree, analyzer: Analyzer): Promise<QueryTree> {
+export async function withColumnNames(
+  tree: QueryTree,
+  analyzer: Analyzer,
+  isGenerated = (_: ExpressionTree) => true,
+): Promise<QueryTree> {
   const isUnnamed = (item: ExpressionTree) => !item.alias && !/^(COLUMN_REF|STAR|CONSTANT|PARAMETER)$/.test(item.class);
-  const items = findAll(tree, isSelect).flatMap(({ select_list }) => select_list.filter(isUnnamed));
+  const items = findAll(tree, isSelect).flatMap(({ select_list }) => select_list.filter(isUnnamed).filter(isGenerated));
   if (items.length === 0) return tree;
   const strings = await analyzer.print(items.map((item) => selectTree(item)));
   const itemToName = new Map<object, string>(items.map((item, index) => [item, readable(strings[index] ?? "")]));
