@@ -69,29 +69,29 @@ describe.each(["auto", "always"] as const)("an inferred TIMESTAMP, with distribu
   });
 });
 
-describe.each([
-  ["CSV", "csv", "t\n", "t", (time: string) => `${time}\n`],
-  ["JSON", "json", "", "t", (time: string) => `{"t":"${time}"}\n`],
-  ["nested JSON", "json", "", "t[1]", (time: string) => `{"t":["${time}"]}\n`],
-] as const)("a time in UTC after the sample of %s", async (name, format, header, column, line) => {
+describe("a time in UTC after the sample", async () => {
   const session = await F.SqlSession.create(vc, { timeZone });
 
-  // JSON keeps a timestamp without a zone as text.
-  const endings = format === "csv" ? ["Z", ".123Z", "+00:00"] : [];
   it.each([
-    ...endings.map((ending) => ["2020-01-01 09:00:00", `2020-01-02T10:00:00${ending}`] as const),
+    ...["Z", ".123Z", "+00:00"].map((ending) => ["2020-01-01 09:00:00", `2020-01-02T10:00:00${ending}`] as const),
     ["2020-01-01", "2020-01-02T00:00:00Z"] as const,
-  ])("fails unless the session is in UTC: %s, then %s", async (usual, late) => {
-    const path = file(`${name}-${late.length}.${format}`, header + line(usual).repeat(30_000) + line(late));
-    const latest = (own: F.SqlSession) => {
-      const frame = format === "csv" ? own.read.csv(path) : own.read.json(path);
-      frame.createOrReplaceTempView("late");
-      return own.sql(`select max(${column}) v from late`).first();
-    };
+  ])("of CSV fails unless the session is in UTC: %s, then %s", async (usual, late) => {
+    const path = file(`late-${late.length}.csv`, `t\n${`${usual}\n`.repeat(30_000)}${late}\n`);
+    const latest = (own: F.SqlSession) => own.sql`select max(t) v from ${own.read.csv(path)}`.first();
     await expect(latest(session)).rejects.toMatchObject({
       code: "FILE_DAMAGED",
       message: expect.stringContaining(late),
     });
     expect(await latest(utc)).toEqual({ v: new Date(late) });
+  });
+
+  it("of JSON stays text, like the dates before it", async () => {
+    const late = "2020-01-02T00:00:00Z";
+    const line = (time: string) => `${JSON.stringify({ t: time, list: [time] })}\n`;
+    const path = file("late.json", line("2020-01-01").repeat(30_000) + line(late));
+    for (const own of [session, utc]) {
+      const latest = own.sql`select max(t) v, max(list[1]) nested from ${own.read.json(path)}`;
+      expect(await latest.first()).toEqual({ v: late, nested: late });
+    }
   });
 });

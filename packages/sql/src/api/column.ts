@@ -489,9 +489,7 @@ export class Column<out T = unknown> {
     value: Column<V>,
   ): Result<K extends `${string}.${string}` ? NonNullable<A> : Simplify<Omit<NonNullable<A>, K> & { [P in K]: V }>, A> {
     requireNames([name], "withField");
-    return compose([this, requireColumn(value, "withField")], (struct, sql) =>
-      typed("edit_field", struct, quoteString(name), sql),
-    );
+    return compose([this, requireColumn(value, "withField")], (struct, sql) => typed("set_field", struct, quoteString(name), sql));
   }
 
   /**
@@ -505,7 +503,7 @@ export class Column<out T = unknown> {
   ): Result<Simplify<Omit<NonNullable<A>, K>>, A> {
     requireNames(names, "dropFields", 1);
     return compose([this], (value) =>
-      names.reduce((struct, name) => typed("edit_field", struct, quoteString(name)), value),
+      names.reduce((struct, name) => typed("drop_field", struct, quoteString(name)), value),
     );
   }
 
