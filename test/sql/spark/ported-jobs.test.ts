@@ -69,6 +69,43 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(await valuesOf(quiet)).toEqual([10, 3]);
   });
 
+  it("refuses the other tests of a column", () => {
+    expect(() => rows.where((c) => c.price.lt(0) || c.price.gt(9))).toThrow("a.or(b)");
+    expect(() => rows.withColumn("v", (c) => (c.tip === null ? c.price : c.tip))).toThrow("a.isNull()");
+    expect(() => rows.withColumn("v", (c) => (c.tip ? c.tip : c.price))).toThrow("when(a, x)");
+  });
+
+  it("drops the fractions of a list that becomes a list of integers", async () => {
+    const lists = rows.select((c) => ({ list: F.array(c.price) }));
+    const joined = F.udf((list) => String(list), { args: ["integer[]"], returns: "varchar" });
+    expect(await valuesOf(lists.select((c) => ({ v: c.list.cast("integer[]") })))).toEqual([[17], [-1]]);
+    expect(await valuesOf(lists.select((c) => ({ v: joined(c.list as F.Column<never>) })))).toEqual(["17", "-1"]);
+  });
+
+  it("gives no index to a callback of one parameter", async () => {
+    const logarithms = rows.limit(1).select(() => ({ v: F.transform(F.array(F.lit(1), 2), F.log) }));
+    expect(await valuesOf(logarithms)).toEqual([[0, Math.LN2]]);
+  });
+
+  it("casts the constant NaN", async () => {
+    const sums = rows.select((c) => ({ v: F.lit("NaN").cast("double").plus(c.price) }));
+    expect(await valuesOf(sums)).toEqual([Number.NaN, Number.NaN]);
+  });
+
+  it("repeats the draws of a seed after repartition", async () => {
+    const draws = session
+      .range(0, 2000)
+      .repartition(16)
+      .select("id")
+      .withColumn("v", () => F.rand(7));
+    expect(await draws.orderBy("id").collect()).toEqual(await draws.orderBy("id").collect());
+  });
+
+  it("refuses the positions of a random list", async () => {
+    const positions = rows.select(() => F.posexplode(F.sequence(F.lit(1), F.rand().times(5).cast("int"))));
+    await expect(positions.collect()).rejects.toThrow("random list");
+  });
+
   it("has selectExpr, toDF and transform", async () => {
     const selected = rows.selectExpr("*", "cast(price as int) whole -- truncated", "sqrt(tip - 1) as root");
     expect(await selected.transform((all) => all.select("whole", "root").toDF("a", "b")).collect()).toEqual([

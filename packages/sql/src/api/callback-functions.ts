@@ -48,10 +48,11 @@ function overItems<T>(
   column: Column,
   callback: unknown,
 ): Column<T> {
-  const { body, first, second } = lambda(method, callback, (item, position) => [
-    item,
-    `CAST(${position} - 1 AS INTEGER)`,
-  ]);
+  // As in PySpark, a function of one parameter gets no index, which `round` or `log` would take for its optional operand.
+  const takesIndex = typeof callback === "function" && callback.length !== 1;
+  const { body, first, second } = lambda(method, callback, (item, position) =>
+    takesIndex ? [item, `CAST(${position} - 1 AS INTEGER)`] : [item],
+  );
   const { declared } = requireColumn(column, method);
   return compose(
     [column, body],

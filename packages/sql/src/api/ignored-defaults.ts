@@ -1,6 +1,7 @@
 /**
- * Finds `column ?? value` in a callback. A column is an object, so the result is always the column. JavaScript cannot
- * intercept that operator, and the value leaves no trace, so this reads the source of the callback.
+ * Finds `column ?? value`, `column || value` and other tests of a column in a callback. A column is an object, so their
+ * outcome is always the same. JavaScript cannot intercept these operators, and the other operand leaves no trace, so this
+ * reads the source of the callback.
  */
 
 import { VolleyError } from "volley";
@@ -13,10 +14,10 @@ type Variables = Map<string, Holds | undefined>;
 
 const FUNCTION_NAMES = new Set([...Object.keys(SPARK_FUNCTIONS).map((name) => name.replaceAll("_", "")), "when"]);
 
-/** @throws INVALID_ARGUMENT if `??`, or `||` with a constant, follows what is certainly a column */
+/** @throws INVALID_ARGUMENT if such an operator follows what is certainly a column */
 export function refuseIgnoredDefaults(callback: unknown, method: string, parameters: Holds): void {
   const source = typeof callback === "function" ? Function.prototype.toString.call(callback) : "";
-  const node = /\?\?|\|\|/.test(source) ? parseFunctionSource(source)?.node : undefined;
+  const node = /\?|\|\||[=!]=/.test(source) ? parseFunctionSource(source)?.node : undefined;
   if (node === undefined || !isFunctionNode(node)) return;
   const variables: Variables = new Map();
   for (const parameter of node.params) declare(parameter, parameters, variables);
@@ -25,7 +26,8 @@ export function refuseIgnoredDefaults(callback: unknown, method: string, paramet
   throw new VolleyError(
     "INVALID_ARGUMENT",
     `the function given to ${method} has ${operator} after a column, where it has no effect, because a column is an ` +
-      "object even if its values are null. Write coalesce(column, value)",
+      "object whatever its values are. Write coalesce(column, value), a.and(b), a.or(b), a.eq(b), a.isNull() or " +
+      "when(a, x).otherwise(y)",
   );
 }
 
@@ -57,13 +59,21 @@ function ignoredOperator(node: AnyNode, outer: Variables): string | undefined {
         variables,
       );
   }
-  const operator = node["operator"];
-  const isDefault = operator === "??" || (operator === "||" && part(node, "right")?.type === "Literal");
-  if (isDefault && heldBy(part(node, "left"), variables) === "column") return operator;
+  const test = testOf(node);
+  if (test !== undefined && heldBy(test.operand, variables) === "column") return test.operator;
   for (const child of childrenOf(node)) {
     const found = ignoredOperator(child, variables);
     if (found !== undefined) return found;
   }
+  return undefined;
+}
+
+/** Returns the operand whose value decides the outcome of an operator. */
+function testOf(node: AnyNode): { operator: string; operand: AnyNode | undefined } | undefined {
+  if (node.type === "ConditionalExpression") return { operator: "?:", operand: part(node, "test") };
+  const operator = String(node["operator"]);
+  const comparesWithConstant = /^[=!]==?$/.test(operator) && part(node, "right")?.type === "Literal";
+  if (operator === "??" || operator === "||" || comparesWithConstant) return { operator, operand: part(node, "left") };
   return undefined;
 }
 

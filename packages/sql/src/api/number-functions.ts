@@ -64,7 +64,7 @@ export function log(column: Column<number | bigint | Missing>): Column<number | 
  * @example log(2, c.size)
  */
 export function log(base: Numeric, column: Column<number | bigint | Missing>): Column<number | null>;
-export function log(first: Numeric, second?: Numeric): Column<number | null> {
+export function log(first: Numeric, ...[second]: [Numeric?]): Column<number | null> {
   return sparkFunction("log", [first, second]);
 }
 

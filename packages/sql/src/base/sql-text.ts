@@ -6,6 +6,9 @@ export const GENERATED_PREFIX = "__volley_";
 /** The DuckDB variable that holds the bits which a task mixes into its UUIDs. */
 export const UUID_SALT = `${GENERATED_PREFIX}uuid_salt`;
 
+/** The DuckDB variable that holds the index of a task in its stage. */
+export const TASK_INDEX = `${GENERATED_PREFIX}task_index`;
+
 /**
  * The option that turns off DuckDB's own `key=value` columns. As a parameter, which is always false, it also stops DuckDB
  * from planning a query when it is prepared, only to plan it again when it starts.

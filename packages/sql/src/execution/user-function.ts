@@ -63,7 +63,7 @@ const CAST_NAMES: Partial<Record<TypeId, string>> = {
 /** Converts the arguments of each call as `cast` does. The macro's own casts are DuckDB's, which would round 1.5 to 2. */
 export function withCastArguments(sql: string, { macro, args }: UserFunction): string {
   const convert = (operand: string, type: SqlType | undefined) =>
-    type === undefined || type.children.length > 0
+    type === undefined || (type.children.length > 0 && type.id !== "LIST")
       ? operand
       : sparkCast(operand, CAST_NAMES[type.id] ?? type.sql, TRY_CAST);
   return replaceCalls(sql, macro.name, (...operands) => {

@@ -191,7 +191,7 @@ export function integerConstant(tree: ExpressionTree): number | undefined {
   return literal?.kind === "INTEGER" ? Number(literal.text) : undefined;
 }
 
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:\d[\d.eE+-]*|nan|inf(?:inity)?)/gi;
 
 /**
  * Parses DuckDB's JSON. Source positions are dropped, so that equal expressions have equal trees. Numbers that

@@ -50,6 +50,7 @@ export function sparkCast(value: string, written: string, onError: OnError): str
         WHEN typeof(${x}) LIKE 'TIMESTAMP%' THEN ${cast(`floor(${unixSeconds(x)})`)} ELSE ${cast(x)} END`,
     );
   }
+  if (INTEGER.test(type.replace(/(\[\d*\])+$/, ""))) return cast(typed("truncated_items", value));
   if (FRACTIONAL.test(type)) {
     const parse = (text: string) => parseFractional(text, type);
     const [, precision, scale = "0"] = /^(?:dec|decimal|numeric) ?\( *(\d+) *(?:, *(\d+) *)?\)$/.exec(type) ?? [];

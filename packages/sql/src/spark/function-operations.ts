@@ -3,6 +3,7 @@
 import { VolleyError } from "volley";
 import { IS_UTC, quoteName, quoteString } from "../base/sql-text.js";
 import {
+  childType,
   decimalDigits,
   decimalOf,
   integerBits,
@@ -106,6 +107,11 @@ function bround(value: Operand, digits?: Operand): string {
 function truncated(value: Operand): string {
   if (value.type.id === "VARCHAR") return textAsNumber(value.sql, "bigint");
   return isNumber(value) && !isInteger(value.type) ? `trunc(${value.sql})` : value.sql;
+}
+
+function truncatedItems(sql: string, type: SqlType): string {
+  if (isOneOf(type, "LIST", "ARRAY")) return eachItem(sql, (item) => truncatedItems(item, childType(type)));
+  return isFloat(type) || type.id === "DECIMAL" ? `trunc(${sql})` : sql;
 }
 
 /** As in Java, only the lowest bits of the distance count, and the bits that leave the value are lost. */
@@ -250,6 +256,7 @@ export const FUNCTION_OPERATIONS = {
   bround: { write: bround },
   double: { write: asDouble },
   truncated: { write: truncated },
+  truncated_items: unary(truncatedItems, (sql) => sql),
   shift_left: shift("left"),
   shift_right: shift("right"),
   format_number: { write: formatNumber },

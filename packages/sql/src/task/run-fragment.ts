@@ -5,7 +5,14 @@ import { type CollectionAccumulator, VolleyError } from "volley";
 import { addTaskMetrics, type Batch, localPathOf, type QueryOperator } from "volley/extend";
 import { executionError, FAULTY_OPTIMIZERS } from "../base/duckdb.js";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
-import { fileList, GENERATED_PREFIX, NO_HIVE_PARTITIONING, UUID_SALT, withTables } from "../base/sql-text.js";
+import {
+  fileList,
+  GENERATED_PREFIX,
+  NO_HIVE_PARTITIONING,
+  TASK_INDEX,
+  UUID_SALT,
+  withTables,
+} from "../base/sql-text.js";
 import type { RangeTest } from "../logical/nodes.js";
 import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
@@ -219,6 +226,7 @@ async function run(
   // The lowest 62 bits are random in every version of UUID.
   const salt = BigInt.asUintN(62, spec.uuidSalt + BigInt(partition));
   if (spec.sql.includes(UUID_SALT)) await connection.run(`SET VARIABLE ${UUID_SALT} = ${salt}`);
+  if (spec.sql.includes(TASK_INDEX)) await connection.run(`SET VARIABLE ${TASK_INDEX} = ${partition}`);
 
   const files = scans.flat();
   const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);

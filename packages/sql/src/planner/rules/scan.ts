@@ -1,5 +1,6 @@
 /** A scan has one task per split. The scan of a repartitioned DataFrame reads a shuffle of its query. */
 
+import { TASK_INDEX } from "../../base/sql-text.js";
 import { namesOf, type ScanNode } from "../../logical/nodes.js";
 import type { PlanContext } from "../context.js";
 import { createStage, hashStage, readStage } from "../exchanges.js";
@@ -48,8 +49,9 @@ function planRepartition(node: ScanNode, source: ScanSource & { kind: "repartiti
     const hashedBy = keys.map((key) => namesOf(node.bindings.filter(({ index }) => index === key)));
     return readStage(stage, context, { renamed, hashedBy });
   }
-  // Each task starts at a random partition, so that many small tasks do not all fill the first one.
-  const position = `row_number() OVER () + (SELECT CAST(floor(random() * ${count}) AS BIGINT))`;
+  // Each task starts at its own partition, so that many small tasks do not all fill the first one. A random start would
+  // give `rand(seed)` other rows in each action.
+  const position = `row_number() OVER () + getvariable('${TASK_INDEX}')`;
   const numbered = wrap(input, undefined, (from) => `SELECT *, ${position} AS position FROM ${from}`);
   const output = { kind: "shuffle", partition: `position % ${count}`, count, label: "round robin" } as const;
   return readStage(createStage(numbered, output), context, { renamed });

@@ -1,7 +1,7 @@
 /** Spark's functions of lists, maps and JSON. */
 
 import { VolleyError } from "volley";
-import { quoteName } from "../../base/sql-text.js";
+import { quoteName, withoutQuotedParts } from "../../base/sql-text.js";
 import { isList } from "../casts.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "../json.js";
 import { TYPED, typed, unquoted } from "../placeholders.js";
@@ -92,7 +92,12 @@ function mapFromEntries(entries: string): string {
 
 /** DuckDB returns the elements of all generators of a SELECT side by side. */
 function withPositions(complete: (list: string) => string): SparkFunction {
-  const position = (list: string) => `unnest(${complete(`CAST(range(len(${list})) AS INTEGER[])`)})`;
+  const position = (list: string) => {
+    // The positions evaluate the list a second time.
+    if (withoutQuotedParts(list).includes("random()"))
+      throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot take a random list. Make it a column first");
+    return `unnest(${complete(`CAST(range(len(${list})) AS INTEGER[])`)})`;
+  };
   return entry("list", (list) => `unnest(${complete(list)})`, { kind: "generator", position });
 }
 
