@@ -48,7 +48,7 @@ function overItems<T>(
   column: Column,
   callback: unknown,
 ): Column<T> {
-  // As in PySpark, a function of one parameter gets no index, which `round` or `log` would take for its optional operand.
+  // As in PySpark, a function of one parameter gets no index, which would be the second operand of `log`.
   const takesIndex = typeof callback === "function" && callback.length !== 1;
   const { body, first, second } = lambda(method, callback, (item, position) =>
     takesIndex ? [item, `CAST(${position} - 1 AS INTEGER)`] : [item],
