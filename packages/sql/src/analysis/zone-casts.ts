@@ -9,7 +9,8 @@ import { type PlanType, typeOf } from "./plan-types.js";
 export interface BoundExpression {
   readonly type: string;
   readonly alias?: string;
-  readonly return_type: PlanType;
+  /** A constant has none. */
+  readonly return_type?: PlanType;
   readonly children?: readonly BoundExpression[];
   readonly value?: { readonly value?: unknown };
   /** A default cast does not see the settings of the session. */
@@ -19,10 +20,9 @@ export interface BoundExpression {
 type TypeTest = (type: SqlType) => boolean;
 
 /** Whether a cast has such types in its operand and in its result, at any depth. */
-function isCast({ return_type, children: [operand] = [] }: BoundExpression, from: TypeTest, to: TypeTest): boolean {
-  return (
-    operand !== undefined && containsType(typeOf(return_type), to) && containsType(typeOf(operand.return_type), from)
-  );
+function isCast(cast: BoundExpression, from: TypeTest, to: TypeTest): boolean {
+  const has = (type: PlanType | undefined, test: TypeTest) => type !== undefined && containsType(typeOf(type), test);
+  return has(cast.return_type, to) && has(cast.children?.[0]?.return_type, from);
 }
 
 /** Whether a cast applies the session's zone to find the day of an instant. */
