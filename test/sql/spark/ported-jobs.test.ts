@@ -164,7 +164,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(first.filter(({ v, same }) => v !== same || v < 0 || v >= 1)).toEqual([]);
     expect(new Set(first.flatMap(({ v, other }) => [v, other])).size).toBe(12_000);
     expect(await draws.where((c) => c.v.lt(0.3)).count()).toBe(first.filter(({ v }) => v < 0.3).length);
-    expect(await valuesOf(draws.cache().where((c) => c.id.ge(5990)))).toEqual(first.slice(5990).map(({ v }) => v));
+    expect(await valuesOf(draws.where((c) => c.id.ge(5990)))).toEqual(first.slice(5990).map(({ v }) => v));
     const moments = await draws
       .agg((c) => ({ v: F.mean(c.v), z: F.mean(c.z), spread: F.stddev(c.z), r: F.corr(c.v, c.other) }))
       .first();

@@ -5,7 +5,7 @@
 
 import { quotedParts, quoteName, replaceQuotedNames, withoutQuotedParts } from "../base/sql-text.js";
 import type { Resolved } from "../execution/query-builder.js";
-import { TYPED } from "../spark/placeholders.js";
+import { ROW_POSITION, TYPED } from "../spark/placeholders.js";
 import { type Item, itemsOf, sameName, selectFrom } from "./transformations.js";
 
 /** A SELECT to which further columns can be added. */
@@ -43,6 +43,11 @@ export function project(input: Resolved, items: readonly Item[]): Resolved {
 
 /** Returns the rows of `input` that pass a condition. */
 export function filter(input: Resolved, condition: string): Resolved {
+  // A filter that moved before `rand(seed)` would change its draws. One that calls a function stays where it is.
+  if (input.sql.includes(ROW_POSITION)) {
+    const pinned = `CASE WHEN ${condition} THEN ${ROW_POSITION}() >= 0 ELSE FALSE END`;
+    return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${pinned}` };
+  }
   const previous = projections.get(input);
   const names = namesIn(condition);
   // In a merged SELECT, an unknown name could refer to a column that is added later.
