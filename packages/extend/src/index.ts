@@ -63,7 +63,7 @@ export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
 /** @internal */
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 /** @internal */
-export { type AnyNode, childrenOf, isFunctionNode, isNode } from "@volley/engine/analysis/syntax.js";
+export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 /** @internal */
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 /** @internal */

@@ -81,7 +81,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   ],
   "`upper` of a ligature, such as `ﬁ`": [query("upper('ﬁ')", "FI", "ﬁ")],
   "Regular expressions": [
-    query("regexp_replace('ab', 'b*', '-')", "-a--", "-a-"),
+    query("regexp_replace('ab', 'b*', '-')", "-a--", "error"),
     query("'a\\n' rlike 'a$'", true, false),
     query("'éa' rlike r'\\ba'", false, true),
   ],
@@ -180,7 +180,25 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
       ["session.read.csv(root + '/empty.csv', { nullValue: 'NA', emptyValue: '' })", [{ a: "", b: null, c: "" }]],
     ],
   ],
-  "Digits with leading zeros in CSV": [
+  "A schema of type names for CSV with a header": [
+    [
+      ["spark.read.csv(root + '/pair.csv', header=True, schema='b int, a int').first().a", 2],
+      ["(await session.read.csv(root + '/pair.csv', { schema: { b: 'int', a: 'int' } }).first()).a", 1],
+    ],
+  ],
+  "The fields that are inferred from JSON": [
+    [
+      ["spark.read.json(root + '/other.json').columns", ["a", "b", "k"]],
+      ["session.read.json(root + '/other.json').columns()", ["k", "a", "b"]],
+    ],
+  ],
+  "`overwrite` of a directory that has other files": [
+    [
+      ["other.write.mode('overwrite').parquet(root + '/notes')", null],
+      ["other.write.parquet(root + '/notes', { mode: 'overwrite' })", "error"],
+    ],
+  ],
+  "Digits with leading zeros in CSV, phone numbers, or both `1.1` and `1.10`": [
     [
       ["spark.read.csv(root + '/zip.csv', header=True, inferSchema=True).first().zip", 1234],
       ["(await session.read.csv(root + '/zip.csv').first()).zip", "01234"],

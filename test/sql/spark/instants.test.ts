@@ -87,13 +87,13 @@ const SOURCES: Record<string, () => F.DataFrame<object> | Promise<F.DataFrame<ob
     saved(
       "json",
       (path) => fromDates().write.json(path),
-      (path) => session.read.json(path),
+      (path) => session.read.json(path, { schema }),
     ),
   "JSON in UTC": () =>
     saved(
       "utc.json",
       (path) => writeFileSync(path, rows.map((row) => JSON.stringify(row)).join("\n")),
-      (path) => session.read.json(path),
+      (path) => session.read.json(path, { schema }),
     ),
   "CSV in UTC": () =>
     saved(

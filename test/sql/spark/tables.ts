@@ -83,6 +83,8 @@ export const FILES = {
   "quotes.csv": '"say \\"hi\\""\n',
   "empty.csv": 'a,b,c\n"",NA,\n',
   "zip.csv": "zip\n01234\n\n99999\n",
+  "pair.csv": "a,b\n1,2\n",
+  "notes/todo.txt": "buy tea\n",
   "tree/top.csv": "1\n",
   "tree/inner/deep.csv": "2\n",
   "parts/year=2024/part.csv": "1\n",

@@ -30,7 +30,12 @@ test("sortBy, sortByKey, takeOrdered, top, max, min", async () => {
       expect(await rdd.takeOrdered(k)).toEqual(up.slice(0, k));
       expect(await rdd.top(k)).toEqual(down.slice(0, k));
       expect(await rdd.takeOrdered(k, (a, b) => compareValues(b, a))).toEqual(down.slice(0, k));
-      if (rows.length > 0) expect([await rdd.min(), await rdd.max()]).toEqual([up[0], down[0]]);
+      if (rows.some((row) => row === null || row === undefined)) {
+        await expect(rdd.min()).rejects.toThrow(/null|undefined/);
+        await expect(rdd.max()).rejects.toThrow(/null|undefined/);
+      } else if (rows.length > 0) {
+        expect([await rdd.min(), await rdd.max()]).toEqual([up[0], down[0]]);
+      }
       const indexed = rows.map((key, index): [typeof key, number] => [key, index]);
       // Equal keys stay in their order.
       const byKey = [...indexed].sort(([a], [b]) => compareValues(a, b));

@@ -5,8 +5,10 @@
  */
 
 import { VolleyError } from "volley";
-import { type AnyNode, childrenOf, isFunctionNode, isNode, parseFunctionSource } from "volley/extend";
+import { childrenOf, isFunctionNode, parseFunctionSource } from "volley/extend";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
+
+type AnyNode = Parameters<typeof childrenOf>[0];
 
 /** What a variable holds: the columns of a DataFrame by name, or one column. */
 type Holds = "rows" | "column";
@@ -31,18 +33,12 @@ export function refuseIgnoredDefaults(callback: unknown, method: string, paramet
   );
 }
 
-function part(node: AnyNode | undefined, field: string): AnyNode | undefined {
-  const value = node?.[field];
-  return isNode(value) ? value : undefined;
-}
-
-function declare(pattern: AnyNode | undefined, holds: Holds | undefined, variables: Variables): void {
-  if (pattern === undefined) return;
-  if (pattern.type === "Identifier") variables.set(String(pattern["name"]), holds);
+function declare(pattern: AnyNode, holds: Holds | undefined, variables: Variables): void {
+  if (pattern.type === "Identifier") variables.set(pattern.name, holds);
   const takesColumns = pattern.type === "ObjectPattern" && holds === "rows";
   for (const child of childrenOf(pattern)) {
-    const isProperty = child.type === "Property";
-    declare(isProperty ? part(child, "value") : child, isProperty && takesColumns ? "column" : undefined, variables);
+    if (child.type === "Property") declare(child.value, takesColumns ? "column" : undefined, variables);
+    else declare(child, undefined, variables);
   }
 }
 
@@ -52,12 +48,8 @@ function ignoredOperator(node: AnyNode, outer: Variables): string | undefined {
   for (const parameter of isFunctionNode(node) ? node.params : []) declare(parameter, undefined, variables);
   if (node.type === "VariableDeclaration") {
     // A variable that can be assigned again may hold anything.
-    for (const each of childrenOf(node))
-      declare(
-        part(each, "id"),
-        node["kind"] === "const" ? heldBy(part(each, "init"), variables) : undefined,
-        variables,
-      );
+    for (const { id, init } of node.declarations)
+      declare(id, node.kind === "const" && init ? heldBy(init, variables) : undefined, variables);
   }
   const test = testOf(node);
   if (test !== undefined && heldBy(test.operand, variables) === "column") return test.operator;
@@ -69,26 +61,25 @@ function ignoredOperator(node: AnyNode, outer: Variables): string | undefined {
 }
 
 /** Returns the operand whose value decides the outcome of an operator. */
-function testOf(node: AnyNode): { operator: string; operand: AnyNode | undefined } | undefined {
-  if (node.type === "ConditionalExpression") return { operator: "?:", operand: part(node, "test") };
-  const operator = String(node["operator"]);
-  const comparesWithConstant = /^[=!]==?$/.test(operator) && part(node, "right")?.type === "Literal";
-  if (operator === "??" || operator === "||" || comparesWithConstant) return { operator, operand: part(node, "left") };
+function testOf(node: AnyNode): { operator: string; operand: AnyNode } | undefined {
+  if (node.type === "ConditionalExpression") return { operator: "?:", operand: node.test };
+  if (node.type === "LogicalExpression" && node.operator !== "&&")
+    return { operator: node.operator, operand: node.left };
+  if (node.type === "BinaryExpression" && /^[=!]==?$/.test(node.operator) && node.right.type === "Literal")
+    return { operator: node.operator, operand: node.left };
   return undefined;
 }
 
-function heldBy(node: AnyNode | undefined, variables: Variables): Holds | undefined {
-  if (node?.type === "Identifier") return variables.get(String(node["name"]));
-  if (node?.type === "ChainExpression") return heldBy(part(node, "expression"), variables);
-  if (node?.type === "MemberExpression")
-    return heldBy(part(node, "object"), variables) === "rows" ? "column" : undefined;
-  if (node?.type !== "CallExpression") return undefined;
-  const [written, ...operands] = childrenOf(node);
+function heldBy(node: AnyNode, variables: Variables): Holds | undefined {
+  if (node.type === "Identifier") return variables.get(node.name);
+  if (node.type === "ChainExpression") return heldBy(node.expression, variables);
+  if (node.type === "MemberExpression") return heldBy(node.object, variables) === "rows" ? "column" : undefined;
+  if (node.type !== "CallExpression") return undefined;
   // Bundlers write the call of an imported function as `(0, module.name)(...)`.
-  const callee = written?.type === "SequenceExpression" ? childrenOf(written).at(-1) : written;
-  const isColumn = (operand: AnyNode | undefined) => heldBy(operand, variables) === "column";
-  const name = String((part(callee, "property") ?? callee)?.["name"]).toLowerCase();
-  return isColumn(part(callee, "object")) || (FUNCTION_NAMES.has(name) && operands.some(isColumn))
-    ? "column"
-    : undefined;
+  const callee = node.callee.type === "SequenceExpression" ? node.callee.expressions.at(-1) : node.callee;
+  const isColumn = (operand: AnyNode) => heldBy(operand, variables) === "column";
+  if (callee?.type === "MemberExpression" && isColumn(callee.object)) return "column";
+  const name = callee?.type === "MemberExpression" ? callee.property : callee;
+  const isFunction = name?.type === "Identifier" && FUNCTION_NAMES.has(name.name.toLowerCase());
+  return isFunction && node.arguments.some(isColumn) ? "column" : undefined;
 }
