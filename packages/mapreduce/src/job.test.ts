@@ -23,7 +23,7 @@ it("ends an iterator of values with its group", () => {
   const job = mapReduce({
     mapper,
     reducer(word, values) {
-      const leaked = iterators.flatMap((earlier) => [...earlier]);
+      const leaked = iterators.splice(0).flatMap((earlier) => [...earlier]);
       iterators.push(values);
       return [[word, leaked.length]];
     },

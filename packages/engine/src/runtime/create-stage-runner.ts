@@ -155,10 +155,10 @@ function prepareTask(
     if (known !== undefined) return known;
     const registry = classes.overriddenBy((classId) => bindings.classOf(definitions, classId));
     const open = openShared(
-      task.inputs,
-      task.roots,
+      task,
       (input) => start(input.pipeline, input.inputs, definitions),
       registry,
+      (pipeline) => pipelineAt(pipeline).bindings.length > 0,
     );
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition);
     runtimes.set(String(definitions), runtime);

@@ -8,24 +8,22 @@ import { ColumnBatch } from "../../columnar/column-batch.js";
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
-import type { TaskInput } from "../task/task-spec.js";
+import type { TaskInput, TaskSpec } from "../task/task-spec.js";
 
 /** The maximum number of times a task reruns one pipeline. More runs indicate nested diamonds in the lineage. */
 const RUNS_MAX = 64;
 
 type Pipeline = TaskInput & { readonly kind: "pipeline" };
+type Inputs = Pick<TaskSpec, "inputs" | "roots" | "pipeline">;
+type HasFunctions = (pipeline: number) => boolean;
 /** Rows, or the block that they were written to. */
 type Open = (input: Pipeline) => Iterable<unknown> | AsyncIterable<unknown> | Uint8Array | PromiseLike<Uint8Array>;
 
 /** Wraps `open` so that pipelines that would run too often are computed once and then served from memory. */
-export function openShared(
-  table: readonly TaskInput[],
-  roots: readonly number[],
-  open: Open,
-  classes: ClassRegistry,
-): Open {
-  const tooOften = pipelinesRunTooOften(table, roots);
+export function openShared(task: Inputs, open: Open, classes: ClassRegistry, hasFunctions: HasFunctions): Open {
+  const tooOften = pipelinesRunTooOften(task.inputs, task.roots);
   if (tooOften.size === 0) return open;
+  const modifiable = inputsOfFunctions(task, hasFunctions);
   const copier = new RowCopier(classes);
   const cache = new Map<Pipeline, unknown[] | Uint8Array>();
   return (input) => {
@@ -35,8 +33,21 @@ export function openShared(
     if (rows instanceof Uint8Array) cache.set(input, rows);
     else if (!Array.isArray(rows)) cache.set(input, [...rows]);
     const stored = cache.get(input) as unknown[] | Uint8Array;
-    return stored instanceof Uint8Array ? stored : copiesOf(stored, copier);
+    return stored instanceof Uint8Array || !modifiable.has(input) ? stored : copiesOf(stored, copier);
   };
+}
+
+/** Returns the inputs whose rows may reach a user's function. Copying the others could only make them exponentially large. */
+function inputsOfFunctions({ inputs, roots, pipeline }: Inputs, hasFunctions: HasFunctions): ReadonlySet<TaskInput> {
+  const reached = new Set(hasFunctions(pipeline) ? roots : []);
+  for (const input of inputs) {
+    if (input.kind !== "pipeline" || !hasFunctions(input.pipeline)) continue;
+    for (const child of input.inputs) reached.add(child);
+  }
+  for (const index of reached) {
+    for (const child of childrenOf(inputs[index] as TaskInput)) reached.add(child);
+  }
+  return new Set(inputs.filter((_, index) => reached.has(index)));
 }
 
 /** Each use gets rows of its own, as if the pipeline had run again. A pipeline yields either rows or batches of pairs. */
