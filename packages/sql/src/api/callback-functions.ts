@@ -145,7 +145,7 @@ export function aggregate<T extends readonly unknown[] | Missing, A, R = A>(
       const state = (total: string, item: string) => `struct_pack(total := ${total}, item := ${item})`;
       const having = (variable: string, sql: string, inner: string) =>
         `list_transform([${sql}], lambda ${variable}: ${inner})[1]`;
-      // DuckDB converts each result to the type of the elements, so the total and the elements travel in one struct.
+      // DuckDB converts each result to the type of the elements, so the total and the elements are kept in one struct.
       const initialState = state(start, `${list}[1]`);
       const widened = `CASE WHEN FALSE THEN ${having(first, initialState, having(second, initialState, merged))} ELSE ${start} END`;
       const states = `list_concat([${state(widened, "NULL")}], ${eachItem(list, (item) => state("NULL", item))})`;
