@@ -5,6 +5,7 @@
  * Copying never runs the user's code: an accessor is copied, and not called.
  */
 
+// biome-ignore lint/correctness/noNodejsModules: these are pure tests, which unlike `instanceof` ignore the prototype
 import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";

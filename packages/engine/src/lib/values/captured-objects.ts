@@ -49,10 +49,13 @@ export class CapturedObjects {
 
 /** Calls no getter. */
 function* membersOf(object: object): Iterable<unknown> {
-  if (object instanceof Map) {
-    for (const entry of object) yield* entry;
-  } else if (Array.isArray(object) || object instanceof Set) {
-    yield* object;
+  // The prototype of a subclass would pass `instanceof`.
+  if (types.isMap(object)) {
+    for (const entry of Map.prototype.entries.call(object)) yield* entry;
+  } else if (types.isSet(object)) {
+    yield* Set.prototype.values.call(object);
+  } else if (Array.isArray(object)) {
+    yield* Array.prototype.values.call(object);
   } else if (!ArrayBuffer.isView(object)) {
     for (const key of Object.keys(object)) yield Object.getOwnPropertyDescriptor(object, key)?.value;
   }
