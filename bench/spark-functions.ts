@@ -63,7 +63,13 @@ try {
     const [seconds, baseline] = [await cost(typed), await cost(() => nearest)];
     const note = `${seconds.toFixed(2)} and ${baseline.toFixed(2)} CPU s`;
     console.log(
-      figureRow({ name: `${name}, relative to DuckDB's`, value: seconds / baseline, unit: "times", goal: name.endsWith("doubles") ? 5 : 2, note }),
+      figureRow({
+        name: `${name}, relative to DuckDB's`,
+        value: seconds / baseline,
+        unit: "times",
+        goal: name.endsWith("doubles") ? 5 : 2,
+        note,
+      }),
     );
   }
 } finally {

@@ -60,11 +60,14 @@ errorSuite("data", FILE, (rejects) => {
   rejects("first of an empty RDD", { code: "EMPTY_COLLECTION", says: /first was called on an empty RDD/ }, (vc) =>
     vc.emptyRDD<number>().first(),
   );
-  rejects("reduce of an empty RDD", { code: "EMPTY_COLLECTION", says: /use aggregate to provide an initial value/ }, (vc) =>
-    vc
-      .range(0, 9)
-      .filter((x) => x > 9)
-      .reduce((a, b) => a + b),
+  rejects(
+    "reduce of an empty RDD",
+    { code: "EMPTY_COLLECTION", says: /use aggregate to provide an initial value/ },
+    (vc) =>
+      vc
+        .range(0, 9)
+        .filter((x) => x > 9)
+        .reduce((a, b) => a + b),
   );
   rejects("treeReduce of an empty RDD", { code: "EMPTY_COLLECTION", says: /treeReduce/ }, (vc) =>
     vc.emptyRDD<number>().treeReduce((a, b) => a + b),

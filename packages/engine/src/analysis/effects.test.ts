@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hasSideEffects } from "./effects.js";
+import { hasSideEffects, onlyReadsArguments } from "./effects.js";
 import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "./function-info.js";
 
 const fn = (source: string, captures: Record<string, ValueInfo> = {}) =>
@@ -61,4 +61,12 @@ it.each([
 it("does not mistake a captured or local name for the built-in that it shadows", () => {
   expect(hasSideEffects(fn("(x) => Math.floor(x)", { Math: UNKNOWN }))).toBe(true);
   expect(hasSideEffects(fn("(x, Number) => Number(x)"))).toBe(true);
+});
+
+it("tells a function that only reads its arguments from one that may modify them", () => {
+  const reads = (list: number[]) => list.length;
+  const writes = (list: number[]) => list.push(1);
+  const sends = (edge: { send(value: number): void }) => edge.send(1);
+  expect([reads, writes, sends].map((f) => onlyReadsArguments(f, []))).toEqual([true, false, false]);
+  expect(onlyReadsArguments(sends, ["send"])).toBe(true);
 });

@@ -489,7 +489,9 @@ export class Column<out T = unknown> {
     value: Column<V>,
   ): Result<K extends `${string}.${string}` ? NonNullable<A> : Simplify<Omit<NonNullable<A>, K> & { [P in K]: V }>, A> {
     requireNames([name], "withField");
-    return compose([this, requireColumn(value, "withField")], (struct, sql) => typed("set_field", struct, quoteString(name), sql));
+    return compose([this, requireColumn(value, "withField")], (struct, sql) =>
+      typed("set_field", struct, quoteString(name), sql),
+    );
   }
 
   /**

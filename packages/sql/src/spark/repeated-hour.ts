@@ -34,7 +34,12 @@ export function firstInstant(sql: string, type: SqlType): string {
  * Where only DuckDB can convert between `type` and `others`, fails for a value that it would match differently.
  * `isOnlyCheck` is set if the other side is not checked.
  */
-export function outsideRepeatedHour(sql: string, type: SqlType, others: readonly SqlType[], isOnlyCheck = false): string {
+export function outsideRepeatedHour(
+  sql: string,
+  type: SqlType,
+  others: readonly SqlType[],
+  isOnlyCheck = false,
+): string {
   // A list or a struct is checked on the side of its local times, so that an unrelated instant does not fail the query.
   const test = (scalar: string, own: SqlType, other: SqlType) =>
     areMixed([own, other]) && (isLocal(own) || isOnlyCheck || type.id === INSTANT.id) ? isRepeated(scalar) : undefined;
