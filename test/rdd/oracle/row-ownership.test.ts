@@ -256,6 +256,12 @@ describe("what is not part of a row", () => {
     expect(await marked.map(({ isSame }) => isSame).collect()).toEqual([true, true, true, true]);
   });
 
+  it("copies the rows that a sliding window takes from the next partition", async () => {
+    const rows = vc.range(0, 4, 1, 2).map(() => ({ uses: 0 }));
+    const twice = rows.sliding(2).flatMap(([, last]) => [last, last]);
+    expect(await twice.map((row) => row && ++row.uses).collect()).toEqual([1, 1, 1, 1, 1, 1]);
+  });
+
   it("keeps an object together with its closures", async () => {
     const carts = vc.range(0, 1).flatMap(() => {
       const items: string[] = [];

@@ -276,7 +276,7 @@ it("rejects names as strings, two generators, and patterns that would mean somet
   expect(() => rows.select((c) => ({ a: F.explode(c.tags), b: F.sparkExpr`explode(tags)` }))).toThrow(INVALID);
   for (const pattern of ["YYYY-MM-dd", "%Y", "yyyy[-MM]", "yyyy'T", "dd dd"])
     expect(() => F.toDate(text, pattern)).toThrow(INVALID);
-  expect(() => F.dateFormat(F.currentDate(), "yyyy Z")).toThrow(INVALID);
+  expect(() => F.dateFormat(F.currentDate(), "yyyy z")).toThrow(INVALID);
   for (const regex of [/a(?=b)/, /(?<!a)b/, /(a)\1/, "[a-z&&[^b]]"]) expect(() => F.split(text, regex)).toThrow(/udf/);
   expect(() => F.split(text, /a/y)).toThrow(INVALID);
 });

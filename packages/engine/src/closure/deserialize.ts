@@ -197,7 +197,16 @@ class Deserializer {
     // Done last, because a non-extensible object accepts no more properties.
     for (const id of order) applyIntegrityLevel(this.#values[id], this.#reader.record(id).closed);
     this.#reusedCode.takeSnapshots();
-    if (order.length > 0) this.#host.captured?.add(this.#values);
+    if (order.length > 0) this.#host.captured?.add(this.#capturedValues(order));
+  }
+
+  /** Yields what the functions among the nodes refer to. An operator's constants, which may hold rows, are not among that. */
+  *#capturedValues(ids: Uint32Array): Iterable<unknown> {
+    const reached = new Set(ids.filter((id) => typeof this.#values[id] === "function"));
+    for (const id of reached) {
+      for (const ref of this.#reader.record(id).refs) reached.add(ref);
+      yield this.#values[id];
+    }
   }
 
   /** Undefined if the node has not been deserialized. */

@@ -15,14 +15,14 @@ const marked = new WeakSet<object>();
 export class CapturedObjects {
   readonly #isOpaque: (value: object) => boolean;
   /** Most tasks copy nothing, so values are searched only when the first question is asked. */
-  #unsearched: (readonly unknown[])[] = [];
+  #unsearched: Iterable<unknown>[] = [];
 
   /** The members of an opaque value, such as a module, are not searched. */
   constructor(isOpaque: (value: object) => boolean) {
     this.#isOpaque = isOpaque;
   }
 
-  add(values: readonly unknown[]): void {
+  add(values: Iterable<unknown>): void {
     this.#unsearched.push(values);
   }
 
@@ -34,7 +34,7 @@ export class CapturedObjects {
     return marked.has(value);
   }
 
-  #mark(roots: readonly unknown[]): void {
+  #mark(roots: Iterable<unknown>): void {
     const found = [...roots];
     for (const value of found) {
       if (typeof value !== "object" || value === null || marked.has(value)) continue;
