@@ -330,11 +330,10 @@ it("cancels a distributed query while its stages run", async () => {
 });
 
 it("does not run a udf on the driver for the argument of a table function", async () => {
-  sessions.auto.udf.register(
-    "twice",
-    udf((n) => 2 * n, { args: ["integer"], returns: "integer" }),
-  );
-  expect((await errorOf(sessions.auto.sql`from range(twice(1))`.count())).message).toContain("only on executors");
+  const driver = process.pid;
+  const twice = (n: number) => (process.pid === driver ? 0 : 2 * n);
+  sessions.auto.udf.register("twice", udf(twice, { args: ["integer"], returns: "integer" }));
+  expect(await sessions.auto.sql`from range(twice(1))`.count()).toBe(2);
 });
 
 it("cancels the map stage of a shuffle", async () => {
