@@ -21,7 +21,8 @@ const ENTRIES = { cluster, consensus, graph, mapreduce, ml, postgres, sql, strea
 /** These take any number of arguments. */
 const VARIADIC = new Set(
   `coalesce createMap concat countDistinct expr identifier isin partitionBy orderBy select drop describe dropDuplicates repartition
-  groupBy rollup cube union sql sparkSql sparkExpr concatWs greatest least array`.split(/\s+/),
+  groupBy rollup cube union sql sparkSql sparkExpr concatWs greatest least array
+  dropFields selectExpr toDF summary arraysZip formatString mapConcat`.split(/\s+/),
 );
 
 type Callable = readonly [name: string, owner: object, call: Function];

@@ -64,7 +64,8 @@ export function log(column: Column<number | bigint | Missing>): Column<number | 
  * @example log(2, c.size)
  */
 export function log(base: Numeric, column: Column<number | bigint | Missing>): Column<number | null>;
-export function log(first: Numeric, ...[second]: [Numeric?]): Column<number | null> {
+// The default keeps `log.length` at 1, so that `transform(list, log)` passes no index.
+export function log(first: Numeric, second: Numeric | undefined = undefined): Column<number | null> {
   return sparkFunction("log", [first, second]);
 }
 
