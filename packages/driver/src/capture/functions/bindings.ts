@@ -198,7 +198,7 @@ function resolveEnclosingFunctionName(
 
 function isInFunctionOfName({ script, text, definedAt }: FunctionCapture, name: string): boolean {
   const start = script?.startOf(text, definedAt.line, definedAt.column);
-  return start !== undefined && script?.code.namedFunctions.encloses(name, start.offset) === true;
+  return start !== undefined && script?.code.mayBeInFunctionExpression(name, start.offset) === true;
 }
 
 /** Whether `value` is the function that encloses `text`. In minified code, an outer function may have the same name. */

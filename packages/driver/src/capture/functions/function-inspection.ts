@@ -13,7 +13,6 @@ import type { Script, SourceLocation } from "../inspector/scripts.js";
 import { scriptOf } from "../inspector/scripts.js";
 import { isConstantGlobal } from "../modules/globals.js";
 import { nearestPackage } from "../modules/module-refs.js";
-import { isDeclaredAt } from "../source/named-functions.js";
 import { findVariable, readVariable } from "./bindings.js";
 import { recordSource, trustedSource } from "./function-source-cache.js";
 
@@ -202,10 +201,11 @@ function exposesCaller(fn: Function): boolean {
 const callerOf = Object.getOwnPropertyDescriptor(Function.prototype, "caller")?.get;
 
 /** V8 lists no module scope for an ES module whose variables are never captured, so this checks the file instead. */
-function isModuleScript({ path, source }: Script): boolean {
+function isModuleScript({ path, source, code }: Script): boolean {
   if (/\.m[jt]s$/.test(path)) return true;
   if (/\.c[jt]s$/.test(path)) return false;
-  return /(?:^|;)\s*(import|export)\b/m.test(source) || (path !== "" && nearestPackage(path)?.["type"] === "module");
+  if (path !== "" && nearestPackage(path)?.["type"] === "module") return true;
+  return /\b(import|export)\b/.test(source) && code.outline?.isModule === true;
 }
 
 /**
@@ -220,5 +220,5 @@ export function isOwnNameReassigned(capture: FunctionCapture): boolean {
   if (found === undefined || (found.value === capture.fn && !analysis.free.assignsOwnName)) return false;
   if (script === undefined) return false;
   const start = script.startOf(capture.text, definedAt.line, definedAt.column);
-  return start === undefined || isDeclaredAt(script.source, start.offset);
+  return start === undefined || script.code.outline?.isDeclaredAt(start.offset) !== false;
 }

@@ -15,7 +15,6 @@ import type { Binding, VariableScope } from "../graph/function-capture.js";
 import { type FunctionCapture, isOfProgram } from "../graph/function-capture.js";
 import type { CaptureGraph, GraphNode } from "../graph/graph.js";
 import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
-import { isDeclaredAt } from "../source/named-functions.js";
 import { isOverwritten } from "../source/overwritten-variables.js";
 import { isLazilyInitialized, isScratch } from "../source/scratch-variables.js";
 import { readVariable } from "./bindings.js";
@@ -153,7 +152,7 @@ function declaresFunction({ snapshot, height, scriptId }: VariableScope, graph: 
     const { analysis, script, definedAt, text } = capture;
     if (analysis.info.kind !== "function" || analysis.parsed?.node.id?.name !== name) return false;
     const start = script?.startOf(text, definedAt.line, definedAt.column);
-    return start !== undefined && script !== undefined && isDeclaredAt(script.source, start.offset);
+    return start !== undefined && script?.code.outline?.isDeclaredAt(start.offset) === true;
   });
 }
 

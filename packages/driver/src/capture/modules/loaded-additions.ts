@@ -22,5 +22,5 @@ export function isAddedByLoading(fn: Function, url: string, inspector: Inspector
   if (script === undefined || script.source.length > SOURCE_MAX || !scriptPath(script.url).startsWith(root))
     return false;
   const start = script.startOf(text, location.line, location.column);
-  return start !== undefined && script.code.isOutermost(start.offset + text.length);
+  return start !== undefined && script.code.outline?.isOutermost(start.offset + text.length) === true;
 }

@@ -40,3 +40,22 @@ it("finds the variables that a module reads, unless it exports the environment",
   expect(readsOf("export const settings = process.env;")).toHaveProperty("unknown");
   expect(readsOf("process.env.A is not JavaScript")).toHaveProperty("unknown");
 });
+
+it.each([
+  ["// It is memoized below.\nfunction f() { here; }", true],
+  ["count++\nfunction f() { here; }", true],
+  ["run(/* a callback */ function f() { here; });", false],
+  ["run( // a callback\nfunction f() { here; });", false],
+])("tells a declaration from an expression in %j", (source, isDeclared) => {
+  const code = SourceCode.ofModule(source);
+  expect(code.outline?.isDeclaredAt(source.indexOf("function"))).toBe(isDeclared);
+  expect(code.mayBeInFunctionExpression("f", source.indexOf("here"))).toBe(!isDeclared);
+});
+
+it.each([
+  ['/* A comment. */ import "a";', true],
+  ['import("a");', false],
+  ["const script = `\nexport NAME=1`;", false],
+])("knows whether %j is a module", (source, isModule) => {
+  expect(SourceCode.ofModule(source).outline?.isModule).toBe(isModule);
+});

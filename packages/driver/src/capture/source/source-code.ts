@@ -2,17 +2,18 @@
 
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { nameOf } from "@volley/engine/analysis/member-names.js";
-import { childrenOf, isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
+import { nodesOf } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode } from "acorn";
 import { type Answer, answerOf } from "./answer.js";
 import { type EnvironmentValue, findEnvironmentReads } from "./environment-reads.js";
 import { type ImportTable, importTable } from "./import-table.js";
 import { loadAt, resolvedAt, stringOf } from "./module-loads.js";
-import { NamedFunctions } from "./named-functions.js";
+import { Outline } from "./outline.js";
 import { ScriptVariables } from "./script-variables.js";
 import { parseModule, SyntaxTree } from "./syntax-tree.js";
 
 export const COMPUTED_MODULES = "the modules whose names the code computes";
+const MAY_NAME_FUNCTION = /\bfunction(?=[\s*]+([^\s(/]+))/g;
 const UNREADABLE = { some: [], unknown: "source code that it cannot parse" } as const;
 
 /** A function, and those of its captured variables that can lead to `process.env`. A module has none. */
@@ -30,8 +31,8 @@ export class SourceCode {
   #tree: WeakRef<SyntaxTree> | "unreadable" | undefined;
   #importTable: ImportTable | undefined;
   #variables: ScriptVariables | undefined;
-  #namedFunctions: NamedFunctions | undefined;
-  #outermostEnds: ReadonlySet<number> | undefined;
+  #outline: Outline | undefined;
+  #possibleFunctionNames: ReadonlySet<string | undefined> | undefined;
 
   /** For a file that the program has loaded. Its text and its answers are kept for the life of the process. */
   static ofLoadedModule(text: string): SourceCode {
@@ -128,22 +129,17 @@ export class SourceCode {
     return this.#variables;
   }
 
-  get namedFunctions(): NamedFunctions {
-    this.#namedFunctions ??= new NamedFunctions(this.text);
-    return this.#namedFunctions;
+  /** Undefined if the text cannot be parsed. */
+  get outline(): Outline | undefined {
+    if (this.#outline !== undefined) return this.#outline;
+    const { tree } = this;
+    this.#outline = tree && new Outline(tree);
+    return this.#outline;
   }
 
-  /** Whether the function that ends at an offset is not nested in another, and so is created when the module loads. */
-  isOutermost(end: number): boolean {
-    this.#outermostEnds ??= new Set(outermostFunctions(this.tree).map((node) => node.end));
-    return this.#outermostEnds.has(end);
+  /** False if no function expression with this name encloses the offset. Most names need no parse. */
+  mayBeInFunctionExpression(name: string, offset: number): boolean {
+    this.#possibleFunctionNames ??= new Set(Array.from(this.text.matchAll(MAY_NAME_FUNCTION), (match) => match[1]));
+    return this.#possibleFunctionNames.has(name) && this.outline?.isInFunctionExpression(name, offset) !== false;
   }
-}
-
-function outermostFunctions(tree: SyntaxTree | undefined): AnyNode[] {
-  const nodes = tree === undefined ? [] : [tree.root];
-  for (const node of nodes) {
-    for (const child of isFunctionNode(node) ? [] : childrenOf(node)) nodes.push(child);
-  }
-  return nodes.filter(isFunctionNode);
 }
