@@ -65,11 +65,20 @@ export const REPEATING: Readonly<Record<string, (choices: Choices) => string>> =
   mapPartitions: () => `mapPartitions(${TWICE})`,
   mapPartitionsWithIndex: () => `mapPartitionsWithIndex((_, rows) => (${TWICE})(rows))`,
   zipPartitions: (c) => `coalesce(1).zipPartitions(${source(c)}.coalesce(1), (a, b) => (${TWICE})([...a, ...b]))`,
+  // The shuffle ends the barrier's stage, which cannot be coalesced or be part of a union.
+  barrierMapPartitions: (c) =>
+    chain("repartition(2)", `barrier().mapPartitions(${TWICE})`, c.pick(...MODIFIERS), "repartition(2)"),
   mapAsync: () => "flatMapAsync(async (row) => [row, row])",
   mapPartitionsAsync: () => "mapPartitionsAsync(async (rows) => [...rows].flatMap((row) => [row, row]))",
   poissonSample: (c) => sampled(c, "sample(true, 30, 1)"),
   sampleByKey: (c) => sampled(c, "sampleByKey(true, new Map([0, 1, 2].map((k) => [[k], 30])), 1)"),
   sampleByKeyExact: (c) => sampled(c, "sampleByKeyExact(true, new Map([0, 1, 2].map((k) => [[k], 30])), 1)"),
+};
+
+/** These need a real context, so a program has one only if it asks for it. */
+export const REPEATING_ON_EXECUTORS: typeof REPEATING = {
+  "memoize.restore": () =>
+    'flatMapAsync(async (row) => [row, row], { memoize: { path: file(0, String, "") + ".memo" } })',
 };
 
 function otherStep(choices: Choices): string {
@@ -90,7 +99,8 @@ function otherStep(choices: Choices): string {
 
 /** Returns an action. With `kind`, the program has that operator first. */
 export function modifyingAction(choices: Choices, kind?: string): string {
-  const repeating = (name = choices.pick(...Object.keys(REPEATING))) => REPEATING[name]?.(choices) as string;
+  const repeating = (name = choices.pick(...Object.keys(REPEATING))) =>
+    (REPEATING[name] ?? REPEATING_ON_EXECUTORS[name])?.(choices) as string;
   const modifiers = () => choices.list(choices.pick(1, 1, 0, 2), () => choices.pick(...MODIFIERS));
   const first = choices.group(() => chain(source(choices), repeating(kind), ...modifiers()));
   const step = () => chain(choices.oneIn(2) ? otherStep(choices) : repeating(), ...modifiers());

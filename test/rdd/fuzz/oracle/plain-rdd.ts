@@ -67,6 +67,7 @@ export class PlainRdd {
     });
 
   mapPartitions = (f: Fn) => this.#perPartition(f, (call, rows) => call(rows));
+  barrier = () => this;
   mapPartitionsWithIndex = (f: Fn) => this.#perPartition(f, (call, rows, index) => call(index, rows));
   glom = () => this.#perPartition(all, (_, rows) => [[...rows]]);
   zipWithUniqueId = () =>
