@@ -11,6 +11,7 @@ import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import { encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/frames.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
+import { encodeSegmentIndex } from "@volley/engine/wire/segment-index.js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RDD, StorageLevel, VolleyContext } from "volley";
 import { type Credentials, credentialsOf, type RawResponse, requestText, sendRaw } from "../../kit/raw-http.js";
@@ -261,7 +262,7 @@ describe("numbers in reports", () => {
     ["a metric with a name of a kilobyte", { metrics: { ["m".repeat(1_024)]: 1 } }],
     ["a run of negative length", { runMs: -1 }],
     ["a run of 1e309 ms", { runMs: "1e309" }],
-    ["offsets past 2^53", { mapOutput: { offsets: [2 ** 60], checksums: [] } }],
+    ["a map output without its frame", { mapOutput: { index: 0 } }],
     ["a result of 2^60 bytes elsewhere", { result: { at: "executor", bytes: 2 ** 60 } }],
   ])(
     "%s are rejected",
@@ -271,6 +272,16 @@ describe("numbers in reports", () => {
     },
     60_000,
   );
+
+  it.each([
+    ["offsets past 2^53", encodeSegmentIndex({ offsets: [2 ** 60], checksums: [] })],
+    ["an offset that is NaN", encodeSegmentIndex({ offsets: [0, Number.NaN], checksums: [1] })],
+    ["four billion segments", new Uint8Array(16).fill(255)],
+    ["no bytes", new Uint8Array(0)],
+  ])("the index of a map output with %s is rejected", async (_, frame) => {
+    expect((await report({ tasks: [succeeded({ mapOutput: { index: 0 } })] }, [frame])).status).toBe(400);
+    await stillWorks();
+  });
 
   it("a million accumulators of an unknown task are not decoded", async () => {
     const rows = Array.from({ length: 1_000_000 }, (_, index) => [index, { sum: 1 }]);

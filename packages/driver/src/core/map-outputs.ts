@@ -9,6 +9,7 @@
 
 import { assert } from "@volley/engine/lib/assert.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
+import type { SegmentIndex } from "@volley/engine/wire/segment-index.js";
 import type { TaskDescription } from "./events.js";
 import type { Executor } from "./executors.js";
 import type { Stage } from "./stage.js";
@@ -19,14 +20,7 @@ const NONE = -1;
 const LISTED_PARTITIONS_MAX = 256;
 const NO_SPILLS: readonly number[] = [];
 
-/**
- * The reduce partitions that have a segment (undefined means all), with each segment's offsets and checksum. See the
- * engine's MapOutput.
- */
-export interface MapOutputData {
-  readonly partitions?: readonly number[] | undefined;
-  readonly offsets: readonly number[];
-  readonly checksums: readonly number[];
+export interface MapOutputData extends SegmentIndex {
   /** For keyed output, an order-independent digest of the keys. */
   readonly keys?: number | undefined;
   /** The points at which the task's tables spilled, if they did. */
@@ -174,7 +168,7 @@ export class Shuffle {
     step: number,
   ): { readonly differs: boolean } {
     assert(!this.has(mapPartition), "a map output is accepted once");
-    const [high, low] = digest(data.checksums.concat(data.partitions ?? []));
+    const [high, low] = digest(data);
     const differs =
       this.#hasDigest[mapPartition] === 1 &&
       (this.#digestHigh[mapPartition] !== high || this.#digestLow[mapPartition] !== low) &&
@@ -207,7 +201,8 @@ export class Shuffle {
       total += bytes;
     }
     this.#meanSegmentBytes[mapPartition] = count === 0 ? 0 : Math.ceil(total / count);
-    const listed = partitions !== undefined && partitions.length <= LISTED_PARTITIONS_MAX ? [...partitions] : undefined;
+    const listed =
+      partitions !== undefined && partitions.length <= LISTED_PARTITIONS_MAX ? Array.from(partitions) : undefined;
     if (listed !== undefined || mapPartition in this.#partitions) this.#partitions[mapPartition] = listed;
   }
 
@@ -360,14 +355,16 @@ export class MapOutputs {
 }
 
 /** Hashes a list of numbers to 64 bits. Different lists collide with a probability of about 1 in 2^64. */
-function digest(values: readonly number[]): readonly [number, number] {
-  let high = 0x9e3779b9 ^ values.length;
+function digest({ checksums, partitions = [] }: SegmentIndex): readonly [number, number] {
+  let high = 0x9e3779b9 ^ (checksums.length + partitions.length);
   let low = 0x85ebca6b;
-  for (let index = 0; index < values.length; index++) {
-    const value = values[index]!;
-    high = Math.imul(high ^ value, 0x01000193);
-    high ^= high >>> 15;
-    low = Math.imul((low << 13) | (low >>> 19), 0xc2b2ae35) ^ value ^ Math.imul(value, 0x27d4eb2f);
+  for (const values of [checksums, partitions]) {
+    for (let index = 0; index < values.length; index++) {
+      const value = values[index]!;
+      high = Math.imul(high ^ value, 0x01000193);
+      high ^= high >>> 15;
+      low = Math.imul((low << 13) | (low >>> 19), 0xc2b2ae35) ^ value ^ Math.imul(value, 0x27d4eb2f);
+    }
   }
   return [high >>> 0, low >>> 0];
 }

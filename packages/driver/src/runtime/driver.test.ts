@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
+import { encodeSegmentIndex } from "@volley/engine/wire/segment-index.js";
 import { FakeExecutor, type FakeExecutorOptions, succeeded } from "@volley/testkit/driver/fake-executor.js";
 import { afterEach, describe, expect, it } from "vitest";
 import { DriverCore } from "../core/driver-core.js";
@@ -349,8 +350,9 @@ describe("blocks and locations", () => {
     const executor = await startExecutor(driver, {
       run: (task) => {
         if (task.partition > 0) return undefined;
-        const mapOutput = { offsets: [0, 10], checksums: [1] };
+        const mapOutput = { index: 0 };
         return {
+          frames: [encodeSegmentIndex({ offsets: [0, 10], checksums: [1] })],
           end: { outcome: "succeeded", taskId: task.taskId, result: { at: "none" }, mapOutput, metrics: {}, runMs: 1 },
         };
       },

@@ -34,7 +34,7 @@ import { TASK_FINDINGS_MAX, TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 41;
+export const WIRE_VERSION = 42;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -130,7 +130,13 @@ export const TaskInputSchema = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("partition"), partition: count }),
   z.strictObject({ kind: z.literal("block"), block: BlockIdSchema, count: count.optional() }),
   z.strictObject({ kind: z.literal("splits"), splits: z.array(FileSplitSchema) }),
-  z.strictObject({ kind: z.literal("pipeline"), pipeline: count, partition: count, inputs: z.array(count) }),
+  z.strictObject({
+    kind: z.literal("pipeline"),
+    pipeline: count,
+    partition: count,
+    repeated: z.string().optional(),
+    inputs: z.array(count),
+  }),
   z.strictObject({ kind: z.literal("shuffle"), shuffleId: count, partition: count }),
   z.strictObject({ kind: z.literal("cached"), block: BlockIdSchema, level: z.string().max(32), compute: count }),
   z.strictObject({ kind: z.literal("list"), items: z.array(count) }),
@@ -301,9 +307,8 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     /** A map stage's output. */
     mapOutput: z
       .strictObject({
-        partitions: z.array(count).optional(),
-        offsets: z.array(count),
-        checksums: z.array(count),
+        /** See segment-index.ts. */
+        index: frameIndex,
         keys: count.optional(),
         spills: z.array(count).optional(),
       })

@@ -52,6 +52,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   39: "ac19938074592c9b",
   40: "67d826eb55e5341f",
   41: "c8ee9ccdf8847c12",
+  42: "2e6c6ce65b61cbd3",
 };
 
 /**

@@ -12,6 +12,7 @@ import { type CallNode, CallTree } from "@volley/engine/lib/call-tree.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
 import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
+import { shiftFrames } from "@volley/engine/wire/shift-frames.js";
 import type { DriverClient } from "./driver-client.js";
 
 /**
@@ -314,14 +315,4 @@ export class Reporter {
     this.#tasks = this.#tasks.slice(taken);
     return { tasks, frames };
   }
-}
-
-function shiftFrames(end: TaskEnd, by: number): TaskEnd {
-  if (end.outcome !== "succeeded" || by === 0) return end;
-  const { result, accumulators } = end;
-  return {
-    ...end,
-    result: result.at === "frame" ? { at: "frame", frame: result.frame + by } : result,
-    ...(accumulators === undefined ? {} : { accumulators: accumulators + by }),
-  };
 }

@@ -7,6 +7,7 @@ import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { INLINE_RESULT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import type { TaskEnd } from "@volley/engine/wire/messages.js";
+import { encodeSegmentIndex } from "@volley/engine/wire/segment-index.js";
 import type { BlockManager } from "../blocks/block-manager.js";
 import { localDiskError, withLocalDiskFault } from "../io/local-disk-error.js";
 import type { TaskReport } from "../net/reporter.js";
@@ -46,7 +47,9 @@ async function successReport(
     result: await storeResult(task, success, blocks, frames),
     metrics: { ...metrics, resultBytes: success.result?.byteLength ?? 0 },
     runMs,
-    ...(success.mapOutput === undefined ? {} : { mapOutput: await storeMapOutput(task, success.mapOutput, blocks) }),
+    ...(success.mapOutput === undefined
+      ? {}
+      : { mapOutput: await storeMapOutput(task, success.mapOutput, blocks, frames) }),
     ...(success.mapOutput?.frequentKey === undefined ? {} : { frequentKey: success.mapOutput.frequentKey }),
     ...(success.warnings === undefined ? {} : { warnings: success.warnings }),
     ...(success.findings === undefined ? {} : { findings: success.findings }),
@@ -69,14 +72,17 @@ async function storeResult(
   return { at: "executor", bytes: result.byteLength };
 }
 
-async function storeMapOutput(task: TaskSpec, output: NonNullable<TaskSuccess["mapOutput"]>, blocks: BlockManager) {
-  const { partitions, offsets, checksums, keys, spills, shuffleId } = output;
+async function storeMapOutput(
+  task: TaskSpec,
+  output: NonNullable<TaskSuccess["mapOutput"]>,
+  blocks: BlockManager,
+  frames: Uint8Array[],
+) {
+  const { keys, spills, shuffleId } = output;
   const id = { kind: "shuffle", shuffleId, mapPartition: task.partition, attempt: task.attempt } as const;
   await blocks.putMapOutput(id, output);
   return {
-    ...(partitions === undefined ? {} : { partitions: Array.from(partitions) }),
-    offsets: Array.from(offsets),
-    checksums: Array.from(checksums),
+    index: frames.push(encodeSegmentIndex(output)) - 1,
     ...(keys === undefined ? {} : { keys }),
     ...(spills === undefined ? {} : { spills: [...spills] }),
   };

@@ -2,6 +2,7 @@
  * A fake executor for driver tests: a real in-process HTTP server that records its requests. The test decides the
  * outcome of each task.
  */
+
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { crc32 } from "node:zlib";
@@ -24,6 +25,7 @@ import {
   WIRE_VERSION,
 } from "@volley/engine/wire/messages.js";
 import { requestHeaders } from "@volley/engine/wire/request-headers.js";
+import { shiftFrames } from "@volley/engine/wire/shift-frames.js";
 import { Client } from "undici";
 
 export interface FakeExecutorOptions {
@@ -211,10 +213,7 @@ export class FakeExecutor {
     if (ends.length > 0) {
       const all: Uint8Array[] = [];
       const tasks = ends.map(({ end, frames: own = [] }) => {
-        const moved =
-          end.outcome === "succeeded" && end.result.at === "frame"
-            ? { ...end, result: { at: "frame" as const, frame: all.length } }
-            : end;
+        const moved = shiftFrames(end, all.length);
         all.push(...own);
         return moved;
       });

@@ -3,6 +3,7 @@
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import type { TaskEnd } from "@volley/engine/wire/messages.js";
+import { decodeSegmentIndex } from "@volley/engine/wire/segment-index.js";
 import type { TaskDescription } from "../../core/events.js";
 import type { QueuedEvent } from "../core-loop.js";
 import type { ExecutorLink } from "../executors/executor-link.js";
@@ -57,7 +58,11 @@ export class TaskResults {
     frames: readonly Uint8Array[],
   ): QueuedEvent {
     const { executorId, incarnation } = link.identity;
-    const { taskId, mapOutput, runMs, metrics, frequentKey, warnings, findings, keyTypes } = end;
+    const { taskId, runMs, metrics, frequentKey, warnings, findings, keyTypes } = end;
+    const mapOutput = end.mapOutput && {
+      ...end.mapOutput,
+      ...decodeSegmentIndex(frameOf(frames, end.mapOutput.index).buffer),
+    };
     const accumulators = end.accumulators === undefined ? undefined : frameOf(frames, end.accumulators);
     return {
       event: {
