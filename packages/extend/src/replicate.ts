@@ -13,6 +13,7 @@ const replicateOperator = defineOperator<Params>({
   label: "ReplicatedRDD",
   shape: "partition",
   repeatsObjects: false,
+  rereadsPartitions: true,
   codeParams: () => undefined,
   partitions: (node) => node.params.numPartitions,
   inputs(node, _, metadata) {

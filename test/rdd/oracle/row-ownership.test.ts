@@ -1,5 +1,8 @@
 /** A function may modify the row that it is given. The fuzzer combines the operators; these are whole tasks and the libraries. */
 
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { tableFromArrays } from "apache-arrow";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { HashPartitioner, type RDD, VolleyContext } from "volley";
@@ -9,14 +12,19 @@ import { SqlSession } from "volley/sql";
 
 let vc: VolleyContext;
 const warnings: string[] = [];
+const checkpoints = mkdtempSync(join(tmpdir(), "checkpoints-"));
 
 beforeAll(async () => {
   vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent" });
+  vc.setCheckpointDir(checkpoints);
   vc.addListener({
     onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
   });
 });
-afterAll(() => vc.stop());
+afterAll(async () => {
+  await vc.stop();
+  rmSync(checkpoints, { recursive: true });
+});
 
 const LAYOUTS = [1, 3].flatMap((partitions) => [false, true].map((isCached) => ({ partitions, isCached })));
 
@@ -94,6 +102,40 @@ describe.each(LAYOUTS)("with $partitions partitions and cache: $isCached", ({ pa
     ["sortBy", (rdd) => rdd.sortBy((n) => -n).collect()],
     ["zipWithIndex", (rdd) => rdd.zipWithIndex().collect()],
     ["sliding", (rdd) => rdd.sliding(3).collect()],
+    [
+      "a union of two filters",
+      (rdd) =>
+        rdd
+          .filter((n) => n < 7)
+          .union(rdd.filter((n) => n >= 7))
+          .count(),
+    ],
+    [
+      "a sorted union",
+      (rdd) =>
+        rdd
+          .union(rdd)
+          .sortBy((n) => n)
+          .collect(),
+    ],
+    [
+      "a join with itself",
+      (rdd) =>
+        rdd
+          .keyBy((n) => n)
+          .join(rdd.keyBy((n) => n + 1))
+          .count(),
+    ],
+    ["zip", (rdd) => rdd.zip(rdd).count()],
+    ["cartesian", (rdd) => rdd.cartesian(vc.range(0, 4, 1, 4)).count()],
+    [
+      "a checkpoint",
+      (rdd) => {
+        const twice = rdd.union(rdd);
+        twice.checkpoint();
+        return twice.map(String).count();
+      },
+    ],
     ["histogram", (rdd) => rdd.histogram(4)],
     ["takeSample", (rdd) => rdd.takeSample(false, 5, 1)],
     [
@@ -109,6 +151,20 @@ describe.each(LAYOUTS)("with $partitions partitions and cache: $isCached", ({ pa
     const seen = vc.longAccumulator();
     await action(stored(vc.range(0, 100, 1, partitions).filter(() => seen.add(1) === undefined)));
     expect(seen.value).toBe(100);
+  });
+
+  it("counts the uses of a repeated RDD apart from the RDD, and again in the next action", async () => {
+    const seen = vc.collectionAccumulator<string>();
+    const note = (rdd: RDD<number>, name: string) => rdd.filter((n) => seen.add(`${name}${n}`) === undefined);
+    const first = note(stored(vc.range(0, 3, 1, partitions)), "a");
+    const both = note(first, "b").union(note(first, "c"));
+    const all = note(both, "d").union(both);
+    const expected = [..."abcdd"].flatMap((name) => [0, 1, 2].map((n) => `${name}${n}`)).sort();
+    for (const action of [() => all.count(), () => all.coalesce(1).count()]) {
+      seen.reset();
+      expect(await action()).toBe(12);
+      expect(seen.value.toSorted()).toEqual(expected);
+    }
   });
 
   it("gives each vertex, message and triplet its own objects", async () => {
@@ -222,6 +278,13 @@ describe("habits from arrays", () => {
     expect(await warningsOf(() => numbers.fold(0, (sum, n) => sum + n * n))).toContain("Use aggregate(");
     expect(await warningsOf(() => pairs.reduceByKey((n) => n + 1).count())).toContain("aggregateByKey(");
     expect(await warningsOf(() => pairs.foldByKey(0, (n, _) => n + 1).count())).toContain("aggregateByKey(");
+    expect(await warningsOf(() => pairs.foldByKey(0, (sum, n) => sum + n).count())).toBe("");
+    const totals = pairs.mapValues((n) => ({ n }));
+    const addSquare = (total: { n: number }, value: { n: number }) => {
+      total.n += value.n ** 2;
+      return total;
+    };
+    expect(await warningsOf(() => totals.foldByKey({ n: 0 }, addSquare).count())).toContain("aggregateByKey(zero");
     expect(await warningsOf(() => numbers.fold(-Infinity, Math.max))).toBe("");
     expect(await warningsOf(() => pairs.reduceByKey((first) => first).count())).toBe("");
     expect(await warningsOf(() => pairs.reduceByKey((a, b) => a + b + 1).count())).toBe("");

@@ -2,7 +2,7 @@
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
-import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-handles.js";
+import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
 import type { Closures } from "../shared/closures.js";
 
 /** An accumulator, and its fields at the end of one task. */

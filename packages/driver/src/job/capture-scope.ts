@@ -63,6 +63,10 @@ export class RetiredInputs<Capture extends BaseCapture<Capture>> implements Capt
     return this.capture.cacheLevel(node);
   }
 
+  isRepeated(node: RddNode): boolean {
+    return this.capture.isRepeated(node);
+  }
+
   find(owner: Owner, index: number): CapturedBinding | undefined {
     return this.capture.find(owner, index);
   }

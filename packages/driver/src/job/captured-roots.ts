@@ -1,5 +1,6 @@
 /** The envelopes of one action, and where in them each function of its lineage is. */
 
+import { hasSideEffects } from "@volley/engine/analysis/effects.js";
 import type { Owner } from "@volley/engine/compiler/ir/pipeline.js";
 import { bindingsOf } from "@volley/engine/compiler/operator-registry.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
@@ -13,7 +14,7 @@ export interface Root {
   readonly index: number;
 }
 
-const NO_ENVELOPE: JobEnvelope = { id: 0, bytes: new Uint8Array(0), roots: [], classes: [] };
+const NO_ENVELOPE: JobEnvelope = { id: 0, bytes: new Uint8Array(0), roots: [], classes: [], hasAccumulator: false };
 
 export class CapturedRoots {
   readonly envelopeIds = new Set<number>();
@@ -39,6 +40,12 @@ export class CapturedRoots {
   of(owner: Owner, index: number): Root | undefined {
     const first = this.#ownerToFirstRoot.get(owner);
     return first && { envelope: first.envelope, index: first.index + index };
+  }
+
+  mayAddToAccumulator(owner: Owner): boolean {
+    const first = this.#ownerToFirstRoot.get(owner);
+    if (first?.envelope.hasAccumulator !== true) return false;
+    return first.envelope.roots.slice(first.index, first.index + bindingsOf(owner).length).some(hasSideEffects);
   }
 
   /** Lets `owner` run with the bindings that begin at `first`. */

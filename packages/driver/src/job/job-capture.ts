@@ -28,6 +28,7 @@ import { awaitsOutcome } from "../stored/transitions.js";
 import { type CaptureScope, RetiredInputs } from "./capture-scope.js";
 import { CapturedRoots, type Root } from "./captured-roots.js";
 import { areEqualRoots, changedVariable, givesSameRows, hasSameBindings, runsAlike } from "./compare-captures.js";
+import { RepeatedRdds } from "./repeated-rdds.js";
 
 export interface CaptureParts {
   readonly closures: Closures;
@@ -39,6 +40,7 @@ export interface CaptureParts {
 
 export class JobCapture implements CaptureScope<JobCapture> {
   readonly roots: CapturedRoots;
+  readonly repeated = new RepeatedRdds();
   readonly site: CallSite;
   readonly #parts: CaptureParts;
   readonly #readEnvironment: () => StageEnvironment;
@@ -84,7 +86,9 @@ export class JobCapture implements CaptureScope<JobCapture> {
     const classes = new Set<Function>();
     const isNew = (node: RddNode) => !this.roots.has(node) && !this.#readsEarlierRows(node);
     const reached = parentsFirst(roots, (node) => (this.roots.has(node) ? [] : this.#visit(node, classes)));
-    this.roots.add([...reached.filter(isNew), sink], classes);
+    const added = reached.filter(isNew);
+    this.roots.add([...added, sink], classes);
+    this.repeated.include(added, this.roots, this.#parts.stored);
     // After the capture, which finds the variables that the functions name.
     this.#environment ??= this.#readEnvironment();
     for (const node of reached) {
@@ -259,6 +263,10 @@ export class JobCapture implements CaptureScope<JobCapture> {
 
   cacheLevel(node: RddNode): StorageLevel {
     return this.#parts.stored.cacheLevel(node);
+  }
+
+  isRepeated(node: RddNode): boolean {
+    return this.repeated.has(node);
   }
 
   /** Returns a binding as tasks get it. */

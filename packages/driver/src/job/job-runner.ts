@@ -19,7 +19,7 @@ import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
-import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-handles.js";
+import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { asCancellation } from "../errors/job-errors.js";
@@ -222,7 +222,9 @@ export class JobRunner {
         onResult,
         onAccumulators: (bytes, partition, mapStageId) => {
           const mapOutput = mapStageId === undefined ? undefined : `stage ${mapStageId} partition ${partition}`;
-          const updates = closures.shared.merge(bytes, { mapOutput, isUncounted: request.sink.isUncounted });
+          const { isUncounted } = request.sink;
+          const countedInAction = call.capture.repeated.counted;
+          const updates = closures.shared.merge(bytes, { mapOutput, isUncounted, countedInAction });
           if (call.action !== undefined) this.#actionToWatcher.get(call.action)?.(updates, partition);
         },
       });

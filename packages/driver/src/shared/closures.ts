@@ -23,6 +23,7 @@ export interface JobEnvelope {
   readonly roots: readonly ValueInfo[];
   /** The program's own classes. They are the roots after `roots`. */
   readonly classes: readonly Function[];
+  readonly hasAccumulator: boolean;
 }
 
 /** Returns the call site that a root value belongs to. */
@@ -104,14 +105,14 @@ export class Closures {
     };
     try {
       const captured = this.#capture(roots, siteOf, { storeAsBlock, broadcasts });
-      const { bytes, classes } = captured;
+      const { bytes, classes, hasAccumulator } = captured;
       const infos = captured.describeRoots();
       this.#report(captured, siteOf, bytes.length + heldBytes);
       const id = this.#parts.driver.addEnvelope(bytes, () => {
         broadcasts.length = 0;
         this.#largeValues.release(held);
       });
-      return { id, bytes, roots: infos, classes };
+      return { id, bytes, roots: infos, classes, hasAccumulator };
     } catch (error) {
       this.#largeValues.release(held);
       throw error;
@@ -138,11 +139,16 @@ export class Closures {
     );
   }
 
-  #capture(roots: readonly unknown[], siteOf: SiteOf, options: CaptureOptions): CapturedEnvelope {
+  #capture(
+    roots: readonly unknown[],
+    siteOf: SiteOf,
+    options: CaptureOptions,
+  ): CapturedEnvelope & { hasAccumulator: boolean } {
     const { driver, optimizations } = this.#parts;
     const { warnings } = driver.observers;
     const { storeAsBlock = () => undefined, broadcasts = this.#pinnedBroadcasts, ofSetup } = options;
     let usesSetup = false;
+    let hasAccumulator = false;
     const captured = captureEnvelope(roots, {
       describe: (root) => {
         const site = siteOf(root);
@@ -157,7 +163,11 @@ export class Closures {
       setups: ofSetup ?? this.setups.code(),
       isSetup: ofSetup !== undefined,
       unconfiguredPackages: driver.config.unconfiguredPackages,
-      handle: (value) => this.#handle(value, broadcasts),
+      handle: (value) => {
+        const handle = this.#handle(value, broadcasts);
+        hasAccumulator ||= handle?.type === "accumulator";
+        return handle;
+      },
       classId: (constructor) => this.classes.idOfCaptured(constructor),
       packageId: (directory) => this.classes.idOfPackage(directory),
       storeAsBlock,
@@ -170,7 +180,7 @@ export class Closures {
       const at = `${place.file}:${place.line}`;
       warnings.once(`${message} (${at})`, `${at} ${variable}`);
     }
-    return captured;
+    return { ...captured, hasAccumulator };
   }
 
   /** Returns the serialized handle for a captured object, if it has one. Throws for RDDs and contexts. */

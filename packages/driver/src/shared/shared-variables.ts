@@ -6,7 +6,7 @@ import { privateMemberOf, privateStateOf } from "@volley/engine/columnar/values/
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { Accumulator } from "@volley/engine/lineage/accumulator.js";
 import { Broadcast } from "@volley/engine/lineage/broadcast.js";
-import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-handles.js";
+import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
 import type { CapturedEnvelope } from "../capture/capture.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
@@ -29,6 +29,8 @@ interface UpdateSource {
   readonly mapOutput?: string | undefined;
   /** See `Sink.isUncounted`. */
   readonly isUncounted?: boolean | undefined;
+  /** The repeated partitions that the task's action has counted, for each accumulator. `merge` adds to it. */
+  readonly countedInAction?: Set<string>;
 }
 
 export class SharedVariables {
@@ -164,9 +166,12 @@ export class SharedVariables {
 
   /**
    * Merges the accumulator updates of an accepted task, and returns those that counted. A cached partition or a map
-   * output counts only the first time that it is computed.
+   * output counts only the first time that it is computed, and any other partition once per action.
    */
-  merge(bytes: Uint8Array, { mapOutput, isUncounted }: UpdateSource = {}): AccumulatorUpdate[] {
+  merge(
+    bytes: Uint8Array,
+    { mapOutput, isUncounted, countedInAction = new Set() }: UpdateSource = {},
+  ): AccumulatorUpdate[] {
     const updates = (decodeRows(bytes, this.#classes) as AccumulatorUpdate[]).flatMap((update) => {
       const [id, , block] = update;
       const accumulator = this.#accumulators.get(id)?.deref();
@@ -175,12 +180,20 @@ export class SharedVariables {
       const isNew = stored === undefined ? isUncounted !== true : this.#counted.get(accumulator)?.has(stored) !== true;
       return isNew ? [{ update, accumulator, stored }] : [];
     });
+    const merged: AccumulatorUpdate[] = [];
     for (const { update, accumulator, stored } of updates) {
+      const [id, fields, , repeated] = update;
       if (stored !== undefined)
         this.#counted.set(accumulator, (this.#counted.get(accumulator) ?? new Set<string>()).add(stored));
-      mergeInto(accumulator, withFields(zeroLike(accumulator), update[1]));
+      if (repeated !== undefined) {
+        const name = `accumulator ${id} ${repeated}`;
+        if (countedInAction.has(name)) continue;
+        countedInAction.add(name);
+      }
+      mergeInto(accumulator, withFields(zeroLike(accumulator), fields));
+      merged.push(update);
     }
-    return updates.map(({ update }) => update);
+    return merged;
   }
 
   /** After an RDD's cache has been dropped on purpose, its partitions count again when they are computed. */

@@ -217,7 +217,11 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
 
   /** Whether the node has counts or a requested checkpoint, which do not depend on the partitions that a job reads. */
   isStoredByAnyJob(node: RddNode): boolean {
-    return operatorOf(node).countsInput === true || this.#parts.settings.of(node).requestedCheckpoint !== "no";
+    return operatorOf(node).countsInput === true || this.awaitsCheckpoint(node);
+  }
+
+  awaitsCheckpoint(node: RddNode): boolean {
+    return this.#parts.settings.of(node).requestedCheckpoint !== "no";
   }
 
   /** Whether the node has a cached partition, a shuffle that was complete at some point, counts, or range bounds. */

@@ -57,11 +57,25 @@ const ELEMENT_WRITES: WriteRule = (member, tree) => {
   return !/^(=|&&=|\|\|=|\?\?=)$/.test(parent.operator) || parent.right.type === "BinaryExpression";
 };
 
-const results = new Map([OWN_WRITES, ELEMENT_WRITES].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]));
+const ARGUMENT_WRITES: WriteRule = (member, tree) => {
+  let base: AnyNode = member;
+  while (base.type === "MemberExpression") base = base.object;
+  const [definition] = tree.localVariable(base)?.defs ?? [];
+  return (definition?.type === "Parameter" && definition.node === tree.root) || OWN_WRITES(member, tree);
+};
+
+const results = new Map(
+  [OWN_WRITES, ARGUMENT_WRITES, ELEMENT_WRITES].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]),
+);
 
 /** Whether calling a function, or reading any other value, may do something besides computing a result. */
 export function hasSideEffects(value: ValueInfo): boolean {
   return !passes(value, OWN_WRITES);
+}
+
+/** Whether a function has no side effects, apart from assignments to the members of its parameters. */
+export function affectsOnlyArguments(value: ValueInfo): boolean {
+  return passes(value, ARGUMENT_WRITES);
 }
 
 /**

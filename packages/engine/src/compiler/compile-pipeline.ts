@@ -40,7 +40,7 @@ import { runPasses } from "./passes/passes.js";
 export interface PipelineHead {
   /**
    * `operator` runs the node's own code, `cached` reads its cached block, and `continued` reads the rows of a
-   * pipeline that was split because it grew too long.
+   * pipeline that was split because it grew too long, or at an RDD that the action repeats.
    */
   readonly kind: "operator" | "cached" | "continued";
   readonly node: RddNode;

@@ -24,6 +24,8 @@ export interface BindingScope {
   blockVersion(node: RddNode): number | undefined;
   /** The level at which such a block is cached now. With NONE, a task computes it and does not use the cache. */
   cacheLevel(node: RddNode): StorageLevel;
+  /** Whether the action computes the node more than once, and its updates of accumulators must be kept apart. */
+  isRepeated(node: RddNode): boolean;
   /** Returns undefined if the owner was not captured in this scope. */
   find(owner: Owner, index: number): CapturedBinding | undefined;
   /** The envelopes that define the classes of rows. The first one that has a class counts. */

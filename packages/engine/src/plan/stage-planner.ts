@@ -94,6 +94,8 @@ export class StagePlanner {
   #allocatingSite: string | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
   readonly #async: ReadonlySet<RddNode>;
+  /** These nodes end a pipeline, so that a task can tell their updates of accumulators from those of their consumers. */
+  readonly #repeated: ReadonlySet<RddNode>;
   readonly #sources: string[] = [];
   readonly #sourceIndex = new Map<string, number>();
   readonly #pipelines: PipelineSpec[] = [];
@@ -119,6 +121,7 @@ export class StagePlanner {
     const nodes = stageNodes(root, replaced);
     this.#metadata = withCurrentCheckpoints(metadata, nodes);
     this.#async = asyncNodes(nodes, replaced);
+    this.#repeated = new Set(nodes.filter((node) => scope.isRepeated(node)));
     const uniform = nodes.every((node) => operatorOf(node).shape !== "alias");
     for (const partition of uniform ? partitions.slice(0, 1) : partitions) this.task(partition);
     this.#end = undefined;
@@ -161,7 +164,9 @@ export class StagePlanner {
     for (let next = 0; next < queue.length; next++) {
       const { request, at } = queue[next]!;
       const { pipeline, inputs } = this.#resolvePipeline(request, table, enter, cached);
-      table[at] = { kind: "pipeline", pipeline, partition: request.partition, inputs };
+      const isRepeated = this.#repeated.has(request.node) && endKey(request.end) === "rows";
+      const name = isRepeated && { repeated: `rdd ${request.node.id} partition ${request.partition}` };
+      table[at] = { kind: "pipeline", pipeline, partition: request.partition, inputs, ...name };
     }
     return { pipeline: root.pipeline, roots: root.inputs, inputs: table, cachedBlocks, hosts: [] };
   }
@@ -224,6 +229,8 @@ export class StagePlanner {
         pathKey += "|c";
         continue;
       }
+      const endsHere = isFilled || (node === last && endKey(end) === "rows");
+      if (!endsHere && this.#repeated.has(node)) return finish("continued");
       const inner = scope.enter(node);
       if (inner !== scope) pathKey += `|${node.id} in ${this.#stateOf(inner).id}`;
       scope = inner;
@@ -251,11 +258,12 @@ export class StagePlanner {
     const { unionLeaves } = this.#stateOf(scope);
     let leaves = unionLeaves.get(node);
     if (leaves === undefined) {
-      const isStored = (union: RddNode) =>
+      const isLeaf = (union: RddNode) =>
+        this.#repeated.has(union) ||
         this.#readsBlocks(scope, union) ||
         this.#metadata.checkpoint(union) !== undefined ||
         scope.enter(union) !== scope;
-      leaves = new UnionLeaves(node, this.#metadata, isStored);
+      leaves = new UnionLeaves(node, this.#metadata, isLeaf);
       unionLeaves.set(node, leaves);
     }
     return leaves.of(partition);

@@ -13,9 +13,9 @@ export class UnionLeaves {
   /** The index of each node's first partition, followed by the total count. */
   readonly #starts: number[] = [0];
 
-  /** `root` is a union. A union inside it is a leaf if it `isStored`, because its own partitions are read then. */
-  constructor(root: RddNode, metadata: PlanMetadata, isStored: (union: RddNode) => boolean) {
-    const isOpen = (node: RddNode) => node === root || !isStored(node);
+  /** `root` is a union. `isLeaf` selects the unions inside it whose own partitions are read, such as stored ones. */
+  constructor(root: RddNode, metadata: PlanMetadata, isLeaf: (union: RddNode) => boolean) {
+    const isOpen = (node: RddNode) => node === root || !isLeaf(node);
     const pending = [root];
     for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
       const operator = operatorOf(node);

@@ -102,7 +102,7 @@ export abstract class Combining<T> extends RddBase {
 
   /**
    * Merges the values of each key with `op` and returns `[key, result]` pairs. Each key starts from a copy of `zero` in
-   * each partition.
+   * each partition, and `op` also merges the results of partitions. Volley warns if merging one into `zero` changes it.
    *
    * @example pairs.foldByKey(0, (a, b) => a + b)
    * @see Spark's PairRDDFunctions.foldByKey
@@ -135,8 +135,9 @@ function foldIntoZero<U>(
 ): RDD<U> {
   const partitioner = partitionerFor([baseOf(rdd)], by, method);
   const value = copyOfArgument(baseOf(rdd).services, zero);
-  const aggregator = { create: undefined, zero: { value }, mergeValue: seqOp, mergeCombiners: combOp };
   const site = new CallSite(method);
-  warnIfCounting(baseOf(rdd).services, combOp, site);
+  const hasWarned = warnIfCounting(baseOf(rdd).services, combOp, site);
+  const checksZero = method === "foldByKey" && !hasWarned;
+  const aggregator = { create: undefined, zero: { value }, checksZero, mergeValue: seqOp, mergeCombiners: combOp };
   return derive(rdd, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner));
 }

@@ -1,14 +1,10 @@
 /** Warnings for callbacks that suit `Array.prototype.reduce`, but cannot merge two partial results. */
 
-// biome-ignore lint/correctness/noNodejsModules: it is a pure comparison that knows all built-in values
-import { isDeepStrictEqual } from "node:util";
 import { countsItsCalls } from "../analysis/merge-functions.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import { showValue } from "../lib/text/show-value.js";
+import { CHECKED_RESULTS_MAX, isUnchanged } from "../lib/zero-check.js";
 import type { RddServices } from "./rdd-context.js";
-
-/** Partial results can be large, and a wrong function shows in nearly any of them. */
-const CHECKED_RESULTS_MAX = 8;
 
 function warn({ events }: RddServices, message: string): void {
   events.postEvent({ kind: "log", level: "warn", message });
@@ -35,7 +31,7 @@ export function warnIfZeroChangesResults(
 ): void {
   for (const result of results.slice(0, CHECKED_RESULTS_MAX)) {
     const merged = merge(services.cloneValue(zero), services.cloneValue(result));
-    if (merged === result || isDeepStrictEqual(merged, result)) continue;
+    if (isUnchanged(result, merged)) continue;
     warn(
       services,
       `${site} also merges the results of partitions with its function, and merging ${showValue(result)} into the initial value gave ${showValue(merged)}. The answer therefore depends on the partitions. Use aggregate(zero, addRow, mergeResults), with a zero that changes nothing`,

@@ -3,6 +3,7 @@
 import { type Envelope, openEnvelope } from "../closure/deserialize.js";
 import type { DeserializeHost } from "../closure/types.js";
 import { originOf } from "../closure/value-origins.js";
+import { encodeRows } from "../columnar/block-writer.js";
 import { NumberGathers } from "../columnar/encode/number-copy-loops.js";
 import { assert } from "../lib/assert.js";
 import { warnOnce } from "../lib/task-warnings.js";
@@ -129,7 +130,7 @@ function prepareTask(
     captured.add([copy.value]);
     watch.onBroadcast(id, copy);
   });
-  io.countForBlock = (block) => handles.countForBlock(block);
+  io.countForBlock = (block) => handles.accumulators.countForBlock(block);
   const deserializeHost: DeserializeHost = {
     ...deserializeHostOf(host, handles, (id, made) => classes.register(id, made)),
     captured,
@@ -156,7 +157,12 @@ function prepareTask(
     const registry = classes.overriddenBy((classId) => bindings.classOf(definitions, classId));
     const open = openShared(
       task,
-      (input) => start(input.pipeline, input.inputs, definitions),
+      ({ pipeline, inputs, repeated }) => {
+        const rows = start(pipeline, inputs, definitions);
+        // The calls of an asynchronous operator overlap with its consumer. The driver warns if they are repeated.
+        if (repeated === undefined || !(Symbol.iterator in rows)) return rows;
+        return handles.accumulators.countForRepeated(repeated, rows);
+      },
       registry,
       (pipeline) => pipelineAt(pipeline).bindings.length > 0,
     );
@@ -186,10 +192,12 @@ function prepareTask(
       for (const runtime of runtimes.values()) runtime.rows.borrowed.closeAll();
     },
     warnOfChanges: () => watch.warnOfChanges(),
-    outcome: (result) => ({
-      ...outcomeOf(result),
-      accumulators: handles.updates(classes, io.discardsAccumulators !== true),
-    }),
+    outcome: (result) => {
+      const updates = handles.accumulators
+        .updates()
+        .filter(([, , block]) => io.discardsAccumulators !== true || block !== undefined);
+      return { ...outcomeOf(result), accumulators: updates.length === 0 ? undefined : encodeRows(updates, classes) };
+    },
   };
 }
 

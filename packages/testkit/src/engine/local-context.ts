@@ -401,6 +401,7 @@ export class LocalContext implements RddServices {
       enter: () => scope,
       blockVersion: (node) => (this.settingsOf(node).storageLevel === StorageLevel.NONE ? undefined : 0),
       cacheLevel: (node) => this.settingsOf(node).storageLevel,
+      isRepeated: () => false,
       find,
       classEnvelopeIds: [],
     };

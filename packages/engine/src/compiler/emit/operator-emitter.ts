@@ -1,4 +1,4 @@
-import { hasSideEffects } from "../../analysis/effects.js";
+import { affectsOnlyArguments, hasSideEffects } from "../../analysis/effects.js";
 import { UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
 import type { UsedParts } from "../../columnar/used-parts.js";
 import { assert } from "../../lib/assert.js";
@@ -113,6 +113,11 @@ export class OperatorEmitter<P> {
   adopt(value: Variable, reducers: readonly number[]): Variable {
     if (reducers.every((index) => !hasSideEffects(this.#fn.analyzed(this.#owner, index)))) return value;
     return this.assign(`typeof ${value.name} === "object" ? t.rows.copier.copy(${value.name}) : ${value.name}`);
+  }
+
+  /** Whether the function `bindings[index]` is known to modify nothing but its arguments. */
+  affectsOnlyArguments(index: number): boolean {
+    return affectsOnlyArguments(this.#fn.analyzed(this.#owner, index));
   }
 
   /** Returns the use of pairs whose values are adopted, or else are the second argument of `bindings[index]`. */

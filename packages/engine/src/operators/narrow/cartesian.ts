@@ -7,6 +7,7 @@ const cartesianOperator = defineOperator<object>({
   label: "CartesianRDD",
   shape: "partition",
   repeatsObjects: true,
+  rereadsPartitions: true,
   partitions: (node, metadata) => metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),
   inputs(node, partition, metadata) {
     const right = metadata.numPartitions(node.inputs[1]!);

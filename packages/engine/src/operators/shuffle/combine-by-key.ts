@@ -30,6 +30,8 @@ export interface Aggregator {
   readonly create: ((value: never) => unknown) | undefined;
   /** An alternative to `create`: the first value is merged into a copy of this zero value. */
   readonly zero?: { readonly value: unknown } | undefined;
+  /** Whether to check that `mergeCombiners` leaves a combiner unchanged when it merges it into the zero. */
+  readonly checksZero?: boolean;
   readonly mergeValue: (combiner: never, value: never) => unknown;
   readonly mergeCombiners: (a: never, b: never) => unknown;
 }
@@ -50,8 +52,8 @@ function aggregatorBindings({ aggregator }: CombineParams): readonly unknown[] {
 
 /** Excludes the zero value itself, which may be large and may be a new object on every call. */
 function codeParams({ aggregator, partitioner, mapSideCombine }: CombineParams): unknown {
-  const { create, mergeValue, mergeCombiners, zero } = aggregator;
-  return [create, mergeValue, mergeCombiners, zero === undefined, partitioner, mapSideCombine];
+  const { create, mergeValue, mergeCombiners, zero, checksZero } = aggregator;
+  return [create, mergeValue, mergeCombiners, zero === undefined, checksZero, partitioner, mapSideCombine];
 }
 
 /** Declares a table of combiners; rows added to it are values or, after map-side combining, combiners. */
@@ -59,11 +61,13 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
   const { create, zero } = e.params.aggregator;
   const newZero = rows === "values" && zero !== undefined ? e.let("newZero") : undefined;
   if (newZero !== undefined) e.w.line(`${newZero} = t.tables.copier(${e.binding(ZERO)});`);
+  const check = rows === "combiners" ? emitZeroCheck(e) : undefined;
   const mergeWith = (binding: number) => (state: string, value: Variable) =>
     e.apply(binding, [e.assign(state), value], value).name;
   return new HashAggregate(e, {
     create(value) {
       if (newZero !== undefined) return mergeWith(MERGE_VALUE)(`${newZero}()`, value);
+      if (check !== undefined) return e.assign(`${check}(${value.name})`).name;
       if (rows === "combiners") return value.name;
       const own = e.adopt(value, [MERGE_VALUE, MERGE_COMBINERS]);
       return (create === undefined ? own : e.apply(CREATE, [own])).name;
@@ -72,6 +76,14 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
     merge: mergeWith(MERGE_COMBINERS),
     mayBeNumbers: true,
   });
+}
+
+/** The check calls the user's function, so it runs only if nothing can notice that. */
+function emitZeroCheck<P extends CombineParams>(e: OperatorEmitter<P>): string | undefined {
+  if (e.params.aggregator.checksZero !== true || !e.affectsOnlyArguments(MERGE_COMBINERS)) return undefined;
+  const check = e.let("checkZero");
+  e.w.line(`${check} = t.tables.zeroCheck(${e.binding(ZERO)}, ${e.binding(MERGE_COMBINERS)});`);
+  return check;
 }
 
 const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<CombineParams>>({

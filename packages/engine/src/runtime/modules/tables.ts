@@ -5,6 +5,8 @@ import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { groupIdsOf, groupIdsOfColumn } from "../../kernels/hash/pair-columns.js";
 import { sampledSize } from "../../lib/memory/row-sampler.js";
 import { estimateSize } from "../../lib/memory/size-estimate.js";
+import { warnOnce } from "../../lib/task-warnings.js";
+import { CHECKED_RESULTS_MAX, isUnchanged } from "../../lib/zero-check.js";
 import { type AggregateStates, createAggregateStates, roomFor } from "../aggregate/aggregate-states.js";
 import { JoinTable } from "../join/join-table.js";
 import { sampleKeyTypes } from "../join/sample-key-types.js";
@@ -41,6 +43,28 @@ export class TaskTables {
   /** Returns a function that returns a fresh deep copy of a zero value on each call. */
   copier(value: unknown): () => unknown {
     return valueCopier(value, this.#classes);
+  }
+
+  /** Returns a function that passes on the partial results of `foldByKey`, and warns if merging one into `zero` changes it. */
+  zeroCheck(zero: unknown, merge: (a: unknown, b: unknown) => unknown): (result: unknown) => unknown {
+    const newZero = this.copier(zero);
+    const canMerge = (result: unknown): boolean => {
+      try {
+        return isUnchanged(result, merge(newZero(), this.copier(result)()));
+      } catch {
+        // The function takes only single values. If the job needs to merge with it, that call reports the error.
+        return false;
+      }
+    };
+    let checked = 0;
+    return (result) => {
+      checked++;
+      if (checked > CHECKED_RESULTS_MAX || canMerge(result)) return result;
+      warnOnce(
+        "foldByKey also merges the results of partitions with its function, and merging one into the initial value changed it. The answer therefore depends on the partitions. Use aggregateByKey(zero, addValue, mergeResults), with a zero that changes nothing",
+      );
+      return result;
+    };
   }
 
   /** Appends without spread syntax, which would overflow the stack for a long array. */

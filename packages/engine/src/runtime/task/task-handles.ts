@@ -1,23 +1,12 @@
-/** Deserializes a task's broadcast and accumulator handles, and collects its accumulator updates when it ends. */
+/** Deserializes a task's broadcast and accumulator handles. */
 
 import { openEnvelope } from "../../closure/deserialize.js";
 import { BLOCK_HANDLE } from "../../closure/envelope-format.js";
 import type { DeserializeHost } from "../../closure/types.js";
-import { encodeRows } from "../../columnar/block-writer.js";
-import type { ClassRegistry } from "../../columnar/types.js";
-import { copyRow } from "../../columnar/values/row-copier.js";
 import { assert } from "../../lib/assert.js";
 import { Broadcast } from "../../lineage/broadcast.js";
+import { type AccumulatorLike, TaskAccumulators } from "./task-accumulators.js";
 import type { TaskIo } from "./task-io.js";
-
-/** The part of Spark's AccumulatorV2 interface that a task needs. */
-interface AccumulatorLike {
-  readonly isZero: boolean | (() => boolean);
-  reset(): void;
-}
-
-/** What a task has added to an accumulator: for itself, or while it computed the cached partition `block`. */
-export type AccumulatorUpdate = [id: number, fields: object, block?: string | undefined];
 
 /** A slot's copy of a broadcast, with the variables of the program's and of packages' functions in it. */
 export interface BroadcastCopy {
@@ -41,12 +30,8 @@ function copyOfBroadcast(bytes: Uint8Array, host: DeserializeHost): BroadcastCop
 }
 
 export class TaskHandles {
+  readonly accumulators = new TaskAccumulators();
   readonly #io: Pick<TaskIo, "readBlock">;
-  readonly #accumulators = new Map<number, AccumulatorLike>();
-  readonly #updates: AccumulatorUpdate[] = [];
-  /** The cached partitions that are being computed, with the innermost last. */
-  readonly #blocks: string[] = [];
-
   readonly #onBroadcast: ((id: number, copy: BroadcastCopy) => void) | undefined;
 
   /** `onBroadcast` is called when a handle first returns its value. */
@@ -62,10 +47,7 @@ export class TaskHandles {
     if (type === "broadcast") return this.#broadcast((data as { id: number }).id, host);
     assert(type === "accumulator", `handle of type ${type}`);
     const { id, zero } = data as { id: number; zero: AccumulatorLike };
-    const known = this.#accumulators.get(id);
-    if (known !== undefined) return known;
-    this.#accumulators.set(id, zero);
-    return zero;
+    return this.accumulators.instanceOf(id, zero);
   }
 
   #broadcast(id: number, host: DeserializeHost): Broadcast<unknown> {
@@ -83,38 +65,4 @@ export class TaskHandles {
       return copy.value;
     });
   }
-
-  /** Keeps the updates for a cached partition apart, so that the driver can ignore them if it is computed again. */
-  countForBlock(block: string): () => void {
-    this.#takeUpdates();
-    this.#blocks.push(block);
-    return () => {
-      this.#takeUpdates();
-      this.#blocks.splice(this.#blocks.lastIndexOf(block), 1);
-    };
-  }
-
-  /** Encodes the task's `AccumulatorUpdate`s as rows. Returns undefined if there are none. */
-  updates(classes: ClassRegistry, includesOwn: boolean): Uint8Array | undefined {
-    const own = this.#changed().map(([id, accumulator]): AccumulatorUpdate => [id, ownFields(accumulator)]);
-    const rows = [...this.#updates, ...own].filter(([, , block]) => includesOwn || block !== undefined);
-    return rows.length === 0 ? undefined : encodeRows(rows, classes);
-  }
-
-  #takeUpdates(): void {
-    for (const [id, accumulator] of this.#changed()) {
-      // `reset` may clear a collection in place.
-      this.#updates.push([id, copyRow(ownFields(accumulator)), this.#blocks.at(-1)]);
-      accumulator.reset();
-    }
-  }
-
-  #changed(): [number, AccumulatorLike][] {
-    return [...this.#accumulators].filter(([, it]) => !(typeof it.isZero === "function" ? it.isZero() : it.isZero));
-  }
-}
-
-/** A plain object with the same own properties, including those that spreading would skip. */
-function ownFields(accumulator: object): object {
-  return Object.defineProperties({}, Object.getOwnPropertyDescriptors(accumulator));
 }

@@ -25,6 +25,8 @@ export type TaskInput =
       readonly pipeline: number;
       readonly partition: number;
       readonly inputs: readonly number[];
+      /** Names the partition if the action computes it more than once, and accumulators must count it once. */
+      readonly repeated?: string | undefined;
     }
   /** A reduce partition of a shuffle. */
   | { readonly kind: "shuffle"; readonly shuffleId: number; readonly partition: number }
