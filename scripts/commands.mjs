@@ -39,7 +39,10 @@ export const COMMANDS = {
       cursor: command("a cursor of 1 GB, and a streamed result next to collect", "run bench/cursor.ts"),
       "first-request": command("the stall of a server's event loop in its first job", "run bench/first-request.ts"),
     }),
-    passes: command("the gain of each optimization", "run bench/passes.ts"),
+    passes: withParts({
+      gains: command("the gain of each optimization", "run bench/passes.ts"),
+      "row-copies": command("the cost of modifying the rows of a join", "run bench/row-copies.ts"),
+    }),
     scaling: command(
       "the RDD workloads on one slot and on all cores, and at ten times the size",
       "run bench/scaling.ts",
