@@ -53,13 +53,21 @@ interface InputChunk extends Chunk {
 const RATINGS_PER_CHUNK = 16_384;
 /** A task holds one block and the factors that it refers to, so more ratings get more partitions. */
 const RATINGS_PER_PARTITION = 200_000;
+/**
+ * Iterations and recommendations do some work for each pair of partitions. Beyond a few partitions, a further slot therefore
+ * gets one only if there are this many ratings for it.
+ */
+const RATINGS_PER_SLOT_MIN = 10_000;
+const FEW_PARTITIONS = 4;
 
 /** Returns both layouts, which are persisted until the run ends. */
 export async function layOutRatings(run: FitRun, rows: RDD<unknown>, columns: RatingColumns): Promise<Ratings> {
   const chunks = run.persist(applyKernel(run.name, rows, packRatings, columns));
   const { count, hasBigints } = await aggregate(run, chunks, ratingCount, undefined);
   if (count === 0) throw noRows(run);
-  const numPartitions = Math.max(rows.context.defaultParallelism, Math.ceil(count / RATINGS_PER_PARTITION));
+  const usefulSlots = Math.max(FEW_PARTITIONS, Math.ceil(count / RATINGS_PER_SLOT_MIN));
+  const slots = Math.min(rows.context.defaultParallelism, usefulSlots);
+  const numPartitions = Math.max(slots, Math.ceil(count / RATINGS_PER_PARTITION));
   const groupBy = async (side: "user" | "item") => {
     const routed = applyKernel(run.name, chunks, routeRatings, { side, numPartitions });
     const shuffle = shuffleBlocks(routed, numPartitions, { name: run.name });
