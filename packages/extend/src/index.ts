@@ -103,7 +103,7 @@ export { loadScope } from "./load-scope.js";
 /** @internal */
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 /** @internal */
-export { mergeSmallPartitions } from "./merge-small-partitions.js";
+export { mergeCachedPartitions, mergeSmallPartitions } from "./merge-small-partitions.js";
 /** @internal */
 export { isOptimized } from "./optimizations.js";
 /** @internal */

@@ -83,6 +83,23 @@ export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
   return derive(rdd, site, (make, parent) => make(mergeOperator.kind, [parent], { findBounds }));
 }
 
+/**
+ * Like `mergeSmallPartitions`, for an RDD whose partitions have just been cached. Their sizes are known, and no function runs.
+ *
+ * @internal
+ */
+export async function mergeCachedPartitions<T>(rdd: RDD<T>): Promise<RDD<T>> {
+  const { services, node } = baseOf(rdd);
+  const partitions = await rdd.getNumPartitions();
+  const sizes = services.plans.cachedSizes(node);
+  if (!isOptimized(rdd.context, "mergeSmallPartitions") || sizes.length !== partitions) return rdd;
+  const bounds = boundsOf(sizes, 1, services.defaultParallelism);
+  if (bounds.length > partitions) return rdd;
+  return derive(rdd, node.site, (make, parent) =>
+    make(mergeOperator.kind, [parent], { findBounds: async () => bounds }),
+  );
+}
+
 /** Whether a node is cached or checkpointed, so that its own partitions must be computed. */
 export function isStored(lineage: LineageServices, node: RddNode): boolean {
   const { storageLevel, requestedCheckpoint, checkpointed } = lineage.settingsOf(node);

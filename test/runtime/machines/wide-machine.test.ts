@@ -8,6 +8,7 @@ import { threadId } from "node:worker_threads";
 import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
+import { deltaSink, fileSink, fileSource, readStream } from "volley/streaming";
 import { flightsTask } from "./flights-task.ts";
 
 const run = await flightsTask(20_000, 20_000);
@@ -58,6 +59,35 @@ it("a query's only task is not held to the share of one of many slots", async ()
   writeFileSync(path, Array.from({ length: 50_000 }, (_, id) => `{"id":${id}}\n`).join(""));
   const session = await SqlSession.create(vc, { distribute: "always" });
   expect(await session.read.json(path).count()).toBe(50_000);
+});
+
+it("a small batch of a stream with state is one file, unless the user has chosen its partitions", async () => {
+  await using vc = await VolleyContext.create({ master: "local[1]", defaultParallelism: 8 });
+  const input = newDirectory();
+  const ids = Array.from({ length: 100 }, (_, id) => String(id));
+  writeFileSync(join(input, "ids.txt"), [...ids, ...ids].join("\n"));
+  const parquetSink = (path: string) => fileSink(path, { format: "parquet" });
+  for (const [sinkAt, numPartitions] of [[parquetSink], [deltaSink], [parquetSink, 3]] as const) {
+    const output = join(newDirectory(), "output");
+    const query = await readStream(vc, fileSource(input))
+      .groupByKey((id) => id)
+      .count()
+      .map(({ key }) => ({ id: key }))
+      .writeStream({
+        sink: sinkAt(output),
+        outputMode: "complete",
+        numPartitions,
+        checkpointLocation: newDirectory(),
+        trigger: { availableNow: true },
+      });
+    await query.awaitTermination();
+    const files = readdirSync(output, { recursive: true, encoding: "utf8" }).filter((name) =>
+      name.endsWith(".parquet"),
+    );
+    expect(files).toHaveLength(numPartitions ?? 1);
+    const rows = await vc.parquetFile(files.map((name) => join(output, name))).collect();
+    expect(rows.map((row) => row["id"]).sort()).toEqual(ids.toSorted());
+  }
 });
 
 it("a wide shuffle between executors needs no second attempt", async () => {

@@ -50,6 +50,10 @@ export class Plans implements PlanServices {
     return this.#parts.driver.shuffleSizes(shuffleId, numPartitions);
   }
 
+  cachedSizes(node: RddNode): number[] {
+    return this.#parts.driver.cachedBlocks(node.id).map(({ bytes }) => bytes);
+  }
+
   isUnchanged(partitioner: Partitioner, site: CallSite): boolean {
     const { closures, driver, stored } = this.#parts;
     const { origin } = stored.records.of(partitioner);

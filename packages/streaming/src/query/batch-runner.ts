@@ -9,7 +9,14 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { type CallSite, copyRow, listingsOfRdd, withCallSite, withoutSecrets } from "volley/extend";
+import {
+  type CallSite,
+  copyRow,
+  listingsOfRdd,
+  mergeCachedPartitions,
+  withCallSite,
+  withoutSecrets,
+} from "volley/extend";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
@@ -19,6 +26,7 @@ import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../op
 import { KeySample } from "../operators/key-sample.js";
 import { type Positioned, restoreOrder } from "../operators/positions.js";
 import { withLateRowType, withTypesOf } from "../operators/row-types.js";
+import { type AttachableSink, WRITES_RECORD_FILES } from "../sinks/sink.js";
 import {
   type BadStreamRecord,
   badText,
@@ -176,7 +184,7 @@ export class BatchRunner {
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
-      output: withTypesOf([rows], output.map(identity)),
+      output: withTypesOf([rows], (await this.#forSink(output)).map(identity)),
       isOrdered: !this.#parts.settings.isTable && hasRowOrder(last, rdds),
       lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
       badRecords: badRecords.map(({ records }) => records),
@@ -192,6 +200,14 @@ export class BatchRunner {
         numFutureRows: meters.sum("futureRows"),
       },
     };
+  }
+
+  /** By default, the state has a partition for each slot. A small batch must not become as many files. */
+  async #forSink(output: RDD<unknown>): Promise<RDD<unknown>> {
+    const { stream, settings } = this.#parts;
+    const isShuffled = stream.nodes.some(({ kind }) => kind === "stateful" || kind === "lookup");
+    const writesFiles = (settings.sink as AttachableSink)[WRITES_RECORD_FILES] === true;
+    return isShuffled && writesFiles && settings.numPartitions === undefined ? mergeCachedPartitions(output) : output;
   }
 
   /** Unpersists everything but the states that the next batch builds on. */

@@ -19,6 +19,7 @@ import {
   type Sink,
   type SinkContext,
   type SinkRole,
+  WRITES_RECORD_FILES,
 } from "./sink.js";
 import { writeGoodRows } from "./write-good-rows.js";
 import { writeOnce } from "./written-batches.js";
@@ -96,6 +97,7 @@ export function deltaSink<T = unknown>(
   const sink: Sink<T> & AttachableSink & { readonly acceptsTables: true } = {
     acceptsTables: true,
     [DESTINATION]: destinationOfPath(path),
+    [WRITES_RECORD_FILES]: true,
     [CHECK](_, role) {
       requireKey(role);
       checkDeltaSave(METHOD, append);

@@ -11,7 +11,7 @@ import { fileSystem, formatRow, type StorageDirectory } from "volley/extend";
 import { saveSettings, trialSave } from "volley/formats";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
-import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink } from "./sink.js";
+import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink, WRITES_RECORD_FILES } from "./sink.js";
 import { writeGoodRows } from "./write-good-rows.js";
 import { reportBatch } from "./written-batches.js";
 
@@ -70,6 +70,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
 
   const sink: Sink<T> & AttachableSink = {
     [DESTINATION]: destinationOfPath(path),
+    [WRITES_RECORD_FILES]: format !== undefined,
     [CHECK]() {
       if (format !== undefined) saveSettings(format, "fileSink", writerOptions, String(path));
     },

@@ -61,6 +61,9 @@ export const ATTACH = Symbol("attach");
 /** The key of an optional property that identifies where a sink records the batches that it has written. */
 export const DESTINATION = Symbol("destination");
 
+/** The key of an optional property of a sink that writes a file of records for each partition. It gets small ones merged. */
+export const WRITES_RECORD_FILES = Symbol("writesRecordFiles");
+
 /** Returns the `DESTINATION` of a sink that writes to a directory. */
 export function destinationOfPath(path: string | URL): string {
   const text = String(path);
@@ -77,6 +80,7 @@ export interface AttachedQuery {
 
 export interface AttachableSink {
   readonly [DESTINATION]?: string;
+  readonly [WRITES_RECORD_FILES]?: boolean;
   [CHECK]?(context: VolleyContext, role: SinkRole): void;
   [ATTACH]?(query: AttachedQuery): void;
 }

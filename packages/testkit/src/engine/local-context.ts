@@ -317,6 +317,10 @@ export class LocalContext implements RddServices {
     throw new VolleyError("INTERNAL", "this context has no file system");
   }
 
+  cachedSizes(): never {
+    throw new Error("the sizes of cached partitions need a real context");
+  }
+
   shuffleSizes(): never {
     throw new VolleyError("INTERNAL", "this context does not track the sizes of shuffles");
   }
