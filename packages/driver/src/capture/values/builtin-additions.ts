@@ -4,6 +4,7 @@
  * captures the additions whose names appear in its source.
  */
 
+import { parseArgs } from "node:util";
 import { keyOf, nameOf } from "@volley/engine/analysis/member-names.js";
 import type { AnyNode } from "acorn";
 import type { Addition } from "../graph/capture-run.js";
@@ -79,10 +80,15 @@ export function processMembers({ text, analysis, bindings }: FunctionCapture): A
   const ofProcess = analysis.free?.names.get("process") ?? [];
   const { env } = process; // a getter
   const captured = bindings.flatMap(({ name, value }) => (value === env ? [[name, "env"] as const] : []));
-  if (ofProcess.length === 0 && captured.length === 0) return [];
+  // Node's own code is not captured, and `parseArgs` reads `process.argv`.
+  const parsesArguments =
+    bindings.some(({ value }) => value === parseArgs) ||
+    [...(analysis.free?.names.values() ?? [])].some((uses) => uses.some(({ member }) => member === "parseArgs"));
+  if (ofProcess.length === 0 && captured.length === 0 && !parsesArguments) return [];
   const names = evenIfIncomplete(SourceCode.environmentReads([{ code: SourceCode.ofFunction(text), captured }]));
   const found = names.filter((key) => Object.hasOwn(env, key)).map((key): Addition => ({ holder: env, key }));
-  if (ofProcess.some(({ member }) => member === "argv")) found.push({ holder: process, key: "argv" });
+  if (parsesArguments || ofProcess.some(({ member }) => member === "argv"))
+    found.push({ holder: process, key: "argv" });
   return found;
 }
 
