@@ -145,6 +145,11 @@ describe("JSON states its types", () => {
     ]);
   });
 
+  it("so a string stays a string beside lists and objects", async () => {
+    const path = fileOf("json", linesOf([{ tag: "x" }, { tag: ["x", 1] }, { tag: { a: 1 } }]));
+    expect(await session.read.json(path).collect()).toEqual([{ tag: "x" }, { tag: '["x",1]' }, { tag: '{"a":1}' }]);
+  });
+
   it("of an object that is always empty", async () => {
     const rows = [{ id: 1, props: {}, list: [{}] }];
     const path = fileOf("json", linesOf(rows));
@@ -163,6 +168,45 @@ describe("JSON states its types", () => {
     const frame = session.read.json(fileOf("json", `${'{"id":1,"zip":94103}\n'.repeat(30_000)}{"id":2,"zip":"12"}\n`));
     expect((await failureOf(frame.collect())).message).toContain('line 30001 has a string in the field "zip"');
     expect(await frame.select("id").distinct().count()).toBe(2);
+  });
+});
+
+describe("a reading that can surprise has one warning", () => {
+  const directoryOf = (files: Record<string, string>) => {
+    const name = `directory-${numFiles++}`;
+    const [path = ""] = Object.entries(files).map(([file, contents]) => put(join(name, file), contents));
+    return path.slice(0, path.indexOf(name) + name.length);
+  };
+  const inNewYork = async (format: "csv" | "json", contents: string) => {
+    const { read } = await SqlSession.create(vc, { timeZone: "America/New_York" });
+    return read[format](fileOf(format, contents), { schema: z.object({ at: z.date() }) }).count();
+  };
+  const csv = (contents: string, options = {}) => session.read.csv(fileOf("csv", contents), options).count();
+  const optionalId = z.object({ id: z.int().optional() });
+
+  it.each<[string, () => Promise<unknown>]>([
+    ["empty in the first records", () => csv(`id,discount\n${"1,\n".repeat(21_000)}2,9\n`)],
+    ['"NA" is neither a number', () => csv("size\n9\n10\nNA\n")],
+    ["have the format of dates", () => csv("day\n20260105\n", { dateFormat: "%Y%m%d" })],
+    ['a string such as "NaN"', () => session.read.json(fileOf("json", '{"x":9}\n{"x":"NaN"}\n')).count()],
+    ["version=1.10 is read as", () => session.read.csv(directoryOf({ "version=1.10/a.csv": "id\n1\n" })).count()],
+    ["such as _export.csv", () => vc.csvFile(directoryOf({ "_export.csv": "id\n1\n" })).count()],
+    ["such as _b.csv", () => session.read.csv(directoryOf({ "a.csv": "id\n1\n", "_b.csv": "id\n2\n" })).count()],
+    ['is named "ID"', () => vc.csvFile(fileOf("csv", "ID,b\n1,2\n"), { schema: optionalId }).count()],
+    ['"2026-01-05 01:00" in the column "at"', () => inNewYork("csv", "at\n2026-01-05 01:00\n")],
+    ['"2026-01-05" in the column "at"', () => inNewYork("json", '{"at":"2026-01-05"}\n')],
+  ])("%s", async (words, read) => {
+    const warnings = warningsOf(vc);
+    await read();
+    expect(warnings).toEqual([expect.stringContaining(words)]);
+  });
+
+  it("and its harmless forms have none", async () => {
+    const warnings = warningsOf(vc);
+    await csv("id,discount,country\n1,,NA\n2,,DE\n", { dateFormat: "%Y%m%d" });
+    await session.read.csv(directoryOf({ "rate=1.0/a.csv": "id\n1\n", "rate=1.0/_notes.txt": "" })).count();
+    await inNewYork("csv", "at\n2026-01-05 01:00-05:00\n");
+    expect(warnings).toEqual([]);
   });
 });
 

@@ -1,7 +1,7 @@
 /** Decides which columns of a file become fields, and rejects files that lack columns or differ from the first file. */
 
 import { VolleyError } from "volley";
-import { type InputFile, nearestName } from "volley/extend";
+import { type InputFile, nearestName, warnOnce } from "volley/extend";
 import { converterTo, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { warnOfReplacedColumns } from "./directory-columns.js";
 import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";
@@ -34,11 +34,24 @@ export function selectColumns<R>(
   let available = [...new Set<Column<R>>([...inFile, ...directories])];
   if (columns !== undefined) available = columns.map((name) => findColumn(path, available, name));
   const fields = type?.kind === "struct" ? type.fields : [];
+  warnOfOtherCase(fields, available);
   const keepsOthers = type?.kind !== "struct" || type.otherFields !== undefined;
   const others = keepsOthers ? available.filter(({ name }) => !fields.some((field) => field.name === name)) : [];
   return [...fields, ...others.map(({ name }) => ({ name, type: UNKNOWN_TYPE }))]
     .filter((field) => field.type.isOptional !== true || available.some(({ name }) => name === field.name))
     .map((field) => ({ column: findColumn(path, available, field.name), type: field.type }));
+}
+
+/** A missing field that is not optional is an error. An optional one would just lose the values of its column. */
+function warnOfOtherCase(fields: StructType["fields"], columns: readonly ColumnInfo[]): void {
+  for (const { name, type } of fields) {
+    if (type.isOptional !== true || columns.some((column) => column.name === name)) continue;
+    const other = columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
+    if (other === undefined || fields.some((field) => field.name === other.name)) continue;
+    warnOnce(
+      `The optional field "${name}" gets no values from a file whose column is named "${other.name}", because zod's names are case-sensitive. Declare both fields.`,
+    );
+  }
 }
 
 /** The `key=value` directories of a file. */

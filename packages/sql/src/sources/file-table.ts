@@ -118,7 +118,7 @@ export class FileSource {
     for (const key of partitionKeys(files)) {
       const column = find(declared ?? [], key);
       if (column !== undefined) await checkPartitionColumn(column, files, action.analyzer);
-      partitionColumns.push(column ?? inferPartitionColumn(key, files));
+      partitionColumns.push(column ?? inferPartitionColumn(key, files, action));
     }
     const declaredInFiles = declared?.filter(({ name }) => find(partitionColumns, name) === undefined);
     const description = await this.#format.describe(files, declaredInFiles, action);

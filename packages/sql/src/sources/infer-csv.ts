@@ -1,7 +1,7 @@
 /** Infers the columns of CSV files from their first records, and explains the records that prevent it. */
 
 import { VolleyError } from "volley";
-import { postEvent, separatorHint, showValue } from "volley/extend";
+import { separatorHint, showValue } from "volley/extend";
 import { columnNames } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import { type CsvRecord, csvRecords, hasFieldCount } from "../task/csv-records.js";
@@ -10,20 +10,25 @@ import { SKIP_ADVICE } from "../task/text-file.js";
 import { isMisreadInFormat } from "../types/misread-text.js";
 import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import { inferText, TEXT } from "./infer-text.js";
-import type { Action } from "./table.js";
+import { type Action, warn } from "./table.js";
 import type { Sample } from "./text-samples.js";
 
 interface CsvInference extends Pick<CsvLayout, "quoting" | "header" | "nullValue" | "formats" | "badRecords"> {
   /** Whether all columns are text. */
   readonly keepsText: boolean;
+  readonly numFiles: number;
 }
+
+const CAST_ADVICE = "To compare the values as numbers, cast them or pass a schema";
 
 /** @throws FILE_DAMAGED for an irregular record, unless those are to be skipped */
 export async function inferCsvColumns(samples: AsyncIterable<Sample>, settings: CsvInference, action: Action) {
   // The first file decides the columns. A scan rejects a file that has others.
   let keyToColumn: Map<string, { name: string; values: Set<string> }> | undefined;
+  let numWholeFiles = 0;
   for await (const { file, text, rowsMax } of samples) {
     const records = regularRecords(text, file.path, rowsMax, settings);
+    if (records.length <= rowsMax) numWholeFiles++;
     const [first] = records;
     if (first === undefined) continue;
     const names = columnNames(settings.header ? first.fields : first.fields.map(() => ""));
@@ -42,25 +47,35 @@ export async function inferCsvColumns(samples: AsyncIterable<Sample>, settings: 
     values.delete(settings.nullValue);
     columns.push({ name, type: settings.keepsText ? TEXT : await columnType(name, [...values], settings, action) });
   }
+  const empty = [...keyToColumn.values()].filter(({ values }) => values.size === 0).map(({ name }) => name);
+  if (empty.length > 0 && numWholeFiles < settings.numFiles && !settings.keepsText)
+    warn(
+      action,
+      `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
+    );
   return columns;
 }
 
 async function columnType(name: string, values: string[], { formats }: CsvInference, action: Action): Promise<SqlType> {
   const { type, whyText } = inferText(values);
+  const column = `read.csv reads the column ${showValue(name)}`;
+  if (type.id === "BIGINT" && (await typeOfFormat(values, formats, action)) !== undefined)
+    warn(action, `${column} as numbers, although they have the format of dates. For dates, pass a schema`);
   // A format replaces ISO 8601 for its type.
   if (type.id !== "VARCHAR" && formats[type.id] === undefined) return type;
+  const formatted = await typeOfFormat(values, formats, action);
+  if (formatted !== undefined) return formatted;
+  if (whyText !== undefined) warn(action, `${column} as text, because ${whyText}. ${CAST_ADVICE}`);
+  return TEXT;
+}
+
+async function typeOfFormat(values: readonly string[], formats: CsvInference["formats"], action: Action) {
   const hasOffset = /%z/i.test(formats["TIMESTAMP"] ?? "");
   for (const candidate of [scalarType("DATE"), hasOffset ? INSTANT : scalarType("TIMESTAMP")]) {
     const format = formats[candidate.id];
     if (format !== undefined && (await haveFormat(values, candidate, format, action))) return candidate;
   }
-  if (whyText !== undefined) {
-    const message =
-      `read.csv reads the column ${showValue(name)} as text, because ${whyText}. ` +
-      "To compare its values as numbers, cast it or pass a schema";
-    postEvent(action.context, { kind: "log", level: "warn", message });
-  }
-  return TEXT;
+  return undefined;
 }
 
 async function haveFormat(values: readonly string[], type: SqlType, format: string, { analyzer }: Action) {

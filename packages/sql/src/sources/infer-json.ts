@@ -11,6 +11,7 @@ import { numberType, TEXT } from "./infer-text.js";
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"(?:\s*:)?|[[\]{}]|[\w.+-]+/g;
 const SHORT_INTEGER = /^-?\d{1,15}$/;
 const SHORT_DECIMAL = /^(?=.{3,15}$)-?\d+\.\d+$/;
+const NOT_FINITE = new Set(['"NaN"', '"Infinity"', '"-Infinity"']);
 /** An object with more keys uses them as data. Each row would have a null for each key of all other rows. */
 const NESTED_KEYS_MAX = 1000;
 const COLUMNS_MAX = 10_000;
@@ -23,6 +24,8 @@ const NULL_TYPE = scalarType("SQLNULL", '"NULL"');
 /** The values that have been seen at one path. */
 class Shape {
   hasString = false;
+  /** Whether there is a string such as "NaN", which is how writers store a number that is not finite. */
+  hasQuotedNumber = false;
   hasBoolean = false;
   /** The numbers that decide the type. One short integer and one short decimal stand for all others. */
   numbers: Set<string> | undefined;
@@ -37,8 +40,10 @@ class Shape {
   }
 
   addScalar(token: string): void {
-    if (token.startsWith('"')) this.hasString = true;
-    else if (token === "true" || token === "false") this.hasBoolean = true;
+    if (token.startsWith('"')) {
+      this.hasString = true;
+      this.hasQuotedNumber ||= NOT_FINITE.has(token);
+    } else if (token === "true" || token === "false") this.hasBoolean = true;
     else if (token !== "null") {
       this.numbers ??= new Set();
       if (SHORT_DECIMAL.test(token)) this.numbers.add("0.5");
@@ -96,8 +101,15 @@ export class JsonInference {
       });
     }
 
-    function typeOf({ hasString, hasBoolean, numbers, fields, item }: Shape, at: string, depth: number): SqlType {
-      const isMixed = [hasString, hasBoolean, numbers, fields, item].filter(Boolean).length > 1;
+    function typeOf(shape: Shape, at: string, depth: number): SqlType {
+      const { hasString, hasBoolean, numbers, fields, item } = shape;
+      if (numbers !== undefined && shape.hasQuotedNumber)
+        warn(
+          `read.json reads ${showValue(at)} as text, because it has a string such as "NaN". For numbers, declare it as "double" in a schema.`,
+        );
+      // The type JSON would keep the quotes of a string. As in Spark, the other values become text instead.
+      if (hasString) return TEXT;
+      const isMixed = [hasBoolean, numbers, fields, item].filter(Boolean).length > 1;
       if ((fields ?? item) !== undefined && (isMixed || depth > DEPTH_MAX)) return JSON_TYPE;
       if (item !== undefined) return listType(typeOf(item, `${at}[]`, depth + 1));
       if (fields !== undefined) {
@@ -106,7 +118,7 @@ export class JsonInference {
         return mapType(TEXT, commonType(Array.from(fields.values(), (shape) => typeOf(shape, at, depth + 1))));
       }
       // As in Spark, scalars of several kinds become text.
-      if (hasString || isMixed) return TEXT;
+      if (isMixed) return TEXT;
       if (numbers !== undefined) {
         const type = numberType([...numbers]);
         if (type === TEXT)

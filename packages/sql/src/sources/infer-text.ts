@@ -16,6 +16,8 @@ const IS_CODE = new RegExp(CODE);
 /** Every type of numbers holds an integer of this many characters. */
 const SHORT_NUMBER_LENGTH = 15;
 const DATE_LENGTH = 10;
+/** What Python, R and databases write for a number that is missing or not finite. It only decides about a warning. */
+const PLACEHOLDER = /^(?:[+-]?(?:inf|nan)|n\/?a|null|none|\\N)$/i;
 
 /** The types of numbers in the order of preference, each with the test of whether it holds a number unchanged. */
 const NUMBER_TYPES: readonly (readonly [SqlType, (text: string) => boolean])[] = [
@@ -38,7 +40,9 @@ export function inferText(values: readonly string[]): InferredText {
   if (values.every((value) => NUMBER_TEXT.test(value.trim()))) return inferNumbers(values);
   if (values.every((value) => /^\d/.test(value) && parseIsoDate(value) !== undefined))
     return { type: timeType(values) };
-  return { type: TEXT };
+  const words = values.filter((value) => !NUMBER_TEXT.test(value));
+  if (words.length === values.length || !words.every((word) => PLACEHOLDER.test(word))) return { type: TEXT };
+  return { type: TEXT, whyText: `"${words[0]}" is neither a number nor the option nullValue` };
 }
 
 /** Returns the first type that holds all of these numbers unchanged. */
@@ -88,12 +92,16 @@ function isExactDouble(text: string): boolean {
   return Number.isFinite(size) && !underflows && !isChanged(text);
 }
 
+/** `text` is an ISO date or timestamp. */
+export function hasZone(text: string): boolean {
+  return /[Z+-]/.test(text.slice(DATE_LENGTH));
+}
+
 function timeType(values: readonly string[]): SqlType {
   if (values.every((value) => value.length === DATE_LENGTH)) return scalarType("DATE");
   if (values.some((value) => /\.\d{9,}[1-9]/.test(value))) return TEXT;
   const hasNanoseconds = values.some((value) => /\.\d{6,}[1-9]/.test(value));
   // A time with a zone is an instant, also if that zone is UTC.
-  if (values.some((value) => /[Z+-]/.test(value.slice(DATE_LENGTH))))
-    return hasNanoseconds ? scalarType("TIMESTAMP_TZ_NS", "TIMESTAMPTZ_NS") : INSTANT;
+  if (values.some(hasZone)) return hasNanoseconds ? scalarType("TIMESTAMP_TZ_NS", "TIMESTAMPTZ_NS") : INSTANT;
   return scalarType(hasNanoseconds ? "TIMESTAMP_NS" : "TIMESTAMP");
 }

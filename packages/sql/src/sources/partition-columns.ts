@@ -8,15 +8,24 @@ import { partitionLiteral, partitionText } from "../task/scan-query.js";
 import { canBeMisread, isMisread } from "../types/misread-text.js";
 import type { TableColumn } from "../types/sql-type.js";
 import { inferText } from "./infer-text.js";
+import { type Action, warn } from "./table.js";
 
 /** Returns the keys of the files' directories, sorted as DuckDB sorts them. */
 export function partitionKeys(files: readonly InputFile[]): string[] {
   return [...new Set(files.flatMap(({ partitionValues = [] }) => partitionValues.map(([key]) => key)))].sort();
 }
 
-export function inferPartitionColumn(name: string, files: readonly InputFile[]): TableColumn {
-  const values = new Set(files.flatMap((file) => partitionText(file, name) ?? []));
-  return { name, type: inferText([...values]).type };
+export function inferPartitionColumn(name: string, files: readonly InputFile[], action: Action): TableColumn {
+  const values = [...new Set(files.flatMap((file) => partitionText(file, name) ?? []))];
+  const { type } = inferText(values);
+  // Programs make these names, and they do not write a double as 1.10 or 12E3. It was probably saved as a string.
+  const unusual = type.id === "DOUBLE" ? values.find((value) => /\.\d+0$|^\d+e\d+$/i.test(value)) : undefined;
+  if (unusual !== undefined)
+    warn(
+      action,
+      `the directory ${name}=${unusual} is read as the number ${Number(unusual)}. To keep its text, pass a schema`,
+    );
+  return { name, type };
 }
 
 /** @throws INVALID_DATA if the name of a directory does not have the declared type of its column */

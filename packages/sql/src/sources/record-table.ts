@@ -19,6 +19,7 @@ import type { ZodColumns } from "../types/zod-columns.js";
 import { checkedSplits } from "./checked-splits.js";
 import type { FileFormat } from "./file-format.js";
 import { listFiles, scanSource, splitInput } from "./file-table.js";
+import { warnOfLocalTimes } from "./local-times.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
 import { splitBytes, totalBytes } from "./split-size.js";
 import { type Action, emptyQuery, piecesInput, type Table, type TableScan } from "./table.js";
@@ -37,7 +38,10 @@ const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
   const { files, input } = await listFiles(format, paths, action, source.options.includeHidden);
-  if (files[0] !== undefined && !action.isDryRun) await format.warnOfSample?.(files[0], columns, action);
+  if (files[0] !== undefined && !action.isDryRun) {
+    await format.warnOfSample?.(files[0], columns, action);
+    if (format.name !== "parquet") await warnOfLocalTimes(files[0], format.name, source, action);
+  }
   return {
     columns,
     label: withoutSecrets(paths.join(", ")),

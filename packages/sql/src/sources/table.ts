@@ -2,6 +2,7 @@
 
 import type { RDD, VolleyContext } from "volley";
 import type { CallSite, InputListing } from "volley/extend";
+import { postEvent } from "volley/extend";
 import type { RefreshInput } from "volley/formats";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
@@ -119,4 +120,8 @@ export function emptyQuery(columns: readonly StoredColumn[], bindings: readonly 
 /** Returns the estimated size of some of a table's columns. */
 export function bytesOfColumns(tableBytes: number, read: readonly unknown[], all: readonly unknown[]): number {
   return (tableBytes * Math.max(1, read.length)) / all.length;
+}
+
+export function warn({ context }: Pick<Action, "context">, message: string): void {
+  postEvent(context, { kind: "log", level: "warn", message });
 }

@@ -1,15 +1,7 @@
 /** CSV and JSON Lines. Their schema is inferred once on the driver, from the first rows of the first files. */
 
 import { VolleyError } from "volley";
-import {
-  alignCsvRanges,
-  collectStep,
-  type InputFile,
-  type Planner,
-  postEvent,
-  separatorHint,
-  splitFiles,
-} from "volley/extend";
+import { alignCsvRanges, collectStep, type InputFile, type Planner, separatorHint, splitFiles } from "volley/extend";
 import { columnNames, isTabSeparated } from "volley/formats";
 import { quoteString } from "../base/sql-text.js";
 import { requireWrittenOrder } from "../task/csv-header.js";
@@ -22,7 +14,7 @@ import type { TableColumn } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { inferCsvColumns } from "./infer-csv.js";
 import { JsonInference } from "./infer-json.js";
-import type { Action } from "./table.js";
+import { type Action, warn } from "./table.js";
 import { readSample, readSamples } from "./text-samples.js";
 
 export interface CsvDialect extends Quoting {
@@ -51,9 +43,7 @@ export function jsonFormat(isMultiLine: boolean, badRecords: SkipOption): FileFo
         if (badRecords === undefined || jsonProblem(line.trim()) === undefined) inference.addLine(line);
       }
     }
-    return inference.columns(files[0]?.path ?? "the input", (message) =>
-      postEvent(action.context, { kind: "log", level: "warn", message }),
-    );
+    return inference.columns(files[0]?.path ?? "the input", (message) => warn(action, message));
   }
 
   return {
@@ -90,12 +80,7 @@ export function csvOrTsvFormat(dialect: CsvDialect, badRecords: SkipOption): Fil
       const description = await formatOf(first).describe(files, declared, action);
       const [only, second] = description.columns;
       const hint = only !== undefined && second === undefined ? separatorHint(only.name, sepOf(first)) : "";
-      if (hint !== "")
-        postEvent(action.context, {
-          kind: "log",
-          level: "warn",
-          message: `${first?.path} has only one column.${hint}`,
-        });
+      if (hint !== "") warn(action, `${first?.path} has only one column.${hint}`);
       return description;
     },
 
@@ -145,7 +130,7 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
           declared.map(({ name }) => name),
           files[0]?.path ?? "the input",
         );
-      const settings = { ...layout, keepsText: dialect.inferSchema === false };
+      const settings = { ...layout, keepsText: dialect.inferSchema === false, numFiles: files.length };
       const columns = declared ?? (await inferCsvColumns(readSamples(files, "csv", layout, action), settings, action));
       return { layout, columns, bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.csv };
     },
@@ -169,7 +154,7 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
       const message =
         `the column "${column.name}" of ${file.path} has empty strings, which Spark would read as nulls. ` +
         'Pass emptyValue: null for nulls, or emptyValue: "" to keep them';
-      postEvent(action.context, { kind: "log", level: "warn", message });
+      warn(action, message);
     },
 
     async cut(files, bytes, _, { context, site, signal, isDryRun }) {

@@ -30,10 +30,17 @@ export function isSurprisingToSkip(name: string): boolean {
   return name.startsWith("_") && !isMetadata(name);
 }
 
-export function skippedWarning(pattern: string, paths: readonly string[]): string {
+/** Whether a skipped name has the extension of a name beside it that is read, or has any extension while nothing is read. */
+export function looksLikeData(name: string, readNames: readonly string[]): boolean {
+  if (!isSurprisingToSkip(name) || !name.includes(".")) return false;
+  const extension = name.slice(name.lastIndexOf("."));
+  return readNames.length === 0 || readNames.some((other) => other.endsWith(extension));
+}
+
+export function skippedWarning(subject: string, paths: readonly string[]): string {
   const what =
     paths.length === 1
       ? "1 file or directory whose name begins"
       : `${paths.length} files or directories whose names begin`;
-  return `the pattern ${pattern} skips ${what} with "_", such as ${paths[0]}. As in Hadoop, such names are taken for metadata. To read them, pass { includeHidden: true }`;
+  return `${subject} skips ${what} with "_", such as ${paths[0]}. As in Hadoop, such names are taken for metadata. To read them, pass { includeHidden: true }`;
 }

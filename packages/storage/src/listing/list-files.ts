@@ -24,7 +24,7 @@ import { checkComplete, rejectMixtures } from "./check-complete.js";
 import { codecOf, requireUncompressed } from "./codecs.js";
 import { isGlob } from "./glob.js";
 import { type WalkOptions, walkGlob } from "./glob-walk.js";
-import { isHidden, skippedWarning } from "./hidden-names.js";
+import { isHidden, looksLikeData, skippedWarning } from "./hidden-names.js";
 import { absolutePath, joinPath, plainPath, splitAtCommas } from "./input-paths.js";
 import { fileNotFound } from "./not-found.js";
 import { isPartitionDirectory, partitionValuesOf } from "./partition-directories.js";
@@ -129,7 +129,7 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
     includeHidden: options.includeHidden,
     onSkipped: (path) => skipped.add(path),
   });
-  if (skipped.size > 0) options.warn?.(piece, skippedWarning(piece, [...skipped].sort()));
+  if (skipped.size > 0) options.warn?.(piece, skippedWarning(`the pattern ${piece}`, [...skipped].sort()));
   if (options.subdirectories !== "skip") await unreadable(piece, rejectPartsOfTables(piece, found, logs, store));
   const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, noting))).flat();
   if (isCloudUrl(piece) && options.isUnchecked !== true) {
@@ -248,6 +248,8 @@ async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: L
     filesInEntry(joinPath(path, name), batches?.has(name) === true, options, store);
   const files = (await mapBounded(entries, LOOKUPS_MAX, filesOfEntry)).flat();
   if (options.isUnchecked !== true) await checkComplete(path, names, files, store);
+  const skipped = names.filter((name) => !isVisible(name) && looksLikeData(name, entries));
+  if (skipped.length > 0) options.warn?.(path, skippedWarning(`reading ${path}`, skipped));
   return files;
 }
 
