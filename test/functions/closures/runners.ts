@@ -175,6 +175,8 @@ async function builtWithVite(project: string, name: string): Promise<readonly st
   await buildWithVite({
     root,
     logLevel: "error",
+    // Vite would bundle a linked package, unlike an installed one.
+    ssr: { external: ["volley"] },
     build: { ssr: "main.ts", target: "node20", outDir: ".", minify: true },
   });
   return [join(root, "main.js")];

@@ -55,10 +55,11 @@ function partOf(plain: unknown, index: number): unknown {
 /** Creates a native error. Its message, stack and other properties are filled in later. */
 function createError(name: string): object {
   const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 0;
+  // An assignment would throw under --frozen-intrinsics.
+  Reflect.set(Error, "stackTraceLimit", 0);
   const error: object =
     name === "AggregateError" ? new AggregateError([]) : new ((globalThis as never)[name] as Constructor)();
-  Error.stackTraceLimit = limit;
+  Reflect.set(Error, "stackTraceLimit", limit);
   for (const key of Reflect.ownKeys(error)) Reflect.deleteProperty(error, key);
   return error;
 }

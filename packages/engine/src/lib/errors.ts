@@ -395,9 +395,10 @@ function trimStackToUserFrames(error: VolleyError): void {
 /** The current stack beyond V8's default of ten frames, which may all be Volley's. */
 function deepStack(): string {
   const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 30;
+  // An assignment would throw under --frozen-intrinsics.
+  Reflect.set(Error, "stackTraceLimit", 30);
   const error = new Error();
-  Error.stackTraceLimit = limit;
+  Reflect.set(Error, "stackTraceLimit", limit);
   return error.stack ?? "";
 }
 

@@ -121,10 +121,11 @@ export class CallSite {
       return;
     }
     const limit = Error.stackTraceLimit;
-    if (limit < 12) Error.stackTraceLimit = 12;
+    // An assignment would throw under --frozen-intrinsics.
+    if (limit < 12) Reflect.set(Error, "stackTraceLimit", 12);
     this.#error = new Error();
     if (method !== undefined) Error.captureStackTrace(this.#error, method);
-    Error.stackTraceLimit = limit;
+    Reflect.set(Error, "stackTraceLimit", limit);
   }
 
   /** The first frame outside Volley. */
