@@ -6,7 +6,7 @@
 import { quoteName } from "../base/sql-text.js";
 import { containsVariant, decode } from "../types/exchange-encoding.js";
 import type { Parameters } from "../types/parameters.js";
-import type { Field, TableColumn } from "../types/sql-type.js";
+import { containsType, type Field, type TableColumn } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 
 const MENTIONS_COLLATION = /\bcollate\b/i;
@@ -20,7 +20,7 @@ export async function withCollations(
   if (!MENTIONS_COLLATION.test(sql)) return columns;
   return Promise.all(
     columns.map(async (column, index) => {
-      if (!column.type.sql.includes("VARCHAR")) return column;
+      if (!containsType(column.type, ({ id }) => id === "VARCHAR")) return column;
       // DuckDB folds the query into a typed NULL, so the exported text refers to no table, parameter or function.
       const [row] = await analyzer.query(
         `EXPLAIN (SQL) SELECT #${index + 1} AS c FROM (${sql}) WHERE FALSE`,

@@ -18,20 +18,12 @@ import {
   type ValueType,
 } from "volley/schema";
 import { duckdb } from "../base/duckdb.js";
-import { childType, type SqlType, transferType } from "./sql-type.js";
+import { childType, integerBits, isInteger, isUnsigned, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
 /** Returns a value of the transfer type (see `transferType`). `undefined` becomes NULL. */
 export type FromJs = (value: unknown) => DuckDBValue;
-
-const INTEGER_BITS: Readonly<Record<string, number>> = {
-  TINYINT: 8,
-  SMALLINT: 16,
-  INTEGER: 32,
-  BIGINT: 64,
-  HUGEINT: 128,
-};
 
 /** `label` names the value in an error, such as `column "id"`. The converter throws INVALID_DATA. */
 export function fromJs(type: SqlType, label: string, declared?: ValueType): FromJs {
@@ -70,8 +62,7 @@ function tryFromJs(
       return Number.isInteger(days) ? api.dateValue(days) : undefined;
     };
   }
-  const bits = INTEGER_BITS[id.replace(/^U/, "")];
-  if (bits !== undefined) return integerFromJs(bits, !id.startsWith("U"));
+  if (isInteger(type)) return integerFromJs(integerBits(type), !isUnsigned(type));
   switch (id) {
     case "BOOLEAN":
       return (value) => (typeof value === "boolean" ? value : undefined);
@@ -128,7 +119,7 @@ function integerFromJs(bits: number, signed: boolean): (value: unknown) => DuckD
   const [min, limit] = signed ? [-(2 ** (bits - 1)), 2 ** (bits - 1)] : [0, 2 ** bits];
   const convert = bits > 32 ? BigInt : Number;
   return (value) => {
-    const isInteger = typeof value === "bigint" || (typeof value === "number" && Number.isInteger(value));
-    return isInteger && value >= min && value < limit ? convert(value) : undefined;
+    const isWhole = typeof value === "bigint" || (typeof value === "number" && Number.isInteger(value));
+    return isWhole && value >= min && value < limit ? convert(value) : undefined;
   };
 }

@@ -7,7 +7,7 @@ import { ISO_DATE } from "volley/extend";
 import { BOOLEAN_TEXTS, NUMBER_TEXT } from "volley/schema";
 import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";
-import { decimalDigits, isFloat, isInteger, isZoned, type SqlType, scalarType } from "./sql-type.js";
+import { decimalDigits, isFloat, isInteger, isZoned, type SqlType, scalarType, type TypeId } from "./sql-type.js";
 
 /** A number that is never inferred as one, because it would lose a leading zero or the plus of a phone number. */
 export const CODE = "^[+-]?0[0-9]|^[+][0-9]{7,}$";
@@ -16,7 +16,13 @@ const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
 const UTC = String.raw`(?i)(z|utc|gmt|[+-]00(:?00)?)\s*$`;
 /** A double keeps every number of this many digits. */
 const DOUBLE_DIGITS = 15;
-const FRACTION_DIGITS: Readonly<Record<string, number>> = { S: 0, MS: 3, NS: 9 };
+const FRACTION_DIGITS: Partial<Record<TypeId, number>> = {
+  TIMESTAMP_S: 0,
+  TIMESTAMP_MS: 3,
+  TIMESTAMP_NS: 9,
+  TIMESTAMP_TZ_NS: 9,
+  TIME_NS: 9,
+};
 
 const matches = (text: string, pattern: string) => `regexp_matches(${text}, ${quoteString(pattern)})`;
 
@@ -67,7 +73,7 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
   if (isFloat(type)) return isInferred ? `${isInvalid} OR ${isRoundedDouble(text, value)}` : isInvalid;
   if (type.id === "BOOLEAN") return `${text} NOT IN (${[...BOOLEAN_TEXTS.keys()].map(quoteString).join(", ")})`;
 
-  const digits = FRACTION_DIGITS[type.id.split("_").at(-1) ?? ""] ?? 6;
+  const digits = FRACTION_DIGITS[type.id] ?? 6;
   const losses = [`contains(${text}, '.') AND ${matches(text, String.raw`\.\d{${digits},}[1-9]`)}`];
   const keepsZone = type.id === "TIME_TZ" || isZoned(type);
   // The other values of an inferred column without a zone are local times, so a time in UTC fits only a session in UTC.

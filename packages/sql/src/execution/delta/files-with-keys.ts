@@ -10,14 +10,17 @@ import { rowsTable } from "../../sources/pieces-table.js";
 import type { Action } from "../../sources/table.js";
 import { boundsOfColumn } from "../../sources/table-statistics.js";
 import { tableSqlType } from "../../types/delta-types.js";
+import type { TypeId } from "../../types/sql-type.js";
 import type { QueryNode } from "../query-builder.js";
 import { collect, queryNode, ROWS, tableNode } from "./changes.js";
 
 /** The name of the column of a query of keys. */
 export const KEY = "_volley_key";
 
-const TIME = /^(DATE|TIMESTAMP|TIMESTAMP_US|TIMESTAMP_TZ|TIMESTAMPTZ)$/i;
-const INTEGER = /^(TINYINT|SMALLINT|INTEGER|BIGINT)$/i;
+const TIMES: readonly TypeId[] = ["DATE", "TIMESTAMP", "TIMESTAMP_TZ"];
+const INTEGERS: readonly TypeId[] = ["TINYINT", "SMALLINT", "INTEGER", "BIGINT"];
+/** The names in a cast that differ from the id of their type. */
+const CAST_NAME_TO_ID: Readonly<Record<string, TypeId>> = { TIMESTAMP_US: "TIMESTAMP", TIMESTAMPTZ: "TIMESTAMP_TZ" };
 
 /** Returns the SQL by which the key of a row reads a column of its table. */
 export function rowColumn(name: string): string {
@@ -83,7 +86,7 @@ function boundsTest(
   if (found === undefined || increasingType(tree, found.bounds.type.id) === undefined) return undefined;
   const { type, min, max, hasNulls, hasValues } = found.bounds;
   // Local time runs backwards when a zone changes its offset, which it has done by at most a day.
-  const isLocal = TIME.test(type.id) && tree.class !== "COLUMN_REF" && settings.timeZone !== "UTC";
+  const isLocal = TIMES.includes(type.id) && tree.class !== "COLUMN_REF" && settings.timeZone !== "UTC";
   const keyAt = (bound: string, sign: string) => {
     const value = isLocal ? `CAST(${bound} ${sign} INTERVAL 25 HOUR AS ${type.sql})` : bound;
     return `TRY(${key.replaceAll(rowColumn(column.name), () => `(${value})`)})`;
@@ -99,18 +102,19 @@ function boundsTest(
 }
 
 /** Returns the type of an expression of one column, if the expression never decreases when that column increases. */
-function increasingType(tree: ExpressionTree, columnType: string): string | undefined {
+function increasingType(tree: ExpressionTree, columnType: TypeId): TypeId | undefined {
   if (tree.class === "COLUMN_REF") return columnType;
   const operands = tree.arguments?.map(({ expression }) => expression) ?? [];
   const operand = tree.child ?? operands.at(-1);
   const from = operand && increasingType(operand, columnType);
   if (from === undefined) return undefined;
   if (tree.class === "CAST") {
-    const to = tree.type_expr?.type_name.toUpperCase() ?? "";
-    return from === to || [TIME, INTEGER].some((family) => family.test(from) && family.test(to)) ? to : undefined;
+    const name = tree.type_expr?.type_name.toUpperCase() ?? "";
+    const family = [TIMES, INTEGERS].find((ids) => ids.includes(from)) ?? [from];
+    return family.find((id) => id === (CAST_NAME_TO_ID[name] ?? name));
   }
   const hasConstants = findAll(operands.slice(0, -1), isExpression).every((node) => node.class !== "COLUMN_REF");
-  if (!TIME.test(from) || !hasConstants) return undefined;
+  if (!TIMES.includes(from) || !hasConstants) return undefined;
   if (tree.function_name === "year") return "BIGINT";
   return tree.function_name === "date_trunc" ? "TIMESTAMP" : undefined;
 }
