@@ -93,6 +93,22 @@ describe.each(["auto", "always"] as const)(
       await expect(count(`select 1 from v where ${condition}`)).rejects.toThrow("Cast the text to timestamp");
     });
 
+    it.each([
+      "v where (i, 1) = (s, 1)",
+      "v where ('2020-01-01 10:00:00', 1) in ((i, 1), (i, 2))",
+      "v where {a: [s]} is distinct from {a: [i]}",
+      "(select [s] k from v) join (select [i] k from v) using (k)",
+    ])("is refused as text in DuckDB's SQL: %s", async (text) => {
+      both.createOrReplaceTempView("v");
+      await expect(session.sql(`from ${text}`).count()).rejects.toThrow("Cast the text to TIMESTAMPTZ");
+    });
+
+    it("is refused as text next to a stored instant in UTC, until it has a cast", async () => {
+      const rows = utc.createDataFrame([{ i: new Date(0), s: "1970-01-01" }]);
+      await expect(utc.sql`from ${rows} where [i] = [s]`.count()).rejects.toThrow("Cast the text to TIMESTAMPTZ");
+      expect(await utc.sql`from ${rows} where (i, s, 1) = (s::timestamptz, s, 1.0)`.count()).toBe(1);
+    });
+
     it("is converted by the methods of a DataFrame", async () => {
       const local = column("t");
       const instants = column("i");

@@ -52,3 +52,44 @@ export function refuseIgnoredZone(plan: object | undefined): void {
       "Cast that column to TIMESTAMPTZ, or to timestamp in Spark's SQL",
   );
 }
+
+interface BoundComparison {
+  readonly type?: unknown;
+  /** The condition of a join has this in place of a type. */
+  readonly comparison?: string;
+  readonly left?: BoundExpression;
+  readonly right?: BoundExpression;
+  readonly children?: readonly BoundExpression[];
+}
+
+function isComparison(node: BoundComparison): node is BoundComparison {
+  const kind = node.comparison ?? node.type;
+  return typeof kind === "string" && kind.startsWith("COMPARE_");
+}
+
+function countInstants(type: SqlType): number {
+  return type.children.reduce((sum, child) => sum + countInstants(child.type), Number(isZoned(type)));
+}
+
+function makesNestedText(cast: BoundExpression | undefined): boolean {
+  const from = cast?.children?.[0]?.return_type;
+  if (cast?.type !== "OPERATOR_CAST" || cast.return_type === undefined || from === undefined) return false;
+  const to = typeOf(cast.return_type);
+  const hasNestedText = to.children.length > 0 && containsType(to, ({ id }) => id === "VARCHAR");
+  return hasNestedText && countInstants(to) < countInstants(typeOf(from));
+}
+
+/**
+ * DuckDB converts text that is compared with an instant, but inside a nested value it compares the text of the instant.
+ *
+ * @throws SQL_UNSUPPORTED
+ */
+export function refuseInstantsAsText(plan: object | undefined): void {
+  const operands = findAll(plan, isComparison).flatMap(({ left, right, children }) => children ?? [left, right]);
+  if (!operands.some(makesNestedText)) return;
+  throw new VolleyError(
+    "SQL_UNSUPPORTED",
+    "text cannot be matched with an instant inside a tuple, a struct or a list. " +
+      "Cast the text to TIMESTAMPTZ, or to timestamp in Spark's SQL",
+  );
+}

@@ -10,7 +10,7 @@ import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
-import { refuseIgnoredZone } from "../analysis/zone-casts.js";
+import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
@@ -24,7 +24,7 @@ import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
-import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { containsType, describeType, type Field, isZoned, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
@@ -275,7 +275,7 @@ export class QueryBuilder {
         this.#described.clear();
         columns = await this.#describe(sql);
       }
-      await this.#refuseIgnoredZone(await this.#executable(sql));
+      await this.#checkInstants(await this.#executable(sql));
       this.#described.set(sql, columns);
       return columns;
     } catch (error) {
@@ -451,12 +451,16 @@ export class QueryBuilder {
     }
   }
 
-  async #refuseIgnoredZone(sql: string): Promise<void> {
+  async #checkInstants(sql: string): Promise<void> {
     const { analyzer, settings } = this.action;
-    if (settings.timeZone === "UTC" || !/\b(IN|ANY|ALL|SOME)\b/i.test(sql)) return;
+    const isUtc = settings.timeZone === "UTC";
+    const hasInstants = ({ columns }: Table) => columns.some(({ type }) => containsType(type, isZoned));
+    if (isUtc && ![...this.#tables.values()].some(hasInstants)) return;
     const constants = await constantsOf(analyzer, this.#parametersOf(sql));
     const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
-    refuseIgnoredZone(await boundPlan(analyzer, sql, { constants, columnsOfTable }));
+    const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
+    refuseInstantsAsText(plan);
+    if (!isUtc && /\b(IN|ANY|ALL|SOME)\b/i.test(sql)) refuseIgnoredZone(plan);
   }
 
   /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether a type has changed. */
