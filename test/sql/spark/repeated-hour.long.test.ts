@@ -35,6 +35,9 @@ describe.each(["auto", "always"] as const)(
       "v where i in ('2020-01-01 15:00:0Z', '2024-11-03 7:30:0+02:00')",
       "v where array(i) <> array(timestamp_ntz '2024-06-01 08:00:00')",
       "v where i = s",
+      "v where element_at(map(i, 1), t) = 1",
+      "v where id = 1 or map(i, 1)['2024-11-03 01:30:00'] = 1",
+      "values (timestamp '2024-11-03 01:30:00'), (null)",
       "v where '2024-11-03 01:30:00' in (select i from v)",
       "v where ('2024-11-03 01:30:00', 1) in (select i, 1 from v)",
       "v where '2024-11-03 01:30:00' in (select t from v)",
@@ -49,6 +52,8 @@ describe.each(["auto", "always"] as const)(
     it.each([
       "array(t) = array(i)",
       "(t, 1) <= (i, 1)",
+      "element_at(map(t, 1), i) = 1",
+      "element_at(map(array(i), 1), array(t)) = 1",
       "((t, 1), 1) = ((i, 1), 1)",
       "(array(i), 1) = (array(t), 1)",
       "named_struct('a', t) = named_struct('a', i)",
@@ -61,6 +66,7 @@ describe.each(["auto", "always"] as const)(
 
     it.each([
       "select t from v union select i from v",
+      "select * from values (timestamp_ntz '2024-11-03 01:30:00'), (timestamp '2024-11-03 01:30:00')",
       "select i from v intersect select t from v",
       "select * from (select t k from v) join (select i k from v) using (k)",
       "select * from (select s k from v) natural join (select i k from v)",

@@ -8,7 +8,7 @@ import { isSelect, type JoinTree, type QueryTree, selectTree, type TableTree } f
 import { isJoin, matchesByName, partsOf, STAR } from "../spark/clauses.js";
 import { mixesLocalTime } from "../spark/repeated-hour.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
-import { type Field, fieldType, type SqlType, structType } from "../types/sql-type.js";
+import { containsType, type Field, fieldType, isZoned, type SqlType, structType } from "../types/sql-type.js";
 import { type DescribePart, queriesIn, unknownTypes } from "./query-parts.js";
 
 /** @throws SQL_UNSUPPORTED */
@@ -25,7 +25,7 @@ export function refuseConversion(
     throw new VolleyError("SQL_UNSUPPORTED", `${conflict}. Cast both to timestamp`);
 }
 
-/** Checks the set operations and the joins by name. */
+/** Checks the set operations, the joins by name and VALUES. */
 export async function refuseConvertedKeys(
   tree: QueryTree,
   describePart: DescribePart,
@@ -37,7 +37,7 @@ export async function refuseConvertedKeys(
   for (const { query, scopes } of queries) {
     const describe = async (part: QueryTree) => {
       const columns = await describePart(part, scopes);
-      if (columns === undefined && !isRecursive) throw unknownTypes("a set operation or a join by name");
+      if (columns === undefined && !isRecursive) throw unknownTypes("a set operation, a join by name or VALUES");
       return columns ?? [];
     };
     if (query.type === "SET_OPERATION_NODE") {
@@ -49,6 +49,7 @@ export async function refuseConvertedKeys(
         earlier.push(side);
       }
     }
+    if (isSelect(query) && timeZone !== "UTC") await checkValues(query.from_table, describe);
     const joins = isSelect(query) ? partsOf(query.from_table).filter(isJoin) : [];
     for (const join of joins.filter(matchesByName))
       await checkJoin(join, timeZone, (table) => describe(selectTree(STAR, table)));
@@ -65,5 +66,20 @@ async function checkJoin(
   for (const column of await columnsOf(join.left)) {
     if (join.ref_type === "NATURAL" || keys.includes(column.name.toLowerCase()))
       refuseConversion("JOIN", column, fieldType(right, [column.name]), timeZone);
+  }
+}
+
+async function checkValues(table: TableTree, describe: (query: QueryTree) => Promise<Field[]>): Promise<void> {
+  const { values: rows = [] } = table;
+  if (rows.length < 2) return;
+  for (const [index, column] of (await describe(selectTree(STAR, table))).entries()) {
+    if (!containsType(column.type, isZoned)) continue;
+    const items = rows.flatMap((row) => row[index] ?? []).map((item, at) => ({ ...item, alias: `row${at}` }));
+    const fields = await describe({ ...selectTree(STAR), select_list: items });
+    if (fields.some(({ type }) => mixesLocalTime(type, column.type)))
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        `column ${index + 1} of VALUES has both local times and instants. Cast both to timestamp`,
+      );
   }
 }

@@ -86,6 +86,8 @@ export interface TableTree {
   readonly table_name?: string;
   readonly schema_name?: string;
   readonly function?: ExpressionTree;
+  /** The rows of VALUES. */
+  readonly values?: readonly (readonly ExpressionTree[])[];
   readonly subquery?: { readonly node: QueryTree };
 }
 

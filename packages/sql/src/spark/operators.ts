@@ -95,7 +95,7 @@ function writeCall(name: string, operands: readonly string[]): string {
   const [value = "", second = ""] = operands;
   if (name === "cast") return sparkCast(value, unquoted(second), { instead: "try_cast" });
   if (name === "try_cast") return sparkCast(value, unquoted(second), "null");
-  if (name === "field") return typed(name, value, second);
+  if (name === "field" || name === "element") return typed(name, value, second);
   if (name === "item") return itemAt(value, second);
   const entry: SparkFunction = SPARK_FUNCTIONS[name as SparkFunctionName];
   return entry.sql(...operands);
@@ -243,7 +243,7 @@ function readable(query: string): string {
     const [value, second = ""] = operands;
     if (name.endsWith("cast")) return `${name}(${value} as ${unquoted(second)})`;
     if (name === "field") return `${value}.${unquoted(second)}`;
-    return name === "item" ? `${value}[${second}]` : `${name}(${operands.join(", ")})`;
+    return name === "item" || name === "element" ? `${value}[${second}]` : `${name}(${operands.join(", ")})`;
   };
   return replaceCalls(replaceCalls(query.slice("SELECT ".length), CALL, asWritten), TYPED, (_, first = "") => first);
 }

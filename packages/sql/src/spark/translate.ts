@@ -261,7 +261,7 @@ class Translator {
   }
 
   #index(sql: string, [key, extra]: readonly Token[]): string {
-    if (key?.kind === "string" && extra === undefined) return `(${sql})[${stringLiteral(key.text)}]`;
+    if (key?.kind === "string" && extra === undefined) return deferredCall("element", [sql, stringLiteral(key.text)]);
     if (key?.kind === "number" && extra === undefined && /^\d+$/.test(key.text))
       return deferredCall("item", [sql, key.text]);
     throw unsupported("a computed index");

@@ -320,11 +320,17 @@ function fallback(value: Operand, { type }: Operand): string {
     : value.sql;
 }
 
+/** An element of a list, a field of a struct, or the value of a key in a map. */
+function element({ sql, type }: Operand, key: Operand): string {
+  if (type.id !== "MAP") return `(${sql})[${key.sql}]`;
+  return `(${sql})[${withMatchingTimes(key, [{ sql, type: childType(type) }], true)}]`;
+}
+
 /** The name is a string constant. In a list of structs, the result is the list of their fields. */
 function field({ sql, type }: Operand, name: Operand): string {
   const extract = (struct: string) => `struct_extract(${struct}, ${name.sql})`;
   if (type.id === "SQLNULL") return "NULL";
-  if (type.id === "MAP") return `(${sql})[${name.sql}]`;
+  if (type.id === "MAP") return element({ sql, type }, name);
   return type.id === "LIST" && childType(type).id === "STRUCT" ? eachItem(sql, extract) : extract(sql);
 }
 
@@ -379,6 +385,7 @@ export const TYPED_OPERATIONS = {
   frame_offset: { write: ({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql) },
 
   ...FUNCTION_OPERATIONS,
+  element: { write: element },
   field: { write: field, mayNotBind: true },
 } satisfies Record<string, TypedOperation>;
 

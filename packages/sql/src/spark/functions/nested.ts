@@ -136,7 +136,7 @@ export const NESTED_FUNCTIONS = {
   array_union: ofLists((first, second) => distinct(`list_concat(${first}, ${second})`)),
   arrays_overlap: ofLists(overlap),
   arrays_zip: entry("list list...", arraysZip),
-  element_at: entry("list count | map key", (x, key) => `(${x})[${key}]`),
+  element_at: byType("element", "list count | map key"),
   explode: native("unnest", "list", { kind: "generator" }),
   explode_outer: entry("list", (list) => `unnest(${orNullItem(list)})`, { kind: "generator" }),
   flatten: entry("lists", (value) =>
