@@ -1,10 +1,11 @@
 /** What jobs that are ported from PySpark rely on, besides the values of functions. */
 
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
 import { startFixture } from "../fixture.ts";
 
-const { vc } = await startFixture();
+const { vc, directory } = await startFixture();
 
 describe.each(["auto", "always"] as const)("with distribute: %s", async (distribute) => {
   const session = await F.SqlSession.create(vc, { distribute });
@@ -99,6 +100,36 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       .select("id")
       .withColumn("v", () => F.rand(7));
     expect(await draws.orderBy("id").collect()).toEqual(await draws.orderBy("id").collect());
+  });
+
+  it.runIf(distribute === "always")("keeps the draw of each row, whatever follows", async () => {
+    const path = join(directory, "ids");
+    await vc
+      .parallelize(
+        Array.from({ length: 90 }, (_, id) => ({ id })),
+        3,
+      )
+      .saveAsParquetFile(path);
+    const split = await F.SqlSession.create(vc, { distribute, maxPartitionBytes: 100 });
+    const ids = split.read.parquet<{ id: number }>(path);
+    const draws = ids.withColumn("v", () => F.rand(7));
+    const all = await draws.collect();
+    const keys = split.createDataFrame([{ id: 70 }, { id: 80 }]);
+    const routes = {
+      sql: split.sql`from ${draws} where id in (70, 80)`,
+      sparkSql: split.sparkSql`select * from (select id, rand(7) v from ${ids}) where id in (70, 80)`,
+      sparkExpr: ids.withColumn("v", () => F.sparkExpr`rand(7)`).where((c) => c.id.eq(70).or(c.id.eq(80))),
+      join: draws.join(keys, "id").orderBy("id"),
+      limit: split.sql`from ${draws} where id in (70, 80) limit 2`,
+      union: split.sql`select id, 0 v from ${keys} where id < 0 union all from ${draws} where id in (70, 80)`,
+    };
+    for (const [route, frame] of Object.entries(routes))
+      expect(await frame.collect(), route).toEqual([all[70], all[80]]);
+    const idsOf = (found: typeof all) => found.filter(({ id }) => id > 40).map(({ id }) => ({ id }));
+    const sampled = split.sparkSql`select id from (select id from ${ids} where rand(7) < 0.5) where id > 40`;
+    expect(await sampled.collect()).toEqual(idsOf(all.filter(({ v }) => v < 0.5)));
+    const shuffled = ids.orderBy(() => F.rand(7)).where((c) => c.id.gt(40));
+    expect(await shuffled.collect()).toEqual(idsOf([...all].sort((a, b) => a.v - b.v)));
   });
 
   it("refuses the positions of a random list", async () => {

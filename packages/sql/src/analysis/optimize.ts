@@ -7,6 +7,7 @@ import type { LogicalPlan } from "../logical/nodes.js";
 import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
 import type { Parameters } from "../types/parameters.js";
 import type { Analyzer } from "./analyzer.js";
+import { isolateDraws } from "./isolate-draws.js";
 import { FUNCTION_PREFIX, filtersWithFunctions, needsBinding, pinFunctionFilters } from "./pin-function-filters.js";
 import { withSaltedUuids } from "./unique-ids.js";
 
@@ -18,12 +19,15 @@ export interface QueryToOptimize {
   readonly width: number;
   readonly names: NameGenerator;
   readonly columnsOfTable: (table: number) => readonly string[];
+  /** The function that numbers the rows for `rand(seed)`. */
+  readonly positionFunction?: string;
   readonly warn?: (message: string) => void;
 }
 
 export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Promise<LogicalPlan> {
   const { width, names, columnsOfTable } = query;
-  const { sql, parameters } = await withPinnedFilters(analyzer, query);
+  const { sql: pinned, parameters } = await withPinnedFilters(analyzer, query);
+  const sql = query.positionFunction ? await isolateDraws(analyzer, pinned, query.positionFunction) : pinned;
   let builder = new PlanBuilder(names, analyzer.functions);
   let plan: LogicalPlan;
   try {

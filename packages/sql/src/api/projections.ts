@@ -5,7 +5,7 @@
 
 import { quotedParts, quoteName, replaceQuotedNames, withoutQuotedParts } from "../base/sql-text.js";
 import type { Resolved } from "../execution/query-builder.js";
-import { ROW_POSITION, TYPED } from "../spark/placeholders.js";
+import { CALL, ROW_POSITION, TYPED } from "../spark/placeholders.js";
 import { type Item, itemsOf, sameName, selectFrom } from "./transformations.js";
 
 /** A SELECT to which further columns can be added. */
@@ -35,7 +35,7 @@ const MAX_SUBSTITUTED_LENGTH = 500;
 /** Returns the query of `items`, which are expressions over `input`. */
 export function project(input: Resolved, items: readonly Item[]): Resolved {
   const previous = projections.get(input);
-  const isMergeable = !items.some(([, sql]) => !isColumn(sql) && NEEDS_OWN_SELECT.test(withoutQuotedParts(sql)));
+  const isMergeable = !items.some(([, sql]) => !isColumn(sql) && needsOwnSelect(sql));
   const merged = previous !== undefined && isMergeable ? rebase(items, previous) : undefined;
   if (merged !== undefined) return select(previous!.base, merged, previous!.conditions, true);
   return select(input, items, [], isMergeable);
@@ -43,11 +43,6 @@ export function project(input: Resolved, items: readonly Item[]): Resolved {
 
 /** Returns the rows of `input` that pass a condition. */
 export function filter(input: Resolved, condition: string): Resolved {
-  // A filter that moved before `rand(seed)` would change its draws. One that calls a function stays where it is.
-  if (input.sql.includes(ROW_POSITION)) {
-    const pinned = `CASE WHEN ${condition} THEN ${ROW_POSITION}() >= 0 ELSE FALSE END`;
-    return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${pinned}` };
-  }
   const previous = projections.get(input);
   const names = namesIn(condition);
   // In a merged SELECT, an unknown name could refer to a column that is added later.
@@ -126,6 +121,12 @@ function rebase(items: readonly Item[], { base, values }: Projection): Item[] | 
   }
   // An expression that is left out would no longer be checked.
   return [...values].every(([name, sql]) => used.has(name) || isColumn(sql)) ? rebased : undefined;
+}
+
+/** A later condition must not join a SELECT that has `rand(seed)`, which `sparkExpr` has not translated yet. */
+function needsOwnSelect(sql: string): boolean {
+  const draws = [ROW_POSITION, `${CALL}('rand`].some((call) => sql.includes(call));
+  return draws || NEEDS_OWN_SELECT.test(withoutQuotedParts(sql));
 }
 
 function isColumn(sql: string): boolean {

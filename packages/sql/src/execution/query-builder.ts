@@ -491,7 +491,11 @@ export class QueryBuilder {
   #optimize(sql: string, width: number): Promise<LogicalPlan> {
     const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
     const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
-    return optimize(this.action.analyzer, { ...query, warn: (message) => this.warn(message) });
+    return optimize(this.action.analyzer, {
+      ...query,
+      positionFunction: ROW_POSITIONS.macro,
+      warn: (message) => this.warn(message),
+    });
   }
 
   #parametersOf(sql: string): Parameters {

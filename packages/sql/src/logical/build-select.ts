@@ -175,12 +175,19 @@ function addOrderAndLimit(input: LogicalNode, order: SortKey[], modifiers: reado
   if (modifier.limit_type !== "ROW_COUNT") throw new NoOperator("a limit in percent");
   const limit = rowCount(modifier.limit);
   const offset = rowCount(modifier.offset) ?? 0;
+  if (limit === undefined && offset === 0) return addStageEnd(addOrderAndLimit(input, order, []));
   // `orderBy(...).offset(m).limit(n)` arrives as nested queries, and is one top-k.
   if (order.length === 0 && input.kind === "sort") return { ...input, kind: "limit", limit, offset };
-  if (order.length === 0 && input.kind === "limit" && input.limit === undefined) {
+  if (order.length === 0 && input.kind === "limit" && input.limit === undefined && input.offset > 0) {
     return { ...input, limit, offset: input.offset + offset };
   }
   return { kind: "limit", input, order, limit, offset };
+}
+
+/** `OFFSET 0` ends a stage (see isolate-draws.ts). It goes below a sort, which a later limit can then turn into a top-k. */
+function addStageEnd(input: LogicalNode): LogicalNode {
+  if (input.kind === "sort") return { ...input, input: addStageEnd(input.input) };
+  return { kind: "limit", input, order: [], limit: undefined, offset: 0 };
 }
 
 function rowCount(tree: ExpressionTree | null | undefined): number | undefined {

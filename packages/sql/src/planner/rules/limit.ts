@@ -2,7 +2,7 @@
 
 import type { LimitNode } from "../../logical/nodes.js";
 import type { PlanContext } from "../context.js";
-import { gather, gatherForFallback, gatherStage, readStage } from "../exchanges.js";
+import { gather, gatherForFallback, gatherStage, readStage, store } from "../exchanges.js";
 import { type Fragment, type Relation, taskCount } from "../physical.js";
 import { combine, inOneTask, isSingle, onlyFragment, orderByClause, wrap } from "../relations.js";
 
@@ -13,6 +13,8 @@ const BATCH_GROWTH = 4;
 export function planLimit(node: LimitNode, context: PlanContext): Relation {
   const { limit, offset, order } = node;
   const input = context.plan(node.input);
+  // `OFFSET 0` keeps the later operators from changing the tasks of its input. See isolate-draws.ts.
+  if (limit === undefined && offset === 0) return readStage(store(input), context, { hashedBy: input.hashedBy });
   const apply = (relation: Relation, clause: string, rows: number) => {
     const clauses = `${orderByClause(order)} ${clause}`;
     const step = `${order.length === 0 ? "Limit" : "TopK"}${clauses}`;
