@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
+import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -135,6 +136,19 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
   it("refuses the positions of a random list", async () => {
     const positions = rows.select(() => F.posexplode(F.sequence(F.lit(1), F.rand().times(5).cast("int"))));
     await expect(positions.collect()).rejects.toThrow("random list");
+    for (const frame of [
+      rows.select(() => F.posexplodeOuter(F.split(F.uuid(), "a"))),
+      rows.select(() => F.posexplode(F.expr<number[]>`range((RANDOM () * 5)::int)`)),
+      session.sparkSql("select posexplode(sequence(1, int(rand() * 5)))"),
+    ])
+      await expect(frame.collect()).rejects.toThrow("random list");
+  });
+
+  it("warns that posexplode calls a UDF twice", async () => {
+    const warnings = warningsOf(vc);
+    const same = F.udf((text) => text, { args: ["varchar"], returns: "varchar" });
+    expect(await rows.select((c) => F.posexplode(F.split(same(c.Item), "e"))).count()).toBe(3);
+    expect(warnings).toEqual([expect.stringContaining("twice for each row")]);
   });
 
   it("has selectExpr, toDF and transform", async () => {

@@ -28,6 +28,7 @@ import { containsType, describeType, type Field, isZoned, type SqlType, type Tab
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
+import { checkRepeatedLists } from "./repeated-lists.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import { FunctionDefinition, withCastArguments } from "./user-function.js";
@@ -411,8 +412,9 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     const { analyzer } = this.action;
     const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn(message));
     let sites = 0;
-    const positioned = replaceCalls(written, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
+    const positioned = replaceCalls(checked, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
     const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
     const sql = await specialize(analyzer, {
       sql: typed,

@@ -19,7 +19,7 @@ import {
 } from "../logical/syntax-tree.js";
 import { withSparkClauses } from "../spark/clauses.js";
 import { printSparkQuery, withColumnNames } from "../spark/operators.js";
-import { CALL, TYPED } from "../spark/placeholders.js";
+import { CALL, REPEATED_LIST, TYPED } from "../spark/placeholders.js";
 import { withWrittenText } from "../spark/written-text.js";
 import { refuseConvertedKeys } from "./converted-keys.js";
 import { refuseMapKeys } from "./map-keys.js";
@@ -72,7 +72,7 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   checkQuery(tree, {
     generated: false,
     views: new Set(query.views.keys()),
-    placeholders: isSpark ? [CALL, TYPED] : [],
+    placeholders: isSpark ? [CALL, REPEATED_LIST, TYPED] : [],
   });
 
   const tables: { name: string; sql: string }[] = [];

@@ -12,8 +12,13 @@ export function variesBetweenRuns(tree: object, volatile: ReadonlySet<string>): 
 
 /** Whether an expression itself reads the clock or draws random numbers. */
 export function varies(node: ExpressionTree, volatile: ReadonlySet<string>) {
+  return readsClock(node) || isRandom(node, volatile);
+}
+
+/** Whether a node calls a function of DuckDB whose results differ even within one query. */
+export function isRandom(node: ExpressionTree, volatile: ReadonlySet<string>): boolean {
   const name = node.function_name?.toLowerCase() ?? "";
-  return readsClock(node) || (volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX));
+  return volatile.has(name) && name !== "error" && !name.startsWith(FUNCTION_PREFIX);
 }
 
 function samplesWithoutSeed(node: object): node is object {

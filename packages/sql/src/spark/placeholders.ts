@@ -19,6 +19,8 @@ export const INTERPOLATED = `${GENERATED_PREFIX}interpolated`;
 export const STAND_IN = `NULL /* ${GENERATED_PREFIX}type */`;
 /** The position of a row among those of its stage. The query builder replaces it by a function that counts in each task. */
 export const ROW_POSITION = `${GENERATED_PREFIX}row_position`;
+/** Encloses the list of `posexplode` where it is evaluated a second time. The query builder checks and removes it. */
+export const REPEATED_LIST = `${GENERATED_PREFIX}repeated_list`;
 
 export function typed(operation: OperationName, ...operands: string[]): string {
   return `${TYPED}(${[quoteString(operation), ...operands].join(", ")})`;

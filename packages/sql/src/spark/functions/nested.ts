@@ -1,10 +1,10 @@
 /** Spark's functions of lists, maps and JSON. */
 
 import { VolleyError } from "volley";
-import { quoteName, withoutQuotedParts } from "../../base/sql-text.js";
+import { quoteName } from "../../base/sql-text.js";
 import { isList } from "../casts.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "../json.js";
-import { TYPED, typed, unquoted } from "../placeholders.js";
+import { REPEATED_LIST, TYPED, typed, unquoted } from "../placeholders.js";
 import { choose, eachItem, failure, keptItems, once, sortedMap } from "../templates.js";
 import { asInteger, byType, entry, integer, isTrue, native, type SparkFunction, unlessNull } from "./entry.js";
 
@@ -92,12 +92,7 @@ function mapFromEntries(entries: string): string {
 
 /** DuckDB returns the elements of all generators of a SELECT side by side. */
 function withPositions(complete: (list: string) => string): SparkFunction {
-  const position = (list: string) => {
-    // The positions evaluate the list a second time.
-    if (withoutQuotedParts(list).includes("random()"))
-      throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot take a random list. Make it a column first");
-    return `unnest(${complete(`CAST(range(len(${list})) AS INTEGER[])`)})`;
-  };
+  const position = (list: string) => `unnest(${complete(`CAST(range(len(${REPEATED_LIST}(${list}))) AS INTEGER[])`)})`;
   return entry("list", (list) => `unnest(${complete(list)})`, { kind: "generator", position });
 }
 
