@@ -151,6 +151,17 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(warnings).toEqual([expect.stringContaining("twice for each row")]);
   });
 
+  it("concatenates lists", async () => {
+    const joined = rows.select((c) => ({ v: F.concat(F.array(c.price), F.array(c.tip, 1)) }));
+    expect(await valuesOf(joined)).toEqual([
+      [17.6, 10, 1],
+      [-1.5, null, 1],
+    ]);
+    const row = await session.sparkSql`select size(concat(array(1), array(), array(2.5))) size,
+      concat(array(1), if(true, null, array(2))) missing, upper(concat(tip > 1, price, date '2024-01-02')) text from ${rows}`.first();
+    expect(row).toEqual({ size: 2, missing: null, text: "TRUE17.62024-01-02" });
+  });
+
   it("has selectExpr, toDF and transform", async () => {
     const selected = rows.selectExpr("*", "cast(price as int) whole -- truncated", "sqrt(tip - 1) as root");
     expect(await selected.transform((all) => all.select("whole", "root").toDF("a", "b")).collect()).toEqual([

@@ -3,6 +3,7 @@
 import { regexText } from "../spark/regex.js";
 import {
   type Column,
+  type ItemOf,
   type Missing,
   type NullIn,
   type Operand,
@@ -13,6 +14,7 @@ import {
   type Widen,
 } from "./column.js";
 
+type List = Column<readonly unknown[] | Missing>;
 /** A value that can be joined as text. */
 export type Scalar = string | number | bigint | boolean | Date;
 
@@ -64,7 +66,16 @@ export function substring<T extends string | Missing>(
  */
 export function concat<Operands extends (Column<Scalar | Missing> | Scalar | null)[]>(
   ...operands: Operands
-): Column<string | NullIn<TypeOf<Operands[number]>>> {
+): Column<string | NullIn<TypeOf<Operands[number]>>>;
+/**
+ * Joins two or more lists. The result is null if one of them is.
+ *
+ * @example concat(c.tags, c.tags)
+ */
+export function concat<Lists extends [List, List, ...List[]]>(
+  ...lists: Lists
+): Column<ItemOf<NonNullable<TypeOf<Lists[number]>>>[] | NullIn<TypeOf<Lists[number]>>>;
+export function concat(...operands: unknown[]): Column {
   return sparkFunction("concat", operands);
 }
 

@@ -305,8 +305,8 @@ function integralDivision(...operands: Operand[]): string {
 }
 
 function concatenation(...operands: Operand[]): string {
-  const isNative =
-    has(operands, "UNKNOWN") || has(operands, "LIST") || operands.every(({ type }) => type.id === "BLOB");
+  if (has(operands, "LIST")) return `(${ofCommonType(operands).join(" || ")})`;
+  const isNative = has(operands, "UNKNOWN") || operands.every(({ type }) => type.id === "BLOB");
   const convert = ({ sql, type }: Operand) => (isNative || type.id === "VARCHAR" ? sql : scalarText(sql, type));
   return `(${operands.map(convert).join(" || ")})`;
 }

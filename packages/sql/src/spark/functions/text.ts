@@ -208,7 +208,9 @@ export const TEXT_FUNCTIONS = {
     "text | bytes",
     (x) => `array_to_string(regexp_extract_all(to_base64(${asBytes(x)}), '.{1,76}'), chr(13) || chr(10))`,
   ),
-  concat: entry("value value...", (...values) => `(${values.map(asText).join(" || ")})`),
+  concat: entry("value value...", (first, ...others) =>
+    others.length === 0 ? asText(first) : typed("||", first, ...others),
+  ),
   concat_ws: entry("part value value... | part texts value...", concatWs),
   contains: native("contains", "text part"),
   decode: entry("bytes charset", decode, { constant: CHARSET }),
