@@ -162,6 +162,19 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(row).toEqual({ size: 2, missing: null, text: "TRUE17.62024-01-02" });
   });
 
+  it.each(["explode", "explode_outer", "posexplode"])("says what to write for %s of a map", async (name) => {
+    await expect(session.sparkSql(`select ${name}(map('a', 1))`).first()).rejects.toThrow("mapEntries");
+    const advised = session.sparkSql(`select ${name}(map_entries(map('a', 1)))`);
+    expect(await advised.first()).toMatchObject({ col: { key: "a", value: 1 } });
+  });
+
+  it("says what to write for input_file_name", async () => {
+    await expect(async () => rows.selectExpr("input_file_name()").first()).rejects.toThrow("pathColumn");
+    await expect(async () => rows.withColumn("v", () => F.sparkExpr`input_file_name()`).first()).rejects.toThrow(
+      "pathColumn",
+    );
+  });
+
   it("has selectExpr, toDF and transform", async () => {
     const selected = rows.selectExpr("*", "cast(price as int) whole -- truncated", "sqrt(tip - 1) as root");
     expect(await selected.transform((all) => all.select("whole", "root").toDF("a", "b")).collect()).toEqual([

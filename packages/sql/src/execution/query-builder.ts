@@ -83,6 +83,11 @@ const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
 const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
 
+/** Matches DuckDB's errors for a map in `explode` and its variants. */
+const MAP_AS_LIST = /UNNEST\(\) can only .* not MAP|'len\(MAP/;
+const EXPLODE_HINT =
+  "\nTo explode a map, write explode(mapEntries(map)), or map_entries in SQL text. Each entry has the fields key and value.";
+
 const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false);
 
 export class QueryBuilder {
@@ -449,6 +454,7 @@ export class QueryBuilder {
       // The text of a DataFrame's query is generated, so a position in it would not help.
       const message = this.restoreNames(error.message).replace(/ in line \d+ of the query: .*$/, "");
       const hints = [...this.#tables.values()].map(({ columns }) => wrongSeparatorHint(namesOf(columns)));
+      if (MAP_AS_LIST.test(message)) hints.push(EXPLODE_HINT);
       throw new VolleyError(error.code, message + (hints.find((hint) => hint !== "") ?? ""));
     }
   }

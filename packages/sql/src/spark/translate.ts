@@ -329,6 +329,12 @@ class Translator {
   }
 
   #function(name: string, items: readonly Token[][]): { call: string; entry: SparkFunction; operands: string[] } {
+    if (name === "input_file_name")
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        "input_file_name is not supported, because an expression cannot add a column to a scan. " +
+          'Pass the option pathColumn to the reader, as in session.read.csv(path, { pathColumn: "file" })',
+      );
     if (!Object.hasOwn(SPARK_FUNCTIONS, name)) throw unsupported(`the function ${name}`);
     const entry: SparkFunction = SPARK_FUNCTIONS[name as keyof typeof SPARK_FUNCTIONS];
     const [least, most] = entry.operands;
