@@ -1,7 +1,7 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
 import { parseIsoDate } from "volley/extend";
-import { normalizeDecimal } from "./decimal.js";
+import { normalizeDecimal, PRECISION_MAX, unscaledDecimal } from "./decimal.js";
 import { warnOfDroppedDigits } from "./stored-times.js";
 import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ValueType } from "./type.js";
@@ -9,6 +9,8 @@ import { bytesOf, isValidDate, kindOf } from "./values.js";
 
 export const NUMBER_TEXT = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
 const INTEGER = /^[+-]?\d+$/;
+/** A double keeps every number of this many digits. */
+const DOUBLE_DIGITS = 15;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 /** pandas writes `True`, and R and spreadsheets write `TRUE`. */
 export const BOOLEAN_TEXTS = new Map(
@@ -17,9 +19,9 @@ export const BOOLEAN_TEXTS = new Map(
 
 const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
   number: parseNumber,
-  int32: parseNumber,
-  safeint: parseNumber,
-  bigint: (text) => (INTEGER.test(text) ? BigInt(text) : text),
+  int32: parseInteger,
+  safeint: parseInteger,
+  bigint: (text) => exactInteger(text) ?? text,
   boolean: (text) => BOOLEAN_TEXTS.get(text) ?? text,
   date: parseDate,
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
@@ -41,6 +43,18 @@ function parseNumber(text: string): number | bigint | string {
   if (!NUMBER_TEXT.test(text)) return text;
   const number = Number(text);
   return Math.abs(number) > Number.MAX_SAFE_INTEGER && INTEGER.test(text) ? numberOfDigits(BigInt(text)) : number;
+}
+
+/** Also accepts `7.0` and `1e2`, which is how pandas and R write some integers. */
+function exactInteger(text: string): bigint | undefined {
+  return INTEGER.test(text) ? BigInt(text) : unscaledDecimal(text, PRECISION_MAX, 0);
+}
+
+/** Rejects a fraction that is too small for a double to keep. The schema rejects the others. */
+function parseInteger(text: string): number | bigint | string {
+  const number = parseNumber(text);
+  const mayBeRounded = text.length > DOUBLE_DIGITS || (number === 0 && text !== "0");
+  return mayBeRounded && Number.isInteger(number) && exactInteger(text) === undefined ? text : number;
 }
 
 /** Converts an integer to a number if that is exact, and otherwise returns it unchanged. */

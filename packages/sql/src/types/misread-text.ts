@@ -16,6 +16,8 @@ const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
 const UTC = String.raw`(?i)(z|utc|gmt|[+-]00(:?00)?)\s*$`;
 /** A double keeps every number of this many digits. */
 const DOUBLE_DIGITS = 15;
+/** Even a FLOAT has room for this many digits before the point. */
+const FLOAT_WHOLE_DIGITS = 38;
 const FRACTION_DIGITS: Partial<Record<TypeId, number>> = {
   TIMESTAMP_S: 0,
   TIMESTAMP_MS: 3,
@@ -70,7 +72,7 @@ function isChanged(text: string, value: string, type: SqlType, isInferred: boole
     return `${isInvalid} OR ${hasLetter} OR ${containsAny(text, ".", "-")} AND ${hasMoreDecimals(text, value, 0)}`;
   }
   if (type.id === "DECIMAL") return `${isInvalid} OR ${hasMoreDecimals(text, value, decimalDigits(type).scale)}`;
-  if (isFloat(type)) return isInferred ? `${isInvalid} OR ${isRoundedDouble(text, value)}` : isInvalid;
+  if (isFloat(type)) return `${isInvalid} OR ${isInferred ? isRoundedDouble(text, value) : overflows(text, value)}`;
   if (type.id === "BOOLEAN") return `${text} NOT IN (${[...BOOLEAN_TEXTS.keys()].map(quoteString).join(", ")})`;
 
   const digits = FRACTION_DIGITS[type.id] ?? 6;
@@ -100,6 +102,11 @@ function isNotNumber(text: string, isInferred: boolean): string {
   const isSuspect = `contains(${text}, '_') OR ends_with(${text}, ' ')`;
   const isWrong = `NOT ${matches(text, NUMBER_TEXT.source)}${isInferred ? ` OR ${matches(text, CODE)}` : ""}`;
   return `CASE WHEN ${starts.join(" OR ")} OR ${text} = '0' THEN ${isSuspect} ELSE ${isWrong} END`;
+}
+
+/** The cast turns a number that is too large into an infinity. */
+function overflows(text: string, value: string): string {
+  return `CASE WHEN strlen(${text}) > ${FLOAT_WHOLE_DIGITS} OR ${containsAny(text, "e", "E")} THEN isinf(${value}) ELSE FALSE END`;
 }
 
 function hasMoreDecimals(text: string, value: string, scale: number): string {
