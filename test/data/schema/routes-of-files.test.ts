@@ -100,6 +100,23 @@ describe("text has one grammar", () => {
 });
 
 describe("JSON states its types", () => {
+  // The second value of each type is the first that does not fit.
+  it.each([
+    ["integer", z.int32(), ["1", '"1"', "1e2", "1.5", "true"]],
+    ["bigint", z.int64().transform(Number), ['"1"', '"1.5"', "1", "1e2", '"1e2"']],
+    ["double", z.number(), ["1.5", '"\\u0031"', '"1"', "1e999"]],
+    ["boolean", z.boolean(), ["true", '"true"', "1"]],
+    ["struct(a double[])", z.object({ a: z.array(z.number()) }), ['{"a":[1],"b":"1"}', '{"a": [1, "2"]}']],
+    ["map(varchar, int)", z.map(z.string(), z.int32()), ['{"1":1}', '{"1":"1"}']],
+  ] as const)("so a declared %s accepts what zod accepts", async (type, zodType, values) => {
+    const path = fileOf("json", values.map((value, id) => `{"id":"${id}","value":${value}}\n`).join(""));
+    const schema = z.object({ id: z.string(), value: zodType });
+    const expected = await vc.jsonFile(path, { schema, badRecords: "skip" }).collect();
+    const named = { schema: { id: "varchar", value: type } };
+    expect(await session.read.json(path, { ...named, badRecords: "skip" }).collect()).toEqual(expected);
+    expect((await failureOf(session.read.json(path, named).collect())).message).toContain("line 2");
+  });
+
   it("reads large doubles as numbers, and warns if no type holds the numbers", async () => {
     const rows = [{ x: 9.5 }, { x: 1e20 }, { x: -12345678901234568 }, { x: 1e-20 }];
     const warnings = warningsOf(vc);

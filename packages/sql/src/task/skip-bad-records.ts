@@ -9,6 +9,7 @@ import { csvRecords, hasFieldCount } from "./csv-records.js";
 import { CsvScanner, type Quoting } from "./csv-scanner.js";
 import type { Reader, Staging, TextLayout } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
+import { quotedScalarProblem } from "./quoted-scalars.js";
 import { wholeLines } from "./text-file.js";
 import { parseLine } from "./unknown-fields.js";
 
@@ -41,7 +42,7 @@ export async function skipBadRecords(
   const records = () =>
     layout.format === "csv"
       ? csvTextRecords(original, layout.quoting, numFields, layout.header && part.start === 0)
-      : jsonTextRecords(original, structType(spec.stored));
+      : jsonTextRecords(original, structType(spec.stored), !layout.isInferred);
   // A blank line keeps the numbers of the later lines, but in CSV with one column it is a null.
   const blankLine = layout.format === "csv" && numFields === 1 ? "" : "\n";
 
@@ -134,24 +135,30 @@ function withoutByteOrderMark(offset: number, text: string): { offset: number; t
     : { offset, text };
 }
 
-function* jsonTextRecords(path: string, row: SqlType): Generator<TextRecord[]> {
+function* jsonTextRecords(path: string, row: SqlType, isDeclared: boolean): Generator<TextRecord[]> {
   let offset = 0;
   for (const chunk of wholeLines(readChunks(path))) {
     const lines = chunk.toString("latin1").split("\n");
     if (lines.at(-1) === "") lines.pop();
     yield lines.map((line) => {
-      const record = { offset, text: line.replace(/\r$|^\s+$/, ""), problem: jsonProblem(asText(line).trim(), row) };
+      const record = {
+        offset,
+        text: line.replace(/\r$|^\s+$/, ""),
+        problem: jsonProblem(asText(line).trim(), row, isDeclared),
+      };
       offset += line.length + 1;
       return record;
     });
   }
 }
 
-export function jsonProblem(line: string, row?: SqlType): string | undefined {
+export function jsonProblem(line: string, row?: SqlType, isDeclared = false): string | undefined {
   if (line === "") return undefined;
   const value = parseLine(line);
   if (!isRecord(value)) return "the line is not a JSON object";
-  return row === undefined || hasShape(value, row) ? undefined : "a value is not the expected list or object";
+  if (row === undefined) return undefined;
+  if (!hasShape(value, row)) return "a value is not the expected list or object";
+  return isDeclared ? quotedScalarProblem(value, row.children) : undefined;
 }
 
 function hasShape(value: unknown, type: SqlType): boolean {

@@ -11,6 +11,7 @@ import { columnsOfFile, HEADER_BYTES, readHeader } from "./csv-header.js";
 import { CsvScanner, headerRecord, NO_QUOTING } from "./csv-scanner.js";
 import type { CsvLayout, FileScanSpec, JsonLayout, Reader, Staging, TextLayout } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
+import { refuseQuotedScalars } from "./quoted-scalars.js";
 import { scanQuery } from "./scan-query.js";
 import { skipBadRecords } from "./skip-bad-records.js";
 import { JSON_HEAD_BYTES, keepLongNumbers, requireJsonLines } from "./stage-json.js";
@@ -71,6 +72,7 @@ async function stageLines(
   }
   if (layout.format === "json") {
     checkJsonFields(layout, staging);
+    if (!layout.isInferred && !layout.badRecords) refuseQuotedScalars(layout, staging);
     const create = () => jsonReader(layout, staging);
     const reader = layout.badRecords
       ? await skipBadRecords(layout, staging, { startOffset, numFields: 0 }, create)

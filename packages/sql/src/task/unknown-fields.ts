@@ -119,10 +119,15 @@ function lineTest(row: SqlType, scalars: Patterns): (line: string) => boolean {
 }
 
 /** Text of this size stays in the CPU's cache and in V8's young generation. */
-const CHUNK_BYTES = 64 << 10;
+export const CHUNK_BYTES = 64 << 10;
 /** Beyond this length of a line or a pattern, matching is no faster than parsing, and needs much stack. */
 const PATTERN_LENGTH_MAX = 8192;
 const SCALAR = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|[\w.+-]+`;
+
+/** Matches a name as a JSON string. */
+export function keyPattern(name: string): string {
+  return JSON.stringify(name).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+}
 
 /** Matches only JSON values without unknown fields, several times faster than parsing. The rest has to be parsed. */
 function knownFieldsPattern(type: SqlType, scalars: Patterns): string {
@@ -134,8 +139,7 @@ function knownFieldsPattern(type: SqlType, scalars: Patterns): string {
   const keysByPattern = new Map<string, string[]>();
   for (const field of type.children) {
     const pattern = knownFieldsPattern(field.type, scalars);
-    const key = JSON.stringify(field.name).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-    keysByPattern.set(pattern, [...(keysByPattern.get(pattern) ?? []), key]);
+    keysByPattern.set(pattern, [...(keysByPattern.get(pattern) ?? []), keyPattern(field.name)]);
   }
   const members = Array.from(keysByPattern, ([pattern, keys]) => String.raw`(?:${keys.join("|")})\s*:\s*${pattern}`);
   return series("\\{", members.join("|"), "\\}");
