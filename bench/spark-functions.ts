@@ -1,6 +1,6 @@
 /**
  * `npm run bench sql spark-functions` measures what Spark's meaning costs: the CPU time of a typed function, relative to
- * DuckDB's nearest one in `expr`. `--scale` (2) is in millions of rows.
+ * DuckDB's nearest one in `expr`. `--scale` (2) is in millions of rows. `--only` selects the lines whose names contain a text.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,7 +43,9 @@ const PAIRS: Record<string, [typed: Compute, nearest: F.Column]> = {
   concatWs: [(c) => F.concatWs("-", c.digits, c.day), F.expr`concat_ws('-', digits, day)`],
 };
 
-const { values: options } = parseArgs({ options: { scale: { type: "string", default: "2" } } });
+const { values: options } = parseArgs({
+  options: { scale: { type: "string", default: "2" }, only: { type: "string", default: "" } },
+});
 const directory = mkdtempSync(join(tmpdir(), "volley-bench-"));
 await using vc = await VolleyContext.create({ master: "local[1]", progress: false });
 const session = await F.SqlSession.create(vc);
@@ -60,6 +62,7 @@ try {
     warmCpuSeconds(() => rows.agg((c) => ({ v: F.expr`bit_xor(hash(${compute(c)})) % 2` })).collect());
   console.log(FIGURE_HEADINGS.join("\n"));
   for (const [name, [typed, nearest]] of Object.entries(PAIRS)) {
+    if (!name.includes(options.only)) continue;
     const [seconds, baseline] = [await cost(typed), await cost(() => nearest)];
     const note = `${seconds.toFixed(2)} and ${baseline.toFixed(2)} CPU s`;
     console.log(

@@ -21,6 +21,8 @@ function valuesOf(precision: number): bigint[] {
     7n,
     limit - 1n,
     limit / 7n,
+    // Divided by the greatest value, one of these comes as close to a half as a quotient can.
+    ...[2n, 20n, 200n, 2000n].map((part) => limit / part).filter((value) => value > 0n),
     ...Array.from({ length: 14 }, (_, index) => 2n ** BigInt(index + 6)),
   ];
   return all.filter((value) => value < limit).flatMap((value) => [value, -value]);
@@ -34,6 +36,8 @@ it.each([
   [16, 0, 14, 2],
   [12, 12, 3, 3],
   [17, 2, 15, 2],
+  [9, 2, 8, 2],
+  [10, 2, 15, 2],
 ])(
   "divides decimal(%i, %i) by decimal(%i, %i) exactly",
   async (leftPrecision, leftScale, rightPrecision, rightScale) => {

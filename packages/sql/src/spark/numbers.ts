@@ -22,7 +22,7 @@ export const MAX_DOUBLE_DIGITS = 17;
 const MAX_EXACT_POWER = 22;
 
 /** With more steps, long division is no faster than one division in 128 bits. */
-const MAX_DIVISION_STEPS = 4;
+const MAX_DIVISION_STEPS = 3;
 
 export function decimalType({ precision, scale }: Digits): string {
   return `DECIMAL(${precision},${scale})`;
@@ -86,31 +86,37 @@ function quotient(left: Exact, right: Exact, result: Digits): string {
 
 /**
  * Long division in 64 bits, which is several times faster than one division in 128. The head has as many places as the
- * dividend has room for, and each step adds as many as the remainder has. Returns undefined if that is not possible or not needed.
+ * dividend has room for, and each step adds as many as the remainder has. The last step divides doubles.
+ * Returns undefined if that is not possible or not needed.
  */
 function narrowQuotient(left: Exact, right: Exact, result: Digits): string | undefined {
   const headShift = NARROW_PRECISION - left.precision;
   const headScale = headShift + left.scale - right.scale;
   const stepDigits = NARROW_PRECISION - right.precision;
-  const tailScale = result.scale + 1;
-  const tailDigits = tailScale - headScale;
-  if (headShift < 0 || headScale < 0 || tailScale >= NARROW_PRECISION) return undefined;
-  if (tailDigits < 1 || tailDigits > MAX_DIVISION_STEPS * stepDigits) return undefined;
-  const withScale = (digits: string, scale: number) =>
-    `CAST(${digits} AS DECIMAL(${NARROW_PRECISION},0))${scale === 0 ? "" : ` * .${"1".padStart(scale, "0")}`}`;
+  const lastDigits = DOUBLE_DIGITS - right.precision;
+  const tailDigits = result.scale - headScale;
+  if (headShift < 0 || headScale < 0 || lastDigits < 0 || tailDigits < 0) return undefined;
+  if (tailDigits > NARROW_PRECISION || tailDigits > MAX_DIVISION_STEPS * stepDigits + lastDigits) return undefined;
+  const power = (digits: number) => 10n ** BigInt(digits);
   return once([left.sql, right.sql], (x, y) => {
     const divisor = shifted({ ...right, sql: y }, right.scale);
+    // DuckDB computes each quotient once, so this is faster than `%`.
+    const remainder = (of: string) => `(${of} - ${of} // ${divisor} * ${divisor})`;
     let dividend = shifted({ ...left, sql: x }, left.scale + headShift);
-    const head = withScale(`${dividend} // ${divisor}`, headScale);
+    const head = `CAST(${dividend} // ${divisor} AS HUGEINT) * ${power(tailDigits)}`;
     const terms: string[] = [];
-    for (let missing = tailDigits; missing > 0; missing -= stepDigits) {
+    let missing = tailDigits;
+    while (missing > lastDigits) {
       const digits = Math.min(missing, stepDigits);
-      dividend = `(${dividend} % ${divisor} * ${10n ** BigInt(digits)})`;
-      terms.push(`${dividend} // ${divisor} * ${10n ** BigInt(missing - digits)}`);
+      missing -= digits;
+      dividend = `(${remainder(dividend)} * ${power(digits)})`;
+      terms.push(`${dividend} // ${divisor} * ${power(missing)}`);
     }
-    // Both parts have the same sign, so rounding the tail rounds the sum.
-    const tail = `CAST(${withScale(terms.join(" + "), tailScale)} AS DECIMAL(${NARROW_PRECISION},${result.scale}))`;
-    return `CAST(CAST(${head} AS ${decimalType(result)}) + ${tail} AS ${decimalType(result)})`;
+    // All terms have the same sign, so rounding the last rounds the sum. Its dividend is below 2^52, so a quotient that
+    // is not a half is farther from one than the error of a double.
+    terms.push(`CAST(round(${remainder(dividend)} * ${power(missing)} / ${divisor}) AS BIGINT)`);
+    const unscaled = `CAST(${head} + (${terms.join(" + ")}) AS DECIMAL(${result.precision},0))`;
+    return `CAST(${unscaled} * .${"1".padStart(result.scale, "0")} AS ${decimalType(result)})`;
   });
 }
 
