@@ -89,6 +89,13 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(await valuesOf(logarithms)).toEqual([[0, Math.LN2]]);
   });
 
+  it("raises to powers that are not finite as Java and JavaScript do", async () => {
+    const exponents = [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, 2];
+    const pairs = [1, -1, 2].flatMap((x) => exponents.map((y) => ({ x, y })));
+    const powers = session.createDataFrame(pairs).select((c) => ({ v: F.pow(c.x, c.y) }));
+    expect(await valuesOf(powers)).toEqual(pairs.map(({ x, y }) => x ** y));
+  });
+
   it("casts the constant NaN", async () => {
     const sums = rows.select((c) => ({ v: F.lit("NaN").cast("double").plus(c.price) }));
     expect(await valuesOf(sums)).toEqual([Number.NaN, Number.NaN]);

@@ -38,6 +38,14 @@ function log1p(value: string): string {
   );
 }
 
+/** In Java, 1 and -1 to a power that is not finite are NaN. In DuckDB, most of those are 1. */
+function power(base: string, exponent: string): string {
+  return once(
+    [asDouble(base), asDouble(exponent)],
+    (x, y) => `CASE WHEN abs(${x}) = 1 AND NOT isfinite(${y}) THEN CAST('NaN' AS DOUBLE) ELSE pow(${x}, ${y}) END`,
+  );
+}
+
 /** Scaling by a power of two is exact, and keeps the squares from overflowing. */
 function hypot(first: string, second: string): string {
   return unlessNull([asDouble(first), asDouble(second)], (x, y) => {
@@ -128,8 +136,8 @@ export const NUMBER_FUNCTIONS = {
     once([asDouble(value), asDouble(other)], (x, y) => `CASE WHEN isnan(${x}) THEN ${y} ELSE ${x} END`),
   ),
   pmod: entry("exact exact", pmod),
-  pow: native("pow", "number number"),
-  power: native("pow", "number number"),
+  pow: entry("number number", power),
+  power: entry("number number", power),
   radians: ofDouble("radians"),
   rand: entry("seed?", (seed?: string) => draws(seed, (uniform) => uniform(0))),
   // The Box-Muller transform
