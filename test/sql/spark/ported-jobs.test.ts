@@ -151,6 +151,11 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       await expect(frame.collect()).rejects.toThrow("random list");
   });
 
+  it.each(["", "range(1), ", "range(1) cross join lateral "])("refuses posexplode after FROM %s", async (before) => {
+    const text = `select * from ${before}posexplode(array(7, 8))`;
+    await expect(async () => session.sparkSql(text).collect()).rejects.toThrow("in the select list");
+  });
+
   it("warns that posexplode calls a UDF twice", async () => {
     const warnings = warningsOf(vc);
     const same = F.udf((text) => text, { args: ["varchar"], returns: "varchar" });

@@ -45,6 +45,8 @@ interface Term {
   readonly columnName?: string | undefined;
   /** Whether it is an operand that directly follows FROM or JOIN. */
   readonly isTable?: boolean;
+  /** Whether it is `posexplode`, whose SQL is two items of a select list. */
+  readonly hasPosition?: boolean;
 }
 
 type Constant = NonNullable<SparkFunction["constant"]>;
@@ -123,6 +125,7 @@ class Translator {
       this.#generators = outer;
       this.#hasWindow = hadWindow;
     }
+    refusePositionsInFrom(terms);
     escapeLikePatterns(terms);
     orderNulls(terms);
     nameColumns(terms);
@@ -321,7 +324,7 @@ class Translator {
     if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
     if (is(rest[0], "over")) sql = overWindow(sql, this.#sequence(rest.splice(0, 2).slice(1)));
     if (entry.position !== undefined)
-      return { sql: `${entry.position(operands[0] ?? "")} AS pos, ${sql}`, columnName: "col" };
+      return { sql: `${entry.position(operands[0] ?? "")} AS pos, ${sql}`, columnName: "col", hasPosition: true };
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
     const isGenerated = entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);
@@ -503,4 +506,15 @@ function numberLiteral(text: string): string {
   if (suffix === "") return digits;
   if (!Object.hasOwn(NUMBER_SUFFIXES, suffix)) throw unsupported(`the literal ${text}`);
   return `CAST(${digits} AS ${NUMBER_SUFFIXES[suffix]})`;
+}
+
+/** In FROM, the two items would be two tables, and each position would be joined with each element. */
+function refusePositionsInFrom(terms: readonly Term[]): void {
+  let isInFrom = false;
+  for (const [index, { keyword, hasPosition }] of terms.entries()) {
+    if (keyword === "select") isInFrom = false;
+    if (keyword === "join" || (keyword === "from" && terms[index - 1]?.keyword !== "distinct")) isInFrom = true;
+    if (isInFrom && hasPosition)
+      throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot be a table in FROM. Call it in the select list");
+  }
 }
