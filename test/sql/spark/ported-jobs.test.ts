@@ -1,5 +1,6 @@
 /** What jobs that are ported from PySpark rely on, besides the values of functions. */
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
@@ -138,6 +139,13 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(await sampled.collect()).toEqual(idsOf(all.filter(({ v }) => v < 0.5)));
     const shuffled = ids.orderBy(() => F.rand(7)).where((c) => c.id.gt(40));
     expect(await shuffled.collect()).toEqual(idsOf([...all].sort((a, b) => a.v - b.v)));
+  });
+
+  it("keeps the draws when a quoted null makes a task read its file again", async () => {
+    const path = join(directory, `${distribute}.csv`);
+    writeFileSync(path, `n\n${"1\n".repeat(5000)}""\n`);
+    const draws = session.read.csv(path, { schema: { n: "int" } }).withColumn("v", () => F.rand(7));
+    expect(await valuesOf(draws)).toEqual(await valuesOf(draws.select("v")));
   });
 
   it("refuses the positions of a random list", async () => {

@@ -558,7 +558,8 @@ export class DataFrame<T = Row> {
   /** Skips the first `n` rows. */
   offset(n: number): DataFrame<T> {
     requireInteger(n, "offset", "the number of rows", 0);
-    return this.#withClause("offset", () => `OFFSET ${n}`);
+    // `OFFSET 0` would end a stage.
+    return this.#withClause("offset", () => (n === 0 ? "" : `OFFSET ${n}`));
   }
 
   /** Appends the rows of the other DataFrames, and keeps duplicates. Columns are matched by name. */

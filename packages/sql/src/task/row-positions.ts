@@ -16,3 +16,8 @@ export function nextRowPosition(site: unknown): number {
   counts[Number(site)] = count + 1;
   return task.partitionId * MAX_ROWS_PER_TASK + count;
 }
+
+/** Starts the positions again, because the task runs its query a second time. */
+export function resetRowPositions(): void {
+  taskToCounts.delete(runningTask());
+}

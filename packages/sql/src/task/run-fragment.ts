@@ -13,6 +13,7 @@ import {
   UUID_SALT,
   withTables,
 } from "../base/sql-text.js";
+import { resetRowPositions } from "./row-positions.js";
 import type { RangeTest } from "../logical/nodes.js";
 import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
@@ -115,6 +116,7 @@ export async function runFragment(
   let hasQuotedNulls = false;
   const reportedParts = new Set<SplitPart>();
   for (;;) {
+    resetRowPositions();
     const scans: StagedFile[][] = [];
     try {
       if (canCacheFooters(received, connection)) await connection.configure({ parquet_metadata_cache: "true" });
