@@ -13,7 +13,6 @@ import {
   UUID_SALT,
   withTables,
 } from "../base/sql-text.js";
-import { resetRowPositions } from "./row-positions.js";
 import type { RangeTest } from "../logical/nodes.js";
 import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
@@ -31,6 +30,7 @@ import { KernelConnection, newScratchDirectory, sharesOf } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
+import { resetRowPositions } from "./row-positions.js";
 import { isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
