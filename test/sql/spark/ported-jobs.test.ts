@@ -1,10 +1,13 @@
 /** What jobs that are ported from PySpark rely on, besides the values of functions. */
 
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
+import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";
 
-const { vc } = await startFixture();
+const { vc, directory } = await startFixture();
 
 describe.each(["auto", "always"] as const)("with distribute: %s", async (distribute) => {
   const session = await F.SqlSession.create(vc, { distribute });
@@ -87,6 +90,13 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(await valuesOf(logarithms)).toEqual([[0, Math.LN2]]);
   });
 
+  it("raises to powers that are not finite as Java and JavaScript do", async () => {
+    const exponents = [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, 2];
+    const pairs = [1, -1, 2].flatMap((x) => exponents.map((y) => ({ x, y })));
+    const powers = session.createDataFrame(pairs).select((c) => ({ v: F.pow(c.x, c.y) }));
+    expect(await valuesOf(powers)).toEqual(pairs.map(({ x, y }) => x ** y));
+  });
+
   it("casts the constant NaN", async () => {
     const sums = rows.select((c) => ({ v: F.lit("NaN").cast("double").plus(c.price) }));
     expect(await valuesOf(sums)).toEqual([Number.NaN, Number.NaN]);
@@ -101,9 +111,88 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(await draws.orderBy("id").collect()).toEqual(await draws.orderBy("id").collect());
   });
 
+  it.runIf(distribute === "always")("keeps the draw of each row, whatever follows", async () => {
+    const path = join(directory, "ids");
+    await vc
+      .parallelize(
+        Array.from({ length: 90 }, (_, id) => ({ id })),
+        3,
+      )
+      .saveAsParquetFile(path);
+    const split = await F.SqlSession.create(vc, { distribute, maxPartitionBytes: 100 });
+    const ids = split.read.parquet<{ id: number }>(path);
+    const draws = ids.withColumn("v", () => F.rand(7));
+    const all = await draws.collect();
+    const keys = split.createDataFrame([{ id: 70 }, { id: 80 }]);
+    const routes = {
+      sql: split.sql`from ${draws} where id in (70, 80)`,
+      sparkSql: split.sparkSql`select * from (select id, rand(7) v from ${ids}) where id in (70, 80)`,
+      sparkExpr: ids.withColumn("v", () => F.sparkExpr`rand(7)`).where((c) => c.id.eq(70).or(c.id.eq(80))),
+      join: draws.join(keys, "id").orderBy("id"),
+      limit: split.sql`from ${draws} where id in (70, 80) limit 2`,
+      union: split.sql`select id, 0 v from ${keys} where id < 0 union all from ${draws} where id in (70, 80)`,
+    };
+    for (const [route, frame] of Object.entries(routes))
+      expect(await frame.collect(), route).toEqual([all[70], all[80]]);
+    const idsOf = (found: typeof all) => found.filter(({ id }) => id > 40).map(({ id }) => ({ id }));
+    const sampled = split.sparkSql`select id from (select id from ${ids} where rand(7) < 0.5) where id > 40`;
+    expect(await sampled.collect()).toEqual(idsOf(all.filter(({ v }) => v < 0.5)));
+    const shuffled = ids.orderBy(() => F.rand(7)).where((c) => c.id.gt(40));
+    expect(await shuffled.collect()).toEqual(idsOf([...all].sort((a, b) => a.v - b.v)));
+  });
+
+  it("keeps the draws when a quoted null makes a task read its file again", async () => {
+    const path = join(directory, `${distribute}.csv`);
+    writeFileSync(path, `n\n${"1\n".repeat(5000)}""\n`);
+    const draws = session.read.csv(path, { schema: { n: "int" } }).withColumn("v", () => F.rand(7));
+    expect(await valuesOf(draws)).toEqual(await valuesOf(draws.select("v")));
+  });
+
   it("refuses the positions of a random list", async () => {
     const positions = rows.select(() => F.posexplode(F.sequence(F.lit(1), F.rand().times(5).cast("int"))));
     await expect(positions.collect()).rejects.toThrow("random list");
+    for (const frame of [
+      rows.select(() => F.posexplodeOuter(F.split(F.uuid(), "a"))),
+      rows.select(() => F.posexplode(F.expr<number[]>`range((RANDOM () * 5)::int)`)),
+      session.sparkSql("select posexplode(sequence(1, int(rand() * 5)))"),
+    ])
+      await expect(frame.collect()).rejects.toThrow("random list");
+  });
+
+  it.each(["", "range(1), ", "range(1) cross join lateral "])("refuses posexplode after FROM %s", async (before) => {
+    const text = `select * from ${before}posexplode(array(7, 8))`;
+    await expect(async () => session.sparkSql(text).collect()).rejects.toThrow("in the select list");
+  });
+
+  it("warns that posexplode calls a UDF twice", async () => {
+    const warnings = warningsOf(vc);
+    const same = F.udf((text) => text, { args: ["varchar"], returns: "varchar" });
+    expect(await rows.select((c) => F.posexplode(F.split(same(c.Item), "e"))).count()).toBe(3);
+    expect(warnings).toEqual([expect.stringContaining("twice for each row")]);
+  });
+
+  it("concatenates lists", async () => {
+    const joined = rows.select((c) => ({ v: F.concat(F.array(c.price), F.array(c.tip, 1)) }));
+    expect(await valuesOf(joined)).toEqual([
+      [17.6, 10, 1],
+      [-1.5, null, 1],
+    ]);
+    const row = await session.sparkSql`select size(concat(array(1), array(), array(2.5))) size,
+      concat(array(1), if(true, null, array(2))) missing, upper(concat(tip > 1, price, date '2024-01-02')) text from ${rows}`.first();
+    expect(row).toEqual({ size: 2, missing: null, text: "TRUE17.62024-01-02" });
+  });
+
+  it.each(["explode", "explode_outer", "posexplode"])("says what to write for %s of a map", async (name) => {
+    await expect(session.sparkSql(`select ${name}(map('a', 1))`).first()).rejects.toThrow("mapEntries");
+    const advised = session.sparkSql(`select ${name}(map_entries(map('a', 1)))`);
+    expect(await advised.first()).toMatchObject({ col: { key: "a", value: 1 } });
+  });
+
+  it("says what to write for input_file_name", async () => {
+    await expect(async () => rows.selectExpr("input_file_name()").first()).rejects.toThrow("pathColumn");
+    await expect(async () => rows.withColumn("v", () => F.sparkExpr`input_file_name()`).first()).rejects.toThrow(
+      "pathColumn",
+    );
   });
 
   it("has selectExpr, toDF and transform", async () => {

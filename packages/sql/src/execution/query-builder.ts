@@ -10,7 +10,7 @@ import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
-import { refuseIgnoredZone } from "../analysis/zone-casts.js";
+import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
@@ -24,10 +24,11 @@ import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
-import { describeType, type Field, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { containsType, describeType, type Field, isZoned, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
+import { checkRepeatedLists } from "./repeated-lists.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import { FunctionDefinition, withCastArguments } from "./user-function.js";
@@ -81,6 +82,11 @@ export interface QueryNode {
 const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
 const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
+
+/** Matches DuckDB's errors for a map in `explode` and its variants. */
+const MAP_AS_LIST = /UNNEST\(\) can only .* not MAP|'len\(MAP/;
+const EXPLODE_HINT =
+  "\nTo explode a map, write explode(mapEntries(map)), or map_entries in SQL text. Each entry has the fields key and value.";
 
 const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false);
 
@@ -275,7 +281,7 @@ export class QueryBuilder {
         this.#described.clear();
         columns = await this.#describe(sql);
       }
-      await this.#refuseIgnoredZone(await this.#executable(sql));
+      await this.#checkInstants(await this.#executable(sql));
       this.#described.set(sql, columns);
       return columns;
     } catch (error) {
@@ -411,8 +417,9 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     const { analyzer } = this.action;
     const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
+    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn(message));
     let sites = 0;
-    const positioned = replaceCalls(written, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
+    const positioned = replaceCalls(checked, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
     const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
     const sql = await specialize(analyzer, {
       sql: typed,
@@ -447,16 +454,21 @@ export class QueryBuilder {
       // The text of a DataFrame's query is generated, so a position in it would not help.
       const message = this.restoreNames(error.message).replace(/ in line \d+ of the query: .*$/, "");
       const hints = [...this.#tables.values()].map(({ columns }) => wrongSeparatorHint(namesOf(columns)));
+      if (MAP_AS_LIST.test(message)) hints.push(EXPLODE_HINT);
       throw new VolleyError(error.code, message + (hints.find((hint) => hint !== "") ?? ""));
     }
   }
 
-  async #refuseIgnoredZone(sql: string): Promise<void> {
+  async #checkInstants(sql: string): Promise<void> {
     const { analyzer, settings } = this.action;
-    if (settings.timeZone === "UTC" || !/\b(IN|ANY|ALL|SOME)\b/i.test(sql)) return;
+    const isUtc = settings.timeZone === "UTC";
+    const hasInstants = ({ columns }: Table) => columns.some(({ type }) => containsType(type, isZoned));
+    if (isUtc && ![...this.#tables.values()].some(hasInstants)) return;
     const constants = await constantsOf(analyzer, this.#parametersOf(sql));
     const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
-    refuseIgnoredZone(await boundPlan(analyzer, sql, { constants, columnsOfTable }));
+    const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
+    refuseInstantsAsText(plan);
+    if (!isUtc && /\b(IN|ANY|ALL|SOME)\b/i.test(sql)) refuseIgnoredZone(plan);
   }
 
   /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether a type has changed. */
@@ -487,7 +499,11 @@ export class QueryBuilder {
   #optimize(sql: string, width: number): Promise<LogicalPlan> {
     const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
     const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
-    return optimize(this.action.analyzer, { ...query, warn: (message) => this.warn(message) });
+    return optimize(this.action.analyzer, {
+      ...query,
+      positionFunction: ROW_POSITIONS.macro,
+      warn: (message) => this.warn(message),
+    });
   }
 
   #parametersOf(sql: string): Parameters {

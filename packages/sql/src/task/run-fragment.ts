@@ -30,6 +30,7 @@ import { KernelConnection, newScratchDirectory, sharesOf } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
+import { resetRowPositions } from "./row-positions.js";
 import { isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
@@ -115,6 +116,7 @@ export async function runFragment(
   let hasQuotedNulls = false;
   const reportedParts = new Set<SplitPart>();
   for (;;) {
+    resetRowPositions();
     const scans: StagedFile[][] = [];
     try {
       if (canCacheFooters(received, connection)) await connection.configure({ parquet_metadata_cache: "true" });
