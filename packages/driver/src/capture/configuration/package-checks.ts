@@ -77,7 +77,7 @@ function checkStatements(
   const sent = { sources: [...sources, ...(setups?.sources ?? [])], named: all, copied, mayFetch };
   for (const lost of lostConfigurations(program, sent)) {
     const { target, loader, isCopyable, roots, access } = lost;
-    if (packages.isExcused(target) || packages.isExcused(lost.root)) continue;
+    if (packages.needsNoConfiguration(target) || packages.needsNoConfiguration(lost.root)) continue;
     if (isCopyable && named.has(target) && packages.canCopy(target) && loader === target)
       packages.restartWith([target, ...roots]);
     const doubt = doubtAbout(access);
@@ -127,7 +127,7 @@ function warnOfGlobalState(run: CaptureRun, nodes: readonly GraphNode[]): void {
 
 /** Whether the user has said how executors get a package's configuration. */
 function isCovered({ packages, options }: CaptureRun, root: string): boolean {
-  if (packages.isExcused(root) || isVolleyPackage(root)) return true;
+  if (packages.needsNoConfiguration(root) || isVolleyPackage(root)) return true;
   return [...(options.setups?.packages ?? [])].some((one) => familyOf(one).includes(root));
 }
 

@@ -3,17 +3,18 @@
  *
  * A package is imported, unless a fresh load would differ from what the driver has. It is copied in three cases:
  *
- * 1. The program has configured it, as `dayjs.extend(utc)` does. `PackageConfiguration` reports a certain change at
+ * 1. The program has configured it, as `dayjs.extend(utc)` does. `PackageConfiguration` reports a proven change at
  *    once. For a suspected one, `checkPackages` calls `restartWith` when it has seen the finished graph.
  * 2. The closure holds an instance that the imported class could not rebuild, because it has private fields or its class is
  *    not exported. The encoder that meets the instance calls `requestPackage`.
  * 3. It is an ES module in one of Yarn's archives, which executors cannot require.
  *
- * A single class is copied if it keeps the state of its instances in a WeakMap, or has got methods on first use.
+ * A single class is copied if it keeps the state of its instances in a WeakMap, or if its package added methods to it
+ * when it was first used, so that a fresh load lacks them.
  *
  * Cases 1 and 2 do not apply to a package that `vc.setup` uses, or whose copy has failed before. Case 1 does not apply to one
- * in the option `unconfiguredPackages`. A decision is often made in the middle of a capture, which then starts again.
- * It is made when an encoder first asks, and holds for the rest of the process.
+ * in the option `unconfiguredPackages`. An imported package can be chosen for copying in the middle of any capture, which
+ * then starts again. It stays copied for the rest of the process, unless its copy fails.
  */
 
 import { isBuiltin } from "node:module";
@@ -99,7 +100,7 @@ export class CopiedPackages {
   }
 
   /** Whether the user has said that tasks need no configuration of a package. */
-  isExcused(root: string): boolean {
+  needsNoConfiguration(root: string): boolean {
     return this.#options.unconfiguredPackages?.includes(nameOfPackage(root)) === true;
   }
 
@@ -198,7 +199,7 @@ export class CopiedPackages {
   /** A change that the analysis only suspects leads to a copy later, when the finished graph is checked. */
   #copiesPackage(root: string): boolean {
     this.#configuration.recordEntryFiles();
-    if (this.canCopy(root) && !this.isExcused(root) && this.#configuration.isConfigured(root))
+    if (this.canCopy(root) && !this.needsNoConfiguration(root) && this.#configuration.isConfigured(root))
       copies.set(root, "chosen");
     return this.#copies(root);
   }

@@ -60,7 +60,11 @@ function isBuiltinIterator(prototype: object): boolean {
   return typeof next === "function" && isNative(next);
 }
 
-/** The standard globals that data-nodes.ts encodes. An instance of any other is rejected here, before it gets there. */
+/**
+ * The classes that data-nodes.ts encodes, among those in the lists LANGUAGE and NODE of modules/globals.ts. An instance of any
+ * other class in those lists is rejected here. Nested classes such as `Temporal.Instant`, and lazy ones such as `Headers`, are
+ * not in those lists, and need no entry.
+ */
 const ENCODED_GLOBALS = new Set(
   `Object Array Function Error Map Set WeakMap WeakSet WeakRef Date RegExp ArrayBuffer SharedArrayBuffer DataView Buffer Number String Boolean
   BigInt Symbol AggregateError EvalError RangeError ReferenceError SyntaxError TypeError URIError SuppressedError %TypedArray% URL URLSearchParams
