@@ -85,7 +85,7 @@ function makesNestedText(cast: BoundExpression | undefined): boolean {
  * @throws SQL_UNSUPPORTED
  */
 export function refuseInstantsAsText(plan: object | undefined): void {
-  const operands = findAll(plan, isComparison).flatMap(({ left, right, children }) => children ?? [left, right]);
+  const operands = findAll(plan, isComparison).flatMap(({ left, right, children = [] }) => [left, right, ...children]);
   if (!operands.some(makesNestedText)) return;
   throw new VolleyError(
     "SQL_UNSUPPORTED",
