@@ -171,6 +171,10 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(warnings).toEqual([expect.stringContaining("twice for each row")]);
   });
 
+  it.each(["lpad(b, 3)", "rpad(b, 3)", "overlay(b, b, 2)"])("refuses bytes in %s", async (call) => {
+    await expect(session.sparkSql(`select ${call} from (select unhex('c3a9') b)`).first()).rejects.toThrow("BLOB");
+  });
+
   it("concatenates lists", async () => {
     const joined = rows.select((c) => ({ v: F.concat(F.array(c.price), F.array(c.tip, 1)) }));
     expect(await valuesOf(joined)).toEqual([

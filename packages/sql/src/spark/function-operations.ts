@@ -66,6 +66,12 @@ function hex(sql: string, type: SqlType): string {
   throw wrongType("hex", "an integer, a string or bytes", type);
 }
 
+/** Spark pads and overlays binary values byte by byte, which their text cannot do. */
+function textWithoutBytes(sql: string, type: SqlType): string {
+  if (type.id === "BLOB") throw wrongType("each of lpad, rpad and overlay", "text", type);
+  return scalarText(sql, type);
+}
+
 function sha2(value: Operand, { integer: bits }: Operand): string {
   if (bits !== 256n && bits !== 0n)
     throw new VolleyError("SQL_UNSUPPORTED", "sha2 supports only the constant 256 as length");
@@ -270,6 +276,7 @@ export const FUNCTION_OPERATIONS = {
   set_field: { write: setField, mayNotBind: true },
   drop_field: { write: dropField },
   text: unary(scalarText, plainText),
+  text_without_bytes: unary(textWithoutBytes, plainText),
   strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
   string: unary(castText, plainText),
   json: unary(jsonText, plainText),

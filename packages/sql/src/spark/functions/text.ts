@@ -12,7 +12,7 @@ const REGEX = { index: 1, convert: (regex: string) => [toRe2(regex)] };
 function padding(name: string): SparkFunction {
   return entry(
     "text count padding?",
-    (text, size, pad = "' '") => `${name}(${asText(text)}, ${asInteger(size)}, ${pad})`,
+    (text, size, pad = "' '") => `${name}(${typed("text_without_bytes", text)}, ${asInteger(size)}, ${pad})`,
   );
 }
 
@@ -172,7 +172,7 @@ function locate(searched: string, value: string, from = "1"): string {
 
 function overlay(value: string, replacement: string, position: string, size = "-1"): string {
   return unlessNull(
-    [asText(value), asText(replacement), asInteger(position), asInteger(size)],
+    [typed("text_without_bytes", value), asText(replacement), asInteger(position), asInteger(size)],
     (text, by, start, count) => {
       const end = `${start} + CASE WHEN ${count} < 0 THEN length(${by}) ELSE ${count} END`;
       return `left(${text}, greatest(${start} - 1, 0)) || ${by} || ${substring(text, `(${end})`)}`;
