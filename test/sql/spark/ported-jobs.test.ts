@@ -175,6 +175,12 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     await expect(session.sparkSql(`select ${call} from (select unhex('c3a9') b)`).first()).rejects.toThrow("BLOB");
   });
 
+  it("warns of a day that a Date cannot hold", async () => {
+    const warnings = warningsOf(vc);
+    await session.sparkSql(`select make_date(300000, 1, 1) as day_${distribute}`).collect();
+    expect(warnings).toEqual([expect.stringContaining("outside the range of a Date")]);
+  });
+
   it("concatenates lists", async () => {
     const joined = rows.select((c) => ({ v: F.concat(F.array(c.price), F.array(c.tip, 1)) }));
     expect(await valuesOf(joined)).toEqual([

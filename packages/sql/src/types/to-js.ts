@@ -56,7 +56,7 @@ function nonNullToJs(
     case "UHUGEINT":
       return declared?.kind === "bigint" ? undefined : (value: bigint) => toInteger(value, options);
     case "DATE":
-      return ({ days }: DuckDBDateValue) => new Date(days * MS_PER_DAY);
+      return (day: DuckDBDateValue) => toDate(day, options);
     case "TIMESTAMP":
     case "TIMESTAMP_TZ":
       return ({ micros }: DuckDBTimestampValue) => dateOfMicroseconds(micros);
@@ -107,6 +107,13 @@ function decimalReader(type: SqlType, { label }: ToJsOptions): (text: string) =>
     if (hasWarned) warnOnce(warning);
     return number;
   };
+}
+
+function toDate(day: DuckDBDateValue, { label }: ToJsOptions): Date {
+  const date = new Date(day.days * MS_PER_DAY);
+  if (Number.isNaN(date.getTime()) && day.isFinite)
+    warnOnce(`${label} has a day outside the range of a Date, so it became an invalid Date. Cast the value to VARCHAR`);
+  return date;
 }
 
 function toInteger(value: bigint, { bigints, label }: ToJsOptions): bigint | number {
