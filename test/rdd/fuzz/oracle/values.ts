@@ -44,7 +44,12 @@ export function copyValue(value: Any, onExotic: () => void = () => undefined, co
   if (copy !== undefined && names.length > 0) onExotic();
   copy ??= Object.create(Object.getPrototypeOf(value));
   copies.set(value, copy);
-  for (const name of names) copy[name] = copyValue((value as Any)[name], onExotic, copies);
+  for (const name of names) {
+    const property = Object.getOwnPropertyDescriptor(value, name);
+    // Only a function may call a getter, because that can have a side effect.
+    if (property?.get === undefined) copy[name] = copyValue((value as Any)[name], onExotic, copies);
+    else Object.defineProperty(copy, name, property);
+  }
   if (!isIndexed(value))
     for (const name of Object.getOwnPropertyNames(value).filter((own) => !names.includes(own))) {
       onExotic();
