@@ -200,7 +200,7 @@ describe("a reading that can surprise has one warning", () => {
   };
   const inNewYork = async (format: "csv" | "json", contents: string) => {
     const { read } = await SqlSession.create(vc, { timeZone: "America/New_York" });
-    return read[format](fileOf(format, contents), { schema: z.object({ at: z.date() }) }).count();
+    return read[format as "csv"](fileOf(format, contents), { schema: z.object({ at: z.date() }) }).count();
   };
   const csv = (contents: string, options = {}) => session.read.csv(fileOf("csv", contents), options).count();
   const optionalId = z.object({ id: z.int().optional() });

@@ -51,7 +51,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     });
     const mixed = file("mixed.json", '{"a":"x","b":[{"c":1}],"d":"x"}\n{"a":1.5,"b":[{"c":"y"}],"d":{"e":1}}\n');
     expect(await session.read.json(mixed).collect()).toEqual([
-      { a: "x", b: [{ c: "1" }], d: '"x"' },
+      { a: "x", b: [{ c: "1" }], d: "x" },
       { a: "1.5", b: [{ c: "y" }], d: '{"e":1}' },
     ]);
     const wide = Object.fromEntries(Array.from({ length: 210 }, (_, index) => [`f${index}`, "x"]));
