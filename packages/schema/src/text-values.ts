@@ -21,7 +21,8 @@ const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>
   number: parseNumber,
   int32: parseInteger,
   safeint: parseInteger,
-  bigint: (text) => exactInteger(text) ?? text,
+  // A long id with an exponent or a point has usually been rounded by a spreadsheet.
+  bigint: (text) => (INTEGER.test(text) ? BigInt(text) : text),
   boolean: (text) => BOOLEAN_TEXTS.get(text) ?? text,
   date: parseDate,
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),

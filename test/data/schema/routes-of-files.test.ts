@@ -77,7 +77,7 @@ describe("text has one grammar", () => {
     ["bigint", z.int(), ["7", "+7", "007", "7.0", "7e1", "7.5", "0x1F", "0b1", "1_000", " 7", "7 ", "true"]],
     ["double", z.number(), ["1.", "-.5", "+1E-2", "inf", "nan", "1_0.5", " 1.5", "1.5 ", "1e", "1.5f", "0x1p3"]],
     ["integer", z.int32(), ["1e2", "1.5E+1", "1e-1", "1e10", "1e999", "1e-999", "0.0", "7.00000000000000000001"]],
-    ["bigint", z.int64().transform(Number), ["1e2", "7.0", "100e-2", "7.5", "1e19", "1e999"]],
+    ["bigint", z.int(), ["1e2", "7.0", "100e-2", "7.5", "1e19", "1e999"]],
     ["double", z.number(), ["1e308", "1e999", "-1E999", "1e-999", "9".repeat(400)]],
     ["float", z.float32(), ["1e2", "1e39"]],
     ["boolean", z.boolean(), ["TRUE", "False", "tRUE", "yes", "t", "1", " true"]],
@@ -103,7 +103,7 @@ describe("JSON states its types", () => {
   // The second value of each type is the first that does not fit.
   it.each([
     ["integer", z.int32(), ["1", '"1"', "1e2", "1.5", "true"]],
-    ["bigint", z.int64().transform(Number), ['"1"', '"1.5"', "1", "1e2", '"1e2"']],
+    ["bigint", z.int64().transform(Number), ['"1"', '"1.5"', "1", "1e2"]],
     ["double", z.number(), ["1.5", '"\\u0031"', '"1"', "1e999"]],
     ["boolean", z.boolean(), ["true", '"true"', "1"]],
     ["struct(a double[])", z.object({ a: z.array(z.number()) }), ['{"a":[1],"b":"1"}', '{"a": [1, "2"]}']],
