@@ -1,7 +1,7 @@
 /** The programs in docs/ compile against the published types, run on the built package, and print the stated output. */
 
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { buildTypes } from "../../../scripts/build-types.mjs";
@@ -60,6 +60,8 @@ for (const program of programs.filter(({ page }) => !FAST_PAGES.includes(page)))
 it("the README's program prints the stated output, and needs no other package", {
   timeout: 180_000,
 }, async () => {
+  // The program reads the license, which the package has only after it has been packed.
+  copyFileSync(join(ROOT, "LICENSE"), join(ROOT, "packages/volley/LICENSE"));
   const { stdout, stderr } = await new GuideProject().run(readmeProgram).ended;
   expect(stdout.trim(), stderr).toBe(readmeBlocks[1]!.text.trim());
   expect(readmeProgram).not.toMatch(/(from "|node_modules\/)(?!volley["/])/);
