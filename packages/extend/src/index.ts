@@ -59,7 +59,11 @@ export { type RddLike, withRdd } from "./with-rdd.js";
 // The rest serves only Volley's own libraries. It is left out of the published types, and changes without notice.
 
 /** @internal */
+export { calledFunction } from "@volley/driver/capture/functions/called-function.js";
+/** @internal */
 export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
+/** @internal */
+export { calleeOf } from "@volley/engine/analysis/member-names.js";
 /** @internal */
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 /** @internal */

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as F from "volley/sql";
 import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";
@@ -70,6 +70,28 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       v: F.coalesce(c.tip, options.tip ?? [options].map((c) => c.tip ?? 3)[0] ?? 0),
     }));
     expect(await valuesOf(quiet)).toEqual([10, 3]);
+  });
+
+  it("refuses a default after a column in the functions that a callback calls", () => {
+    type Row = F.Columns<{ price: number; tip: number | null }>;
+    const prices = { total: ({ price, tip }: Row) => price.plus(tip ?? 0) };
+    const rounded = (c: Row) => F.round(prices.total(c), 1);
+    expect(() => rows.withColumn("v", (c) => rounded(c))).toThrow(
+      "the function total, which the callback of withColumn calls",
+    );
+  });
+
+  it("warns once of a default after the argument of a function, unless its parameter has one", async () => {
+    const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    onTestFinished(() => emitWarning.mockRestore());
+    type Amount = F.Column<number | null>;
+    const repeated = (x: Amount, times: number, extra: Amount | null = null): Amount =>
+      times === 0 ? x.plus(extra ?? 0) : repeated(x.plus(1), times - 1, extra);
+    expect(await valuesOf(rows.select((c) => ({ v: repeated(c.tip, 2, c.tip) })))).toEqual([22, null]);
+    expect(emitWarning).not.toHaveBeenCalled();
+    const orZero = distribute === "auto" ? (tip: Amount) => tip ?? 0 : (tip: Amount) => tip || 0;
+    for (let use = 0; use < 2; use++) rows.agg((c) => ({ v: F.avg(orZero(c.tip)) }));
+    expect(emitWarning.mock.calls).toEqual([[expect.stringContaining("coalesce(column, value)"), "VolleyWarning"]]);
   });
 
   it("refuses the other tests of a column", () => {

@@ -1,0 +1,27 @@
+/** Finds the function of the user's own code that another function calls, for libraries that check the source of callbacks. */
+
+import { types } from "node:util";
+import { isOwnFile, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { urlOf } from "../inspector/function-urls.js";
+import { withInspector } from "../inspector/inspector.js";
+import { scriptPath } from "../inspector/scripts.js";
+import { isInstance, readMember } from "../modules/module-values.js";
+import { readVariable } from "./bindings.js";
+
+/**
+ * `path` is a variable that `caller` captures, followed by members of modules or plain objects, as in `["prices", "net"]`.
+ * Returns undefined if that is not a function, or one of Volley, of Node or of a package.
+ */
+export function calledFunction(caller: Function, [name = "", ...members]: readonly string[]): Function | undefined {
+  return withInspector((inspector) => {
+    const scope = inspector.functionSnapshot(caller).scopes.find(({ object }) => Object.hasOwn(object, name));
+    let value = readVariable(scope?.object ?? {}, name);
+    for (const member of members) {
+      if (typeof value !== "object" || value === null || types.isProxy(value) || isInstance(value)) return undefined;
+      value = readMember(value, member).value;
+    }
+    if (typeof value !== "function") return undefined;
+    const url = urlOf({ inspector }, value);
+    return url.startsWith("node:") || isPackageFile(url) || isOwnFile(scriptPath(url)) ? undefined : value;
+  });
+}
