@@ -7,6 +7,7 @@ import { expect, it } from "vitest";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { onEveryMaster } from "../../kit/masters.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
+import { warningsOf } from "../../kit/warnings.ts";
 
 const PLAIN = `let word = "fresh"; exports.setWord = (next) => { word = next; }; exports.read = () => word;`;
 /** The promise keeps the package from being copied. */
@@ -104,6 +105,37 @@ onEveryMaster("vc.setup", (context) => {
     const check = (x: number) => (typeof expect === "function" ? x : 0);
     expect.assertions(1);
     expect(await context().parallelize([1]).map(check).first()).toBe(1);
+  });
+
+  it("warns when a task modifies an entry of a table, and not when a client or a cache changes", async () => {
+    const warnings = warningsOf(context());
+    const { airports, cache, names, client, agent } = await context().setup(() => ({
+      airports: new Map([["SFO", { city: "San Francisco", tags: [] as string[] }]]),
+      cache: new Map<number, number>(),
+      names: {} as Record<number, string>,
+      client: { calls: 0, get: String },
+      agent: new (class Agent {
+        requests = 0;
+      })(),
+    }));
+    const flights = context().range(0, 4, 1, 2);
+    await flights.foreach((id) => {
+      cache.set(id, agent.requests++);
+      names[id] = client.get(client.calls++) + airports.get("SFO")?.city;
+    });
+    expect(warnings).toEqual([]);
+    await flights.map((id) => ({ id, from: airports.get("SFO") })).foreach(({ from }) => from?.tags.push("late"));
+    expect(warnings).toEqual([expect.stringMatching(/modifies data in the result of setup at .*setup.test.ts:\d+/)]);
+  });
+
+  it("warns when a task adds a field to an entry of a table", async () => {
+    const warnings = warningsOf(context());
+    const products = await context().setup(() => ({ tea: { price: 3 }, currency: () => "EUR" }));
+    const sold = context()
+      .parallelize(["Ada", "Bo"], 1)
+      .map((buyer) => Object.assign(products.tea, { buyer }));
+    await sold.collect();
+    expect(warnings).toEqual([expect.stringContaining("Copy the data before you change it")]);
   });
 
   it("disposes of its result on the driver and in each slot", async () => {

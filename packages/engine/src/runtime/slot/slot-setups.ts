@@ -11,11 +11,15 @@ import { runningTaskIo } from "../task/task-context.js";
 import { TaskHandles } from "../task/task-handles.js";
 import type { TaskIo } from "../task/task-io.js";
 import { registeredValueOf } from "./known-classes.js";
+import { SetupData } from "./setup-data.js";
 import { slotResource } from "./slot-resources.js";
 
 type Setup = readonly [run: () => unknown, dispose: ((value: unknown) => unknown) | undefined, site: string];
 
 const idToResult = new Map<number, unknown>();
+
+/** The data of the results, until a change has been reported. */
+export const watchedSetupData = new Set<SetupData>();
 
 export function hasPendingSetups(ids: readonly number[]): boolean {
   return ids.some((id) => !idToResult.has(id));
@@ -36,6 +40,7 @@ export async function runSetups(ids: readonly number[], io: TaskIo, code: CodeHo
       const message = `the function passed to ${site} failed on an executor: ${describeThrown(cause)}`;
       throw new VolleyError("USER_FUNCTION_FAILED", message, { cause });
     }
+    watchedSetupData.add(new SetupData(idToResult.get(id), site));
   }
 }
 

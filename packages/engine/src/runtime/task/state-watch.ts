@@ -11,6 +11,7 @@ import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
 import { Broadcast } from "../../lineage/broadcast.js";
+import { watchedSetupData } from "../slot/slot-setups.js";
 import type { CodeHost } from "../stage-runner.js";
 import type { BroadcastCopy } from "./task-handles.js";
 
@@ -41,6 +42,8 @@ const ADVICE: Readonly<Record<Purpose, string>> = {
 /** What is left of a stage's allowance, which its tasks in one slot share. */
 export class WatchBudget {
   valuesLeft = STAGE_VALUES_MAX;
+  /** The results of `vc.setup` have an allowance of their own, so that a large table does not hide a captured counter. */
+  setupValuesLeft = STAGE_VALUES_MAX;
 }
 
 interface Watch {
@@ -160,6 +163,17 @@ export class StateWatch {
       if (changed === undefined) continue;
       const { purpose } = watch.variable;
       warnOnce(warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
+    }
+    if (this.#budget.setupValuesLeft > 0) this.#warnOfChangedSetups();
+  }
+
+  #warnOfChangedSetups(): void {
+    for (const data of watchedSetupData) {
+      this.#budget.setupValuesLeft -= data.cost;
+      const warning = data.findChange();
+      if (warning === undefined) continue;
+      watchedSetupData.delete(data);
+      warnOnce(warning);
     }
   }
 }
