@@ -7,6 +7,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -370,6 +371,30 @@ describe("durable", () => {
     expect(warnings).toEqual([]);
     expect(await runTwice()).toBe(2);
     expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/cannot compare .* reads the clock/)));
+  });
+
+  it("warns when it reuses rows although a function or vc.setup reads a file that was not added", async () => {
+    const file = newPath();
+    writeFileSync(file, "2");
+    const context = await VolleyContext.create({ master: "local[1]" });
+    onTestFinished(() => context.stop());
+    const warnings = warningsOf(context);
+    const warningsOfRerun = async (rows: RDD<number>, revision?: string) => {
+      const path = newPath();
+      await rows.durable(path, { revision });
+      expect(warnings).toEqual([]);
+      await rows.durable(path, { revision });
+      return warnings.splice(0);
+    };
+    const warning = [expect.stringMatching(/read with readFileSync have changed.*vc.addFile/)];
+    const read = context.range(0, 3).map((id) => id * Number(readFileSync(file, "utf8")));
+    expect(await warningsOfRerun(read)).toEqual(warning);
+    expect(await warningsOfRerun(read, "v1")).toEqual([]);
+    const rates = await context.setup(() => ({ euro: Number(readFileSync(file, "utf8")) }));
+    const converted = context.range(0, 3).map((id) => id * rates.euro);
+    expect(await warningsOfRerun(converted)).toEqual(warning);
+    context.addFile(file);
+    expect(await warningsOfRerun(converted)).toEqual([]);
   });
 
   it("recognizes a query of an RDD, although other slots plan it in another way", async () => {

@@ -94,6 +94,7 @@ class DurableRun {
     const rowsIn = (found: DurableContents) => (missingIn(found).length === 0 ? found.completed : undefined);
     const missing = missingIn(contents);
     this.#report(directory, contents, total, missing.length);
+    if (contents.completed !== undefined || contents.partitions.size > 0) this.#warnOfUnseenFiles(code);
 
     const counts = new BadRecordCounts(code.badRecordIds, parts.closures);
     const writer = new DurableWriter(parts, { ...this.#request, node: root }, directory, counts);
@@ -191,6 +192,14 @@ class DurableRun {
         "warn",
         `a rerun will not use the rows of ${site}, because Volley cannot compare ${code.incomparable}. Pass the option revision, and change it whenever the code or those rows change`,
       );
+  }
+
+  #warnOfUnseenFiles({ fileReader }: DurableCode): void {
+    if (fileReader === undefined || this.#revision !== undefined) return;
+    this.#log(
+      "warn",
+      `${this.#request.site} reuses the rows of an earlier run, but cannot tell whether the files that your functions or vc.setup read with ${fileReader} have changed. Declare them with vc.addFile, or pass the option revision`,
+    );
   }
 
   #report({ path }: DurableDirectory, contents: DurableContents, total: number | undefined, missing: number): void {

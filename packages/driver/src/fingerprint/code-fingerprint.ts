@@ -6,7 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { basename, sep } from "node:path";
-import { nameOf } from "@volley/engine/analysis/member-names.js";
+import { calleeOf, nameOf } from "@volley/engine/analysis/member-names.js";
 import { EnvelopeReader } from "@volley/engine/closure/envelope-reader.js";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
@@ -46,11 +46,16 @@ export interface Fingerprint {
   readonly parts: readonly CodePart[];
 }
 
+/** The functions of `node:fs` that return the contents of a file. Their names decide only about a warning. */
+const FILE_READERS: ReadonlySet<string> = new Set(["readFile", "readFileSync", "createReadStream"]);
+
 export class CodeFingerprint implements HashContext {
   /** The accumulators that receive bad records, in an order that is the same in every run. */
   readonly badRecordIds = new Set<number>();
   /** Names some code or value that could not be read, and so cannot be compared. */
   lostCode: string | undefined;
+  /** Names a function with which the user's code reads files. The fingerprint has only the contents of added files. */
+  fileReader: string | undefined;
   readonly #parts: FingerprintParts;
   readonly #added: { key: string; name: string; value: string }[] = [];
   readonly #bytesToReader = new Map<Uint8Array, EnvelopeReader>();
@@ -97,6 +102,7 @@ export class CodeFingerprint implements HashContext {
     const loaded = await describeLoadedCode(this.#modules, addedCode);
     this.lostCode ??= loaded.unknown;
     this.#addVariables(SourceCode.environmentReads(loaded.sources.map((code) => ({ code }))), loaded.sources);
+    this.#findFileReader(loaded.sources);
     const shared = [...this.#variables].flatMap((name): [string, string][] => {
       const value = this.#environment[name];
       return value === undefined ? [] : [[`the environment variable ${name}`, value]];
@@ -118,12 +124,20 @@ export class CodeFingerprint implements HashContext {
     const { modules, variables } = referencesOf(bytes);
     // The file that imports a package is not itself loaded by executors.
     this.#modules.push(...this.#takeAnswer(modules).filter(({ specifier, from }) => scriptPath(specifier) !== from));
-    const own = reader.templates.filter(({ file }) => !isPackageFile(file));
-    this.#addVariables(
-      variables,
-      own.map(({ text }) => SourceCode.ofFunction(text)),
-    );
+    const own = reader.templates
+      .filter(({ file }) => !isPackageFile(file))
+      .map(({ text }) => SourceCode.ofFunction(text));
+    this.#addVariables(variables, own);
+    this.#findFileReader(own);
     return reader;
+  }
+
+  #findFileReader(sources: readonly SourceCode[]): void {
+    for (const code of sources) {
+      if (![...FILE_READERS].some((name) => code.text.includes(name))) continue;
+      const called = code.collect((node) => (node.type === "CallExpression" ? nameOf(calleeOf(node)) : undefined));
+      this.fileReader ??= evenIfIncomplete(called).find((name) => FILE_READERS.has(name));
+    }
   }
 
   #addVariables(named: Answer<string>, sources: readonly SourceCode[]): void {
