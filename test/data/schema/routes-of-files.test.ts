@@ -192,6 +192,33 @@ describe("JSON states its types", () => {
   });
 });
 
+describe("a version after the sample of a CSV file", () => {
+  const withLast = (first: string, last: string) => fileOf("csv", `version\n${`${first}\n`.repeat(21_000)}${last}\n`);
+
+  it("fails instead of merging with an earlier one, and the schema in the error reads it", async () => {
+    const path = withLast("1.1", "1.10");
+    for (const each of [session, distributed]) {
+      const { message } = await failureOf(each.read.csv(path).distinct().collect());
+      expect(message).toMatch(/line 21002.*"1\.10".*varchar/i);
+    }
+    expect(
+      await session.read
+        .csv(path, { schema: { version: "varchar" } })
+        .distinct()
+        .count(),
+    ).toBe(2);
+  });
+
+  it.each([
+    ["1.1", "1.25"],
+    ["1.1", "2.00"],
+    ["9.99", "12.50"],
+  ])("is told from the number %s followed by %s", async (first, last) => {
+    const found = await session.read.csv(withLast(first, last)).distinct().orderBy("version").collect();
+    expect(found).toEqual([{ version: Number(first) }, { version: Number(last) }]);
+  });
+});
+
 describe("a reading that can surprise has one warning", () => {
   const directoryOf = (files: Record<string, string>) => {
     const name = `directory-${numFiles++}`;

@@ -49,6 +49,11 @@ export function exactValue(text: string, type: SqlType, isInferred: boolean): st
   return `CASE WHEN ${isChanged(text, value, type, isInferred)} THEN NULL ELSE ${value} END`;
 }
 
+/** Whether a text is a version such as `1.10`, which as a number would equal `1.1`. */
+export function isMergedVersion(text: string): string {
+  return `CASE WHEN ${text} LIKE '%._0' THEN NOT ends_with(${text}, '00') ELSE FALSE END`;
+}
+
 /** Like `isMisread`, for a date or a timestamp in a `strptime` format, whose `%Y` would take 24 for the year 24. */
 export function isMisreadInFormat(text: string, type: SqlType, format: string): string {
   const value = `try_strptime(${text}, ${quoteString(format)})`;
