@@ -9,7 +9,7 @@ import { stronglyConnectedComponents } from "./algorithms/strong-components.js";
 import { type AlgorithmOptions, Supersteps } from "./algorithms/supersteps.js";
 import { localClusteringCoefficient, triangleCount } from "./algorithms/triangles.js";
 import { buildGraph, type GraphData, joinVertices, mapEdgePartitions, mapVertices } from "./operators/graph-data.js";
-import { aggregateMessages, ownedSendMsg, zipWithMirrors } from "./operators/messaging.js";
+import { aggregateMessages, userEdgeScan, zipWithMirrors } from "./operators/messaging.js";
 import { countEdges, type EdgeDirection, neighborIds } from "./operators/neighbors.js";
 import { flatMapPartition } from "./operators/partition-rdds.js";
 import {
@@ -299,7 +299,7 @@ export class Graph<Id extends VertexId, V, E> {
   aggregateMessages<M>(sendMsg: (edge: EdgeContext<Id, V, E, M>) => void, mergeMsg: (a: M, b: M) => M): RDD<[Id, M]> {
     requireSynchronous(sendMsg, "the first argument of aggregateMessages");
     requireSynchronous(mergeMsg, "the second argument of aggregateMessages");
-    return aggregateMessages("aggregateMessages", this.#data, { sendMsg: ownedSendMsg(sendMsg), mergeMsg });
+    return aggregateMessages("aggregateMessages", this.#data, userEdgeScan({ sendMsg, mergeMsg }));
   }
 
   /**

@@ -1,10 +1,10 @@
 /** The Pregel loop (Malewicz et al., 2010), with the semantics of GraphX's `Pregel`. */
 
 import { type GraphData, mapVertices } from "../operators/graph-data.js";
-import { add, exchangeMessages, ownedSendMsg } from "../operators/messaging.js";
+import { add, exchangeMessages, userEdgeScan } from "../operators/messaging.js";
 import { zipWithBlocks } from "../operators/partition-rdds.js";
 import { requireOption, requireSynchronous } from "../partitions/checks.js";
-import { applyMessages, countActive, receiveMessages } from "../partitions/messages.js";
+import { applyMessages, countActive, type EdgeScan, receiveMessages } from "../partitions/messages.js";
 import type { ActiveDirection, Messaging } from "../partitions/types.js";
 import { startVertex, withOwnResults } from "../partitions/user-functions.js";
 import { type AlgorithmOptions, Supersteps } from "./supersteps.js";
@@ -40,7 +40,7 @@ export function pregel<Id, V, E, M>(graph: GraphData<Id, V, E>, options: PregelO
   requireOption(DIRECTIONS.includes(activeDirection), "activeDirection", DIRECTIONS.join(" or "), activeDirection);
 
   const ownVprog = withOwnResults(vprog);
-  const program = { vprog: ownVprog, sendMsg: ownedSendMsg(sendMsg), mergeMsg, activeDirection };
+  const program = { ...userEdgeScan({ sendMsg, mergeMsg }), vprog: ownVprog, activeDirection };
   return run.execute(graph, async () => {
     const start = mapVertices(run.name, graph, (id, attr) => startVertex(ownVprog, initialMsg, id, attr));
     return (await iterate(run, start, program, maxIterations)).vertices;
@@ -51,7 +51,7 @@ export function pregel<Id, V, E, M>(graph: GraphData<Id, V, E>, options: PregelO
 export async function iterate<Id, V, E, M>(
   run: Supersteps,
   graph: GraphData<Id, V, E>,
-  program: VertexProgram<Id, V, E, M>,
+  program: VertexProgram<Id, V, E, M> & EdgeScan<Id, V, E, M>,
   maxIterations = Infinity,
 ): Promise<GraphData<Id, V, E>> {
   run.persist(graph.edges);
@@ -70,7 +70,7 @@ export async function iterate<Id, V, E, M>(
 function superstep<Id, V, E, M>(
   name: string,
   graph: GraphData<Id, V, E>,
-  program: VertexProgram<Id, V, E, M>,
+  program: VertexProgram<Id, V, E, M> & EdgeScan<Id, V, E, M>,
   direction: ActiveDirection | "all",
 ): GraphData<Id, V, E> {
   const messages = exchangeMessages(name, graph, program, direction);

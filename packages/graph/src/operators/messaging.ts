@@ -3,10 +3,16 @@
 import type { RDD } from "volley";
 import { onlyReadsArguments } from "volley/extend";
 import type { EdgePartition } from "../partitions/edge-partition.js";
-import { type MessageBlock, receiveMessages, receiversOf, scanEdges, sendMessages } from "../partitions/messages.js";
+import {
+  type EdgeScan,
+  type MessageBlock,
+  receiveMessages,
+  receiversOf,
+  scanEdges,
+  sendMessages,
+} from "../partitions/messages.js";
 import { type Mirrors, receiveMirrors, sendMirrors } from "../partitions/mirrors.js";
 import type { ActiveDirection, Messaging } from "../partitions/types.js";
-import { withOwnMessages } from "../partitions/user-functions.js";
 import { type GraphData, shuffle } from "./graph-data.js";
 import { flatMapPartition, zipWithBlocks } from "./partition-rdds.js";
 
@@ -26,7 +32,7 @@ export function zipWithMirrors<Id, V, E, U>(
 export function exchangeMessages<Id, V, E, M>(
   name: string,
   graph: GraphData<Id, V, E>,
-  messaging: Messaging<Id, V, E, M>,
+  messaging: EdgeScan<Id, V, E, M>,
   direction: ActiveDirection | "all" = "all",
 ): RDD<MessageBlock<M>> {
   const blocks = zipWithMirrors(name, graph, (edges, mirrors, index) =>
@@ -38,7 +44,7 @@ export function exchangeMessages<Id, V, E, M>(
 export function aggregateMessages<Id, V, E, M>(
   name: string,
   graph: GraphData<Id, V, E>,
-  messaging: Messaging<Id, V, E, M>,
+  messaging: EdgeScan<Id, V, E, M>,
 ): RDD<[Id, M]> {
   return zipWithBlocks(name, graph.vertices, exchangeMessages(name, graph, messaging), (vertices, blocks) =>
     receiversOf(vertices, receiveMessages(vertices, blocks, messaging.mergeMsg)),
@@ -55,7 +61,8 @@ export function append<T>(a: T[], b: T[]): T[] {
   return a;
 }
 
-/** Adapts a user's `sendMsg`. Call it on the driver. */
-export function ownedSendMsg<Id, V, E, M>(sendMsg: Messaging<Id, V, E, M>["sendMsg"]) {
-  return withOwnMessages(sendMsg, onlyReadsArguments(sendMsg, ["sendToSrc", "sendToDst"]));
+/** Finds out what a user's functions need copies of. Call it on the driver. */
+export function userEdgeScan<Id, V, E, M>({ sendMsg, mergeMsg }: Messaging<Id, V, E, M>): EdgeScan<Id, V, E, M> {
+  const onlyReads = onlyReadsArguments(sendMsg, ["sendToSrc", "sendToDst"]);
+  return { sendMsg, mergeMsg, userAccess: onlyReads ? "read" : "modify" };
 }

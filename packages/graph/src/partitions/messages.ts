@@ -6,6 +6,7 @@ import type { EdgePartition } from "./edge-partition.js";
 import type { Addressed } from "./input-blocks.js";
 import type { Mirrors } from "./mirrors.js";
 import type { ActiveDirection, Messaging } from "./types.js";
+import { bindUserSendMsg } from "./user-functions.js";
 import { routeTo, type VertexPartition } from "./vertex-partition.js";
 
 /** At most one message for each mirror or vertex. `has` marks them, because any value is a valid message. */
@@ -20,6 +21,12 @@ export interface MessageBlock<M> {
   /** The position of each receiver in the route to `from`. */
   readonly positions: Int32Array;
   readonly messages: Column<M>;
+}
+
+/** The functions of Volley's own algorithms have no `userAccess`, and run without copies. */
+export interface EdgeScan<Id, V, E, M> extends Messaging<Id, V, E, M> {
+  /** What the user's `sendMsg` may do with the attributes of vertices. */
+  readonly userAccess?: "read" | "modify";
 }
 
 /** Whether an edge sends messages, indexed by `2 * sourceIsActive + destinationIsActive`. */
@@ -46,7 +53,7 @@ function deliver<M>({ messages, has }: Mailbox<M>, index: number, message: M, me
 export function scanEdges<Id, V, E, M>(
   edges: EdgePartition<Id, E>,
   { attrs, active }: Mirrors<V>,
-  { sendMsg, mergeMsg }: Messaging<Id, V, E, M>,
+  { sendMsg, mergeMsg, userAccess }: EdgeScan<Id, V, E, M>,
   direction: ActiveDirection | "all",
 ): Mailbox<M> {
   const { ids, offsets, targets } = edges;
@@ -64,6 +71,7 @@ export function scanEdges<Id, V, E, M>(
     sendToSrc: (message: M) => deliver(outbox, src, message, mergeMsg),
     sendToDst: (message: M) => deliver(outbox, dst, message, mergeMsg),
   };
+  const send = userAccess === undefined ? sendMsg : bindUserSendMsg(context, sendMsg, userAccess === "read");
   for (; src < ids.length; src++) {
     if (src % SOURCES_PER_CANCELLATION_CHECK === 0) TaskContext.get()?.signal.throwIfAborted();
     for (let edge = offsets[src]!; edge < offsets[src + 1]!; edge++) {
@@ -74,7 +82,7 @@ export function scanEdges<Id, V, E, M>(
       context.attr = edgeAttrs[edge] as E;
       context.srcAttr = attrs[src] as V;
       context.dstAttr = attrs[dst] as V;
-      sendMsg(context);
+      send(context);
     }
   }
   return outbox;

@@ -23,42 +23,41 @@ export function startVertex<Id, V, M>(vprog: (id: Id, attr: V, message: M) => V,
 }
 
 /**
- * Gives every receiver its own message. Unless `sendMsg` is known to only read them, every call also gets its own
- * attributes of the two vertices, which all their edges share.
+ * Returns a function that calls the user's `sendMsg` with the current contents of `edge`. Every receiver gets its own
+ * message. Unless `sendMsg` is known to only read them, every call also gets its own attributes of the two vertices, which
+ * all their edges share.
  */
-export function withOwnMessages<Id, V, E, M>(
-  sendMsg: Messaging<Id, V, E, M>["sendMsg"],
-  onlyReads: boolean,
-): Messaging<Id, V, E, M>["sendMsg"] {
-  return (edge) => callSendMsg(sendMsg, onlyReads, edge);
-}
-
-function callSendMsg<Id, V, E, M>(
-  sendMsg: Messaging<Id, V, E, M>["sendMsg"],
-  onlyReads: boolean,
+export function bindUserSendMsg<Id, V, E, M>(
   edge: EdgeContext<Id, V, E, M>,
-): void {
+  sendMsg: Messaging<Id, V, E, M>["sendMsg"],
+  onlyReads: boolean,
+): () => void {
   let hasSent = false;
-  const result: unknown = sendMsg({
-    srcId: edge.srcId,
-    dstId: edge.dstId,
-    attr: edge.attr,
-    srcAttr: onlyReads ? edge.srcAttr : copyRow(edge.srcAttr),
-    dstAttr: onlyReads ? edge.dstAttr : copyRow(edge.dstAttr),
-    sendToSrc(message) {
+  const own = {
+    ...edge,
+    sendToSrc(message: M) {
       hasSent = true;
       edge.sendToSrc(copyRow(message));
     },
-    sendToDst(message) {
+    sendToDst(message: M) {
       hasSent = true;
       edge.sendToDst(copyRow(message));
     },
-  });
-  if (!hasSent && holdsMessages(result))
-    throw new VolleyError(
-      "INVALID_ARGUMENT",
-      "sendMsg returned its messages, which does not send them; call edge.sendToDst(message) or edge.sendToSrc(message)",
-    );
+  };
+  return () => {
+    hasSent = false;
+    own.srcId = edge.srcId;
+    own.dstId = edge.dstId;
+    own.attr = edge.attr;
+    own.srcAttr = onlyReads ? edge.srcAttr : copyRow(edge.srcAttr);
+    own.dstAttr = onlyReads ? edge.dstAttr : copyRow(edge.dstAttr);
+    const result: unknown = sendMsg(own);
+    if (!hasSent && holdsMessages(result))
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        "sendMsg returned its messages, which does not send them; call edge.sendToDst(message) or edge.sendToSrc(message)",
+      );
+  };
 }
 
 function holdsMessages(result: unknown): boolean {
