@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { VolleyContext } from "volley";
 import { postgresSink } from "volley/postgres";
 import {
   type KafkaRecord,
@@ -50,8 +51,8 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     tls: { ca: cluster.ca },
     sasl: { mechanism: "SCRAM-SHA-512", username: "volley", password } as const,
   });
-  const records = (subscribe: string, options: Partial<KafkaSourceOptions> = {}) =>
-    readStream(context(), kafkaSource({ ...connection(), subscribe, startingOffsets: "earliest", ...options }));
+  const records = (subscribe: string, options: Partial<KafkaSourceOptions> = {}, vc = context()) =>
+    readStream(vc, kafkaSource({ ...connection(), subscribe, startingOffsets: "earliest", ...options }));
   const replicasOf = async (topic: string) => (await cluster.run("replicas", topic)).map((line) => line.split(" "));
   const inSync = (topic: string) =>
     vi.waitFor(
@@ -180,7 +181,9 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     const sink = kafkaSink({ ...connection(), topic: "output", transactionalId: "copier" });
     const checkpointLocation = newDirectory();
     const slow = await records("input", { maxOffsetsPerTrigger: 20 }).writeStream({ sink, checkpointLocation });
-    const impatient = await records("output", { retryTimeout: "5 seconds" }).writeStream({ sink: memorySink() });
+    // The tasks of the first query keep every slot of their context while they retry.
+    await using other = await VolleyContext.create({ master: "local[1]", maxTaskAttempts: 1 });
+    const impatient = await records("output", { retryTimeout: "5 seconds" }, other).writeStream({ sink: memorySink() });
     await makesProgress(slow);
     for (const node of [1, 2]) {
       await cluster.signal(node, "SIGTERM");

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { StorageLevel, VolleyContext } from "volley";
+import { CallCounter } from "../../kit/marker-files.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
 import { temporaryDirectory } from "../../rdd/calls/counting-server.ts";
 
@@ -22,11 +23,11 @@ it.each(["local-cluster[1,2,16]", "local-cluster[5,1,16]"])(
       await vc.stop();
       rmSync(localDir, { recursive: true, force: true });
     });
-    const computed = vc.longAccumulator();
+    const computed = new CallCounter();
     // 96 MB, which is more than the executors keep in memory.
     const rows = () =>
       vc.range(0, ROWS, 1, 10).map((n) => {
-        computed.add(1);
+        computed.add();
         return new Float64Array(1000).fill(n);
       });
     const stored = [rows().repartition(5), rows().persist(StorageLevel.DISK_ONLY)];
