@@ -30,7 +30,7 @@ export class SetupData {
       const hasMethods = members.some((member) => typeof member === "function");
       // The result itself often has functions beside its tables.
       if (hasMethods && object !== result) continue;
-      if (!hasMethods && !mayBeCache(object, contents)) this.#objectToContents.set(object, contents);
+      if (!hasMethods) this.#objectToContents.set(object, contents);
       this.cost += 1 + members.length;
       for (const member of members) found.add(member);
     }
@@ -39,7 +39,7 @@ export class SetupData {
   /** Returns a warning if the data has changed since the snapshot. */
   findChange(): string | undefined {
     for (const [object, before] of this.#objectToContents) {
-      if (changesOf(object, before).length === 0) continue;
+      if (!hasChanged(object, before)) continue;
       return `a task modifies data in the result of ${this.#site}, which other rows and the later tasks of the same slot share, so results depend on where tasks run. Copy the data before you change it. Keep state that is meant to change in vc.resource, and a count in an accumulator`;
     }
     return undefined;
@@ -51,6 +51,13 @@ function isContainer(value: unknown): value is object {
   return Array.isArray(value) || types.isMap(value) || isPlainObject(value) || types.isModuleNamespaceObject(value);
 }
 
-function mayBeCache(object: object, { members }: Contents): boolean {
-  return types.isMap(object) || (members.size === 0 && !Array.isArray(object));
+/** New entries do not count in a Map or in an empty object, which may be caches, nor in an object too large to list again. */
+function hasChanged(object: object, before: Contents): boolean {
+  const { members, size } = before;
+  if (types.isMap(object))
+    return [...members].some(([key, value]) => !Object.is(Map.prototype.get.call(object, key), value));
+  if (Array.isArray(object) || (size === undefined && members.size > 0)) return changesOf(object, before).length > 0;
+  return [...members].some(
+    ([key, value]) => !Object.is(Object.getOwnPropertyDescriptor(object, String(key))?.value, value),
+  );
 }
