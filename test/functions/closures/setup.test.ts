@@ -138,16 +138,17 @@ onEveryMaster("vc.setup", (context) => {
     expect(warnings).toEqual([expect.stringContaining("Copy the data before you change it")]);
   });
 
-  it.each([
-    ["Map", () => new Map([["0", 5]])],
-    ["large object", () => Object.fromEntries(Array.from({ length: 20_000 }, (_, id) => [id, 5]))],
-  ])("warns when a task replaces a value in a %s", async (_, create) => {
+  it("warns when a task replaces a value in a Map or in a large object", async () => {
     const warnings = warningsOf(context());
-    const stock = await context().setup<Map<string, number> | Record<string, number>>(create);
+    const stock = await context().setup(() => new Map([["tea", 5]]));
+    const prices = await context().setup(() => Object.fromEntries(Array.from({ length: 20_000 }, (_, id) => [id, 5])));
     await context()
       .range(0, 1, 1, 1)
-      .foreach(() => (stock instanceof Map ? stock.set("0", 4) : Object.assign(stock, { 0: 4 })));
-    expect(warnings).toEqual([expect.stringContaining("modifies data in the result of setup")]);
+      .foreach((id) => {
+        stock.set("tea", 4);
+        prices[id] = 6;
+      });
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("modifies data in the result of setup")));
   });
 
   it("disposes of its result on the driver and in each slot", async () => {

@@ -558,12 +558,14 @@ describe("damaged blocks", () => {
   });
 
   /** Reading must return rows or throw BLOCK_CORRUPT. Anything else is a bug. */
+  let numRejected = 0;
   const attempt = (block: Uint8Array): void => {
     for (const use of [() => decodeRows(block, classes), () => countRows(block)]) {
       try {
         use();
       } catch (error) {
         if (!VolleyError.is(error, "BLOCK_CORRUPT")) throw error;
+        numRejected++;
       }
     }
   };
@@ -576,6 +578,7 @@ describe("damaged blocks", () => {
   });
 
   it("never crash the reader when bits and words are changed", () => {
+    numRejected = 0;
     for (const block of blocks) {
       for (let at = 0; at < block.length; at += at < 2400 ? 1 : 7) {
         for (const change of [1, 0x80, 0xff]) {
@@ -591,6 +594,7 @@ describe("damaged blocks", () => {
         }
       }
     }
+    expect(numRejected).toBeGreaterThan(0);
   });
 
   it("of random bytes are rejected", () => {
