@@ -12,6 +12,7 @@ export class CallTallies implements JobListener {
   readonly #actionToTally = new WeakMap<object, CallTally>();
   /** The tallies of actions that have inferred types from kept rows. The action that reads those rows continues them. */
   readonly #keptToTally = new WeakMap<RddNode, CallTally>();
+  readonly #inferred = new WeakSet<RddNode>();
   #hasKeptRows = false;
 
   constructor(warnings: Warnings) {
@@ -22,8 +23,11 @@ export class CallTallies implements JobListener {
     const callTally =
       this.#actionToTally.get(action) ?? this.#takeInferenceTally(node) ?? this.#newTally(site.operator === "durable");
     this.#actionToTally.set(action, callTally);
-    if (node.kind === KEPT_CALLS_KIND) {
-      this.#keptToTally.set(node, callTally);
+    // Inference is the first job to read the kept rows, directly or through one operator.
+    const kept = [node, ...node.inputs].find(({ kind }) => kind === KEPT_CALLS_KIND);
+    if (kept !== undefined && !this.#inferred.has(kept)) {
+      this.#inferred.add(kept);
+      this.#keptToTally.set(kept, callTally);
       this.#hasKeptRows = true;
     }
     return { callTally };
