@@ -8,6 +8,9 @@ import type { ClusterManager } from "@volley/driver/runtime/executors/cluster-ma
 import { VolleyContext, type VolleyOptions } from "volley";
 import { HttpProxy, type ProxyRules } from "./http-proxy.js";
 
+/** Each creation replaces `Driver.start` for its duration, so they take turns. */
+let lastCreation: Promise<unknown> = Promise.resolve();
+
 export class BadNetwork {
   readonly #rules: ProxyRules;
   readonly #driver: HttpProxy;
@@ -22,10 +25,15 @@ export class BadNetwork {
     });
   }
 
-  /**
-   * Creates a context whose processes communicate through a network with these rules. Do not call this concurrently.
-   */
-  static async context(rules: ProxyRules, options: VolleyOptions): Promise<{ vc: VolleyContext; network: BadNetwork }> {
+  /** Creates a context whose processes communicate through a network with these rules. */
+  static context(rules: ProxyRules, options: VolleyOptions): Promise<{ vc: VolleyContext; network: BadNetwork }> {
+    const created = lastCreation.then(() => BadNetwork.#create(rules, options));
+    // The caller receives the error.
+    lastCreation = created.catch(() => undefined);
+    return created;
+  }
+
+  static async #create(rules: ProxyRules, options: VolleyOptions) {
     const network = new BadNetwork(rules);
     await network.#driver.listen();
     const start = Driver.start;
