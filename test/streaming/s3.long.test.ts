@@ -78,7 +78,11 @@ it("the committed batches of a sink are one table", async () => {
   const sink = fileSink("s3://test/table", { format: "parquet", partitionBy: ["city"] });
   const rows = ["a", "b"].map((city, id) => ({ id, city }));
   const unfinished = (id: number) =>
-    minio.client.putObject({ Bucket: "test", Key: `table/batch-0000000${id}/city=a/part-9.parquet`, Body: "partial" });
+    minio.client.putObject({
+      Bucket: "test",
+      Key: `table/batch-0000000${id}/city=a/part-00009.parquet`,
+      Body: "partial",
+    });
   await unfinished(0);
   expect(await vc.parquetFile("s3://test/table").collect()).toEqual([]);
   const query = await readStream(vc, source).writeStream({ sink });
