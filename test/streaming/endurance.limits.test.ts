@@ -30,7 +30,7 @@ it(`resources level off over ${BATCHES} batches`, { timeout: BATCHES * 2000 }, a
   const checkpointLocation = newDirectory();
   const samples: Record<"batchId" | "files" | "lineage" | "persisted" | "heapBytes" | "executorBytes", number>[] = [];
   const sink = foreachBatch(async (rdd, batchId) => {
-    if (batchId < 100 || batchId % (BATCHES < 1000 ? 20 : 500) !== 19) return;
+    if (batchId < 100 || batchId % (BATCHES <= 1000 ? 20 : 500) !== 19) return;
     collectGarbage();
     samples.push({
       batchId,
