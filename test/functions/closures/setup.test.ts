@@ -130,10 +130,10 @@ onEveryMaster("vc.setup", (context) => {
 
   it("warns when a task adds a field to an entry of a table", async () => {
     const warnings = warningsOf(context());
-    const products = await context().setup(() => ({ tea: { price: 3 }, currency: () => "EUR" }));
+    const products = await context().setup(() => ({ byName: { tea: { price: 3 } }, currency: () => "EUR" }));
     const sold = context()
       .parallelize(["Ada", "Bo"], 1)
-      .map((buyer) => Object.assign(products.tea, { buyer }));
+      .map((buyer) => Object.assign(products.byName.tea, { buyer }));
     await sold.collect();
     expect(warnings).toEqual([expect.stringContaining("Copy the data before you change it")]);
   });

@@ -32,7 +32,10 @@ export class SetupData {
       if (hasMethods && object !== result) continue;
       if (!hasMethods) this.#objectToContents.set(object, contents);
       this.cost += 1 + members.length;
-      for (const member of members) found.add(member);
+      for (const member of members) {
+        // A flat object beside functions is their own state, such as their statistics or a token.
+        if (!hasMethods || !isFlatObject(member)) found.add(member);
+      }
     }
   }
 
@@ -49,6 +52,11 @@ export class SetupData {
 function isContainer(value: unknown): value is object {
   if (typeof value !== "object" || value === null || types.isProxy(value)) return false;
   return Array.isArray(value) || types.isMap(value) || isPlainObject(value) || types.isModuleNamespaceObject(value);
+}
+
+function isFlatObject(value: unknown): boolean {
+  if (!isContainer(value) || !isPlainObject(value)) return false;
+  return Object.keys(value).every((key) => !isContainer(Object.getOwnPropertyDescriptor(value, key)?.value));
 }
 
 /** New entries do not count in a Map or in an empty object, which may be caches, nor in an object too large to list again. */
