@@ -1,8 +1,14 @@
 import { expect, it } from "vitest";
+import { listRepositoryFiles } from "../../scripts/repository-files.ts";
 import { checkCycles, checkFile, tidy } from "../../scripts/tidy.ts";
+import { ROOT } from "../../scripts/workspace.mjs";
 
 it("the repository is tidy", () => {
   expect(tidy()).toEqual([]);
+});
+
+it("has only the .gitignore at the root, because the list of the repository's files reads no other", () => {
+  expect(listRepositoryFiles(ROOT).filter((path) => path.endsWith(".gitignore"))).toEqual([".gitignore"]);
 });
 
 it("reports a cycle of imports, unless it is one of types", () => {
