@@ -14,7 +14,7 @@ import { LIBRARIES, ROOT } from "./workspace.mjs";
  * directly in `src` are entry points, which may import from every directory.
  */
 const LAYERS: Readonly<Record<string, string>> = {
-  engine: "lib wire columnar kernels closure lineage runtime analysis compiler operators plan rdd",
+  engine: "lib wire columnar kernels closure lineage analysis runtime compiler operators plan rdd",
   driver:
     "config core observe capture errors net ui runtime shared sources stored job fingerprint durable cluster context",
   executor: "core shared io blocks net shuffle calls slot pool",

@@ -130,12 +130,30 @@ onEveryMaster("vc.setup", (context) => {
 
   it("warns when a task adds a field to an entry of a table", async () => {
     const warnings = warningsOf(context());
-    const products = await context().setup(() => ({ byName: { tea: { price: 3 } }, currency: () => "EUR" }));
+    const products = await context().setup(() => ({ tea: { price: 3 }, currency: () => "EUR" }));
     const sold = context()
       .parallelize(["Ada", "Bo"], 1)
-      .map((buyer) => Object.assign(products.byName.tea, { buyer }));
+      .map((buyer) => Object.assign(products.tea, { buyer }));
     await sold.collect();
     expect(warnings).toEqual([expect.stringContaining("Copy the data before you change it")]);
+  });
+
+  it("warns when a task modifies a table that the functions beside it only read, and not when they count", async () => {
+    const warnings = warningsOf(context());
+    const shop = await context().setup(() => {
+      const stock = { tea: 3 };
+      const stats = { calls: 0 };
+      function hasTea(): boolean {
+        stats.calls++;
+        return stock.tea > 0;
+      }
+      return { stock, stats, hasTea };
+    });
+    const orders = context().range(0, 4, 1, 2);
+    await orders.filter(() => shop.hasTea()).count();
+    expect(warnings).toEqual([]);
+    await orders.filter(() => shop.hasTea() && shop.stock.tea-- > 0).count();
+    expect(warnings).toEqual([expect.stringContaining("modifies data in the result of setup")]);
   });
 
   it("warns when a task replaces a value in a Map or in a large object", async () => {

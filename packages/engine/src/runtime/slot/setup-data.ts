@@ -7,6 +7,7 @@
 
 // biome-ignore lint/correctness/noNodejsModules: the language cannot detect a proxy without running its traps
 import { types } from "node:util";
+import { functionInfo } from "../../analysis/function-analysis.js";
 import { type Contents, changesOf, contentsOf } from "../../closure/object-contents.js";
 import { VALUES_MAX } from "../../closure/state-snapshot.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
@@ -16,6 +17,8 @@ export class SetupData {
   cost = 0;
   readonly #site: string;
   readonly #objectToContents = new Map<object, Contents>();
+  /** The members of the result, if it has functions. */
+  #nameToMember: ReadonlyMap<unknown, unknown> = new Map();
 
   /** Call it before any task has used the result. */
   constructor(result: unknown, site: string) {
@@ -30,12 +33,10 @@ export class SetupData {
       const hasMethods = members.some((member) => typeof member === "function");
       // The result itself often has functions beside its tables.
       if (hasMethods && object !== result) continue;
-      if (!hasMethods) this.#objectToContents.set(object, contents);
+      if (hasMethods) this.#nameToMember = contents.members;
+      else this.#objectToContents.set(object, contents);
       this.cost += 1 + members.length;
-      for (const member of members) {
-        // A flat object beside functions is their own state, such as their statistics or a token.
-        if (!hasMethods || !isFlatObject(member)) found.add(member);
-      }
+      for (const member of members) found.add(member);
     }
   }
 
@@ -43,9 +44,27 @@ export class SetupData {
   findChange(): string | undefined {
     for (const [object, before] of this.#objectToContents) {
       if (!hasChanged(object, before)) continue;
+      if (this.#isStateOfFunctions(object)) {
+        this.#objectToContents.delete(object);
+        continue;
+      }
       return `a task modifies data in the result of ${this.#site}, which other rows and the later tasks of the same slot share, so results depend on where tasks run. Copy the data before you change it. Keep state that is meant to change in vc.resource, and a count in an accumulator`;
     }
     return undefined;
+  }
+
+  /**
+   * Whether a function of the result writes to this flat member by its name, as it does to its statistics or to a token.
+   * If the source does not show such a write, the object counts as data, and a change causes a warning.
+   */
+  #isStateOfFunctions(object: object): boolean {
+    const [name] = [...this.#nameToMember].find(([, member]) => member === object) ?? [];
+    if (typeof name !== "string" || !isFlatObject(object)) return false;
+    return [...this.#nameToMember.values()].some(
+      (member) =>
+        typeof member === "function" &&
+        functionInfo(Function.prototype.toString.call(member)).mutatedNames.includes(name),
+    );
   }
 }
 
