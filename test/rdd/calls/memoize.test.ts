@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
@@ -189,6 +190,38 @@ it("rejects a second application on a local path until the first has stopped", a
   await expect(run(second)).rejects.toMatchObject({ code: "MEMO_IN_USE" });
   await first.stop();
   expect(await run(second)).toBe(3);
+});
+
+it("warns when a later run reuses results although the function reads a file that was not added", async () => {
+  const prompt = join(temporaryDirectory(), "prompt.txt");
+  async function readWhole(id: number): Promise<string> {
+    return `${readFileSync(prompt, "utf8")} ${id}`;
+  }
+  async function readByLine(id: number): Promise<string> {
+    const lines: string[] = [];
+    for await (const line of (await open(prompt)).readLines()) lines.push(line);
+    return `${lines.join()} ${id}`;
+  }
+  /** Returns the warnings of three applications that share a path. The file changes before the last one. */
+  async function warningsOfRuns(f: typeof readWhole, isAdded: boolean): Promise<string[][]> {
+    const memoize = memoAt();
+    const runs: string[][] = [];
+    for (const text of ["Translate", "Translate", "Summarize"]) {
+      writeFileSync(prompt, text);
+      const vc = await start();
+      runs.push(warningsOf(vc));
+      if (isAdded) vc.addFile(prompt);
+      const rows = vc.range(1).mapAsync(f, { memoize });
+      await rows.count();
+      expect(await rows.collect()).toEqual(["Translate 0"]);
+      await vc.stop();
+    }
+    return runs;
+  }
+  const unseen = (reader: string) => [expect.stringMatching(`read with ${reader} have changed.*vc.addFile`)];
+  expect(await warningsOfRuns(readWhole, false)).toEqual([[], unseen("readFileSync"), unseen("readFileSync")]);
+  expect(await warningsOfRuns(readByLine, false)).toEqual([[], unseen("readLines"), unseen("readLines")]);
+  expect(await warningsOfRuns(readWhole, true)).toEqual([[], [], [expect.stringContaining("has changed since")]]);
 });
 
 it("gives tasks access only to the subdirectory of results", async () => {

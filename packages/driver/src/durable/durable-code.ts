@@ -12,8 +12,6 @@ import { isSource, isStableSource, lineageOf, parentsOf } from "./durable-lineag
 export interface DurableCode extends Fingerprint {
   /** Names something that may differ in another run without a trace, such as the rows of a cursor. */
   readonly incomparable: string | undefined;
-  /** Names a function with which the code reads files, if the program has added none that could be compared. */
-  readonly fileReader: string | undefined;
   /** The accumulators that receive bad records, in an order that is the same in every run. */
   readonly badRecordIds: readonly number[];
 }
@@ -43,8 +41,7 @@ export async function describeCode(root: RddNode, capture: JobCapture, parts: Fi
   fingerprint.add("classes", "a class of the rows", String(classes.sort()));
   const finished = await fingerprint.finish();
   const incomparable = incomparableRows(nodes) ?? fingerprint.lostCode;
-  const fileReader = parts.addedCode.files.length === 0 ? fingerprint.fileReader : undefined;
-  return { ...finished, incomparable, fileReader, badRecordIds: [...fingerprint.badRecordIds] };
+  return { ...finished, incomparable, badRecordIds: [...fingerprint.badRecordIds] };
 }
 
 function incomparableRows(nodes: readonly RddNode[]): string | undefined {

@@ -44,18 +44,26 @@ export interface Fingerprint {
   /** Sixteen hexadecimal digits. */
   readonly hash: string;
   readonly parts: readonly CodePart[];
+  /** Names a function with which the user's code reads files, if the program has added none that could be compared. */
+  readonly fileReader: string | undefined;
 }
 
-/** The functions of `node:fs` that return the contents of a file. Their names decide only about a warning. */
-const FILE_READERS: ReadonlySet<string> = new Set(["readFile", "readFileSync", "createReadStream"]);
+/** The functions of `node:fs` and its file handles that return the contents of a file. Their names decide only about a warning. */
+const FILE_READERS: ReadonlySet<string> = new Set([
+  "readFile",
+  "readFileSync",
+  "createReadStream",
+  "readLines",
+  "readSync",
+  "openAsBlob",
+]);
 
 export class CodeFingerprint implements HashContext {
   /** The accumulators that receive bad records, in an order that is the same in every run. */
   readonly badRecordIds = new Set<number>();
   /** Names some code or value that could not be read, and so cannot be compared. */
   lostCode: string | undefined;
-  /** Names a function with which the user's code reads files. The fingerprint has only the contents of added files. */
-  fileReader: string | undefined;
+  #fileReader: string | undefined;
   readonly #parts: FingerprintParts;
   readonly #added: { key: string; name: string; value: string }[] = [];
   readonly #bytesToReader = new Map<Uint8Array, EnvelopeReader>();
@@ -113,6 +121,7 @@ export class CodeFingerprint implements HashContext {
     return {
       hash: sha256(JSON.stringify(this.#added.map(({ key, value }) => [key, value]))).slice(0, 16),
       parts: this.#added.map(({ key, name, value }) => ({ key, name, hint: sha256(value).slice(0, 3) })),
+      fileReader: addedCode.files.length === 0 ? this.#fileReader : undefined,
     };
   }
 
@@ -136,7 +145,7 @@ export class CodeFingerprint implements HashContext {
     for (const code of sources) {
       if (![...FILE_READERS].some((name) => code.text.includes(name))) continue;
       const called = code.collect((node) => (node.type === "CallExpression" ? nameOf(calleeOf(node)) : undefined));
-      this.fileReader ??= evenIfIncomplete(called).find((name) => FILE_READERS.has(name));
+      this.#fileReader ??= evenIfIncomplete(called).find((name) => FILE_READERS.has(name));
     }
   }
 

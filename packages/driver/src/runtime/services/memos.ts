@@ -21,6 +21,14 @@ import type { Requester } from "./rate-limits.js";
 
 type MemoRequest = Extract<CallsRequest["request"], { memoId: number }>;
 
+interface MemoizedFunction {
+  /** The fingerprint of the function. */
+  readonly source: string;
+  readonly site: CallSite;
+  /** Names a function with which it reads files that the fingerprint does not cover. */
+  readonly fileReader: string | undefined;
+}
+
 interface OpenMemo {
   readonly directory: StorageDirectory;
   readonly claim: DirectoryClaim;
@@ -41,11 +49,9 @@ export class Memos {
     this.#warn = warn;
   }
 
-  /**
-   * Takes over a directory until the application stops, and returns its id. `source` identifies the function of the
-   * operator at `site`.
-   */
-  async open(directory: StorageDirectory, source: string, site: CallSite): Promise<number> {
+  /** Takes over a directory until the application stops, and returns its id. */
+  async open(directory: StorageDirectory, memoized: MemoizedFunction): Promise<number> {
+    const { source, site } = memoized;
     const { path } = directory;
     const opening = this.#pathToId.get(path) ?? this.#claim(directory);
     this.#pathToId.set(path, opening);
@@ -62,12 +68,25 @@ export class Memos {
         this.#warn(
           `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
         );
-      else if ((await listFiles(directory)).some((file) => file.source !== source))
-        this.#warn(
-          `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
-        );
+      else await this.#warnOfStaleResults(directory, memoized);
     }
     return memoId;
+  }
+
+  async #warnOfStaleResults(
+    directory: StorageDirectory,
+    { source, site, fileReader }: MemoizedFunction,
+  ): Promise<void> {
+    const { path } = directory;
+    const files = await listFiles(directory);
+    if (files.some((file) => file.source !== source))
+      this.#warn(
+        `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
+      );
+    else if (files.length > 0 && fileReader !== undefined)
+      this.#warn(
+        `${site} uses the results that are stored in ${path}, but cannot tell whether the files that your functions or vc.setup read with ${fileReader} have changed. If they have, choose a new path for memoize. To have them compared, declare them with vc.addFile`,
+      );
   }
 
   async #claim(directory: StorageDirectory): Promise<number> {
