@@ -6,8 +6,8 @@
 /** The part of Spark's AccumulatorV2 interface that a task needs. */
 export interface AccumulatorLike {
   readonly isZero: boolean | (() => boolean);
+  add(...values: unknown[]): unknown;
   copy(): AccumulatorLike;
-  merge(other: AccumulatorLike): void;
   reset(): void;
 }
 
@@ -27,13 +27,16 @@ interface Tally {
 export class TaskAccumulators {
   readonly #idToAccumulator = new Map<number, AccumulatorLike>();
   readonly #tallies: Tally[] = [];
-  readonly #ofTask = this.#newTally(undefined);
-  /** The partitions that are being computed, with the innermost last. */
-  readonly #open: Tally[] = [];
+  #current = this.#newTally(undefined);
+  /** The task and the partitions that are being computed, with the innermost last. */
+  readonly #open: Tally[] = [this.#current];
 
-  /** Returns the one instance that all functions of the task add to. */
+  /**
+   * Returns the object that all functions of the task add to. It forwards to the instance of the innermost tally, so
+   * nothing is copied when a row passes from one partition's functions to another's.
+   */
   instanceOf(id: number, zero: AccumulatorLike): AccumulatorLike {
-    const accumulator = this.#idToAccumulator.get(id) ?? zero;
+    const accumulator = this.#idToAccumulator.get(id) ?? forwardingTo(zero, () => this.#totalOf(id, zero));
     this.#idToAccumulator.set(id, accumulator);
     return accumulator;
   }
@@ -47,7 +50,7 @@ export class TaskAccumulators {
 
   /** Passes on the rows of a repeated partition, and attributes to it the updates that are made while they are computed. */
   *countForRepeated(name: string, rows: Iterable<unknown>): Generator<unknown> {
-    const tally = this.#newTally(this.#open.at(-1)?.block);
+    const tally = this.#newTally(this.#current.block);
     this.#enter(tally);
     try {
       for (const row of rows) {
@@ -67,8 +70,7 @@ export class TaskAccumulators {
 
   /** Returns the updates when the task has ended. */
   updates(): AccumulatorUpdate[] {
-    const last: Tally = { idToTotal: this.#idToAccumulator, block: undefined };
-    return [...this.#tallies, last].flatMap(({ idToTotal, block, repeated }) =>
+    return this.#tallies.flatMap(({ idToTotal, block, repeated }) =>
       [...idToTotal]
         .filter(([, total]) => !isZero(total))
         .map(([id, total]): AccumulatorUpdate => [id, ownFields(total), block, repeated]),
@@ -82,28 +84,38 @@ export class TaskAccumulators {
   }
 
   #enter(tally: Tally): void {
-    this.#flush();
     this.#open.push(tally);
+    this.#current = tally;
   }
 
   #leave(tally: Tally): void {
-    this.#flush();
-    this.#open.splice(this.#open.lastIndexOf(tally), 1);
+    if (this.#current === tally) this.#open.pop();
+    else this.#open.splice(this.#open.lastIndexOf(tally), 1);
+    this.#current = this.#open[this.#open.length - 1] as Tally;
   }
 
-  /** Moves what the functions have added to the innermost tally. */
-  #flush(): void {
-    const { idToTotal } = this.#open.at(-1) ?? this.#ofTask;
-    for (const [id, accumulator] of this.#idToAccumulator) {
-      if (isZero(accumulator)) continue;
-      // `reset` may clear a collection in place.
-      const added = accumulator.copy();
-      const total = idToTotal.get(id);
-      if (total === undefined) idToTotal.set(id, added);
-      else total.merge(added);
-      accumulator.reset();
+  #totalOf(id: number, zero: AccumulatorLike): AccumulatorLike {
+    let total = this.#current.idToTotal.get(id);
+    if (total === undefined) {
+      total = zero.copy();
+      total.reset();
+      this.#current.idToTotal.set(id, total);
     }
+    return total;
   }
+}
+
+/** `add` is called for each row, so it bypasses the proxy, through which a user's other methods and fields work. */
+function forwardingTo(zero: AccumulatorLike, target: () => AccumulatorLike): AccumulatorLike {
+  const proxy = new Proxy(zero, {
+    get(_, key) {
+      const value: unknown = Reflect.get(target(), key);
+      if (typeof value !== "function" || key === "constructor") return value;
+      return (...args: unknown[]) => value.apply(target(), args);
+    },
+    set: (_, key, value) => Reflect.set(target(), key, value),
+  });
+  return Object.create(proxy, { add: { value: (...args: unknown[]) => target().add(...args) } });
 }
 
 function isZero(accumulator: AccumulatorLike): boolean {
