@@ -160,3 +160,5 @@ export {
   withoutSecrets,
   withRetries,
 } from "./task/api.js";
+/** @internal */
+export { withOwnRows } from "./with-own-rows.js";

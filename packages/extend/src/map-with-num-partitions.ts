@@ -17,7 +17,6 @@ const operator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.mapWithNumPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lateBindings: (node) => [node.params.partitioner.numPartitions],
   prepare: preparePartitioning,

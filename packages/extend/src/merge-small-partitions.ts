@@ -44,7 +44,6 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.mergeSmallPartitions",
   label: "CoalescedRDD",
   shape: "partition",
-  repeatsObjects: false,
   countsAtRunTime: true,
   codeParams: () => undefined,
   prepare: (node, tools) => node.params.findBounds(node, tools),

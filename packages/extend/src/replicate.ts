@@ -12,7 +12,6 @@ const replicateOperator = defineOperator<Params>({
   kind: "extend.replicate",
   label: "ReplicatedRDD",
   shape: "partition",
-  repeatsObjects: false,
   rereadsPartitions: true,
   codeParams: () => undefined,
   partitions: (node) => node.params.numPartitions,

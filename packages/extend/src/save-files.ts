@@ -41,7 +41,6 @@ const writeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.writeFiles",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   async: true,
   bindings: ({ write, directory }) => [write, directory, writePartition],
   codeParams: () => undefined,

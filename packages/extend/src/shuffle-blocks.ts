@@ -46,7 +46,6 @@ const exchangeOperator = defineOperator<Params, ExchangeOperator<Params>>({
   kind: "extend.shuffleBlocks",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   bindings: () => [checkPartition],
   lateBindings: (node) => [node.params.partitioner.numPartitions],
   prepare: preparePartitioning,
@@ -81,7 +80,6 @@ const slicesOperator = defineOperator<SlicesParams, PartitionOperator<SlicesPara
   kind: "extend.readSlices",
   label: "ShuffledRDD",
   shape: "partition",
-  repeatsObjects: false,
   codeParams: () => undefined,
   partitions: ({ params }) => params.slices.length,
   inputs: ({ params }, index) => [[{ input: 0, partition: params.slices[index]!.partition }]],
@@ -99,7 +97,6 @@ const readOperator = defineOperator<object>({
   kind: "extend.readBlocks",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   lower: (_, row) => row,
 });
 
@@ -108,7 +105,6 @@ const awaitOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "extend.awaitMapStage",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   emit: (e) => void e.input(0),
 });
 

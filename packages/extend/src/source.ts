@@ -28,7 +28,6 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
   kind: "extend.splits",
   label: "SplitsRDD",
   shape: "source",
-  repeatsObjects: false,
   countsAtRunTime: true,
   codeParams: () => undefined,
   async prepare(node, tools) {

@@ -11,6 +11,7 @@ import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
 const TOTAL = "longAccumulator";
 const SEED = "seed per partition";
 const TABLE = "vc.resource";
+const LARGE = "Array.from({ length: 12000 }, (_, id) => ({ id, name: NaN, tags: [], at: { x: id / 7 } }))";
 
 /** Declarations, the function passed to `map`, and the name and advice of the warning that is due. */
 const PROGRAMS: readonly (readonly [declarations: string, fn: string, name?: string, advice?: string])[] = [
@@ -38,6 +39,13 @@ const PROGRAMS: readonly (readonly [declarations: string, fn: string, name?: str
     "tally",
     TOTAL,
   ],
+  [`const rows = ${LARGE};`, "() => rows[4321].at.x += 0.5", "rows", TOTAL],
+  [`const byId = new Map(${LARGE}.entries());`, "() => byId.get(4321).tags.push(1)", "byId", TABLE],
+  [`const byId = { ...${LARGE} };`, "() => (byId[4321].name = 'new')", "byId", TOTAL],
+  [`const b = vc.broadcast(${LARGE});`, "() => delete b.value[4321].at", "b", "Copy the value"],
+  ["const b = vc.broadcast(new Float64Array(50000));", "() => b.value[4321]++", "b", "Copy the value"],
+  [`class Item { n = 0; } const items = ${LARGE}.map(() => new Item());`, "() => items[4321].n++", "items", TOTAL],
+  [`const rows = ${LARGE};`, "(x) => rows[x].at.x"],
   ["class Ids { static next = 0; }", "() => Ids.next++", "Ids", TOTAL],
   ["const next = ((s) => () => (s = (s * 48271) % 2147483647))(42);", "() => next()", "s", SEED],
   ["const tools = { dice: mersenne(1) };", "() => tools.dice.next()", "tools", SEED],

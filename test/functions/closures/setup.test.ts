@@ -169,6 +169,16 @@ onEveryMaster("vc.setup", (context) => {
     expect(warnings).toEqual(Array(2).fill(expect.stringContaining("modifies data in the result of setup")));
   });
 
+  it("warns of a Set of seen keys, and of one entry deep in a large table", async () => {
+    const warnings = warningsOf(context());
+    const seen = await context().setup(() => new Set<number>());
+    const table = await context().setup(() => Array.from({ length: 20_000 }, () => ({ flights: 0 })));
+    await context()
+      .range(0, 1, 1, 1)
+      .foreach((id) => seen.add(id) && table[12_345]!.flights++);
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("modifies data in the result of setup")));
+  });
+
   it("disposes of its result on the driver and in each slot", async () => {
     const path = join(temporaryDirectory(), "disposed");
     await context().setup(

@@ -11,7 +11,6 @@ const everyNthOperator = defineOperator<EveryNthParams>({
   kind: "example.everyNth", // unique among all operators
   label: "EveryNthRDD", // the name in toDebugString
   shape: "row", // processes the parent's partition row by row
-  repeatsObjects: false, // no object is in two of its rows
   bindings: ({ n }) => [n], // sent separately, so every n uses the same program
   emit(e) {
     const seen = e.let("seen", "0"); // a function-level variable, reset for each partition

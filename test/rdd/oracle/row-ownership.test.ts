@@ -5,9 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { tableFromArrays } from "apache-arrow";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { HashPartitioner, type RDD, VolleyContext } from "volley";
+import { Accumulator, HashPartitioner, type RDD, VolleyContext } from "volley";
 import { Graph } from "volley/graph";
 import { mapReduce } from "volley/mapreduce";
+import { nearestNeighborsJoin } from "volley/ml";
 import { SqlSession } from "volley/sql";
 
 let vc: VolleyContext;
@@ -204,6 +205,50 @@ describe.each(LAYOUTS)("with $partitions partitions and cache: $isCached", ({ pa
   });
 });
 
+it("shares an object that flatMap emits twice until the next cache or shuffle", async () => {
+  const twice = () => vc.parallelize([{ uses: 0 }], 1).flatMap((row) => [row, row]);
+  const usesIn = (rows: RDD<{ uses: number }>) => rows.map((row) => ++row.uses).collect();
+  expect(await usesIn(twice())).toEqual([1, 2]);
+  expect(await usesIn(twice().cache())).toEqual([1, 1]);
+  expect(await usesIn(twice().repartition(1))).toEqual([1, 1]);
+});
+
+it("gives each pair of a nearest-neighbor join its own rows", async () => {
+  const points = vc.range(0, 3, 1, 1).map((x) => ({ at: [x, 1], uses: 0 }));
+  const pairs = nearestNeighborsJoin(points, points, { inputCol: "at", k: 2 });
+  expect(await pairs.map(({ datasetA }) => ++datasetA.uses).collect()).toEqual(Array(6).fill(1));
+});
+
+it("merges an accumulator for each partition of a repeated RDD, and not for each row", async () => {
+  class Counter extends Accumulator<number> {
+    value = 0;
+    merges = 0;
+    get isZero() {
+      return this.value === 0;
+    }
+    add(n: number) {
+      this.value += n;
+    }
+    increment() {
+      return ++this.value;
+    }
+    merge(other: Counter) {
+      this.value += other.value;
+      this.merges += other.merges + 1;
+    }
+    reset() {
+      Object.assign(this, new Counter());
+    }
+    copy() {
+      return Object.assign(new Counter(), this);
+    }
+  }
+  const seen = vc.register(new Counter());
+  const rows = vc.range(0, 1000, 1, 2).map(() => seen.increment() + seen.value++);
+  await rows.union(rows).foreach(() => seen.add(10));
+  expect([seen.value, seen.merges]).toEqual([22_000, 6]);
+});
+
 it("gives its own rows to each of the many uses of an input", async () => {
   let rdd = vc.parallelize<[string, { n: number }]>([["a", { n: 0 }]], 1).partitionBy(new HashPartitioner(1));
   for (let round = 0; round < 9; round++)
@@ -312,17 +357,21 @@ describe("what is not part of a row", () => {
   it("keeps the identity of captured constants and of the entries of a broadcast", async () => {
     const plans = { gold: { name: "gold" } };
     const shops = vc.broadcast(new Map([["a", { name: "a" }]]));
-    const rows = vc.range(0, 4, 1, 2).flatMap((id) => [{ id, plan: plans.gold, shop: shops.value.get("a") }]);
-    const marked = rows.map((row) =>
-      Object.assign(row, { isSame: row.plan === plans.gold && row.shop === shops.value.get("a") }),
-    );
+    const rows = vc.range(0, 4, 1, 2).map((id) => ({ id, plan: plans.gold, shop: shops.value.get("a") }));
+    const marked = rows
+      .cartesian(vc.range(0, 1, 1, 1))
+      .map(([row]) => Object.assign(row, { isSame: row.plan === plans.gold && row.shop === shops.value.get("a") }));
     expect(await marked.map(({ isSame }) => isSame).collect()).toEqual([true, true, true, true]);
   });
 
   it("copies the rows that a sliding window takes from the next partition", async () => {
     const rows = vc.range(0, 4, 1, 2).map(() => ({ uses: 0 }));
-    const twice = rows.sliding(2).flatMap(([, last]) => [last, last]);
-    expect(await twice.map((row) => row && ++row.uses).collect()).toEqual([1, 1, 1, 1, 1, 1]);
+    expect(
+      await rows
+        .sliding(3)
+        .flatMap((window) => window.map((row) => ++row.uses))
+        .collect(),
+    ).toEqual([1, 1, 1, 1, 1, 1]);
   });
 
   it("keeps an object together with its closures", async () => {

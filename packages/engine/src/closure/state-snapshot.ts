@@ -1,6 +1,6 @@
 /**
- * A bounded snapshot of the values that a variable reaches, which later tells whether a task has changed them. It calls no
- * getter and no proxy trap. Of a large collection it keeps the size and a sample.
+ * A snapshot of the values that a variable reaches, which later tells whether a task has changed them. It has all of the
+ * program's own data, and a bounded sample of the state of functions and packages.
  *
  * Every change to the program's own data counts. Packages keep caches and scratch space in their objects, so there only the
  * pattern of a generator or a counter does: numbers have changed, and nothing else has.
@@ -8,13 +8,14 @@
 
 // biome-ignore lint/correctness/noNodejsModules: the language cannot detect a proxy without running its traps
 import { types } from "node:util";
-import { isPlainObject } from "../lib/values/plain-object.js";
+import { isPlainObject, isReference } from "../lib/values/plain-object.js";
+import { DataSnapshot } from "./data-snapshot.js";
 import { Cell } from "./deserialize.js";
 import { type Change, type Contents, changesOf, contentsOf } from "./object-contents.js";
 import { originOf } from "./value-origins.js";
 
-/** The values that one snapshot reads. The state of a Mersenne Twister has 624. */
-export const VALUES_MAX = 2_000;
+/** The values of functions and packages that one snapshot reads. The state of a Mersenne Twister has 624. */
+const VALUES_MAX = 2_000;
 
 interface Entry {
   readonly object: object;
@@ -23,30 +24,37 @@ interface Entry {
 }
 
 export class StateSnapshot {
-  /** The number of values that were read. */
-  cost = 0;
   /** The shared objects at which the snapshot has stopped, such as broadcasts. */
   readonly shared: object[] = [];
+  readonly #data: DataSnapshot;
   readonly #entries: Entry[] = [];
 
   /** Objects in `seen` belong to another snapshot, and this one adds its own. */
   constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
-    const found = [[value, false] as const, ...packageValues.map((each) => [each, true] as const)];
-    for (const [object, isInPackage] of found as [unknown, boolean][]) {
-      if (this.cost >= VALUES_MAX) break;
-      if (!isObject(object) || seen.has(object) || types.isProxy(object)) continue;
+    const sampled = new Set<unknown>(packageValues);
+    const sample = (object: object) => {
+      if (originOf(object) === "shared") this.shared.push(object);
+      else if (sampled.size < VALUES_MAX) sampled.add(object);
+      return false;
+    };
+    this.#data = new DataSnapshot({
+      includes: (object) => isOwnData(object) || sample(object),
+      includesWithFunctions: (object, members) => !(isPlainObject(object) && members.some(isForeign)) || sample(object),
+    });
+    this.#data.add(value, seen);
+    let valueCount = 0;
+    for (const object of sampled) {
+      if (valueCount >= VALUES_MAX) break;
+      if (!isReference(object) || seen.has(object) || types.isProxy(object) || originOf(object) === "shared") continue;
       seen.add(object);
-      if (originOf(object) === "shared") {
-        this.shared.push(object);
-        continue;
-      }
       const before = contentsOf(object);
       if (before === undefined) continue;
-      const isOfPackage = isInPackage || belongsToPackage(object, before);
+      const isOfPackage = originOf(object) !== "program";
       this.#entries.push({ object, before, isOfPackage });
-      this.cost += 1 + before.members.size;
-      for (const member of before.members.values()) {
-        if (isObject(member)) (found as unknown[]).push([member, isOfPackage]);
+      valueCount += 1 + before.members.size;
+      for (const member of [...before.members.values()].filter(isReference)) {
+        if (isOfPackage) sample(member);
+        else this.#data.add(member, seen);
       }
     }
   }
@@ -66,6 +74,7 @@ export class StateSnapshot {
 
   /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
   findChange(isWritten: boolean): "program" | "package" | undefined {
+    if (this.#data.hasChange((object, kind) => kind === "modified" || !mayFillLazily(object))) return "program";
     const ofPackages = new Set<Change>();
     for (const { object, before, isOfPackage } of this.#entries) {
       for (const change of changesOf(object, before)) {
@@ -77,21 +86,20 @@ export class StateSnapshot {
   }
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === "function" || (typeof value === "object" && value !== null);
+function isContainer(object: object): boolean {
+  if (isPlainObject(object) || Array.isArray(object) || object instanceof Cell) return true;
+  return types.isMap(object) || types.isSet(object) || ArrayBuffer.isView(object);
 }
 
 /** An instance often computes a field when it is first needed. */
-function mayFillLazily(object: object): boolean {
-  return !(object instanceof Cell) && !isPlainObject(object) && !Array.isArray(object);
-}
+const mayFillLazily = (object: object) => !isContainer(object);
 
-function belongsToPackage(object: object, { members, size }: Contents): boolean {
-  const isForeign = (code: unknown) => typeof code === "function" && originOf(code) === undefined;
-  if (typeof object === "function") return isForeign(object);
-  if (object instanceof Cell || size !== undefined) return false;
-  if (isPlainObject(object)) return [...members.values()].some(isForeign);
-  const type: unknown = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(object), "constructor")?.value;
+const isForeign = (code: unknown) => typeof code === "function" && originOf(code) === undefined;
+
+function isOwnData(object: object): boolean {
+  if (typeof object === "function" || originOf(object) === "shared") return false;
+  if (isContainer(object) || types.isDate(object)) return true;
   // An object that is made from a prototype without a class has no origin, and is more often a package's.
-  return !types.isDate(object) && !(typeof type === "function" && originOf(type) === "program");
+  const type: unknown = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(object), "constructor")?.value;
+  return typeof type === "function" && originOf(type) === "program";
 }

@@ -5,7 +5,7 @@
  *
  * With no pass enabled the function calls each user function once per row, in order. That defines the result.
  *
- * A function may modify the row that it is given, so lowering copies the rows of each operator that can repeat an object.
+ * A function may modify the row that it is given, so lowering copies the values that an operator itself repeats.
  */
 
 import { constructsTypedArrays } from "../analysis/array-allocations.js";
@@ -31,10 +31,10 @@ import {
 import { emitBatchScan, emitTextScan, type ScanVersions } from "./emit/scans.js";
 import { emitSteps, newVariable } from "./emit/steps.js";
 import { PipelineStepBuilder } from "./ir/builder.js";
-import type { Expression } from "./ir/expression.js";
+import { type Expression, tuple } from "./ir/expression.js";
 import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
 import type { RowFragments, Sink } from "./operator.js";
-import { bindingsOf, operatorOf, repeatsObjects } from "./operator-registry.js";
+import { bindingsOf, operatorOf, repeatedPartOf } from "./operator-registry.js";
 import { runPasses } from "./passes/passes.js";
 
 export interface PipelineHead {
@@ -248,13 +248,12 @@ class PipelineCompiler {
     const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
     const { head, chain } = this.#request;
     let row = scanned;
-    if (head.kind === "operator" && repeatsObjects(head.node))
-      row = new PipelineStepBuilder(context, head.node).copy(row);
+    if (head.kind === "operator") row = withCopies(new PipelineStepBuilder(context, head.node), head.node, row);
     for (const node of chain) {
       const ir = new PipelineStepBuilder(context, node);
       const operator = operatorOf(node);
       row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
-      if (repeatsObjects(node)) row = ir.copy(row);
+      row = withCopies(ir, node, row);
     }
     const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;
     const bindings = () => this.#knownBindings();
@@ -281,6 +280,14 @@ class PipelineCompiler {
     const owners = end.kind === "sink" && this.#isFold ? [...chain, end.sink] : chain;
     return owners.find((owner) => this.#describe(owner).some((value) => constructsTypedArrays(value, hasPool)));
   }
+}
+
+function withCopies(ir: PipelineStepBuilder, node: RddNode, row: Expression): Expression {
+  const repeated = repeatedPartOf(node);
+  if (repeated === undefined) return row;
+  if (repeated === "row") return ir.copy(row);
+  const [key, value] = ir.unpair(row);
+  return tuple(ir.copy(key), value);
 }
 
 function cachedBatches(e: OperatorEmitter<unknown>): string {

@@ -15,7 +15,6 @@ const operators = new Map<string, AnyOperator>();
  *   kind: "example.keys",
  *   label: "KeysRDD", // the name shown by toDebugString
  *   shape: "row", // processes its parent's rows one at a time
- *   repeatsObjects: false, // no object is in two of its rows
  *   lower: (ir, row) => ir.unpair(row)[0],
  * });
  */
@@ -32,9 +31,9 @@ export function bindingsOf(owner: RddNode | Sink): readonly unknown[] {
 }
 
 /** Whether one object can be part of two of the node's rows before they are copied. */
-export function repeatsObjects(node: RddNode): boolean {
+export function repeatedPartOf(node: RddNode): "row" | "key" | undefined {
   const operator = operatorOf(node);
-  return operator.shape !== "alias" && operator.repeatsObjects;
+  return operator.shape === "alias" ? undefined : operator.repeats;
 }
 
 /** Returns the node's name in toDebugString. */

@@ -50,10 +50,10 @@ interface OperatorBase<P> {
 /** An operator that produces rows, which is any but an alias. */
 interface Producer<P> extends OperatorBase<P> {
   /**
-   * Whether one object can be part of two output rows, given that no two input rows share one. The compiler then copies
-   * each output row, because a function may modify the row that it is given.
+   * What the operator itself can put into two output rows: any part of a row, or only the key of a pair. The compiler copies
+   * that for each row. What a user's function returns is never copied.
    */
-  readonly repeatsObjects: boolean;
+  readonly repeats?: "row" | "key";
 }
 
 /** Emits all downstream code for a row. Calls nest in the same order as the generated loop. */

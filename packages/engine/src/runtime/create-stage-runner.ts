@@ -13,7 +13,7 @@ import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
-import { StateWatch, WatchBudget } from "./task/state-watch.js";
+import { StateWatch } from "./task/state-watch.js";
 import { TaskBindings } from "./task/task-bindings.js";
 import { TaskClasses } from "./task/task-classes.js";
 import { TaskHandles } from "./task/task-handles.js";
@@ -80,7 +80,6 @@ export function createStageRunner(
     return opened;
   };
   const numberGathers = programs.numberGathers(spec.sources);
-  const watchBudget = new WatchBudget();
   return {
     run: (task, io) =>
       runAttempt(io, (setPartitionId) =>
@@ -92,7 +91,7 @@ export function createStageRunner(
           compiledOf,
           (id) => isolated(envelopeOf(id), io),
           numberGathers,
-          new StateWatch(watchBudget, host),
+          new StateWatch(io.now, host),
           setPartitionId,
         ),
       ),

@@ -64,6 +64,7 @@ export class SlotIo implements TaskIo {
   warnings: Set<string> | undefined;
   findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
+  readonly now = now;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;
   readonly cancellation: SlotCancellation;

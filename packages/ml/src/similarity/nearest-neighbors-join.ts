@@ -1,7 +1,7 @@
 /** An exact join of vectors. Both sides are cut into tiles, and each task compares some of the queries with all items. */
 
 import { RDD, TaskContext, VolleyError } from "volley";
-import { type Batch, mapBatchesAsync, replicate } from "volley/extend";
+import { type Batch, mapBatchesAsync, replicate, withOwnRows } from "volley/extend";
 import { z } from "zod";
 import type { VectorLike } from "../data/vector.js";
 import { forEachCandidate, meanOf, packTile, type Tile } from "../math/tile-product.js";
@@ -94,7 +94,8 @@ export function nearestNeighborsJoin<
   const tilesOf = (rows: RDD<unknown>) => applyKernel(NAME, rows, packRowTiles, settings).repartition(taskCount);
   const left = tilesOf(queries as RDD<unknown>);
   const right = (items as unknown) === queries ? left : tilesOf(items as RDD<unknown>);
-  return mapBatchesAsync([left, replicate(right, taskCount)], withArgs(joinTiles, settings), { name: NAME }) as never;
+  const pairs = mapBatchesAsync([left, replicate(right, taskCount)], withArgs(joinTiles, settings), { name: NAME });
+  return withOwnRows(pairs) as never;
 }
 
 /** Takes as many queries at a time as fit in memory, and passes over the items for each such group. */

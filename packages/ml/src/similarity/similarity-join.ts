@@ -7,6 +7,7 @@
  */
 
 import type { RDD } from "volley";
+import { withOwnRows } from "volley/extend";
 import { wrongSize } from "../data/columns.js";
 import type { SparseVector } from "../data/vector.js";
 import { createRandom } from "../math/random.js";
@@ -59,7 +60,7 @@ export function similarityJoin(a: RDD<unknown>, b: RDD<unknown>, settings: JoinS
   const sizes = entries.map(countEntry).reduceByKey(addSizes).filter(withArgs(hasPairs, join));
   const bucketsById = lookUp(NAME, sizes, entries).flatMap(toMembership).reduceByKey(mergeBuckets);
   const members = applyKernel(NAME, lookUp(NAME, bucketsById, ofSides(identifyRows)), sendToCells, join);
-  return members.groupByKey().flatMap(withArgs(compareCell, join));
+  return withOwnRows(members.groupByKey().flatMap(withArgs(compareCell, join)));
 }
 
 /** A user who sets `bandSize` has chosen the recall. Vectors of size 1 are the worst case of random projections. */

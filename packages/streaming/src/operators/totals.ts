@@ -1,7 +1,7 @@
 /** Aggregations by key, without windows or with tumbling and sliding windows. */
 
 import { type RDD, VolleyError } from "volley";
-import { userFunctionError } from "volley/extend";
+import { userFunctionError, withOwnRows } from "volley/extend";
 import { ABSENT, type Maybe } from "../state/entry.js";
 import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
 import { type Meter, report } from "../state/meters.js";
@@ -75,7 +75,8 @@ export function windowTotals(key: RowFunction, windows: Windows, aggregator: Agg
       const lateWatermark = batch.outputMode === "complete" ? Number.NEGATIVE_INFINITY : batch.lateWatermark;
       const assign = assignWindows.bind(undefined, key, { ...windows, lateWatermark }, meters.create("lateRows"));
       const watched = watchLateRows(rows as RDD<Timed>, missesWindow.bind(undefined, windows, lateWatermark));
-      return combine(watched.mapPartitionsWithIndex(assign), aggregator, partitioner);
+      const assigned = watched.mapPartitionsWithIndex(assign);
+      return combine(windows.slideMs < windows.sizeMs ? withOwnRows(assigned) : assigned, aggregator, partitioner);
     },
     updater: (batch) =>
       keyedUpdater.bind(undefined, windowLogic.bind(undefined, aggregator.merge, windows.sizeMs, batch), batch),

@@ -89,6 +89,7 @@ export function localTaskIo(
   return {
     ...ids,
     executorId: "local",
+    now: () => performance.now(),
     metrics: store.metrics,
     memory: { reserve: () => true, release: () => undefined },
     spills: new SpillHistory(undefined),

@@ -6,7 +6,7 @@ import { cache, chain, type Dataset, filter, map, mapTo, named, pure, type Step 
 import { allocatingAction, FOCUSED, mappingAction } from "./focused.ts";
 import { Functions } from "./functions.ts";
 import { keyedAction } from "./keyed.ts";
-import { modifyingAction } from "./modifying.ts";
+import { type DrawStep, modifyingAction } from "./modifying.ts";
 import { NARROW_STEPS } from "./narrow-steps.ts";
 import { withPrelude } from "./prelude.ts";
 import { NUMBER, rowShape, type Shape, STRING } from "./shapes.ts";
@@ -94,8 +94,8 @@ const textProgram: Generator = (choices) => {
 
 const keyedProgram: Generator = (choices) => finish(new Functions(choices), [keyedAction(choices)]);
 
-export const modifyingProgram = (choices: Choices, kind?: string) =>
-  finish(new Functions(choices), [modifyingAction(choices, kind)]);
+export const modifyingProgram = (choices: Choices, firstStep?: DrawStep) =>
+  finish(new Functions(choices), [modifyingAction(choices, firstStep)]);
 
 export const smallProgram: Generator = (choices) =>
   choices.pick(

@@ -1,6 +1,6 @@
 /**
- * The oracle's RDD: each partition is a lazy iterable, and every row is copied between two operators. The
- * output of a shuffle is one partition that is marked as unordered.
+ * The oracle's RDD: each partition is a lazy iterable, and rows are copied only where they are stored or where
+ * an operator itself repeats them. The output of a shuffle is one partition that is marked as unordered.
  */
 
 import { compareValues } from "@volley/engine/lib/keys/ordering.js";
@@ -49,13 +49,7 @@ export class PlainRdd {
   }
 
   map = (f: Fn) => this.#perRow(f, (call, row) => [call(row)]);
-  /** A filter passes on the very row that it is given, which its function may still refer to. */
-  filter = (f: Fn) =>
-    this.#perRow(
-      f,
-      (call, row) => (call(row) ? [row] : []),
-      (row) => row,
-    );
+  filter = (f: Fn) => this.#perRow(f, (call, row) => (call(row) ? [row] : []));
   flatMap = (f: Fn) => this.#perRow(f, (call, row) => call(row));
   keys = () => this.#perRow(all, (_, row) => [pair(row)[0]]);
   values = () => this.#perRow(all, (_, row) => [pair(row)[1]]);
@@ -63,7 +57,7 @@ export class PlainRdd {
   flatMapValues = (f: Fn) =>
     this.#perRow(f, function* (call, row) {
       const [key, value] = pair(row);
-      for (const item of call(value)) yield [key, item];
+      for (const item of call(value)) yield [copyValue(key), item];
     });
 
   mapPartitions = (f: Fn) => this.#perPartition(f, (call, rows) => call(rows));
@@ -133,7 +127,7 @@ export class PlainRdd {
   flatMapAsync = (_twice: Fn) => this.flatMap((row) => [row, row]);
   mapPartitionsAsync = this.flatMapAsync;
   zipPartitions = (other: PlainRdd, f: Fn) =>
-    this.#shuffle(() => [...f(this.#rows().values(), other.#rows().values())]);
+    this.#derive(1, () => [...f(this.#rows().values(), other.#rows().values())], false);
   zip = (other: PlainRdd) => this.#inOrder((rows) => other.#rows().map((right, at) => [rows[at], right]));
   sliding = (size: number) => this.#inOrder((rows) => rows.slice(size - 1).map((_, at) => rows.slice(at, at + size)));
   cartesian = (other: PlainRdd) => this.#shuffle(() => this.#rows().flatMap((a) => other.#rows().map((b) => [a, b])));
@@ -184,14 +178,14 @@ export class PlainRdd {
   countByValue = () => this.map((row) => [row, 1]).countByKey();
 
   /** Continues the segment with an operator that turns each row into any number of rows. */
-  #perRow(f: Fn, expand: (call: Fn, row: Any) => Iterable<Any>, passOn: Fn = copyValue): PlainRdd {
+  #perRow(f: Fn, expand: (call: Fn, row: Any) => Iterable<Any>): PlainRdd {
     const [run, segment, compute, copyFor] = [this.#run, this.#segment, this.#compute, this.#run.bind(f)];
     return new PlainRdd(run, this.#partitions, segment, function* (index, task) {
       const [call, current] = [copyFor(task), { task, segment }];
       for (const row of compute(index, task)) {
         run.current = current;
         for (const item of expand(call, row)) {
-          yield passOn(item);
+          yield item;
           run.current = current;
         }
       }
@@ -203,7 +197,7 @@ export class PlainRdd {
     return this.#derive(this.#partitions, function* (index, task) {
       const [call, input] = [copyFor(task), [...compute(index, task)]];
       run.current = { task, segment };
-      yield* Array.from(transform(call, input.values(), index), (row) => copyValue(row));
+      yield* Array.from(transform(call, input.values(), index));
     });
   }
 
@@ -253,7 +247,7 @@ export class PlainRdd {
 
   #join(other: PlainRdd, lefts: Fn, rights: Fn): PlainRdd {
     return this.cogroup(other).flatMapValues(([a, b]) =>
-      lefts(a).flatMap((left: Any) => rights(b).map((right: Any) => [left, right])),
+      lefts(a).flatMap((left: Any) => rights(b).map((right: Any) => copyValue([left, right]))),
     );
   }
 

@@ -19,6 +19,7 @@ const ALLOCATING_ROWS_MIN = 100_000;
 const ALLOCATING_MS_MIN = 1_000;
 /** Planned stages may never run, so only the latest are remembered. */
 const REMEMBERED_MAX = 1_000;
+const SLOW_COPIES_MS = 1_000;
 const SLOW_ENCODING_MS = 200;
 const ALLOCATION_ADVICE =
   "The function constructs a typed array for each row, which costs about a microsecond above 64 bytes. Use a plain array, add into the zero value of aggregate, or process blocks of vectors with packVectors and mapBatches.";
@@ -31,6 +32,7 @@ class StageTotals {
   tasks = 0;
   runMs = 0;
   longestMs = 0;
+  copyMs = 0;
   rowsRead = 0;
   rowsWritten = 0;
   bytesWritten = 0;
@@ -48,6 +50,7 @@ class StageTotals {
     const spilledBytes = metrics["spilledBytes"] ?? 0;
     this.tasks++;
     this.runMs += runMs;
+    this.copyMs += metrics["copyMs"] ?? 0;
     this.longestMs = Math.max(this.longestMs, runMs);
     this.rowsRead += (metrics["rowsRead"] ?? 0) + (metrics["shuffleRowsRead"] ?? 0);
     this.rowsWritten += metrics["shuffleRowsWritten"] ?? 0;
@@ -71,6 +74,10 @@ const RULES: Readonly<Record<string, (stage: StageTotals, slots: number) => stri
   spill: ({ spilledBytes, spilledTasks, tasks }) => {
     if (spilledBytes === 0) return undefined;
     return `${formatCount(spilledTasks)} of ${formatCount(tasks)} tasks ran out of execution memory and spilled ${formatBytes(spilledBytes)} to disk. Split this stage's input into more partitions, or raise executorMemoryMiB.`;
+  },
+  "row-copies": ({ copyMs, runMs }) => {
+    if (copyMs < SLOW_COPIES_MS || copyMs * 2 < runMs) return undefined;
+    return `About ${Math.min(99, Math.round((100 * copyMs) / runMs))}% of the stage's time went into copying the values that a join, cartesian, sliding or a sample repeats, because a later function may modify them. If it only reads them, broadcast the large values and look them up or loop over them in flatMap, or use cogroup. Otherwise map them to the fields that you need first.`;
   },
   "too-few-partitions": ({ site, tasks, longestMs }, slots) => {
     if (tasks * 2 > slots || longestMs < LONG_TASK_MS || PARTIAL_ACTION.test(site)) return undefined;

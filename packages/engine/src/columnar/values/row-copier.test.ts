@@ -22,19 +22,23 @@ it("keeps classes, cycles and the references within a row", () => {
   expect(copy.item.parent).toBe(copy);
 });
 
-it("passes on clients and functions, and calls no getter", () => {
-  const client = new EventEmitter().on("data", () => undefined);
-  const row = {
-    client,
-    pending: Promise.resolve(),
-    format: String,
-    get broken(): never {
-      throw new Error("the getter was called");
-    },
-  };
-  const copy = copyRow(row);
-  expect(copy === row).toBe(false);
-  for (const name of ["client", "pending", "format"] as const) expect(copy[name]).toBe(row[name]);
+it.each<[string, unknown]>([
+  ["a client", new EventEmitter().on("data", () => undefined)],
+  ["a promise", Promise.resolve()],
+  ["a function", [String]],
+  ["a WeakMap", new Map([["scopes", new WeakMap()]])],
+  ["a getter", Object.defineProperty({}, "broken", { enumerable: true, get: () => expect.unreachable() })],
+])("passes on the whole of a value with %s, and still copies the other side of its row", (_, part) => {
+  const value = { nodes: [{}], part };
+  expect(copyRow(value) === value).toBe(true);
+  const other = { tags: [1] };
+  for (const use of [ESCAPES, { kind: "object", fields: { nodes: ESCAPES } } satisfies Use]) {
+    const copier = new RowCopier(NO_CLASSES);
+    for (let repeat = 0; repeat < 2; repeat++) {
+      const [same, copy] = copier.copyParts([value, other], [use, ESCAPES]) as [object, typeof other];
+      expect([same === value, copy.tags === other.tags, copy]).toEqual([true, false, other]);
+    }
+  }
 });
 
 it("copies a row that is too deep for recursion", () => {

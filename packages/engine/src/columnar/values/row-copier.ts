@@ -1,16 +1,18 @@
 /**
  * Copies rows, so that a function may modify the row that it is given. A copy keeps classes, cycles and the references
- * within its row. A value that is not a valid row, such as a client or a function, is passed on as it is.
+ * within its row.
  *
- * Copying never runs the user's code: an accessor is copied, and not called.
+ * A copy is whole, or is not made. A function, an accessor or a client may refer to the rest of its value in ways that
+ * cannot be seen, so a value with such a part is passed on as it is. Copying never runs the user's code.
  */
 
 // biome-ignore lint/correctness/noNodejsModules: these are pure tests, which unlike `instanceof` ignore the prototype
 import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
-import { hasDescriptiveHiddenClass, hasHiddenClassOf } from "../../lib/values/hidden-class.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
+import { isReference } from "../../lib/values/plain-object.js";
+import { RecordTest } from "../../lib/values/record-test.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
 import { TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
 import type { Use } from "../../lib/values/use.js";
@@ -22,15 +24,14 @@ type Fields = Record<PropertyKey, unknown>;
 
 /** The objects of a row are found by a linear search up to this number, and beyond it in a Map. */
 const SEARCHED_MAX = 24;
-/** The hidden classes that a copier remembers. A joined row has several, and so do rows with optional fields. */
-const EXAMPLES_MAX = 8;
 
 const TYPED_PROTOTYPES: ReadonlySet<unknown> = new Set(TYPED_ARRAYS.map((type) => type.prototype));
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /**
- * Returns a deep copy of a value, with its classes and cycles. Parts that are not valid in a row are not copied.
+ * Returns a deep copy of a value, with its classes and cycles. A value with a part that cannot be copied, such as a
+ * function, is returned as it is.
  *
  * @example const own = copyRow({ tags: ["a"] });
  */
@@ -43,16 +44,17 @@ export class RowCopier {
   readonly #captured: CapturedObjects | undefined;
   /** The objects that the current row shares instead of copying them. */
   #shared: CapturedObjects | undefined;
-  /** Objects that are known to be records. They are originals, which no function is given to modify. */
-  readonly #examples: object[] = [];
+  readonly #records = new RecordTest();
   /** The objects of the current row that have been copied, each followed by its copy. */
   readonly #pairs: (object | undefined)[] = [];
   #pairsEnd = 0;
   #originalToCopy: Map<object, object> | undefined;
   /** Copies that still refer to original objects. A row can be too deep for recursion. */
   readonly #unfinished: object[] = [];
-  /** The objects of the current row that are known to hold nothing but data. */
-  #verified: Set<object> | undefined;
+  /** Set when the current copy meets a part that cannot be copied. */
+  #hasFailed = false;
+  /** Whether a value can be copied, for those of which that would be costly to find out each time that they are repeated. */
+  readonly #valueToCopyable = new WeakMap<object, boolean>();
 
   constructor(classes: ClassRegistry, captured?: CapturedObjects) {
     this.#classes = classes;
@@ -62,31 +64,40 @@ export class RowCopier {
   copy(value: unknown): unknown {
     if (!isObject(value)) return value;
     const copy = this.#deepCopy(value);
-    this.#endRow();
-    return copy;
+    return this.#endRow() ? copy : value;
   }
 
-  /** Replaces each of the parts of one row with a value that shares no object which its use lets escape. Unlike `copy`, it leaves captured objects as they are. */
-  copyParts(parts: unknown[], uses: readonly Use[]): unknown[] {
+  /** Returns the parts of one row as values that share no object which their uses let escape. Unlike `copy`, it leaves captured objects as they are. */
+  copyParts(parts: readonly unknown[], uses: readonly Use[]): unknown[] {
+    const copies = parts.slice();
     this.#shared = this.#captured;
-    let isNarrowed = false;
     for (let i = 0; i < parts.length; i++) {
-      const use = uses[i] as Use;
-      if (use.kind === "escapes") parts[i] = this.#deepCopy(parts[i]);
-      else isNarrowed = this.#copyEscaping(parts[i], use) || isNarrowed;
+      if (this.#valueToCopyable.get(parts[i] as object) !== false) this.#copyEscaping(parts[i], uses[i] as Use);
     }
-    for (let i = 0; isNarrowed && this.#pairsEnd > 0 && i < parts.length; i++) {
-      const use = uses[i] as Use;
-      if (use.kind !== "escapes") parts[i] = this.#withCopies(parts[i], use);
-    }
-    this.#endRow();
-    return parts;
+    for (let i = 0; this.#pairsEnd > 0 && i < parts.length; i++) copies[i] = this.#withCopies(parts[i], uses[i] as Use);
+    let isWhole = this.#endRow();
+    // The paths that are not used must be copyable too, or the answer would depend on the analysis.
+    for (let i = 0; isWhole && i < parts.length; i++)
+      isWhole = copies[i] === parts[i] || uses[i]?.kind === "escapes" || this.#isCopyable(parts[i]);
+    if (isWhole) return copies;
+    const narrowed = uses.map((use, i): Use => (this.#isCopyable(parts[i]) ? use : { kind: "unused" }));
+    return narrowed.every((use, i) => use.kind === uses[i]?.kind) ? parts.slice() : this.copyParts(parts, narrowed);
   }
 
-  /** Copies the objects in `value` that escape. Returns whether `value` is an object that is used at all. */
-  #copyEscaping(value: unknown, use: Use): boolean {
-    if (!isObject(value) || use.kind === "unused" || use.kind === "tested" || this.#shared?.has(value)) return false;
-    if (use.kind === "object" && this.#isRecord(value)) {
+  #isCopyable(value: unknown): boolean {
+    if (!isObject(value)) return true;
+    if (!this.#valueToCopyable.has(value)) {
+      this.#shared = this.#captured;
+      this.#deepCopy(value);
+      this.#valueToCopyable.set(value, this.#endRow());
+    }
+    return this.#valueToCopyable.get(value) === true;
+  }
+
+  /** Copies the objects in `value` that escape. */
+  #copyEscaping(value: unknown, use: Use): void {
+    if (!isObject(value) || use.kind === "unused" || use.kind === "tested" || this.#shared?.has(value)) return;
+    if (use.kind === "object" && this.#records.has(value)) {
       for (const name in use.fields) this.#copyEscaping(value[name], use.fields[name] as Use);
     } else if (use.kind === "array" && isPlainArray(value)) {
       for (let i = 0; i < use.elements.length; i++) this.#copyEscaping(value[i], use.elements[i] as Use);
@@ -95,7 +106,6 @@ export class RowCopier {
     } else if (use.kind === "escapes" || use.kind === "object" || !ArrayBuffer.isView(value)) {
       this.#deepCopy(value);
     }
-    return true;
   }
 
   /** Returns a value in which every path that is used leads to the copies. The other paths stay as they are. */
@@ -111,7 +121,7 @@ export class RowCopier {
       result[key] = part;
     };
     if (use.kind === "object") {
-      for (const name in this.#isRecord(value) ? use.fields : {}) replace(name, use.fields[name] as Use);
+      for (const name in this.#records.has(value) ? use.fields : {}) replace(name, use.fields[name] as Use);
     } else if (isPlainArray(value)) {
       const length = use.kind === "array" ? use.elements.length : value.length;
       for (let i = 0; i < length; i++) replace(i, use.kind === "array" ? (use.elements[i] as Use) : use.item);
@@ -121,12 +131,13 @@ export class RowCopier {
 
   #deepCopy(value: unknown): unknown {
     const copy = this.#copyOf(value);
-    while (this.#unfinished.length > 0) this.#finish(this.#unfinished.pop() as object);
+    while (this.#unfinished.length > 0 && !this.#hasFailed) this.#finish(this.#unfinished.pop() as object);
     return copy;
   }
 
   /** Returns the copy of a value, which may be unfinished. */
   #copyOf(value: unknown): unknown {
+    if (typeof value === "function") return this.#fail(value);
     if (!isObject(value)) return value;
     let copy = this.#find(value);
     if (copy === undefined) {
@@ -140,7 +151,7 @@ export class RowCopier {
     if (this.#shared?.has(value)) return value;
     if (isPlainArray(value)) return this.#toFinish(value.slice());
     // Spreading keeps the hidden class, and keeps a field named __proto__ as a field.
-    if (this.#isRecord(value)) return hasMethods(value) ? value : this.#toFinish({ ...value });
+    if (this.#records.has(value)) return this.#toFinish({ ...value });
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (TYPED_PROTOTYPES.has(prototype) && extraKeys(value as Uint8Array).length === 0)
       return (value as Uint8Array).slice();
@@ -150,8 +161,7 @@ export class RowCopier {
     if (Array.isArray(value)) return this.#startDecoded(value);
     if (prototype === Object.prototype || prototype === null) return this.#startProperties(value, prototype);
     if (temporalTypeOf(value) !== undefined) return value;
-    if (!hasOnlyProperties(value)) return this.#startDecoded(value);
-    return this.#holdsOnlyData(value) ? this.#startProperties(value, prototype) : value;
+    return hasOnlyProperties(value) ? this.#startProperties(value, prototype) : this.#startDecoded(value);
   }
 
   #toFinish(copy: object): object {
@@ -159,12 +169,13 @@ export class RowCopier {
     return copy;
   }
 
-  /** Copies an object with any prototype and any kinds of properties. Like a decoded row, the copy is not frozen. */
+  /** Copies an object with any prototype and any kinds of data properties. Like a decoded row, the copy is not frozen. */
   #startProperties(value: object, prototype: object | null): object {
     const copy = Object.create(prototype) as Fields;
     for (const key of Reflect.ownKeys(value)) {
       const property = Object.getOwnPropertyDescriptor(value, key) as PropertyDescriptor;
-      if ("value" in property) property.writable = true;
+      if (!("value" in property)) return this.#fail(value);
+      property.writable = true;
       property.configurable = true;
       Object.defineProperty(copy, key, property);
     }
@@ -183,7 +194,7 @@ export class RowCopier {
     const keys = types.isTypedArray(original) ? extraKeys(original) : Reflect.ownKeys(original);
     for (const key of keys) {
       const part: unknown = Object.getOwnPropertyDescriptor(original, key)?.value;
-      if (isObject(part)) Object.defineProperty(copy, key, { value: this.#copyOf(part) });
+      if (isReference(part)) Object.defineProperty(copy, key, { value: this.#copyOf(part) });
     }
     // The methods of a subclass are the user's code.
     if (types.isMap(original)) {
@@ -201,7 +212,7 @@ export class RowCopier {
       this.#relink(copy);
     } else if (Array.isArray(copy)) {
       for (let i = 0; i < copy.length; i++) {
-        if (typeof copy[i] === "object") copy[i] = this.#copyOf(copy[i]);
+        if (isReference(copy[i])) copy[i] = this.#copyOf(copy[i]);
       }
     } else if (copy instanceof Map) {
       const entries = [...copy];
@@ -214,13 +225,13 @@ export class RowCopier {
     } else if (copy instanceof WithProperties) {
       for (const key of Reflect.ownKeys(copy.object)) {
         const part: unknown = Object.getOwnPropertyDescriptor(copy.object, key)?.value;
-        if (isObject(part)) copy.object[key] = this.#copyOf(part);
+        if (isReference(part)) copy.object[key] = this.#copyOf(part);
       }
     } else {
       const fields = copy as Fields;
       for (const name in fields) {
         const part = fields[name];
-        if (isObject(part) && Object.hasOwn(fields, name)) fields[name] = this.#copyOf(part);
+        if (isReference(part) && Object.hasOwn(fields, name)) fields[name] = this.#copyOf(part);
       }
     }
   }
@@ -231,38 +242,13 @@ export class RowCopier {
       return decodeValue(encodeValue(value, this.#classes), this.#classes) as object;
     } catch (error) {
       if (!VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) throw error;
-      return value;
+      return this.#fail(value);
     }
   }
 
-  /** Whether an instance is data. A client holds functions or handles somewhere, and must stay one object. */
-  #holdsOnlyData(instance: object): boolean {
-    if (this.#verified?.has(instance) === true) return true;
-    const reached = new Set([instance]);
-    for (const object of reached) {
-      const parts = partsOf(object);
-      if (parts === undefined && temporalTypeOf(object) === undefined && this.#decodedCopy(object) === object)
-        return false;
-      for (const part of parts ?? []) {
-        if (typeof part === "function") return false;
-        if (isObject(part) && this.#verified?.has(part) !== true) reached.add(part);
-      }
-    }
-    if (this.#verified === undefined) this.#verified = reached;
-    else for (const object of reached) this.#verified.add(object);
-    return true;
-  }
-
-  /** Whether a value is a plain object whose properties are all enumerable data properties with names. */
-  #isRecord(value: object): value is Fields {
-    if (hasHiddenClassOf(value, this.#examples)) return true;
-    if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-    for (const key of Reflect.ownKeys(value)) {
-      const property = Object.getOwnPropertyDescriptor(value, key) as PropertyDescriptor;
-      if (typeof key === "symbol" || property.enumerable !== true || !("value" in property)) return false;
-    }
-    if (this.#examples.length < EXAMPLES_MAX && hasDescriptiveHiddenClass(value)) this.#examples.push(value);
-    return true;
+  #fail<T>(value: T): T {
+    this.#hasFailed = true;
+    return value;
   }
 
   #find(original: object): object | undefined {
@@ -282,15 +268,19 @@ export class RowCopier {
     }
   }
 
-  #endRow(): void {
+  /** Returns whether the copy is whole. */
+  #endRow(): boolean {
+    const isWhole = !this.#hasFailed;
+    if (!isWhole) this.#unfinished.length = 0;
+    this.#hasFailed = false;
     while (this.#pairsEnd > 0) this.#pairs[--this.#pairsEnd] = undefined;
     this.#originalToCopy = undefined;
-    this.#verified = undefined;
     this.#shared = undefined;
+    return isWhole;
   }
 }
 
-/** Marks an unfinished copy that may have accessors, symbols or hidden properties. */
+/** Marks an unfinished copy that may have symbols or hidden properties. */
 class WithProperties {
   readonly object: Fields;
 
@@ -314,24 +304,6 @@ function isPlainArray(value: object): value is unknown[] {
   return Array.isArray(value) && isBareArray(value);
 }
 
-/** A closure would still refer to the original's parts. */
-function hasMethods(record: Fields): boolean {
-  for (const name in record) {
-    if (typeof record[name] === "function") return true;
-  }
-  return false;
-}
-
 function isBare(value: object): boolean {
   return Reflect.ownKeys(value).length === 0;
-}
-
-/** Returns the values that an object holds, or undefined if they cannot be listed. */
-function partsOf(object: object): Iterable<unknown> | undefined {
-  if (Array.isArray(object)) return Object.values(object);
-  if (object instanceof Set) return object;
-  if (object instanceof Map) return [...object.keys(), ...object.values()];
-  if (object instanceof Date || ArrayBuffer.isView(object)) return [];
-  if (!hasOnlyProperties(object)) return undefined;
-  return Reflect.ownKeys(object).map((key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value);
 }

@@ -4,7 +4,7 @@ import { ESCAPES, UNUSED } from "../../analysis/uses.js";
 import { CHUNK_ROWS } from "../../runtime/rows/chunked-rows.js";
 import { tuple } from "../ir/expression.js";
 import type { SinkFragments } from "../operator.js";
-import { repeatsObjects } from "../operator-registry.js";
+import { repeatedPartOf } from "../operator-registry.js";
 import type { OperatorEmitter } from "./operator-emitter.js";
 
 export type EndFragments = Omit<SinkFragments, "end"> & { end?(): string | undefined };
@@ -54,7 +54,7 @@ export function yieldPairBatches<P>(e: OperatorEmitter<P>): EndFragments {
   const yieldBatch = `yield t.batches.pairs(${keys}, ${values});`;
   return {
     // A join copies the rows that it makes of these pairs.
-    use: repeatsObjects(e.node) ? UNUSED : ESCAPES,
+    use: repeatedPartOf(e.node) === "row" ? UNUSED : ESCAPES,
     lower: (ir, row) => tuple(...ir.unpair(row)),
     row(row) {
       const [key, value] = e.pair(row).map((part) => e.code(part));

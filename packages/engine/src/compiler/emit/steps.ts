@@ -59,7 +59,7 @@ function emitCopy(fn: FunctionBuilder, { parts }: CopyStep): void {
   const results = parts.map(({ result }) => result.name);
   fn.w.block(`if (${parts.map(({ value, use }) => mayShare(value.name, use)).join(" || ")})`, () => {
     const copies = fn.fresh("copies");
-    fn.w.line(`const ${copies} = t.rows.copier.copyParts([${results.join(", ")}], ${uses});`);
+    fn.w.line(`const ${copies} = t.rows.copyParts([${results.join(", ")}], ${uses});`);
     fn.w.line(results.map((name, at) => `${name} = ${copies}[${at}];`).join(" "));
   });
 }

@@ -1,13 +1,13 @@
 import { hasSideEffects } from "../../analysis/effects.js";
 import { ESCAPES, mergeUses, UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
 import { type Expression, substitute, type Variable, variablesIn } from "../ir/expression.js";
-import { type CopyStep, inputsOf, type Pipeline, type Step } from "../ir/pipeline.js";
+import type { CopyStep, Pipeline, Step } from "../ir/pipeline.js";
 import type { Pass } from "./pass.js";
 
 /**
  * Removes the copy that follows an operator which can repeat an object, or limits it to the parts that escape.
  *
- * Precondition for removing it: the functions up to the next copy or the sink have no side effects, and the sink lets
+ * Precondition for removing it: the functions up to the sink have no side effects, and the sink lets
  * no part of the row escape. Otherwise a part is left out if the functions only read fixed paths of it. The objects
  * that those paths lead to are still copied.
  *
@@ -44,9 +44,7 @@ function isUntouched({ kind }: Use): boolean {
 }
 
 /** Returns the uses of variables through which a shared object could be modified, or such a change be seen. */
-function usesAfterCopy(later: readonly Step[], { output, outputUse }: Pipeline): (variable: Variable) => Use {
-  const nextCopy = later.findIndex(({ kind }) => kind === "copy");
-  const steps = nextCopy < 0 ? later : later.slice(0, nextCopy);
+function usesAfterCopy(steps: readonly Step[], { output, outputUse }: Pipeline): (variable: Variable) => Use {
   const isPure = steps.every(
     (step) => step.kind !== "custom" && (step.kind !== "call" || !hasSideEffects(step.callee)),
   );
@@ -60,9 +58,7 @@ function usesAfterCopy(later: readonly Step[], { output, outputUse }: Pipeline):
     else for (const variable of variablesIn(value)) add(variable, ESCAPES);
   };
   // After a function with side effects, whatever is passed on must show its changes.
-  const passedOn = nextCopy < 0 ? [output] : inputsOf(later[nextCopy] as Step);
-  const laterUse = nextCopy < 0 ? outputUse : UNUSED;
-  for (const value of passedOn) add(value, isPure ? laterUse : ESCAPES);
+  add(output, isPure ? outputUse : ESCAPES);
   for (const step of steps.toReversed()) {
     if (step.kind === "call") {
       if (isPure && isUntouched(useOf(step.result))) continue;
@@ -74,7 +70,10 @@ function usesAfterCopy(later: readonly Step[], { output, outputUse }: Pipeline):
       if (!elements.every(isUntouched)) add(step.row, { kind: "array", elements });
     } else if (step.kind === "custom") {
       add(step.row, ESCAPES);
-    } else if (step.kind === "unnest" && !isPure) {
+    } else if (step.kind === "copy") {
+      // A later copy is not made if a function has added something that cannot be copied.
+      for (const part of step.parts) add(part.value, useOf(part.result));
+    } else if (step.kind === "unnest" && !(isPure && isUntouched(useOf(step.result)))) {
       add(step.source, ESCAPES);
     }
   }

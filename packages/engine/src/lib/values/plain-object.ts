@@ -15,3 +15,8 @@ export function isDate(value: object): value is Date {
   if (value instanceof Date) return true;
   return Object.prototype.toString.call(value) === "[object Date]" && typeof (value as Date).getTime === "function";
 }
+
+/** Whether the value is an object or a function. */
+export function isReference(value: unknown): value is object {
+  return typeof value === "function" || (typeof value === "object" && value !== null);
+}

@@ -12,7 +12,6 @@ const barrierOperator = defineOperator<BarrierParams, PartitionOperator<BarrierP
   kind: "barrierMapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
   barrier: true,
   bindings: ({ f }) => [f],
   emit(e, next) {

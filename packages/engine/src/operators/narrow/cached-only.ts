@@ -12,7 +12,6 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   kind: "cachedOnly",
   label: "LocalCheckpointRDD",
   shape: "source",
-  repeatsObjects: false,
   mayRunAhead: true,
   partitions: (node) => node.params.numPartitions,
   input: ({ params: { rddId, version } }, partition) => ({

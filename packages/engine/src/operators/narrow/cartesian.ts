@@ -6,7 +6,7 @@ const cartesianOperator = defineOperator<object>({
   kind: "cartesian",
   label: "CartesianRDD",
   shape: "partition",
-  repeatsObjects: true,
+  repeats: "row",
   rereadsPartitions: true,
   partitions: (node, metadata) => metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),
   inputs(node, partition, metadata) {

@@ -9,7 +9,6 @@ const coalesceOperator = defineOperator<CoalesceParams>({
   kind: "coalesce",
   label: "CoalescedRDD",
   shape: "partition",
-  repeatsObjects: false,
   partitions: (node, metadata) => Math.min(node.params.numPartitions, metadata.numPartitions(node.inputs[0]!)),
   inputs(node, partition, metadata) {
     const parents = metadata.numPartitions(node.inputs[0]!);

@@ -13,7 +13,6 @@ const filterByRangeOperator = defineOperator<FilterByRangeParams>({
   kind: "filterByRange",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ lower, upper, compare }) => [lower, upper, compare],
   emit(e) {
     const compare =

@@ -9,7 +9,6 @@ const filterOperator = defineOperator<FilterParams>({
   kind: "filter",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

@@ -9,7 +9,6 @@ const flatMapOperator = defineOperator<FlatMapParams>({
   kind: "flatMap",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: true,
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

@@ -10,7 +10,6 @@ const keptCallsOperator = defineOperator<object>({
   kind: KEPT_CALLS_KIND,
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   lower: (_, row) => row,
 });
 

@@ -6,7 +6,6 @@ const keysOperator = defineOperator<object>({
   kind: "keys",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   lower: (ir, row) => ir.unpair(row)[0],
 });
 
@@ -14,7 +13,6 @@ const valuesOperator = defineOperator<object>({
   kind: "values",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   lower: (ir, row) => ir.unpair(row)[1],
 });
 
@@ -26,7 +24,6 @@ const keyByOperator = defineOperator<KeyByParams>({
   kind: "keyBy",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

@@ -13,7 +13,6 @@ const limitOperator = defineOperator<LimitParams, PartitionOperator<LimitParams>
   kind: "limit",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   async: true,
   bindings: ({ n }) => [n],
   codeParams: () => undefined,

@@ -25,7 +25,6 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
   kind: "mapAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
   async: true,
   bindings: ({ f, settings }) => [f, settings],
   tuningFields: CALL_TUNING_FIELDS,

@@ -12,7 +12,6 @@ export interface MapBatchesParams {
 const COMMON = {
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   partitions: sharedPartitions,
   bindings: ({ f }) => [f],
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),

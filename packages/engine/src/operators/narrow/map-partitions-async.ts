@@ -17,7 +17,6 @@ const operator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "mapPartitionsAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
   async: true,
   bindings: ({ f, options }) => [f, options],
   emit: (e, next) => e.iterate(`t.rows.mapPartitionAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, t.io)`, next),

@@ -9,7 +9,6 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -23,7 +22,6 @@ const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitionsWithIndex",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -37,7 +35,6 @@ const glomOperator = defineOperator<object>({
   kind: "glom",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   emit: (e, next) => next(e.assign(`[...${e.syncInput(0)}]`)),
 });
 
@@ -45,7 +42,6 @@ const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   kind: "onePerPartition",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);

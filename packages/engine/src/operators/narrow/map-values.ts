@@ -10,7 +10,6 @@ const mapValuesOperator = defineOperator<MapValuesParams>({
   kind: "mapValues",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lower(ir, row) {
     const [key, value] = ir.unpair(row);
@@ -22,7 +21,7 @@ const flatMapValuesOperator = defineOperator<MapValuesParams>({
   kind: "flatMapValues",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: true,
+  repeats: "key",
   bindings: ({ f }) => [f],
   lower(ir, row) {
     const [key, value] = ir.unpair(row);

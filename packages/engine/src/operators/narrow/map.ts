@@ -9,7 +9,6 @@ const mapOperator = defineOperator<MapParams>({
   kind: "map",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ f }) => [f],
   lower: (ir, row) => ir.call(0, [row]),
 });

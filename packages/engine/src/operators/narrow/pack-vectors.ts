@@ -5,7 +5,6 @@ const packVectorsOperator = defineOperator<object>({
   kind: "packVectors",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   emit(e, next) {
     const packer = e.let("packer", "t.batches.vectorPacker()");
     const emitBlock = () => next(e.assign(`${packer}.take()`));

@@ -10,7 +10,6 @@ const pipeOperator = defineOperator<PipeParams>({
   kind: "pipe",
   label: "PipedRDD",
   shape: "partition",
-  repeatsObjects: false,
   bindings: ({ command, env }) => [command, env],
   emit(e, next) {
     e.iterate(`t.files.pipe(${e.syncInput(0)}, ${e.binding(0)}, ${e.binding(1)})`, next);

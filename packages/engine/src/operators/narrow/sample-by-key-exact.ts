@@ -29,7 +29,7 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams, Partitio
   kind: "sampleByKeyExact",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
+  repeats: "row",
   countsInput: true,
   bindings: ({ seed }) => [seed],
   async prepare(node, tools): Promise<readonly [CountedInput, readonly (readonly Quota[])[]]> {

@@ -12,7 +12,6 @@ const sampleOperator = defineOperator<SampleParams>({
   kind: "sample",
   label: "PartitionwiseSampledRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ seed, from, until }) => [seed, from, until],
   emit(e) {
     const random = e.let("random");
@@ -36,7 +35,7 @@ const poissonSampleOperator = defineOperator<PoissonParams>({
   kind: "poissonSample",
   label: "PartitionwiseSampledRDD",
   shape: "row",
-  repeatsObjects: true,
+  repeats: "row",
   bindings: ({ seed, mean }) => [seed, mean],
   emit(e) {
     const random = e.let("random");
@@ -63,7 +62,7 @@ const sampleByKeyOperator = defineOperator<SampleByKeyParams>({
   kind: "sampleByKey",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: true,
+  repeats: "row",
   bindings: ({ seed, fractions }) => [seed, fractions],
   emit(e) {
     const random = e.let("random");

@@ -25,7 +25,7 @@ const slidingOperator = defineOperator<SlidingParams>({
   kind: "sliding",
   label: "SlidingRDD",
   shape: "partition",
-  repeatsObjects: true,
+  repeats: "row",
   countsInput: true,
   bindings: ({ size, step }) => [size, step],
   async prepare(node, tools): Promise<Prepared> {

@@ -17,7 +17,6 @@ const partitionerAwareUnionOperator = defineOperator<object>({
   kind: "partitionerAwareUnion",
   label: "PartitionerAwareUnionRDD",
   shape: "partition",
-  repeatsObjects: false,
   inputs: (node, partition) => [node.inputs.map((_, input) => ({ input, partition }))],
   emit: (e, next) => e.scanInput(0, next),
 });

@@ -27,7 +27,6 @@ const zipPartitionsOperator = defineOperator<ZipPartitionsParams>({
   kind: "zipPartitions",
   label: labelOfZip,
   shape: "partition",
-  repeatsObjects: true,
   bindings: ({ f }) => [f],
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
@@ -43,7 +42,6 @@ const zipOperator = defineOperator<object>({
   kind: "zip",
   label: labelOfZip,
   shape: "partition",
-  repeatsObjects: false,
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {

@@ -10,7 +10,6 @@ const zipWithIndexOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "zipWithIndex",
   label: "ZippedWithIndexRDD",
   shape: "partition",
-  repeatsObjects: false,
   countsInput: true,
   /** Counts every partition but the last to find each partition's starting index. */
   async prepare(node, tools): Promise<readonly [CountedInput, number[]]> {
@@ -34,7 +33,6 @@ const zipWithUniqueIdOperator = defineOperator<object>({
   kind: "zipWithUniqueId",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   lateBindings: (node, metadata) => [metadata.numPartitions(node)],
   emit(e) {
     const at = e.let("at");

@@ -46,7 +46,6 @@ const cogroupOperator = defineOperator<CogroupParams>({
   kind: "cogroup",
   label: "CoGroupedRDD",
   shape: "partition",
-  repeatsObjects: false,
   partitions,
   inputs,
   emit: (e, next) =>
@@ -65,7 +64,7 @@ const joinOperator = defineOperator<JoinParams>({
   kind: "join",
   label: "CoGroupedRDD",
   shape: "partition",
-  repeatsObjects: true,
+  repeats: "row",
   partitions,
   inputs,
   emit: emitHashJoin,
@@ -76,7 +75,7 @@ const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
   shape: "partition",
-  repeatsObjects: true,
+  repeats: "row",
   inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
   emit: emitHashJoin,
 });
@@ -137,7 +136,6 @@ const subtractByKeyOperator = defineOperator<CogroupParams>({
   kind: "subtractByKey",
   label: "SubtractedRDD",
   shape: "partition",
-  repeatsObjects: false,
   partitions,
   inputs,
   emit: (e, next) =>
@@ -150,7 +148,6 @@ const commonKeysOperator = defineOperator<CogroupParams>({
   kind: "commonKeys",
   label: "CoGroupedRDD",
   shape: "partition",
-  repeatsObjects: false,
   partitions,
   inputs,
   emit: (e, next) =>

@@ -90,7 +90,6 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   kind: "combineByKey",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), ...aggregatorBindings(params)],
   codeParams,
@@ -140,7 +139,6 @@ const combineLocallyOperator = defineOperator<CombineParams>({
   kind: "combineLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
   codeParams,
   emit(e, next) {

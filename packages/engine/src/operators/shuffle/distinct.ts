@@ -28,7 +28,6 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
   kind: "distinct",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   mayRunAhead: true,
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
@@ -68,7 +67,6 @@ const distinctLocallyOperator = defineOperator<object>({
   kind: "distinctLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   emit(e, next) {
     const set = emitKeySet(e);
     e.iterate(e.input(0), (row) => set.add(row, NO_VALUE, row));

@@ -35,7 +35,6 @@ const foldByPartitionOperator = defineOperator<FoldByPartitionParams, ExchangeOp
   kind: "foldByPartition",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   bindings: ({ numPartitions, merge, rows }) => [numPartitions, merge.f, merge.zero?.value, rows?.f, rows?.zero?.value],
   partitions: (node) => node.params.numPartitions,
   emitWrite(e) {

@@ -27,7 +27,6 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
   kind: "groupByKey",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,
@@ -51,7 +50,6 @@ const groupLocallyOperator = defineOperator<KeyedParams>({
   kind: "groupLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: false,
   emit(e, next) {
     const groups = emitGroups(e);
     e.iterate(e.input(0), (row) => groups.add(...e.pair(row)));

@@ -41,7 +41,6 @@ const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
   kind: "memoize.key",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   bindings: ({ key }) => (key === undefined ? [] : [key]),
   codeParams: ({ kind, key }) => (key === undefined ? `${kind} by row` : kind),
   async prepare({ inputs, params: { layout } }, tools) {
@@ -71,7 +70,6 @@ const callOperator = defineOperator<MemoizedParams, PartitionOperator<MemoizedPa
   kind: "memoize.call",
   label: "MemoizedRDD",
   shape: "partition",
-  repeatsObjects: false,
   async: true,
   bindings: ({ f, settings }) => [f, settings],
   tuningFields: CALL_TUNING_FIELDS,
@@ -86,7 +84,6 @@ const restoreOperator = defineOperator<RestoreParams, PartitionOperator<RestoreP
   kind: "memoize.restore",
   label: "MapPartitionsRDD",
   shape: "partition",
-  repeatsObjects: true,
   codeParams: ({ kind }) => kind,
   // A range partitioner has one partition even if the input has none.
   partitions: (node) => node.params.layout.numPartitions,

@@ -26,7 +26,6 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   kind: "partitionBy",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), params.order?.compare],
   lateBindings: partitioningLateBindings,

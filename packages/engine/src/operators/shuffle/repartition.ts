@@ -11,7 +11,6 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   kind: "repartition",
   label: "ShuffledRDD",
   shape: "exchange",
-  repeatsObjects: false,
   mayRunAhead: true,
   bindings: ({ numPartitions }) => [numPartitions],
   partitions: (node) => node.params.numPartitions,

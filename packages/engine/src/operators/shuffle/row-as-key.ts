@@ -6,7 +6,6 @@ const rowAsKeyOperator = defineOperator<object>({
   kind: "rowAsKey",
   label: "MapPartitionsRDD",
   shape: "row",
-  repeatsObjects: false,
   lower: (ir, row) => tuple(ir.materialize(row), constant(undefined)),
 });
 

@@ -13,7 +13,6 @@ const cursorOperator = defineOperator<CursorParams, SourceOperator<CursorParams>
   kind: "cursor",
   label: "ParallelCollectionRDD",
   shape: "source",
-  repeatsObjects: false,
   mayRunAhead: true,
   codeParams: () => undefined,
   prepare: (node, tools) => node.params.read(node.id, tools.signal),

@@ -24,7 +24,6 @@ function filesSource<P extends FilesParams>(
 ): Omit<SourceOperator<P>, "kind" | "label" | "emit"> {
   return {
     shape: "source",
-    repeatsObjects: false,
     countsAtRunTime: true,
     withParallelism: withSlots,
     prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>

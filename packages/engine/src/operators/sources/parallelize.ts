@@ -12,7 +12,6 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   kind: "parallelize",
   label: ({ params }) => (params.numSlices === 0 ? "EmptyRDD" : "ParallelCollectionRDD"),
   shape: "source",
-  repeatsObjects: false,
   mayRunAhead: true,
   codeParams: () => undefined,
   withParallelism: (params, numSlices) => (params.hasDefaultSlices ? { ...params, numSlices } : params),

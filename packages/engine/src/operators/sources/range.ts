@@ -18,7 +18,6 @@ const rangeOperator = defineOperator<RangeParams>({
   kind: "range",
   label: "RangeRDD",
   shape: "source",
-  repeatsObjects: false,
   mayRunAhead: true,
   bindings: ({ start, step, count, numSlices }) => [start, step, count, numSlices],
   codeParams: isCount,

@@ -13,7 +13,6 @@ export interface TextFileParams {
 const COMMON = {
   label: "HadoopRDD",
   shape: "source",
-  repeatsObjects: false,
   mayRunAhead: true,
   countsAtRunTime: true,
   withParallelism: withSlots,

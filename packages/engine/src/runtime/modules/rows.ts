@@ -3,6 +3,7 @@
 import type { ClassRegistry } from "../../columnar/types.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
+import type { Use } from "../../lib/values/use.js";
 import { callMemoized, memoHash } from "../calls/call-memoized.js";
 import { callRows } from "../calls/call-rows.js";
 import type { CallSettings } from "../calls/caller.js";
@@ -18,6 +19,9 @@ type Call = (argument: unknown) => unknown;
 
 const ARRAY_ITERATOR = Array.prototype[Symbol.iterator];
 
+/** Reading the clock takes as long as a small copy, so one of this many is timed. A prime avoids the periods of the data. */
+const COPIES_PER_SAMPLE = 17;
+
 export class TaskRows {
   readonly arrayIterator = ARRAY_ITERATOR;
   readonly emptyChunk = emptyChunk;
@@ -30,11 +34,23 @@ export class TaskRows {
   readonly copier: RowCopier;
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
+  #copyCount = 0;
 
   constructor(io: TaskIo, classes: ClassRegistry, captured: CapturedObjects | undefined) {
     this.copier = new RowCopier(classes, captured);
     this.#io = io;
     this.#classes = classes;
+  }
+
+  /** Copies the repeated parts of a row, and estimates the time that this takes. */
+  copyParts(parts: unknown[], uses: readonly Use[]): unknown[] {
+    this.#copyCount++;
+    if (this.#copyCount % COPIES_PER_SAMPLE !== 0) return this.copier.copyParts(parts, uses);
+    const { metrics, now } = this.#io;
+    const startMs = now();
+    const copies = this.copier.copyParts(parts, uses);
+    metrics.copyMs = (metrics.copyMs ?? 0) + COPIES_PER_SAMPLE * (now() - startMs);
+    return copies;
   }
 
   /** Returns an iterator over the individual rows of `chunks`. */

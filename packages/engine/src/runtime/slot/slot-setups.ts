@@ -18,7 +18,7 @@ type Setup = readonly [run: () => unknown, dispose: ((value: unknown) => unknown
 
 const idToResult = new Map<number, unknown>();
 
-/** The data of the results, until a change has been reported. */
+/** The data of the results. */
 export const watchedSetupData = new Set<SetupData>();
 
 export function hasPendingSetups(ids: readonly number[]): boolean {

@@ -13,16 +13,12 @@ import { isPlainObject } from "../../lib/values/plain-object.js";
 import { Broadcast } from "../../lineage/broadcast.js";
 import { watchedSetupData } from "../slot/slot-setups.js";
 import type { CodeHost } from "../stage-runner.js";
+import { CheckBudget } from "./check-budget.js";
 import type { BroadcastCopy } from "./task-handles.js";
-
-/** The values that a slot reads for one stage. Small captures are thus watched in many tasks, and large ones in the first. */
-const STAGE_VALUES_MAX = 4_000;
 
 /** Each check reads the watched values again, so a task that opens a connection for each row pays only for its first ones. */
 const CONNECTIONS_MAX = 32;
 
-/** Reading the variables of a closure takes about as long as reading this many values. */
-const CLOSURE_COST = 500;
 /** The functions of one value whose variables are read. A generator has one function, or a few that share its state. */
 const CLOSURES_MAX = 2;
 
@@ -39,12 +35,8 @@ const ADVICE: Readonly<Record<Purpose, string>> = {
     "To keep a table of remembered results between tasks, create it with vc.resource. To count, use an accumulator",
 };
 
-/** What is left of a stage's allowance, which its tasks in one slot share. */
-export class WatchBudget {
-  valuesLeft = STAGE_VALUES_MAX;
-  /** The results of `vc.setup` have an allowance of their own, so that a large table does not hide a captured counter. */
-  setupValuesLeft = STAGE_VALUES_MAX;
-}
+/** A broadcast belongs to the slot, so one snapshot serves all of its tasks. */
+const broadcastToSnapshot = new WeakMap<BroadcastCopy, StateSnapshot>();
 
 interface Watch {
   readonly variable: WatchedVariable;
@@ -53,25 +45,33 @@ interface Watch {
   readonly subject: "captured" | "broadcast" | "created";
   /** Reads variables that no object holds into the stand-ins that the snapshot has for them. */
   readonly refresh?: () => void;
+  readonly onChange?: () => void;
 }
 
 /** Watches the variables of one task. */
 export class StateWatch {
-  readonly #budget: WatchBudget;
+  readonly #now: () => number;
   readonly #host: Pick<CodeHost, "closureOf">;
   readonly #watches: Watch[] = [];
   readonly #seen = new Set<object>();
   readonly #broadcastIdToVariable = new Map<number, WatchedVariable>();
+  /** The places of all variables, which tell the code of this task from other code. */
+  #places = "";
   #connectionCount = 0;
 
-  constructor(budget: WatchBudget, host: Pick<CodeHost, "closureOf">) {
+  constructor(now: () => number, host: Pick<CodeHost, "closureOf">) {
     this.#host = host;
-    this.#budget = budget;
+    this.#now = now;
   }
 
   /** Call it before any user code has run on the value. */
   readonly onVariable: OnVariable = (variable, valueOf) => {
-    if (this.#budget.valuesLeft <= 0) return;
+    this.#places += variable.place;
+    const budget = this.#budgetOf({ variable, subject: "captured" });
+    if (budget.allowsCheck) budget.spend(() => this.#watchVariable(variable, valueOf));
+  };
+
+  #watchVariable(...[variable, valueOf]: Parameters<OnVariable>): void {
     const value = variable.node === undefined ? undefined : valueOf(variable.node);
     const packageValues = variable.packageNodes.map(valueOf);
     if (variable.globalKey !== undefined) {
@@ -81,14 +81,18 @@ export class StateWatch {
     } else {
       this.#add({ variable, snapshot: new StateSnapshot(value, packageValues, this.#seen), subject: "captured" });
     }
-  };
+  }
 
   /** Call it when the task first reads a broadcast. */
-  readonly onBroadcast = (id: number, { value, variables, packageVariables }: BroadcastCopy): void => {
+  readonly onBroadcast = (id: number, copy: BroadcastCopy): void => {
     const variable = this.#broadcastIdToVariable.get(id);
-    if (variable === undefined || this.#budget.valuesLeft <= 0) return;
-    const snapshot = new StateSnapshot([value, ...variables], packageVariables, this.#seen);
-    this.#add({ variable, snapshot, subject: "broadcast" });
+    if (variable === undefined) return;
+    const { value, variables, packageVariables } = copy;
+    const snapshot =
+      broadcastToSnapshot.get(copy) ?? new StateSnapshot([value, ...variables], packageVariables, new Set());
+    broadcastToSnapshot.set(copy, snapshot);
+    const watch: Watch = { variable, snapshot, subject: "broadcast", onChange: () => broadcastToSnapshot.delete(copy) };
+    if (this.#budgetOf(watch).allowsCheck) this.#add(watch);
   };
 
   /** Call it when a socket has connected. A broadcast or a created value may belong to the slot, and have connections. */
@@ -99,6 +103,7 @@ export class StateWatch {
       ({ snapshot, subject }) => subject === "captured" && snapshot.packagesHold(socket),
     );
     if (holder === undefined) return undefined;
+    this.#budgetOf(holder).renew();
     return new VolleyError(
       "CLOSURE_CAPTURE",
       `a function captures ${holder.variable.label}, which opens connections and cannot be sent to an executor: each task would have a copy with connections of its own. Create it in vc.setup(() => ...), or in vc.resource if the driver must not create it.`,
@@ -142,7 +147,6 @@ export class StateWatch {
     const refresh = () => {
       for (const [index, scope] of scopes.entries()) Object.assign(scope, this.#host.closureOf?.(closures[index]!));
     };
-    this.#budget.valuesLeft -= closures.length * CLOSURE_COST;
     const snapshot = new StateSnapshot(undefined, [created, ...scopes], this.#seen);
     this.#add({ variable, snapshot, subject: "created", refresh });
   }
@@ -152,29 +156,34 @@ export class StateWatch {
       if (object instanceof Broadcast) this.#broadcastIdToVariable.set(object.id, watch.variable);
     }
     this.#watches.push(watch);
-    this.#budget.valuesLeft -= watch.snapshot.cost;
   }
 
   /** Call it while the task is still the running one. */
   warnOfChanges(): void {
     for (const watch of this.#watches) {
-      watch.refresh?.();
-      const changed = watch.snapshot.findChange(watch.variable.isWritten);
+      const budget = this.#budgetOf(watch);
+      const changed = budget.spend(() => {
+        watch.refresh?.();
+        return watch.snapshot.findChange(watch.variable.isWritten);
+      });
       if (changed === undefined) continue;
+      budget.renew();
+      watch.onChange?.();
       const { purpose } = watch.variable;
       warnOnce(warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
     }
-    if (this.#budget.setupValuesLeft > 0) this.#warnOfChangedSetups();
+    for (const data of watchedSetupData) {
+      const budget = CheckBudget.of(data.site + this.#places, this.#now);
+      if (!budget.allowsCheck || !budget.spend(() => data.hasChanged())) continue;
+      budget.renew();
+      warnOnce(
+        `a task modifies data in the result of ${data.site}, which other rows and the later tasks of the same slot share, so results depend on where tasks run. Copy the data before you change it. Keep state that is meant to change in vc.resource, and a count in an accumulator`,
+      );
+    }
   }
 
-  #warnOfChangedSetups(): void {
-    for (const data of watchedSetupData) {
-      this.#budget.setupValuesLeft -= data.cost;
-      const warning = data.findChange();
-      if (warning === undefined) continue;
-      watchedSetupData.delete(data);
-      warnOnce(warning);
-    }
+  #budgetOf({ variable, subject }: Pick<Watch, "variable" | "subject">): CheckBudget {
+    return CheckBudget.of(`${subject === "broadcast"} ${variable.label} ${variable.place}`, this.#now);
   }
 }
 

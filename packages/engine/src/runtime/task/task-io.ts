@@ -147,6 +147,8 @@ export interface TaskMetrics {
   cacheHits: number;
   cacheMisses: number;
   resultBytes: number;
+  /** The estimated time for copying the values that joins and similar operators repeat. */
+  copyMs?: number;
   /** The rows of asynchronous operators whose calls succeeded, whose calls failed, and that had a stored result. */
   rowsDone?: number;
   rowsFailed?: number;
@@ -178,6 +180,8 @@ export interface TaskIo {
   readonly spills: SpillHistory;
   readonly metrics: TaskMetrics;
   readonly cancellation?: TaskCancellation;
+  /** Reads a monotonic clock, in milliseconds. */
+  readonly now: () => number;
   /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
   readonly inputFile?: string | undefined;
   /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
