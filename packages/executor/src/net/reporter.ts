@@ -61,6 +61,11 @@ export interface ReporterHost {
   driverGone(error: VolleyError): void;
 }
 
+/** `unregistered -> waiting <-> sending`, and from each of them to `stopped`. Only `waiting` has a timer. */
+type State =
+  | { readonly kind: "unregistered" | "sending" | "stopped" }
+  | { readonly kind: "waiting"; readonly untilMs: number; readonly cancel: () => void };
+
 export class Reporter {
   readonly #client: DriverClient;
   readonly #identity: ReporterIdentity;
@@ -80,19 +85,15 @@ export class Reporter {
   #decommissionDeadline: number | undefined;
   /** Called when the driver has acknowledged that this executor is exiting. */
   #onExitAcknowledged: (() => void) | undefined;
-  #epoch: number | undefined;
+  #state: State = { kind: "unregistered" };
+  #registration = { epoch: 0, heartbeatIntervalMs: 0 };
   #seq = 0;
-  #busy = false;
-  #pumpScheduled = false;
-  #batchTimer: NodeJS.Timeout | undefined;
-  #backlogTimer: NodeJS.Timeout | undefined;
-  #heartbeatDue = false;
+  /** The first report from this `performance.now()` timestamp on carries the executor's status. */
+  #heartbeatDueMs = 0;
   /** Resolves the launch response that is waiting for the next report. */
   #resolvePiggyback: ((report: Report | undefined) => void) | undefined;
   /** The last piggybacked report, kept until the driver acknowledges it. */
   #piggybacked: Report | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #stopped = false;
 
   constructor(
     client: DriverClient,
@@ -108,9 +109,9 @@ export class Reporter {
 
   /** Starts reporting, once the executor has registered with the driver. */
   start(epoch: number, heartbeatIntervalMs: number): void {
-    this.#epoch = epoch;
-    this.#timer = setInterval(() => this.#heartbeat(), heartbeatIntervalMs);
-    this.#pump();
+    this.#registration = { epoch, heartbeatIntervalMs };
+    this.#heartbeatDueMs = performance.now() + heartbeatIntervalMs;
+    if (this.#state.kind === "unregistered") this.#flush();
   }
 
   /** Resolves with a report to piggyback on a launch response, if all tasks finish within `PIGGYBACK_WAIT_MS`. */
@@ -132,39 +133,38 @@ export class Reporter {
   }
 
   #heartbeat(): void {
-    this.#heartbeatDue = true;
-    this.#pump();
+    this.#heartbeatDueMs = 0;
+    if (this.#state.kind === "waiting") this.#flush();
   }
 
   task(report: TaskReport): void {
     this.#tasks.push(report);
     if (report.end.outcome === "succeeded" && this.#host.hasBacklog())
-      this.#backlogTimer ??= setTimeout(() => this.#pump(), BACKLOG_DELAY_MS);
-    else this.#pumpSoon();
+      this.#flushWithin(BACKLOG_DELAY_MS);
+    else this.#flushSoon();
   }
 
   block(change: BlockChange): void {
     this.#blocks.push(change);
-    this.#pumpSoon();
+    this.#flushSoon();
   }
 
   /** Marks this executor as decommissioning in all further reports, so that the driver stops using its slots. */
   leaving(graceMs: number): void {
     this.#decommissionDeadline = performance.now() + graceMs;
-    this.#heartbeatDue = true;
-    this.#pump();
+    this.#heartbeat();
   }
 
   released(release: LockRelease): void {
     this.#released.push(release);
-    this.#pumpSoon();
+    this.#flushSoon();
   }
 
   /** Output is sent no later than the end of the task that printed it. */
   output(text: string): void {
     if (this.#output.length < OUTPUT_BURST) this.#outputTime = performance.now();
     this.#output += this.#outputLimiter.take(text, this.#outputTime);
-    this.#pumpSoon();
+    this.#flushSoon();
   }
 
   /** The profile is sent with the end of its task. */
@@ -174,64 +174,65 @@ export class Reporter {
 
   moved(move: OutputMove): void {
     this.#moved.push(move);
-    this.#pumpSoon();
+    this.#flushSoon();
   }
 
   /** Resolves when all pending events have been delivered and the driver knows that this executor is exiting. */
   left(): Promise<void> {
     return new Promise((resolve) => {
       this.#onExitAcknowledged = resolve;
-      this.#pump();
+      this.#flushWithin(0);
     });
   }
 
   stop(): void {
-    this.#stopped = true;
-    clearInterval(this.#timer);
+    this.#enter({ kind: "stopped" });
   }
 
-  #pumpSoon(): void {
-    if (this.#pumpScheduled) return;
-    if (this.#host.expectsMoreResults()) {
-      this.#batchTimer ??= setTimeout(() => this.#pump(), BATCH_DELAY_MS);
-      return;
-    }
-    this.#pumpScheduled = true;
-    setImmediate(() => {
-      this.#pumpScheduled = false;
-      this.#pump();
-    });
+  #flushSoon(): void {
+    this.#flushWithin(this.#host.expectsMoreResults() ? BATCH_DELAY_MS : 0);
   }
 
-  #pump(): void {
-    clearTimeout(this.#batchTimer);
-    clearTimeout(this.#backlogTimer);
-    this.#batchTimer = undefined;
-    this.#backlogTimer = undefined;
-    if (this.#busy || this.#stopped || this.#epoch === undefined) return;
-    const isQuiet = this.#tasks.length + this.#blocks.length + this.#moved.length + this.#released.length === 0;
-    if (isQuiet && this.#output === "" && !this.#heartbeatDue && this.#onExitAcknowledged === undefined) return;
-    if (this.#resolvePiggyback !== undefined) {
-      const report =
-        this.#host.expectsMoreResults() || this.#decommissionDeadline !== undefined
-          ? undefined
-          : this.#compose(this.#epoch);
-      this.#piggyback(report);
-      if (report !== undefined) return;
+  /** In any other state than `waiting`, the next transition sends what has been collected. */
+  #flushWithin(delayMs: number): void {
+    const state = this.#state;
+    if (state.kind === "waiting" && performance.now() + delayMs < state.untilMs) this.#wait(delayMs);
+  }
+
+  #wait(delayMs: number): void {
+    const cancel = after(delayMs, () => this.#flush());
+    this.#enter({ kind: "waiting", untilMs: performance.now() + delayMs, cancel });
+  }
+
+  #enter(state: State): void {
+    if (this.#state.kind === "waiting") this.#state.cancel();
+    this.#state = state;
+  }
+
+  /** Sends the next report, or waits for the next heartbeat if there is nothing to report. */
+  #flush(): void {
+    if (this.#hasNews && this.#resolvePiggyback !== undefined) {
+      const fits = !this.#host.expectsMoreResults() && this.#decommissionDeadline === undefined;
+      this.#piggyback(fits ? this.#compose() : undefined);
     }
-    this.#busy = true;
-    this.#send(this.#epoch).then(
+    if (!this.#hasNews) return this.#wait(this.#heartbeatDueMs - performance.now());
+    this.#enter({ kind: "sending" });
+    this.#send().then(
       () => {
-        this.#busy = false;
-        this.#pump();
+        if (this.#state.kind === "sending") this.#flush();
       },
       (error: unknown) => {
-        this.#busy = false;
-        if (this.#stopped) return;
+        if (this.#state.kind === "stopped") return;
+        this.stop();
         const gone = VolleyError.is(error) ? error : new VolleyError("INTERNAL", String(error), { cause: error });
         this.#host.driverGone(gone);
       },
     );
+  }
+
+  get #hasNews(): boolean {
+    if (this.#onExitAcknowledged !== undefined || performance.now() >= this.#heartbeatDueMs) return true;
+    return [this.#tasks, this.#blocks, this.#moved, this.#released, this.#output].some(({ length }) => length > 0);
   }
 
   #piggyback(report: Report | undefined): void {
@@ -240,8 +241,8 @@ export class Reporter {
     this.#resolvePiggyback = undefined;
   }
 
-  async #send(epoch: number): Promise<void> {
-    const report = this.#compose(epoch);
+  async #send(): Promise<void> {
+    const report = this.#compose();
     // The piggybacked report is unacknowledged, so resend it first to keep reports in order.
     if (this.#piggybacked !== undefined) await this.#deliver(this.#piggybacked);
     this.#piggybacked = undefined;
@@ -249,7 +250,10 @@ export class Reporter {
     if (report.request.leaving?.hasLeft === true) this.#finishExit();
   }
 
-  #compose(epoch: number): Report {
+  #compose(): Report {
+    const { epoch, heartbeatIntervalMs } = this.#registration;
+    const isHeartbeat = performance.now() >= this.#heartbeatDueMs;
+    if (isHeartbeat) this.#heartbeatDueMs = performance.now() + heartbeatIntervalMs;
     const { tasks, frames } = this.#takeTasks();
     const deadline = this.#decommissionDeadline;
     const hasLeft = this.#onExitAcknowledged !== undefined && this.#tasks.length === 0;
@@ -259,7 +263,7 @@ export class Reporter {
       seq: this.#seq++,
       tasks,
       blocks: this.#blocks,
-      ...(this.#heartbeatDue ? { status: this.#host.status() } : {}),
+      ...(isHeartbeat ? { status: this.#host.status() } : {}),
       ...(this.#moved.length > 0 ? { moved: this.#moved } : {}),
       ...(this.#released.length > 0 ? { released: this.#released } : {}),
       ...(this.#output === "" ? {} : { output: this.#output }),
@@ -275,13 +279,12 @@ export class Reporter {
     this.#released = [];
     this.#profiles.clear();
     this.#output = "";
-    this.#heartbeatDue = false;
     return { request, frames };
   }
 
   async #deliver({ request, frames }: Report): Promise<void> {
     const firstTry = performance.now();
-    while (!this.#stopped) {
+    while (this.#state.kind !== "stopped") {
       try {
         await this.#client.report(request, frames);
         return;
@@ -295,8 +298,7 @@ export class Reporter {
   }
 
   #finishExit(): void {
-    this.#stopped = true;
-    clearInterval(this.#timer);
+    this.stop();
     this.#onExitAcknowledged?.();
   }
 
@@ -315,4 +317,14 @@ export class Reporter {
     this.#tasks = this.#tasks.slice(taken);
     return { tasks, frames };
   }
+}
+
+/** Returns a function that cancels the call. A timer would wait a millisecond even for no delay. */
+function after(delayMs: number, call: () => void): () => void {
+  if (delayMs > 0) {
+    const timer = setTimeout(call, delayMs);
+    return () => clearTimeout(timer);
+  }
+  const immediate = setImmediate(call);
+  return () => clearImmediate(immediate);
 }
