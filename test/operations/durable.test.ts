@@ -27,6 +27,7 @@ import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-durable-"));
+const REUSED = expect.stringMatching(/reuses .* partitions in .* not compared.*new revision/);
 let paths = 0;
 const newPath = () => join(root, `path-${paths++}`);
 const rowsIn = (path: string) => join(path, String(readdirSync(path)[0]));
@@ -69,7 +70,7 @@ describe("durable", () => {
       [4, 5],
       [6, 7],
     ]);
-    expect([Number(calls.value), warnings]).toEqual([2, []]);
+    expect([Number(calls.value), warnings]).toEqual([2, [expect.stringContaining("reuses 3 of 4 partitions")]]);
   });
 
   it.each([
@@ -91,10 +92,10 @@ describe("durable", () => {
     const warnings = warningsOf(vc);
     await run(before);
     await run(structuredClone(before));
-    expect([warnings, readdirSync(path).length]).toEqual([[], 1]);
+    expect([warnings, readdirSync(path).length]).toEqual([[REUSED], 1]);
     expect(await run(after)).toEqual([{ value: after }]);
     expect(await run(after)).toEqual([{ value: after }]);
-    expect(warnings).toEqual([expect.stringMatching(/because map .*durable\.test\.ts.*has changed/)]);
+    expect(warnings).toEqual([REUSED, expect.stringMatching(/because map .*durable\.test\.ts.*has changed/)]);
   });
 
   it("keeps the finished partitions for the revision that its warning gives", async () => {
@@ -373,7 +374,7 @@ describe("durable", () => {
     expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/cannot compare .* reads the clock/)));
   });
 
-  it("warns when it reuses rows although a function or vc.setup reads a file that was not added", async () => {
+  it("says that it reuses rows, unless it has a revision", async () => {
     const file = newPath();
     writeFileSync(file, "2");
     const context = await VolleyContext.create({ master: "local[1]" });
@@ -386,7 +387,7 @@ describe("durable", () => {
       await rows.durable(path, { revision });
       return warnings.splice(0);
     };
-    const warning = [expect.stringMatching(/read with readFileSync have changed.*vc.addFile/)];
+    const warning = [REUSED];
     const read = context.range(0, 3).map((id) => id * Number(readFileSync(file, "utf8")));
     expect(await warningsOfRerun(read)).toEqual(warning);
     expect(await warningsOfRerun(read, "v1")).toEqual([]);
@@ -394,7 +395,7 @@ describe("durable", () => {
     const converted = context.range(0, 3).map((id) => id * rates.euro);
     expect(await warningsOfRerun(converted)).toEqual(warning);
     context.addFile(file);
-    expect(await warningsOfRerun(converted)).toEqual([]);
+    expect(await warningsOfRerun(converted)).toEqual(warning);
   });
 
   it("recognizes a query of an RDD, although other slots plan it in another way", async () => {

@@ -192,7 +192,7 @@ it("rejects a second application on a local path until the first has stopped", a
   expect(await run(second)).toBe(3);
 });
 
-it("warns when a later run reuses results although the function reads a file that was not added", async () => {
+it("says that a later run reuses results, however the function reads its files", async () => {
   const prompt = join(temporaryDirectory(), "prompt.txt");
   async function readWhole(id: number): Promise<string> {
     return `${readFileSync(prompt, "utf8")} ${id}`;
@@ -218,10 +218,10 @@ it("warns when a later run reuses results although the function reads a file tha
     }
     return runs;
   }
-  const unseen = (reader: string) => [expect.stringMatching(`read with ${reader} have changed.*vc.addFile`)];
-  expect(await warningsOfRuns(readWhole, false)).toEqual([[], unseen("readFileSync"), unseen("readFileSync")]);
-  expect(await warningsOfRuns(readByLine, false)).toEqual([[], unseen("readLines"), unseen("readLines")]);
-  expect(await warningsOfRuns(readWhole, true)).toEqual([[], [], [expect.stringContaining("has changed since")]]);
+  const reused = [expect.stringMatching(/reuses up to 1 result of an earlier run from .* not compared.*new path/)];
+  expect(await warningsOfRuns(readWhole, false)).toEqual([[], reused, reused]);
+  expect(await warningsOfRuns(readByLine, false)).toEqual([[], reused, reused]);
+  expect(await warningsOfRuns(readWhole, true)).toEqual([[], reused, [expect.stringContaining("has changed since")]]);
 });
 
 it("gives tasks access only to the subdirectory of results", async () => {

@@ -56,11 +56,11 @@ export class Files implements FileServices {
       currentEnvironment(driver.config, this.#parts.closures.setups.ids).variables,
     );
     fingerprint.add("function", String(site), fingerprint.hashOfValue(f, site));
-    const { hash, fileReader } = await fingerprint.finish();
+    const { hash } = await fingerprint.finish();
     const source = hash.slice(0, 8);
     const directory = this.fileSystem.directory(path);
     // Executors get no access to the lock, or to other files that the user keeps in the directory.
     const { handle } = this.fileSystem.directory(`${directory.path}/${RESULTS_DIRECTORY}`);
-    return { memoId: await driver.memos.open(directory, { source, site, fileReader }), directory: handle, source };
+    return { memoId: await driver.memos.open(directory, { source, site }), directory: handle, source };
   }
 }

@@ -94,7 +94,6 @@ class DurableRun {
     const rowsIn = (found: DurableContents) => (missingIn(found).length === 0 ? found.completed : undefined);
     const missing = missingIn(contents);
     this.#report(directory, contents, total, missing.length);
-    if (contents.completed !== undefined || contents.partitions.size > 0) this.#warnOfUnseenFiles(code);
 
     const counts = new BadRecordCounts(code.badRecordIds, parts.closures);
     const writer = new DurableWriter(parts, { ...this.#request, node: root }, directory, counts);
@@ -194,18 +193,17 @@ class DurableRun {
       );
   }
 
-  #warnOfUnseenFiles({ fileReader }: DurableCode): void {
-    if (fileReader === undefined || this.#revision !== undefined) return;
-    this.#log(
-      "warn",
-      `${this.#request.site} reuses the rows of an earlier run, but cannot tell whether the files that your functions or vc.setup read with ${fileReader} have changed. Declare them with vc.addFile, or pass the option revision`,
-    );
-  }
-
   #report({ path }: DurableDirectory, contents: DurableContents, total: number | undefined, missing: number): void {
     const { site } = this.#request;
-    if (total !== undefined) this.#log("info", `${site} reuses ${total - missing} of ${total} partitions in ${path}`);
-    else if (contents.completed !== undefined) this.#log("info", `${site} reuses all partitions in ${path}`);
+    const isReused = total === undefined ? contents.completed !== undefined : missing < total;
+    const count = total === undefined ? "all" : `${total - missing} of ${total}`;
+    const reuse = `${site} reuses ${count} partitions in ${path}`;
+    if (isReused && this.#revision === undefined)
+      this.#log(
+        "warn",
+        `${reuse} from an earlier run. Files and services that your functions read are not compared. To compute the rows again, pass a new revision`,
+      );
+    else if (isReused || total !== undefined) this.#log("info", reuse);
     else
       this.#log(
         "info",

@@ -6,7 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { basename, sep } from "node:path";
-import { calleeOf, nameOf } from "@volley/engine/analysis/member-names.js";
+import { nameOf } from "@volley/engine/analysis/member-names.js";
 import { EnvelopeReader } from "@volley/engine/closure/envelope-reader.js";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
@@ -44,26 +44,13 @@ export interface Fingerprint {
   /** Sixteen hexadecimal digits. */
   readonly hash: string;
   readonly parts: readonly CodePart[];
-  /** Names a function with which the user's code reads files, if the program has added none that could be compared. */
-  readonly fileReader: string | undefined;
 }
-
-/** The functions of `node:fs` and its file handles that return the contents of a file. Their names decide only about a warning. */
-const FILE_READERS: ReadonlySet<string> = new Set([
-  "readFile",
-  "readFileSync",
-  "createReadStream",
-  "readLines",
-  "readSync",
-  "openAsBlob",
-]);
 
 export class CodeFingerprint implements HashContext {
   /** The accumulators that receive bad records, in an order that is the same in every run. */
   readonly badRecordIds = new Set<number>();
   /** Names some code or value that could not be read, and so cannot be compared. */
   lostCode: string | undefined;
-  #fileReader: string | undefined;
   readonly #parts: FingerprintParts;
   readonly #added: { key: string; name: string; value: string }[] = [];
   readonly #bytesToReader = new Map<Uint8Array, EnvelopeReader>();
@@ -110,7 +97,6 @@ export class CodeFingerprint implements HashContext {
     const loaded = await describeLoadedCode(this.#modules, addedCode);
     this.lostCode ??= loaded.unknown;
     this.#addVariables(SourceCode.environmentReads(loaded.sources.map((code) => ({ code }))), loaded.sources);
-    this.#findFileReader(loaded.sources);
     const shared = [...this.#variables].flatMap((name): [string, string][] => {
       const value = this.#environment[name];
       return value === undefined ? [] : [[`the environment variable ${name}`, value]];
@@ -121,7 +107,6 @@ export class CodeFingerprint implements HashContext {
     return {
       hash: sha256(JSON.stringify(this.#added.map(({ key, value }) => [key, value]))).slice(0, 16),
       parts: this.#added.map(({ key, name, value }) => ({ key, name, hint: sha256(value).slice(0, 3) })),
-      fileReader: addedCode.files.length === 0 ? this.#fileReader : undefined,
     };
   }
 
@@ -137,16 +122,7 @@ export class CodeFingerprint implements HashContext {
       .filter(({ file }) => !isPackageFile(file))
       .map(({ text }) => SourceCode.ofFunction(text));
     this.#addVariables(variables, own);
-    this.#findFileReader(own);
     return reader;
-  }
-
-  #findFileReader(sources: readonly SourceCode[]): void {
-    for (const code of sources) {
-      if (![...FILE_READERS].some((name) => code.text.includes(name))) continue;
-      const called = code.collect((node) => (node.type === "CallExpression" ? nameOf(calleeOf(node)) : undefined));
-      this.#fileReader ??= evenIfIncomplete(called).find((name) => FILE_READERS.has(name));
-    }
   }
 
   #addVariables(named: Answer<string>, sources: readonly SourceCode[]): void {

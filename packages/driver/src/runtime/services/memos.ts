@@ -25,8 +25,6 @@ interface MemoizedFunction {
   /** The fingerprint of the function. */
   readonly source: string;
   readonly site: CallSite;
-  /** Names a function with which it reads files that the fingerprint does not cover. */
-  readonly fileReader: string | undefined;
 }
 
 interface OpenMemo {
@@ -68,24 +66,25 @@ export class Memos {
         this.#warn(
           `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
         );
-      else await this.#warnOfStaleResults(directory, memoized);
+      else await this.#reportStoredResults(directory, memoized);
     }
     return memoId;
   }
 
-  async #warnOfStaleResults(
+  async #reportStoredResults(
     directory: StorageDirectory,
-    { source, site, fileReader }: MemoizedFunction,
+    { source, site }: MemoizedFunction,
   ): Promise<void> {
     const { path } = directory;
     const files = await listFiles(directory);
+    const count = files.reduce((sum, { results }) => sum + results, 0);
     if (files.some((file) => file.source !== source))
       this.#warn(
         `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
       );
-    else if (files.length > 0 && fileReader !== undefined)
+    else if (count > 0)
       this.#warn(
-        `${site} uses the results that are stored in ${path}, but cannot tell whether the files that your functions or vc.setup read with ${fileReader} have changed. If they have, choose a new path for memoize. To have them compared, declare them with vc.addFile`,
+        `${site} reuses up to ${count} ${count === 1 ? "result" : "results"} of an earlier run from ${path}. Files and services that your functions read are not compared. To compute the results again, choose a new path for memoize`,
       );
   }
 
