@@ -65,7 +65,15 @@ const SECTIONS = {
   ].map((name) => `libraries/${name}`),
   Clusters: ["cluster", "kubernetes", "spark-cluster", "slurm", "standalone"].map((name) => `clusters/${name}`),
   "Make it faster": ["tuning", "caching", "shuffle-and-memory", "web-ui", "monitoring"].map((name) => `guide/${name}`),
-  Reference: ["guide/methods", "guide/CONFIG", "guide/ERRORS", "guide/releases", "CHANGELOG", "SECURITY"],
+  Reference: [
+    "guide/methods",
+    "guide/CONFIG",
+    "guide/ERRORS",
+    "guide/WARNINGS",
+    "guide/releases",
+    "CHANGELOG",
+    "SECURITY",
+  ],
   Contributors: ["CONTRIBUTING", ...pagesIn("internals"), "libraries/extending"],
 };
 

@@ -1,5 +1,20 @@
-import { onTestFinished } from "vitest";
-import type { VolleyContext, VolleyListener } from "volley";
+import { beforeAll, onTestFinished, vi } from "vitest";
+import { VolleyContext, type VolleyListener } from "volley";
+
+/** Makes the contexts and the programs of a test file strict. Call it before the hooks that start them. */
+export function useStrictWarnings(): void {
+  beforeAll(() => {
+    vi.stubEnv("VOLLEY_WARNINGS", "strict");
+    return () => void vi.unstubAllEnvs();
+  });
+}
+
+/** Starts a strict context that lasts until the current test ends. */
+export async function strictContext(): Promise<VolleyContext> {
+  const vc = await VolleyContext.create({ master: "local[2]", warnings: "strict" });
+  onTestFinished(() => vc.stop());
+  return vc;
+}
 
 /** Collects the context's warnings until the current test ends, and stops printing them. */
 export function warningsOf(vc: VolleyContext): string[] {

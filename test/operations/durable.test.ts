@@ -439,7 +439,7 @@ describe("durable", () => {
     expect(await Promise.all([run(vc), run(other)])).toEqual([4950, 4950]);
   });
 
-  it("keeps the column types of a DataFrame, and reuses its rows without a warning", async () => {
+  it("keeps the column types of a DataFrame, and reuses its rows", async () => {
     const path = newPath();
     const input = newPath();
     writeFileSync(input, '{"id":1}\n');
@@ -452,7 +452,7 @@ describe("durable", () => {
       const types = session.sql`select typeof(n) as n, typeof(due) as due from ${session.read.parquet(copy)}`;
       expect(await types.collect()).toEqual([{ n: "SMALLINT", due: "DATE" }]);
     }
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual([REUSED]);
     appendFileSync(input, '{"id":2}\n');
     const changed = await (await SqlSession.create(vc)).read.json(input).rdd();
     expect(await (await changed.durable(path)).count()).toBe(2);
@@ -489,9 +489,9 @@ describe("durable", () => {
       ).durable(path);
     await run(vc, false);
     await run(other, false);
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual([REUSED]);
     await run(other, true);
-    expect(warnings).toHaveLength(1);
+    expect(warnings).toHaveLength(2);
   });
 
   it.each(["array", "RDD"])("warns only if the %s of a DataFrame has changed", async (kind) => {
@@ -501,7 +501,7 @@ describe("durable", () => {
     for (const id of [1, 1, 2]) {
       const frame = session.createDataFrame(kind === "array" ? [{ id }] : context.range(0, 1).map(() => ({ id })));
       await (await frame.rdd()).durable(path);
-      counts.push(warnings.length);
+      counts.push(warnings.filter((text) => text.includes("computes all rows again")).length);
     }
     expect(counts).toEqual([0, 0, 1]);
   });

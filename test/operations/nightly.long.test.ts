@@ -15,6 +15,9 @@ import { datasetFile } from "../../examples/data/vega.ts";
 import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { startMinio } from "../kit/minio.ts";
+import { useStrictWarnings } from "../kit/warnings.ts";
+
+useStrictWarnings();
 
 const OUTAGE_MS = Number(process.env["NIGHTLY_OUTAGE_MS"] ?? 13_000);
 const DRIVER = fileURLToPath(new URL("nightly-driver.ts", import.meta.url));

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { SqlSession } from "volley/sql";
 import { datasetFile } from "../../examples/data/vega.ts";
 import { delayedAirports } from "../../examples/sql-flights.ts";
+import { useStrictWarnings } from "../kit/warnings.ts";
 import { startFixture } from "./fixture.ts";
+
+useStrictWarnings();
 
 const { vc, duckDb } = await startFixture();
 

@@ -10,7 +10,10 @@ import { iterableSource, memorySink, readStream } from "volley/streaming";
 import { z } from "zod";
 import { datasetFile } from "../../examples/data/vega.ts";
 import { forecastRain } from "../../examples/weather-pipeline.ts";
+import { useStrictWarnings } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
+
+useStrictWarnings();
 
 const { vc, duckDb, directory } = await startFixture();
 const session = await SqlSession.create(vc);

@@ -8,6 +8,7 @@ import type { BadRecord, RowSchema } from "volley";
 import { coalesce, collectList, explode, lag, max, SqlSession, sum, udf, upper, Window, when } from "volley/sql";
 import { z } from "zod";
 import { datasetFile } from "../../examples/data/vega.ts";
+import { warningsOf } from "../kit/warnings.ts";
 import { distribute, errorOf, startFixture } from "./fixture.ts";
 
 const { vc, duckDb, directory } = await startFixture();
@@ -337,15 +338,14 @@ it("stores a union of objects as a struct with the fields of all of them", async
 });
 
 it("warns once if a reader and a writer run the same transform", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+  const warnings = warningsOf(vc);
   const schema = z.object({ cents: z.number().transform((dollars) => dollars * 100) });
   const rows = vc.csvFile(file("dollars.csv", "cents\n2\n"), { schema });
   await rows.saveAsJsonFile(join(directory, "once"), { schema: z.object({ cents: z.number() }) });
-  expect(warn).not.toHaveBeenCalled();
+  expect(warnings).toEqual([]);
   await rows.saveAsJsonFile(join(directory, "twice"), { schema: schema.extend({ note: z.string().optional() }) });
   vc.jsonFile(join(directory, "twice"), { schema });
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/field "cents".*runs twice/), "VolleyWarning"]]);
+  expect(warnings).toEqual([expect.stringMatching(/field "cents".*runs twice/)]);
 });
 
 it("stores the unlisted fields of a nested loose object", async () => {

@@ -4,7 +4,10 @@ import { datasetFile } from "../../examples/data/vega.ts";
 import { FLIGHTS, type Flight, followLog, replayFlights } from "../../examples/follow-log.ts";
 import { deliverYear, loadNewFiles } from "../../examples/stream-to-parquet.ts";
 import { countOf } from "../docs/examples/kit.ts";
+import { useStrictWarnings } from "../kit/warnings.ts";
 import { sharedContext, temporaryDirectories } from "./kit.ts";
+
+useStrictWarnings();
 
 const context = sharedContext();
 const newDirectory = temporaryDirectories();

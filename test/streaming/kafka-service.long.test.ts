@@ -30,7 +30,7 @@ import { KafkaClient } from "../../packages/streaming/src/kafka/client.ts";
 import { INSTALL_TIMEOUT_MS, installPython } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
 import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
-import { warningsOf } from "../kit/warnings.ts";
+import { strictContext, warningsOf } from "../kit/warnings.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { captureChanges } from "./kafka/debezium.ts";
 import { REGISTRY_LOGIN, startRegistry } from "./kafka/registry.ts";
@@ -519,7 +519,7 @@ it("the recipe mirrors the events of Debezium's own engine into PostgreSQL", {
       (9007199254740993, 'bob', ${large}, '2026-01-05', to_jsonb(${large}), decode(${large}, 'hex')), (3, 'cy', '', NULL, 'null', NULL);
     UPDATE source.customers SET name = name || '2'`);
   await publish(5);
-  await using query = await mirrorCustomers(context(), broker.address, url, newDirectory());
+  await using query = await mirrorCustomers(await strictContext(), broker.address, url, newDirectory());
   const expectCopy = async () => {
     const rowsOf = (table: string) => sql(`SELECT id, name, born, md5(each::text) FROM ${table} each ORDER BY id`);
     await query.processAllAvailable();

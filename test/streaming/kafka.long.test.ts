@@ -15,7 +15,7 @@ import { publishFlights, readFlights, trackDelays } from "../../examples/kafka-t
 import { freePort } from "../kit/free-port.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
-import { warningsOf } from "../kit/warnings.ts";
+import { strictContext, warningsOf } from "../kit/warnings.ts";
 import { backedUpQuery } from "./backed-up-query.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { expectExactlyOnce, KILLS, KILLS_TIMEOUT_MS } from "./kills/kill-loop.ts";
@@ -300,7 +300,7 @@ it("the example kafka-to-postgres keeps the totals of all flights", { timeout: I
   await broker.run("create", "flights");
   await publishFlights(context(), broker.address);
   await broker.run("read", "flights", "read_committed");
-  await using query = await trackDelays(context(), broker.address, database.url, newDirectory());
+  await using query = await trackDelays(await strictContext(), broker.address, database.url, newDirectory());
   await query.processAllAvailable();
   const flights = readFlights();
   const minutes = flights.reduce((sum, { delay }) => sum + delay, 0);

@@ -11,7 +11,7 @@ import { dirname, join } from "node:path";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { MemoryLimits } from "@volley/engine/lib/memory/executor-size.js";
-import { TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "@volley/engine/lib/task-warnings.js";
+import { type TaskWarning, WARNING_LENGTH_MAX } from "@volley/engine/lib/task-warnings.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
@@ -435,10 +435,10 @@ export class Executor {
     // The executors of a host share this directory, so the driver logs the warning once.
     const directory = dirname(this.#config.localDir);
     const warning = `cached partitions cannot be written to ${directory} (${code}), so they are computed again whenever they are needed. Free some space, or set localDir to another disk`;
-    const warnings = [warning.slice(0, WARNING_LENGTH_MAX), ...(ending.success.warnings ?? [])].slice(
-      0,
-      TASK_WARNINGS_MAX,
-    );
+    const warnings: TaskWarning[] = [
+      [warning.slice(0, WARNING_LENGTH_MAX), "STORAGE_PROBLEM"],
+      ...(ending.success.warnings ?? []),
+    ];
     return { ...ending, success: { ...ending.success, warnings } };
   }
 

@@ -1,5 +1,5 @@
 import { type RDD, VolleyError } from "volley";
-import { createSource, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
+import { createSource, mapBatchesAsync, type Planner, type RddLike, warnInProcess, withRdd } from "volley/extend";
 import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { type BeforeInsert, commitRows, moveRows, rejectCascades } from "./commit.js";
@@ -114,7 +114,7 @@ export async function closeSave({ connection, plan: { staging } }: OpenSave, url
     cleaner = await Connection.open(url, `drop the staging table ${staging.schema}.${staging.name}`);
     await dropStagingTable(cleaner, staging);
   } catch (error) {
-    process.emitWarning(`${(error as Error).message}. The next save to that schema will drop it`);
+    warnInProcess("CLEANUP_FAILED", `${(error as Error).message}. The next save to that schema will drop it`);
   } finally {
     await cleaner?.close();
   }

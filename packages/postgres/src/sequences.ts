@@ -1,5 +1,6 @@
 /** Rows with explicit ids do not advance their column's sequence, so a later INSERT would be given an id that is taken. */
 
+import { warnInProcess } from "volley/extend";
 import type { Column } from "./catalog.js";
 import { type Connection, quoteName } from "./connection.js";
 
@@ -25,10 +26,10 @@ export async function advanceSequences(
     const [{ isAscending, min, max, isAllowed }] = await connection.query<[Sequence]>(SEQUENCE_QUERY, [sequence]);
     const column = quoteName(name);
     if (!isAllowed) {
-      process.emitWarning(
+      warnInProcess(
+        "SEQUENCE_NOT_ADVANCED",
         `the saved rows have values for the column ${column}, but its sequence ${sequence} cannot be advanced past them. ` +
           "Grant the role SELECT and UPDATE on the sequence, or later inserts may repeat those values",
-        "VolleyWarning",
       );
       continue;
     }

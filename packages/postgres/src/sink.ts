@@ -1,7 +1,7 @@
 /** A sink for `volley/streaming`. It matches that library's `Sink` by its shape, so neither library loads the other. */
 
 import { type RDD, VolleyError } from "volley";
-import { parseDuration, postEvent, retryOutages } from "volley/extend";
+import { parseDuration, postEvent, retryOutages, type Warn } from "volley/extend";
 import type { Table } from "./catalog.js";
 import type { BeforeInsert } from "./commit.js";
 import type { Connection } from "./connection.js";
@@ -69,7 +69,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
         throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");
       const { signal, isTable = false } = query;
       if (isTable && mode !== "upsert") throw invalid("postgresSink needs the option key to write a table");
-      const warn = (message: string) => postEvent(rdd.context, { kind: "log", level: "warn", message });
+      const warn: Warn = (code, message) => postEvent(rdd.context, { kind: "warning", code, message });
       const written = runToBatches.get(query.signal) ?? new Map<string, number>();
       runToBatches.set(query.signal, written);
       const hasNothingToWrite = mode !== "overwrite" && (await rdd.isEmpty());
@@ -98,7 +98,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
           const message =
             `postgresSink skips batch ${batchId}, because ${table.name} has a batch with that id. If the checkpoint was ` +
             "restored from a backup, its rows are lost. Pass batchTimeMs on to addBatch, so that the sink can detect that";
-          warn(message);
+          warn("BATCH_ALREADY_WRITTEN", message);
         }
         badRows = isNew ? [] : await recordedBadRows(connection, table, key);
         return isNew;
@@ -130,7 +130,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
         timeoutMs,
         signal,
         isOutage: (error) => VolleyError.is(error, "POSTGRES_UNAVAILABLE"),
-        onLongOutage: (error) => warn(`postgresSink is retrying, because it ${(error as Error).message}`),
+        onLongOutage: (error) => warn("RETRYING", `postgresSink is retrying, because it ${(error as Error).message}`),
       });
       for (const row of badRows) requireSink(row);
       if (badRows.length > 0) query.rejectRows?.(options.table, rdd.context.parallelize(badRows));

@@ -22,7 +22,7 @@ export function parseJson(text: string): unknown {
     const number = Number(token);
     if (LONG_INTEGER.test(token) && !Number.isSafeInteger(number)) return JSON.stringify({ [BIGINT_MARKER]: token });
     if (Math.abs(number) === Number.POSITIVE_INFINITY)
-      warnOnce("JSON input has a number that is too large for a double, so it was read as Infinity");
+      warnOnce("PRECISION_LOST", "JSON input has a number that is too large for a double, so it was read as Infinity");
     return token;
   });
   if (marked === text) return rounded;

@@ -16,7 +16,7 @@ const DROPPED_DIGITS =
 
 /** Has the driver warn, once, that a timestamp has lost digits. */
 export function warnOfDroppedDigits(): void {
-  warnOnce(DROPPED_DIGITS);
+  warnOnce("PRECISION_LOST", DROPPED_DIGITS);
 }
 
 /** Returns the nanoseconds in one unit of a date or timestamp type. */

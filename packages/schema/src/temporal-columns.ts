@@ -49,6 +49,6 @@ export function asStoredDate(value: unknown): unknown {
   if (value instanceof Date || !isTemporalTime(value)) return value;
   const { epochMilliseconds, epochNanoseconds } = value as { epochMilliseconds: number; epochNanoseconds?: bigint };
   if (epochNanoseconds === undefined) return new Date(`${temporalIsoText(value)}T00:00:00Z`);
-  if (epochNanoseconds % 1_000_000n !== 0n) warnOnce(DROPPED_DIGITS);
+  if (epochNanoseconds % 1_000_000n !== 0n) warnOnce("PRECISION_LOST", DROPPED_DIGITS);
   return new Date(epochMilliseconds);
 }

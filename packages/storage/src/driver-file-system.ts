@@ -57,7 +57,7 @@ export class DriverFileSystem implements FileSystem {
   readonly #waits: Omit<WaitTools, "checkCancelled">;
   readonly #warnedPatterns = new Set<string>();
   readonly #warnOnce = (pattern: string, message: string): void => {
-    if (!this.#warnedPatterns.has(pattern)) this.#waits.warn?.(message);
+    if (!this.#warnedPatterns.has(pattern)) this.#waits.warn?.("FILES_SKIPPED", message);
     this.#warnedPatterns.add(pattern);
   };
 

@@ -15,7 +15,8 @@ export interface SharedContext {
 
 /**
  * Starts one context before the tests of the current file or suite, and stops it after them. The defaults are
- * `master: "local[2]"` and no progress line, so that partition counts and output are the same on every machine.
+ * `master: "local[2]"` and no progress line, so that partition counts and output are the same on every machine, and
+ * `warnings: "strict"`, so that a warning that the answer may be wrong fails the test.
  *
  * @throws INVALID_ARGUMENT if `hooks` lacks one of the two hooks
  * @example
@@ -35,7 +36,13 @@ export function sharedContext(hooks: ContextHooks, options: VolleyOptions = {}):
 
   let context: VolleyContext | undefined;
   before(async () => {
-    context = await VolleyContext.create({ master: "local[2]", appName: "test", progress: false, ...options });
+    context = await VolleyContext.create({
+      master: "local[2]",
+      appName: "test",
+      progress: false,
+      warnings: "strict",
+      ...options,
+    });
   });
   after(async () => {
     await context?.stop();

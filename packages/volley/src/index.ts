@@ -9,6 +9,7 @@ export type { RunSummary } from "@volley/driver/observe/run-summary.js";
 export type { ExecutorInfo, JobInfo, StageInfo, StatusTracker } from "@volley/driver/observe/status-tracker.js";
 export type { ErrorCode, ErrorDetails } from "@volley/engine/lib/errors.js";
 export { VolleyError } from "@volley/engine/lib/errors.js";
+export type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 export {
   Accumulator,
   CollectionAccumulator,

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { DeltaLogOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
+import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../formats/kit.ts";
 import { actionsOf, writeCommit } from "./kit.ts";
 
@@ -146,12 +147,9 @@ it("reads a partition's timestamp without a zone as UTC, with a warning, whateve
     { metaData: { ...metaData, partitionColumns: ["at"] } },
     { add: { ...add, partitionValues: { AT: "2026-01-05 10:00:00" } } },
   ]);
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+  const warnings = warningsOf(vc);
   expect(await vc.deltaTable(table).collect()).toEqual([{ id: 1, at: new Date("2026-01-05T10:00:00Z") }]);
-  expect(warn.mock.calls).toEqual([
-    [expect.stringContaining('no time zone for the partition column "at"'), "VolleyWarning"],
-  ]);
+  expect(warnings).toEqual([expect.stringContaining('no time zone for the partition column "at"')]);
 });
 
 it("skips no file whose statistics are cut, rounded, missing or invalid", async () => {

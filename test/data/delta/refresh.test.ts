@@ -6,7 +6,7 @@ import { DuckDBInstance } from "@duckdb/node-api";
 import { expect, it, onTestFinished } from "vitest";
 import { type DataFrame, DeltaTable, type RefreshOptions, SqlSession, udf } from "volley/sql";
 import { deliver, deliverAirports, deliveries, runPipeline } from "../../../examples/daily-table.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { strictContext, warningsOf } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { actionsOf, commitPath, plainRows, unpackSparkTables, writeCommit } from "./kit.ts";
 
@@ -44,8 +44,9 @@ it("runs the recipe", async () => {
   const duckdb = await instance.connect();
   onTestFinished(() => instance.closeSync());
   const reports: unknown[] = [];
+  const strict = await strictContext();
   async function run(lateMinutes = 15) {
-    const { silver, gold } = await runPipeline(vc, root, lateMinutes);
+    const { silver, gold } = await runPipeline(strict, root, lateMinutes);
     reports.push([silver.reason ?? silver.mode, gold.keys ?? gold.reason ?? gold.mode]);
     const files = readdirSync(`${root}/landing`).filter((name) => name !== "wrong-header.csv");
     const bronze = `select id::int as id, seq::int as seq, op, day::date as day, origin, try_cast(delay as int) as delay

@@ -5,6 +5,7 @@ import type { BadRecord, RDD, SaveRecordsOptions } from "volley";
 import { z } from "zod";
 import { airportsToParquet } from "../../../examples/csv-to-parquet.ts";
 import { datasetFile } from "../../../examples/data/vega.ts";
+import { strictContext } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "./kit.ts";
 
 const { vc, newPath, put } = await startFixture();
@@ -123,7 +124,9 @@ it("the example converts the airports to partitioned Parquet", async () => {
   const out = newPath();
   const lines = readFileSync(datasetFile("airports.csv"), "utf8").trim().split("\n");
   const countIn = (state: string) => lines.filter((line) => line.includes(`,${state},USA,`)).length;
-  expect(await airportsToParquet(vc, out)).toEqual(["AK", "TX", "CA"].map((state) => [state, countIn(state)]));
+  expect(await airportsToParquet(await strictContext(), out)).toEqual(
+    ["AK", "TX", "CA"].map((state) => [state, countIn(state)]),
+  );
   expect(readdirSync(out)).toContain("state=TX");
 });
 

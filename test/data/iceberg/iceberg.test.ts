@@ -8,6 +8,7 @@ import type { IcebergOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { writeAirportsTable } from "../../../examples/data/iceberg.ts";
+import { warningsOf } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { field, plainRows, TestTable } from "./kit.ts";
 
@@ -244,12 +245,9 @@ it.each(["data", "delete"])("warns if a snapshot has fewer %s files than its sum
   const { table, path } = await tableOfOneRow();
   const [snapshot] = JSON.parse(readFileSync(path, "utf8")).snapshots;
   const snapshots = [{ ...snapshot, summary: { [`total-${kind}-files`]: "2" } }];
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+  const warnings = warningsOf(vc);
   await vc.icebergTable(await table.metadata([N], { snapshots })).count();
-  expect(warn.mock.calls).toEqual([
-    [expect.stringContaining(`${kind} files, but its summary says 2`), "VolleyWarning"],
-  ]);
+  expect(warnings).toEqual([expect.stringContaining(`${kind} files, but its summary says 2`)]);
 });
 
 it("rejects a rounded snapshot id, and does not show the options of a catalog", () => {

@@ -17,7 +17,7 @@ import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../../kit/marker-files.ts";
 import { type Postgres, startPostgres } from "../../kit/postgres.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { strictContext, warningsOf } from "../../kit/warnings.ts";
 import { backedUpQuery } from "../../streaming/backed-up-query.ts";
 
 const POLL = { timeout: 30_000 };
@@ -503,7 +503,7 @@ it("runs the example, and loads the same rows as PostgreSQL's own CSV reader", a
   await sql(`CREATE TABLE airports (iata text PRIMARY KEY, name text, state text, latitude double precision);
     CREATE TABLE expected (iata text, name text, city text, state text, country text, latitude float8, longitude float8)`);
   await sql(`\\copy expected FROM '${datasetFile("airports.csv")}' (FORMAT csv, HEADER, NULL 'NA')`);
-  const exported = await exportNorthernAirports(vc, url, join(temporaryDirectory(), "north"));
+  const exported = await exportNorthernAirports(await strictContext(), url, join(temporaryDirectory(), "north"));
   expect(String(exported)).toBe(await sql("SELECT count(*) FROM expected WHERE latitude > 45"));
   const rowsOf = (table: string) => sql(`SELECT iata, name, state, latitude FROM ${table} ORDER BY iata`);
   expect(await rowsOf("airports")).toBe(await rowsOf("expected"));

@@ -7,6 +7,9 @@ import { VolleyContext } from "volley";
 import { dailyWaits } from "../../../examples/monte-carlo-queue.ts";
 import { surveyPackage } from "../../../examples/syntax-trees.ts";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
+
+useStrictWarnings();
 
 async function on<T>(master: string, run: (vc: VolleyContext) => Promise<T>): Promise<T> {
   const vc = await VolleyContext.create({ master });

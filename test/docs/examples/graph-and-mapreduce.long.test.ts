@@ -1,4 +1,5 @@
 /** The examples of `volley/graph` and `volley/mapreduce`, compared with graphology and plain arrays. */
+
 import { DirectedGraph } from "graphology";
 import { countConnectedComponents } from "graphology-components";
 import { centrality } from "graphology-metrics";
@@ -9,7 +10,10 @@ import { analyzeVerbs } from "../../../examples/graph-wordnet.ts";
 import { invertedIndex } from "../../../examples/mapreduce-inverted-index.ts";
 import { longestDefinitions } from "../../../examples/mapreduce-secondary-sort.ts";
 import { wordCount } from "../../../examples/mapreduce-word-count.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { countOf, dictLines, dictPath, glossWords, groupOf } from "./kit.ts";
+
+useStrictWarnings();
 
 let vc: VolleyContext;
 beforeAll(async () => {

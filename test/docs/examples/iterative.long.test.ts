@@ -7,7 +7,10 @@ import { logisticRegression, twoClouds } from "../../../examples/logistic-regres
 import { factorize, randomRatings } from "../../../examples/matrix-factorization.ts";
 import { monteCarloPi } from "../../../examples/monte-carlo-pi.ts";
 import { randomGraph, transitiveClosure } from "../../../examples/transitive-closure.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { dictLines, dictPath } from "./kit.ts";
+
+useStrictWarnings();
 
 let vc: VolleyContext;
 beforeAll(async () => {

@@ -9,7 +9,10 @@ import { wordsAndLengths } from "../../../examples/custom-accumulator.ts";
 import { kMeans, scatteredPoints } from "../../../examples/k-means.ts";
 import { monteCarloPi } from "../../../examples/monte-carlo-pi.ts";
 import { wordCount } from "../../../examples/word-count.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { countOf, dictLines, dictPath, glossWords } from "./kit.ts";
+
+useStrictWarnings();
 
 let vc: VolleyContext;
 beforeAll(async () => {

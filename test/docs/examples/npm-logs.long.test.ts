@@ -5,6 +5,9 @@ import { expect, it } from "vitest";
 import { summarizeNpmLogs } from "../../../examples/npm-logs.ts";
 import { startFixture } from "../../data/formats/kit.ts";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
+
+useStrictWarnings();
 
 const { vc } = await startFixture();
 

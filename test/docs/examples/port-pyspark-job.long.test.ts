@@ -1,4 +1,5 @@
 /** Runs both sides of the recipe "Port a PySpark job". It needs Python 3 and Java 17. */
+
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -9,8 +10,11 @@ import { SqlSession } from "volley/sql";
 import { datasetFile } from "../../../examples/data/vega.ts";
 import { summarizeMovies } from "../../../examples/port-pyspark-job.ts";
 import { INSTALL_TIMEOUT_MS, installPython } from "../../kit/install.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { startFixture } from "../../sql/fixture.ts";
 import { dailyRevenue } from "./daily-revenue.ts";
+
+useStrictWarnings();
 
 const JOB = join(import.meta.dirname, "../../../examples/port-pyspark-job.py");
 const DAILY_JOB = join(import.meta.dirname, "daily-revenue.py");

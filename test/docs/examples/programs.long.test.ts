@@ -2,11 +2,15 @@
  * Runs examples as programs. Each must be listed in the README, and those that are run must print their result and
  * exit.
  */
+
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
+import { useStrictWarnings } from "../../kit/warnings.ts";
+
+useStrictWarnings();
 
 const EXAMPLES = resolve(import.meta.dirname, "../../../examples");
 const names = readdirSync(EXAMPLES).flatMap((file) => (file.endsWith(".ts") ? [file.slice(0, -3)] : []));

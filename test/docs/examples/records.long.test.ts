@@ -3,7 +3,10 @@ import { VolleyContext } from "volley";
 import { analyseLog, randomLog } from "../../../examples/log-analysis.ts";
 import { largestChanges, randomMeasurements } from "../../../examples/secondary-sort.ts";
 import { randomClicks, sessionize } from "../../../examples/sessionization.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { countOf, groupOf } from "./kit.ts";
+
+useStrictWarnings();
 
 let vc: VolleyContext;
 beforeAll(async () => {

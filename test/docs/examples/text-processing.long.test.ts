@@ -6,7 +6,10 @@ import { invertedIndex, search } from "../../../examples/inverted-index.ts";
 import { typicalWords } from "../../../examples/tf-idf.ts";
 import { mostMeanings } from "../../../examples/top-n-per-key.ts";
 import { wordCount } from "../../../examples/word-count.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { countOf, dictLines, dictPath, glossWords, groupOf } from "./kit.ts";
+
+useStrictWarnings();
 
 let vc: VolleyContext;
 beforeAll(async () => {

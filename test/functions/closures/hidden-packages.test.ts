@@ -25,6 +25,8 @@ const PACKAGES = {
     exports.Trace = new Proxy(create, { get: () => undefined }); exports.tools = () => ({ create });`,
   "gauge/index.js": `const root = globalThis;
     exports.Sdk = class { start(sink) { root.gaugeState = { sink }; } }; exports.count = () => root.gaugeState?.sink();`,
+  "page/index.js": `require("agent"); exports.title = () => "home";`,
+  "page/node_modules/agent/index.js": `globalThis[Symbol.for("agent.1")] = new (class Agent {})();`,
   "meter-sdk/index.js": `exports.Sdk = class { start() { require("meter").register(() => "counted"); } };`,
 };
 
@@ -139,6 +141,24 @@ it("sends the definition of a schema after import(), and is quiet about computed
     await inTask(problem);
     console.log(JSON.stringify(problem()));`);
   expect({ results, warnings }).toEqual({ results: [results[1], expect.stringContaining("18")], warnings: [] });
+});
+
+it.each([
+  ["await import(resolve(name))", 0],
+  ["const file = path.resolve(name); await import(file)", 0],
+  ["await import(require.resolve(name))", 1],
+])("tells a path from a package in %s", (load, count) => {
+  const { warnings } = run(`import path, { resolve } from "node:path"; import money from "money";
+    const settings = async (name) => { ${load}; };
+    await inTask(() => money.mode());`);
+  expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/ \[PACKAGE_NOT_CHECKED\]$/)));
+});
+
+it("does not take the global state of a nested dependency for configuration", () => {
+  expect(run(`import page from "page"; await inTask(() => page.title());`)).toEqual({
+    results: ["home"],
+    warnings: [],
+  });
 });
 
 it("warns of state in the global object, until vc.setup creates it in the slots", () => {

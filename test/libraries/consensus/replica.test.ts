@@ -170,7 +170,10 @@ describe("commands and results", () => {
     const replica = await startAlone({ stateMachine: { ...stateMachine, apply }, snapshotEvery: 2 });
     await replica.propose(1);
     await expect(replica.closed).rejects.toMatchObject(failure("USER_FUNCTION_FAILED", "structuredClone"));
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('replica "a" has stopped'), "VolleyWarning");
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('replica "a" has stopped'), {
+      type: "VolleyWarning",
+      code: "REPLICA_STOPPED",
+    });
   });
 
   it("that cannot be replicated are rejected at once", async () => {

@@ -6,8 +6,11 @@ import { clusterZipCodes } from "../../../examples/ml-clustering.ts";
 import { explainRatings } from "../../../examples/ml-feature-importance.ts";
 import { readDefinitions, removeNearDuplicates } from "../../../examples/ml-near-duplicates.ts";
 import { recommendRoutes } from "../../../examples/ml-recommendation.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { exactSimilarPairs } from "./exact-search.ts";
 import { useContext } from "./kit.ts";
+
+useStrictWarnings();
 
 const context = useContext();
 

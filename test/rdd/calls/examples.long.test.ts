@@ -4,7 +4,10 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { VolleyContext } from "volley";
 import { INSTALL_TIMEOUT_MS, installOnce } from "../../kit/install.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
 import { temporaryDirectory } from "./counting-server.ts";
+
+useStrictWarnings();
 
 /**
  * Installs the library with the model in its cache, so that the example needs no network. The install script of

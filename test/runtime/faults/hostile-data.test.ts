@@ -125,7 +125,7 @@ it("terminal escapes are removed from errors and warnings", async () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const input = vc.parallelize(["a\x1b]0;title\x07\x1b[2J\x9b1m\rb"], 1);
-  await input.foreach((row) => warnOnce(`strange ${row}`));
+  await input.foreach((row) => warnOnce("LIBRARY_ADVICE", `strange ${row}`));
   const rows = input.map((row) => {
     const cause = new Error(`inner ${row}`);
     throw Object.assign(new Error(`bad ${row}`, { cause }), { stack: `Error\n    at ${row} (/${row}.js:1:1)` });

@@ -17,7 +17,7 @@ import { ExecutorClient } from "@volley/driver/net/executor-client.js";
 import { createSecrets } from "@volley/driver/net/secrets.js";
 import { type DriverServer, startServer } from "@volley/driver/net/server.js";
 import type { ExecutorAddress } from "@volley/engine/wire/messages.js";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { StorageLevel, VolleyContext, type VolleyOptions } from "volley";
 import { Authority, type Pem } from "../../kit/certificates.js";
 import { sendRaw } from "../../kit/raw-http.js";
@@ -364,14 +364,10 @@ describe("an externally reachable address", () => {
   );
 
   it("is accepted with insecure: true, with one warning", async () => {
-    const warnings: string[] = [];
-    const note = (warning: Error & { code?: string }) => warnings.push(String(warning.code));
-    process.on("warning", note);
-    for (let round = 0; round < 2; round++) {
-      const vc = await start({ master: "local[1]", driverHost: "0.0.0.0", insecure: true });
-      expect(await vc.range(0, 10, 1, 2).sum()).toBe(45);
-    }
-    process.off("warning", note);
-    expect(warnings.filter((code) => code === "VOLLEY_INSECURE")).toHaveLength(1);
+    const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    const vc = await start({ master: "local[1]", driverHost: "0.0.0.0", insecure: true, logLevel: "warn" });
+    expect(await vc.range(0, 10, 1, 2).sum()).toBe(45);
+    expect(write.mock.calls.filter(([text]) => String(text).includes("[INSECURE_NETWORK]"))).toHaveLength(1);
   });
 });

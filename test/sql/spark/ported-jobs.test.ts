@@ -82,16 +82,15 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
   });
 
   it("warns once of a default after the argument of a function, unless its parameter has one", async () => {
-    const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => emitWarning.mockRestore());
+    const warnings = warningsOf(vc);
     type Amount = F.Column<number | null>;
     const repeated = (x: Amount, times: number, extra: Amount | null = null): Amount =>
       times === 0 ? x.plus(extra ?? 0) : repeated(x.plus(1), times - 1, extra);
     expect(await valuesOf(rows.select((c) => ({ v: repeated(c.tip, 2, c.tip) })))).toEqual([22, null]);
-    expect(emitWarning).not.toHaveBeenCalled();
+    expect(warnings).toEqual([]);
     const orZero = distribute === "auto" ? (tip: Amount) => tip ?? 0 : (tip: Amount) => tip || 0;
     for (let use = 0; use < 2; use++) rows.agg((c) => ({ v: F.avg(orZero(c.tip)) }));
-    expect(emitWarning.mock.calls).toEqual([[expect.stringContaining("coalesce(column, value)"), "VolleyWarning"]]);
+    expect(warnings).toEqual([expect.stringContaining("coalesce(column, value)")]);
   });
 
   it("refuses the other tests of a column", () => {

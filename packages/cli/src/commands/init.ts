@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { withCode } from "@volley/engine/lib/warning-codes.js";
 import { Command } from "commander";
 import { VolleyError } from "volley";
 import { ownDependency } from "../own-dependency.js";
@@ -134,7 +135,12 @@ function installTypes(manager: PackageManager, cwd: string): void {
   const types = `@types/node@${Number.parseInt(process.versions.node, 10)}`;
   const verb = manager === "npm" ? "install" : "add";
   if (!existsSync(join(cwd, "node_modules/@types/node")) && !install(manager, cwd, [verb, "-D", "--silent", types]))
-    console.error(`volley: warn: could not install Node's types. Run: ${manager} ${verb} -D ${types}`);
+    console.error(
+      withCode(
+        "COMMAND_INCOMPLETE",
+        `volley: warn: could not install Node's types. Run: ${manager} ${verb} -D ${types}`,
+      ),
+    );
 }
 
 function install(manager: PackageManager, cwd: string, args: readonly string[]): boolean {

@@ -1,5 +1,6 @@
 import { reportOfLog } from "@volley/driver/ui/history.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
+import { withCode } from "@volley/engine/lib/warning-codes.js";
 import { Command } from "commander";
 
 export function reportCommand(): Command {
@@ -9,7 +10,7 @@ export function reportCommand(): Command {
     .option("-o, --output <file>", "the file to write", "volley-report.html")
     .action(async (log: string, { output }: { output: string }) => {
       for (const notice of await reportOfLog(log, output))
-        console.error(`volley: warn: ${stripTerminalEscapes(notice)}`);
+        console.error(withCode("COMMAND_INCOMPLETE", `volley: warn: ${stripTerminalEscapes(notice)}`));
       console.log(output);
     });
 }

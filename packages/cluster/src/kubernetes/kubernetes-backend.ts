@@ -227,7 +227,7 @@ class KubernetesBackend implements ClusterBackend {
   #warn(message: string): void {
     if (this.#warnings.has(message)) return;
     this.#warnings.add(message);
-    this.#application.log("warn", message);
+    this.#application.warn("CLUSTER_PROBLEM", message);
   }
 }
 

@@ -58,7 +58,7 @@ class StandaloneBackend implements ClusterBackend {
       heartbeat: () => this.#report(),
       replied: (reply, report) => this.#handle(reply, report),
       failed: ({ message }) => {
-        application.log("warn", `${message}. Running executors are not affected.`);
+        application.warn("CLUSTER_PROBLEM", `${message}. Running executors are not affected.`);
         for (const listener of this.#executors.values()) listener.pending(message);
       },
     });
@@ -102,7 +102,10 @@ class StandaloneBackend implements ClusterBackend {
     try {
       await this.#client.call("end-application", { applicationId, state: "finished" }, { retryMs: FINISH_TIMEOUT_MS });
     } catch (error) {
-      this.#application.log("warn", `could not report the end of the application: ${(error as Error).message}`);
+      this.#application.warn(
+        "CLUSTER_PROBLEM",
+        `could not report the end of the application: ${(error as Error).message}`,
+      );
     }
     this.#client.close();
   }

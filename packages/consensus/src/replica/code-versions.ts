@@ -4,6 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 import type { ConsensusNode } from "../core/consensus-node.js";
 import { allMembers, type NodeId } from "../core/membership.js";
 import { encode } from "./codec.js";
@@ -69,7 +70,7 @@ export class CodeVersions {
 
   #warn(other: string): void {
     const problem = `the source of the apply function of replica "${this.#id}" differs from ${other}`;
-    process.emitWarning(`${problem}. ${ADVICE}`, "VolleyWarning");
+    warnInProcess("REPLICA_CODE_DIFFERS", `${problem}. ${ADVICE}`);
   }
 }
 

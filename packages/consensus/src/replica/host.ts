@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 import {
   type Addressed,
   type ConsensusNode,
@@ -105,8 +106,7 @@ export class Host {
     host.#ticker = setInterval(host.#tick, settings.electionTimeoutMs / DEFAULT_TUNING.electionTicks);
     void host.stopped.then((failure) => {
       // A follower may have no pending request that could report the failure.
-      if (failure !== undefined)
-        process.emitWarning(`replica "${id}" has stopped: ${failure.message}`, "VolleyWarning");
+      if (failure !== undefined) warnInProcess("REPLICA_STOPPED", `replica "${id}" has stopped: ${failure.message}`);
     });
     return host;
   }

@@ -1,5 +1,6 @@
 /** The contract between the core and the cluster backends in `volley/cluster`, which is loaded on first use. */
 
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { ClusterMaster } from "../config/master.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { ClusterManager, ExecutorStartOptions } from "../runtime/executors/cluster-manager.js";
@@ -23,7 +24,9 @@ export interface ClusterApplication {
   /** Stops the context because the cluster has ended the application. Running actions reject with `reason`. */
   stop(reason: string): void;
   /** Writes to the application's log. */
-  log(level: "debug" | "info" | "warn" | "error", message: string): void;
+  log(level: "debug" | "info" | "error", message: string): void;
+  /** Reports a warning to the application. */
+  readonly warn: Warn;
 }
 
 /** Before `stopAll` is called, the driver has asked every registered executor to stop. */

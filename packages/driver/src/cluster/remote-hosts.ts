@@ -2,6 +2,7 @@
 
 import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { JoinRequest } from "@volley/engine/wire/cluster.js";
 import { referencesOf } from "../capture/references/references.js";
@@ -10,7 +11,6 @@ import { executorVariables } from "../config/executor-variables.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { ClusterServices } from "../net/cluster-services.js";
 import { HttpError } from "../net/http-error.js";
-import type { EventLog } from "../observe/event-log.js";
 import { writeStderr } from "../observe/write-stderr.js";
 import type { ClusterSupport } from "../runtime/cluster-support.js";
 import type { ExecutorRegistry } from "../runtime/executors/executor-registry.js";
@@ -45,12 +45,12 @@ export class RemoteHosts implements ClusterSupport {
     this.stopTimeoutMs = options.stopTimeoutMs;
   }
 
-  services(registry: ExecutorRegistry, events: EventLog): ClusterServices {
+  services(registry: ExecutorRegistry, warn: Warn): ClusterServices {
     const options = this.#options;
     return {
       program: () => (this.#program ??= packProgram()),
       join: (request) => ({
-        ...this.#admit(request, registry, events),
+        ...this.#admit(request, registry, warn),
         driverHost: this.driverHost,
         applicationId: this.#applicationId,
         slots: options.executorCores,
@@ -60,22 +60,20 @@ export class RemoteHosts implements ClusterSupport {
         variables: { TZ: timeZone(), LC_ALL: posixLocale(), ...executorVariables(options.executorEnv) },
       }),
       exited: ({ executorId, incarnation, ...exit }) => registry.exited(executorId, incarnation, exit),
-      file: (request, bytes) =>
-        this.files.serve(request, bytes, (message) => events.append({ kind: "log", level: "warn", message })),
+      file: (request, bytes) => this.files.serve(request, bytes, (message) => warn("FILES_THROUGH_DRIVER", message)),
       code: (request) => this.#code.reply(request),
       archive: (hash) => this.#code.archives.pathOf(hash),
     };
   }
 
   /** Results of `Math.pow`, `Intl` and others differ between versions of V8, so equal keys could count as distinct. */
-  #admit({ executorId, nodeVersion }: JoinRequest, registry: ExecutorRegistry, events: EventLog) {
+  #admit({ executorId, nodeVersion }: JoinRequest, registry: ExecutorRegistry, warn: Warn) {
     const identity = registry.join(executorId);
     const [theirs, ours] = [nodeVersion, process.versions.node].map((version) => Number.parseInt(version, 10));
     if (theirs === ours || this.#options.allowMixedNodeVersions) return identity;
     const detail = `the executor runs Node ${theirs}, but the driver runs Node ${ours}. Different major versions can compute different results, so use Node ${ours} on every host, or set allowMixedNodeVersions`;
     registry.exited(identity.executorId, identity.incarnation, { detail, isOutOfMemory: false });
-    if (!this.#rejectedVersions.has(detail))
-      events.append({ kind: "log", level: "warn", message: `an executor was rejected: ${detail}` });
+    if (!this.#rejectedVersions.has(detail)) warn("CLUSTER_PROBLEM", `an executor was rejected: ${detail}`);
     this.#rejectedVersions.add(detail);
     throw new HttpError(409, "VERSION_MISMATCH", detail);
   }

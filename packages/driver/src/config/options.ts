@@ -7,6 +7,7 @@ import { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
+import { WARNING_CODES } from "@volley/engine/lib/warning-codes.js";
 import { AzureOptionsSchema, GcsOptionsSchema, S3OptionsSchema } from "@volley/engine/wire/store-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
 import { startsWithTilde, TILDE_HINT } from "@volley/storage/listing/input-paths.js";
@@ -408,6 +409,14 @@ export const OPTIONS = {
     "VOLLEY_LOG_LEVEL",
     "The minimum level of the log messages that Volley writes to stderr. `volley submit` defaults to `info` if stderr is not a terminal.",
   ),
+  warnings: row(
+    z.union([z.enum(["strict"]), z.partialRecord(z.enum(WARNING_CODES), z.enum(["ignore", "warn", "error"]))], {
+      error: 'expected "strict", or an object that maps codes of warnings to "ignore", "warn" or "error"',
+    }),
+    undefined,
+    "VOLLEY_WARNINGS",
+    'Maps codes of warnings to `"ignore"`, `"warn"` or `"error"`. `"strict"` makes an error of each warning that the answer may be wrong. An error fails the action before it commits output.',
+  ),
 } as const satisfies Record<string, OptionRow<z.ZodType, unknown>>;
 
 export type OptionName = keyof typeof OPTIONS;
@@ -494,7 +503,7 @@ function parseEnvValue(schema: z.ZodType, text: string): unknown {
   const base = schema instanceof z.ZodOptional ? schema.unwrap() : schema;
   if (base instanceof z.ZodNumber) return text.trim() === "" ? text : Number(text);
   if (base instanceof z.ZodReadonly) return text.split(",").map((item) => item.trim());
-  if (base instanceof z.ZodObject) return parseJsonOrText(text);
+  if (base instanceof z.ZodObject || (base instanceof z.ZodUnion && text.startsWith("{"))) return parseJsonOrText(text);
   if (base instanceof z.ZodBoolean || base instanceof z.ZodUnion)
     return text === "true" || text === "1" ? true : text === "false" || text === "0" ? false : text;
   return text;

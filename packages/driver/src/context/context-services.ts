@@ -80,7 +80,7 @@ export class ContextServices implements RddServices, DriverOwner {
     const modules = { formats, importArrow };
     const fileSystem = new DriverFileSystem(driver.stores, driver.config.cluster?.files, {
       lockTimeoutMs: driver.config.lockTimeoutMs,
-      warn: (message) => driver.post({ kind: "log", level: "warn", message }),
+      warn: driver.warn,
     });
 
     // What functions and rows refer to.

@@ -2,6 +2,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { checkWarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { ComputationInfo, EventServices, LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
 import { maskSecrets } from "../errors/code-frame.js";
 import type { Driver } from "../runtime/driver.js";
@@ -13,10 +14,10 @@ const forLog = (text: string) => maskSecrets(text.slice(0, TEXT_LENGTH_MAX));
 
 export class LibraryEvents implements EventServices {
   readonly #current = new AsyncLocalStorage<number>();
-  readonly #driver: Pick<Driver, "post" | "observers">;
+  readonly #driver: Pick<Driver, "post" | "warn" | "observers">;
   #count = 0;
 
-  constructor(driver: Pick<Driver, "post" | "observers">) {
+  constructor(driver: Pick<Driver, "post" | "warn" | "observers">) {
     this.#driver = driver;
   }
 
@@ -29,6 +30,10 @@ export class LibraryEvents implements EventServices {
     const { observers } = this.#driver;
     if (event.kind === "secrets") return observers.log.redactor.hide(event.values);
     if (event.kind === "advice") return observers.advise(event);
+    if (event.kind === "warning") {
+      checkWarningCode(event.code);
+      return this.#driver.warn(event.code, event.message);
+    }
     const computationId = event.kind === "log" ? undefined : this.computationId;
     this.#driver.post({ ...event, ...(computationId !== undefined && { computationId }) });
   }

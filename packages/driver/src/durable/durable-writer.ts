@@ -1,5 +1,6 @@
 /** Runs the job of `durable`, and stores its partitions and their bad records in one directory. */
 
+import { VolleyError } from "@volley/engine/lib/errors.js";
 import { saveDurableObjects } from "@volley/engine/operators/actions/save-objects.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import { mapBounded } from "@volley/storage/bounded-concurrency.js";
@@ -82,6 +83,8 @@ export class DurableWriter {
     const failure: unknown = failed.signal.reason ?? (job.status === "rejected" ? job.reason : undefined);
     if (failure === undefined) return;
     await this.cleanUp(directory.closeJob());
+    // Some warnings are known only when the job ends, and a rerun that reused its rows would not find them again.
+    if (VolleyError.is(failure, "WARNING_AS_ERROR")) await directory.withdraw(new Set(partitions));
     throw failure;
   }
 
@@ -102,7 +105,7 @@ export class DurableWriter {
   async cleanUp(removal: Promise<void>): Promise<void> {
     await removal.catch((error: Error) => {
       const message = `cannot remove the temporary files in ${this.#directory.path}: ${error.message}`;
-      this.#parts.driver.post({ kind: "log", level: "warn", message });
+      this.#parts.driver.warn("CLEANUP_FAILED", message);
     });
   }
 }

@@ -136,8 +136,8 @@ class DurableRun {
       const directory = this.#store.directoryFor(own.revision, JSON.stringify(own.inputs), index);
       const contents = await directory.read();
       if (contents.plan === undefined) {
-        if (!(await directory.createPlan(JSON.stringify(own)))) continue;
         await this.#explainNewDirectory(directory.mostSimilarFirst(names), own, code);
+        if (!(await directory.createPlan(JSON.stringify(own)))) continue;
         return { directory, contents, root: node };
       }
       const stored = parsePlan(contents.plan);
@@ -182,13 +182,13 @@ class DurableRun {
     const { site } = this.#request;
     const reason = await explainRecomputation(this.#store, others, plan, code);
     if (reason !== undefined)
-      this.#log(
-        "warn",
+      this.#parts.driver.warn(
+        "RESULTS_NOT_REUSED",
         `${site} computes all rows again instead of using those in ${this.#store.path}, because ${reason}`,
       );
     else if (code.incomparable !== undefined && this.#revision === undefined)
-      this.#log(
-        "warn",
+      this.#parts.driver.warn(
+        "RESULTS_NOT_REUSED",
         `a rerun will not use the rows of ${site}, because Volley cannot compare ${code.incomparable}. Pass the option revision, and change it whenever the code or those rows change`,
       );
   }
@@ -199,19 +199,15 @@ class DurableRun {
     const count = total === undefined ? "all" : `${total - missing} of ${total}`;
     const reuse = `${site} reuses ${count} partitions in ${path}`;
     if (isReused && this.#revision === undefined)
-      this.#log(
-        "warn",
+      this.#parts.driver.warn(
+        "RESULTS_REUSED",
         `${reuse} from an earlier run. Files and services that your functions read are not compared. To compute the rows again, pass a new revision`,
       );
-    else if (isReused || total !== undefined) this.#log("info", reuse);
-    else
-      this.#log(
-        "info",
-        `${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`,
-      );
+    else if (isReused || total !== undefined) this.#log(reuse);
+    else this.#log(`${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`);
   }
 
-  #log(level: "info" | "warn", message: string): void {
-    this.#parts.driver.post({ kind: "log", level, message });
+  #log(message: string): void {
+    this.#parts.driver.post({ kind: "log", level: "info", message });
   }
 }

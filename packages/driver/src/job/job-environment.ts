@@ -26,6 +26,7 @@ export function currentEnvironment(
     ...visible,
     variables: { ...visible.variables, ...executorVariables(executorEnv) },
     ...(observers?.recordsDetails === true && { recordsOutput: true }),
+    ...(observers?.warnings.treatmentOf("SHARED_DATA_MODIFIED") === "error" && { restoresSharedData: true }),
     ...(setups.length > 0 && { setups }),
     ...(profile === true && { profile }),
   };

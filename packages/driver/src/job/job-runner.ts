@@ -104,10 +104,13 @@ export class JobRunner {
       const value = await body(call);
       outcome = success;
       return value;
+    } catch (error) {
+      if (VolleyError.is(error, "WARNING_AS_ERROR")) outcome = "rejected";
+      throw error;
     } finally {
       this.#inProgress.delete(call);
       call.close();
-      call.use.end(request.abandoned?.aborted ? "abandoned" : outcome);
+      call.use.end(request.abandoned?.aborted && outcome !== "rejected" ? "abandoned" : outcome);
     }
   }
 

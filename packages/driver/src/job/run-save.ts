@@ -35,7 +35,7 @@ export async function runSave(
       saveOutput(request, (job) => jobs.runJob(job), output, {
         isOnCluster: cluster !== undefined,
         listAgain: (listed, listing) => fileSystem.listAgain(listed, listing),
-        warn: (message) => driver.post({ kind: "log", level: "warn", message }),
+        warn: driver.warn,
         runCommit: (files, commit) =>
           driver.commit(path, async () => {
             hasBegunCommit = true;

@@ -1,7 +1,6 @@
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
-
-let hasWarned = false;
 
 /** Throws INVALID_OPTION for a non-loopback address without TLS, unless `insecure` is set. */
 export function checkBind(host: string, hasTls: boolean, insecure: boolean): void {
@@ -12,9 +11,8 @@ export function checkBind(host: string, hasTls: boolean, insecure: boolean): voi
       `driverHost is ${host}, which other machines can reach: set tls, or insecure: true if everyone on that network is allowed to run code on this machine`,
     );
   }
-  if (hasWarned) return;
-  hasWarned = true;
-  process.emitWarning(`Volley listens on ${host} without TLS: secrets, functions and data can be read in transit`, {
-    code: "VOLLEY_INSECURE",
-  });
+  warnInProcess(
+    "INSECURE_NETWORK",
+    `Volley listens on ${host} without TLS: secrets, functions and data can be read in transit`,
+  );
 }

@@ -5,6 +5,7 @@
  * Increment EVENT_LOG_VERSION when a field changes its meaning. Adding optional fields or new kinds needs no new
  * version. The constant has its own file so that writers do not have to load zod.
  */
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { CallNodesSchema } from "@volley/engine/wire/call-tree-schema.js";
 import { z } from "zod";
 
@@ -268,7 +269,13 @@ export const EventSchema = z.discriminatedUnion("kind", [
     site: text.optional(),
     stageId: count.optional(),
   }),
-  z.object({ ...base, kind: z.literal("log"), level: z.enum(["debug", "info", "warn", "error"]), message: text }),
+  z.object({
+    ...base,
+    kind: z.literal("log"),
+    level: z.enum(["debug", "info", "warn", "error"]),
+    code: text.optional(),
+    message: text,
+  }),
 ]);
 
 /**
@@ -280,5 +287,8 @@ export const EventSchema = z.discriminatedUnion("kind", [
 export type VolleyEvent = z.infer<typeof EventSchema>;
 type WithoutBase<E> = E extends unknown ? Omit<E, "seq" | "timeMs"> : never;
 /** An event as passed to the log, which adds the sequence number and timestamp. */
-export type EventBody = WithoutBase<VolleyEvent>;
+export type EventBody =
+  | WithoutBase<Exclude<VolleyEvent, { kind: "log" }>>
+  | { kind: "log"; level: "debug" | "info" | "error"; message: string }
+  | { kind: "log"; level: "warn" | "error"; code: WarningCode; message: string };
 export type EventOf<K extends VolleyEvent["kind"]> = Extract<VolleyEvent, { kind: K }>;

@@ -7,7 +7,9 @@ afterEach(() => void vi.useRealTimers());
 
 function startStage() {
   const lines: string[] = [];
-  const log = new JobLog({ isLocal: false, maxTaskAttempts: 4 }, (level, message) => lines.push(`${level} ${message}`));
+  const log = new JobLog({ isLocal: false, maxTaskAttempts: 4 }, (kind, message) =>
+    lines.push(`${kind === "info" ? kind : "warn"} ${message}`),
+  );
   const post = (kind: VolleyEvent["kind"], fields: object) =>
     log.add({ kind, timeMs: Date.now(), stageId: 3, executorId: "7", metrics: {}, ...fields } as VolleyEvent);
   post("applicationStart", {});

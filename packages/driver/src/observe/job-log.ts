@@ -3,6 +3,7 @@
  * It prints only fields of events, which have already been redacted.
  */
 
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { Runtimes } from "../core/speculation.js";
 import type { EventOf, VolleyEvent } from "./events.js";
 import { formatRows } from "./row-progress.js";
@@ -29,7 +30,7 @@ export interface JobLogOptions {
   readonly eventLogDir?: string | undefined;
 }
 
-type WriteLine = (level: "info" | "warn", message: string) => void;
+type WriteLine = (kind: "info" | WarningCode, message: string) => void;
 
 interface LoggedStage {
   readonly progress: StageProgress;
@@ -117,7 +118,7 @@ export class JobLog {
       const isPlanned = PLANNED_REMOVALS.includes(reason);
       const what = `${name} was ${isPlanned ? "removed" : "lost"} (${firstLine(detail) || reason})`;
       const repeated = `${counted(loss.tasks, "task")} and ${counted(loss.outputs, "map output")} run again`;
-      this.#write(isPlanned ? "info" : "warn", `${what}: ${repeated}`);
+      this.#write(isPlanned ? "info" : "CLUSTER_PROBLEM", `${what}: ${repeated}`);
     });
   }
 
@@ -147,7 +148,7 @@ export class JobLog {
     if (stage === undefined) return;
     const { startedMs, done, tasks } = stage.progress;
     const unlogged = stage.failures - LINES_PER_STAGE_MAX;
-    if (unlogged > 0) this.#write(this.#failureLevel, `stage ${stageId}: ${counted(unlogged, "more attempt")} failed`);
+    if (unlogged > 0) this.#write(this.#failureKind, `stage ${stageId}: ${counted(unlogged, "more attempt")} failed`);
     const duration = formatDuration(timeMs - startedMs);
     if (outcome === "failed") this.#write("info", `${nameOf(stage)} failed after ${duration}: ${firstLine(message)}`);
     else if (done < tasks) this.#write("info", `${nameOf(stage)} was interrupted after ${done} of ${tasks} tasks`);
@@ -184,13 +185,13 @@ export class JobLog {
     }
     const where = `executor ${executorId} on ${this.#executors.get(executorId)?.host}`;
     this.#write(
-      this.#failureLevel,
+      this.#failureKind,
       `stage ${stageId}, partition ${partition}, ${where}, ${what}: ${firstLine(message)}`,
     );
   }
 
-  get #failureLevel(): "info" | "warn" {
-    return this.#options.isLocal ? "info" : "warn";
+  get #failureKind(): "info" | "RETRYING" {
+    return this.#options.isLocal ? "info" : "RETRYING";
   }
 
   #tick(now: number): void {
@@ -220,7 +221,7 @@ export class JobLog {
       stage.slowTasks++;
       if (stage.slowTasks > LINES_PER_STAGE_MAX) continue;
       this.#write(
-        "warn",
+        "WAITING",
         `stage ${stageId}, partition ${partition} has run for ${formatDuration(runMs)} on executor ${executorId}, but the median is about ${formatDuration(medianMs)}`,
       );
     }

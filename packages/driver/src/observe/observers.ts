@@ -1,4 +1,5 @@
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
+import { type WarningCode, withCode } from "@volley/engine/lib/warning-codes.js";
 import type { Advice } from "./advice/advice.js";
 import { CacheAdvisor } from "./advice/cache-advisor.js";
 import { StageAdvisor } from "./advice/stage-advisor.js";
@@ -10,7 +11,7 @@ import { ListenerBus } from "./listener-bus.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
 import { StatusTracker } from "./status-tracker.js";
 import { StreamingQueries } from "./streaming-queries.js";
-import { Warnings } from "./warnings.js";
+import { Warnings, type WarningsOption } from "./warnings.js";
 import { writeStderr } from "./write-stderr.js";
 
 /** In order of increasing verbosity. Each level includes the ones before it. */
@@ -33,6 +34,7 @@ export interface ObserverOptions {
   readonly progress: boolean;
   /** The level of Volley's own log messages on stderr. */
   readonly logLevel: LogLevel;
+  readonly warnings?: WarningsOption | undefined;
   readonly jobLog?: JobLogOptions | undefined;
   readonly onDefect: (error: unknown) => void;
 }
@@ -57,7 +59,7 @@ export class Observers {
 
   constructor(options: ObserverOptions) {
     this.log = new EventLog(Date.now, options.onDefect);
-    this.warnings = new Warnings(this.log);
+    this.warnings = new Warnings(this.log, options.warnings);
     this.listeners = new ListenerBus(options.onDefect);
     this.log.subscribe((event) => this.status.add(event));
     this.log.subscribe((event) => this.#summary.add(event));
@@ -79,12 +81,14 @@ export class Observers {
     this.#uploader = options.uploader;
     this.logLevel = options.logLevel;
     this.recordsDetails = options.recordsDetails ?? false;
-    this.jobLog = new JobLog(options.jobLog ?? { isLocal: true, maxTaskAttempts: 1 }, (level, message) =>
-      this.#print(level, this.log.redactor.redact(message, "message"), true),
-    );
+    this.jobLog = new JobLog(options.jobLog ?? { isLocal: true, maxTaskAttempts: 1 }, (kind, message) => {
+      const text = this.log.redactor.redact(message, "message");
+      if (kind === "info") this.#print(kind, text, true);
+      else this.printWarning(kind, text, true);
+    });
     this.log.subscribe((event) => {
       // At the default level, a warning stands among the script's own output, and must name its source instead.
-      if (event.kind === "log") this.#print(event.level, event.message, this.#prints("info"));
+      if (event.kind === "log") this.#print(event.level, event.message, this.#prints("info"), event.code);
       else this.jobLog.add(event);
     });
     if (options.progress) void this.#startProgress();
@@ -94,10 +98,16 @@ export class Observers {
     return LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(this.logLevel);
   }
 
-  #print(level: LogLevel, message: string, hasTime: boolean): void {
+  /** Prints a background warning without logging it, because the log already has its event, or cannot be written. */
+  printWarning(code: WarningCode, message: string, hasTime = false): void {
+    const level = this.warnings.treatmentOf(code);
+    if (level !== "ignore") this.#print(level, message, hasTime, code);
+  }
+
+  #print(level: LogLevel, message: string, hasTime: boolean, code?: string): void {
     if (!this.#prints(level)) return;
     const head = hasTime ? `${new Date().toISOString().replace(/\.\d+/, "")} ${level}` : `volley: ${level}:`;
-    writeStderr(`${head} ${stripTerminalEscapes(message)}\n`);
+    writeStderr(`${head} ${stripTerminalEscapes(code === undefined ? message : withCode(code, message))}\n`);
   }
 
   /** Posts an `advice` event, once per rule and site, so that a loop does not repeat it. */

@@ -1,28 +1,50 @@
+import { VolleyError } from "@volley/engine/lib/errors.js";
+import { WARNINGS, type WarningCode, withCode } from "@volley/engine/lib/warning-codes.js";
 import type { EventLog } from "./event-log.js";
 
 /** Tasks choose the text of their warnings, so the number that is remembered needs a limit. */
 const WARNINGS_MAX = 10_000;
 
-/** The one way to warn once per application, so that a loop or a stage's tasks do not repeat a warning. */
+type Treatment = "ignore" | "warn" | "error";
+export type WarningsOption = "strict" | Partial<Record<WarningCode, Treatment>>;
+
+/** Applies the option `warnings`: a warning is logged, ignored, or thrown as WARNING_AS_ERROR. */
 export class Warnings {
   readonly #log: EventLog;
+  readonly #option: WarningsOption;
   readonly #subjects = new Set<string>();
 
-  constructor(log: EventLog) {
+  constructor(log: EventLog, option: WarningsOption = {}) {
     this.#log = log;
+    this.#option = option;
   }
 
-  /** Logs a warning, unless one about the same subject has been logged. A costly message can be a function. */
-  once(message: string): void;
-  once(message: string | (() => string), subject: string): void;
-  once(message: string | (() => string), subject = String(message)): void {
-    if (this.#subjects.has(subject) || this.#subjects.size >= WARNINGS_MAX) return;
-    this.#subjects.add(subject);
-    this.always(typeof message === "string" ? message : message());
+  treatmentOf(code: WarningCode): Treatment {
+    if (this.#option !== "strict") return this.#option[code] ?? "warn";
+    return WARNINGS[code].kind === "answer" ? "error" : "warn";
   }
 
-  /** Logs a warning that reports an event, and so is true again each time. */
-  always(message: string): void {
-    this.#log.append({ kind: "log", level: "warn", message });
+  /** Logs a warning once per subject, but throws every time. A costly message can be a function. */
+  once(code: WarningCode, message: string): void;
+  once(code: WarningCode, message: string | (() => string), subject: string): void;
+  once(code: WarningCode, message: string | (() => string), subject = String(message)): void {
+    if (!this.#throws(code)) {
+      const key = `${code} ${subject}`;
+      if (this.#subjects.has(key) || this.#subjects.size >= WARNINGS_MAX) return;
+      this.#subjects.add(key);
+    }
+    this.always(code, typeof message === "string" ? message : message());
+  }
+
+  /** Reports a warning about an event, which is true again each time. */
+  always(code: WarningCode, message: string): void {
+    if (this.#throws(code))
+      throw new VolleyError("WARNING_AS_ERROR", withCode(code, message), { details: { warning: code } });
+    const level = this.treatmentOf(code);
+    if (level !== "ignore") this.#log.append({ kind: "log", level, code, message });
+  }
+
+  #throws(code: WarningCode): boolean {
+    return this.treatmentOf(code) === "error" && WARNINGS[code].kind !== "background";
   }
 }

@@ -1,7 +1,7 @@
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { FileGrants } from "@volley/storage/driver-file-system.js";
 import type { ClusterServices } from "../net/cluster-services.js";
-import type { EventLog } from "../observe/event-log.js";
 import type { ExecutorRegistry } from "./executors/executor-registry.js";
 
 /** What a driver needs in addition when its executors run on other hosts. `cluster/` implements it. */
@@ -9,7 +9,7 @@ export interface ClusterSupport {
   /** How long executors may wait for work that tasks left pending, when the driver stops. */
   readonly stopTimeoutMs: number;
   readonly files: FileGrants;
-  services(registry: ExecutorRegistry, events: EventLog): ClusterServices;
+  services(registry: ExecutorRegistry, warn: Warn): ClusterServices;
   /** Lets executors have the modules and environment variables that the functions in a closure envelope name. */
   captured(envelope: Uint8Array): void;
   /** Writes what the tasks of an executor have printed to stderr. */

@@ -12,6 +12,8 @@
 import { randomInt } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
+import { receiveProcessWarnings } from "@volley/engine/lib/process-warnings.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
@@ -135,6 +137,7 @@ export class Driver {
   /** Is set once the context has been constructed. */
   owner: DriverOwner | undefined;
   #jobIds = 0;
+  #isLogClosed = false;
 
   private constructor(config: DriverConfig) {
     const onDefect = (error: unknown) => this.#reportDefect(error);
@@ -147,7 +150,7 @@ export class Driver {
       vended,
       retryTimeoutMs: config.storageRetryTimeoutMs,
       retryMaxDelayMs: config.storageRetryMaxDelayMs,
-      warn: (message) => this.events.append({ kind: "log", level: "warn", message }),
+      warn: (message) => this.warn("RETRYING", message),
     });
     // Each request in progress listens to the signal.
     setMaxListeners(0, this.#stopping.signal);
@@ -198,6 +201,7 @@ export class Driver {
       registry: this.#registry,
       blocks: this.#blocks,
       jobs: this.#jobs,
+      warn: this.warn,
       events: this.events,
       now,
       post: (events) => loop.postBatch(events),
@@ -206,6 +210,7 @@ export class Driver {
     const performer = new InstructionExecutor({
       loop,
       jobs: this.#jobs,
+      warn: this.warn,
       registry: this.#registry,
       events: this.events,
       now,
@@ -216,9 +221,14 @@ export class Driver {
   static async start(config: DriverConfig): Promise<Driver> {
     const driver = new Driver(config);
     driver.#hold.acquire();
+    const stopReceiving = receiveProcessWarnings((code, message) => driver.observers.warnings.once(code, message));
+    driver.#stopping.signal.addEventListener("abort", stopReceiving);
     try {
       await driver.#listen();
       return driver;
+    } catch (error) {
+      stopReceiving();
+      throw error;
     } finally {
       driver.#hold.release();
     }
@@ -239,7 +249,7 @@ export class Driver {
       advertisedHost: config.advertisedHost,
       advertisedPort: config.advertisedPort,
       isRegistered: (incarnation) => this.#registry.isRegistered(incarnation),
-      cluster: config.cluster?.services(this.#registry, this.events),
+      cluster: config.cluster?.services(this.#registry, this.warn),
       secrets,
       tls: config.tls,
       insecure: config.insecure,
@@ -296,6 +306,10 @@ export class Driver {
   post(event: EventBody): void {
     if (!this.isStopped) this.events.append(event);
   }
+
+  readonly warn: Warn = (code, message) => {
+    if (!this.#isLogClosed) this.observers.warnings.always(code, message);
+  };
 
   // --- jobs ----------------------------------------------------------------------------------------------------------------------
 
@@ -480,12 +494,12 @@ export class Driver {
     this.#jobs.cancelWhere(() => true, reason);
     clearInterval(this.#ticker);
     for (const path of this.#commitToPath.values())
-      this.events.append({ kind: "log", level: "warn", message: `waiting for the commit to ${path} before stopping` });
+      this.warn("WAITING", `waiting for the commit to ${path} before stopping`);
     const commits = Promise.allSettled(this.#commitToPath.keys());
     const warnings = await this.#registry.stopAll(reason, this.config.cluster?.stopTimeoutMs);
     if (warnings.length > 0) {
       const message = pendingWorkWarning(warnings, this.config.cluster?.stopTimeoutMs);
-      this.events.append({ kind: "log", level: "warn", message });
+      this.warn("PENDING_WORK_CUT_OFF", message);
     }
     for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
     await commits;
@@ -494,6 +508,7 @@ export class Driver {
     this.#blocks.clear();
     this.#envelopes.clear();
     this.events.append({ kind: "applicationEnd" });
+    this.#isLogClosed = true;
     await this.#server?.close();
     this.config.cluster?.close();
     await this.observers.close();

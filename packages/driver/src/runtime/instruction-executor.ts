@@ -4,6 +4,7 @@
 
 import { unreachable } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import { withOriginalPlace } from "../capture/warnings/watched-variables.js";
 import type { Instruction } from "../core/events.js";
@@ -20,6 +21,7 @@ export interface InstructionExecutorDependencies {
   readonly jobs: JobTable;
   readonly registry: ExecutorRegistry;
   readonly events: EventLog;
+  readonly warn: Warn;
   readonly now: () => number;
 }
 
@@ -80,7 +82,8 @@ export class InstructionExecutor {
         return this.#dependencies.registry.startExecutors(instruction.count);
       case "notification": {
         const event = eventOfNotification(instruction.notification, this.#notificationContext);
-        if (event !== undefined) this.#dependencies.events.append(event);
+        if (event?.kind === "log" && event.level === "warn") this.#dependencies.warn(event.code, event.message);
+        else if (event !== undefined) this.#dependencies.events.append(event);
         return;
       }
       default:
@@ -119,11 +122,12 @@ export class InstructionExecutor {
     if (end === undefined) throw new VolleyError("INTERNAL", `task ${taskId} was accepted without having ended`);
     this.#dependencies.loop.forgetEnd(taskId);
     const jobs = jobIds.map((jobId) => this.#dependencies.jobs.get(jobId)).filter((job) => job !== undefined);
-    for (const message of end.warnings ?? []) jobs[0]?.options.onWarning?.(withOriginalPlace(message));
-    for (const finding of end.findings ?? []) jobs[0]?.options.onFinding?.(finding);
-    if (end.keyTypes !== undefined) jobs[0]?.options.onKeyTypes?.(stageId, end.keyTypes);
     for (const [index, job] of jobs.entries()) {
       try {
+        // A warning may be an error, which fails each job that shares the task before it gets the result.
+        for (const [message, code] of end.warnings ?? []) job.options.onWarning?.(code, withOriginalPlace(message));
+        for (const finding of end.findings ?? []) job.options.onFinding?.(finding);
+        if (end.keyTypes !== undefined) job.options.onKeyTypes?.(stageId, end.keyTypes);
         const isResult = job.resultStage.stageId === stageId;
         const { accumulators } = end;
         // Accumulators belong to the context, so updates are merged once even if several jobs share the task.

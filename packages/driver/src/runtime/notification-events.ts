@@ -71,7 +71,7 @@ export function eventOfNotification(
     case "hostUnreachable":
     case "hostFaulty":
     case "otherPlatform":
-      return { kind: "log", level: "warn", message: notification.message };
+      return { kind: "log", level: "warn", code: "CLUSTER_PROBLEM", message: notification.message };
     case "executorDecommissioning":
       return { kind: "executorDecommissioning", executorId: notification.executorId };
     case "executorRemoved":

@@ -3,6 +3,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { Finding } from "@volley/engine/lib/task-warnings.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { JobShape, StageShape } from "../core/events.js";
 import type { CallTally } from "../observe/jobs/call-tally.js";
@@ -27,7 +28,7 @@ export interface RunJobOptions {
   /** Called with each warning of an accepted task. */
   readonly onKeyTypes?: ((stageId: number, types: readonly KeyType[]) => void) | undefined;
   readonly onFinding?: ((finding: Finding) => void) | undefined;
-  readonly onWarning?: ((message: string) => void) | undefined;
+  readonly onWarning?: Warn | undefined;
   /** Set if handling a result cannot be undone. Each result is then delivered exactly once, or the job fails. */
   readonly isFinal?: boolean | undefined;
 }

@@ -1,5 +1,5 @@
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
-import type { Finding } from "@volley/engine/lib/task-warnings.js";
+import type { Finding, TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import type { FrequentKey } from "@volley/engine/runtime/shuffle/key-sampler.js";
 
 /** The output of a successful task, held until the core accepts or discards it. */
@@ -11,7 +11,7 @@ export interface PendingTaskOutput {
   readonly runMs: number;
   readonly metrics: Readonly<Record<string, number>>;
   readonly keyTypes?: readonly KeyType[] | undefined;
-  readonly warnings?: readonly string[] | undefined;
+  readonly warnings?: readonly TaskWarning[] | undefined;
   readonly findings?: readonly Finding[] | undefined;
   readonly frequentKey?: FrequentKey | undefined;
 }

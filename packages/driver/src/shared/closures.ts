@@ -135,6 +135,7 @@ export class Closures {
   /** Called when the classes of rows could not be captured again. */
   warnOfEarlierClasses({ message }: VolleyError): void {
     this.#parts.driver.observers.warnings.once(
+      "STALE_VARIABLES",
       `the methods of rows keep the variables of an earlier action, because ${message}`,
     );
   }
@@ -159,7 +160,7 @@ export class Closures {
         usesSetup ||= name !== undefined;
         return registeredNameOf(value) ?? name;
       },
-      warnOnce: (subject, message) => warnings.once(message, subject),
+      warnOnce: (code, subject, message) => warnings.once(code, message, subject),
       setups: ofSetup ?? this.setups.code(),
       isSetup: ofSetup !== undefined,
       unconfiguredPackages: driver.config.unconfiguredPackages,
@@ -176,9 +177,9 @@ export class Closures {
     for (const type of captured.classes) this.classes.own.add(type);
     driver.config.cluster?.captured(captured.bytes);
     if (usesSetup && ofSetup === undefined) this.setups.warnOfChanges();
-    for (const { message, place, variable } of captured.warnings) {
+    for (const { code, message, place, variable } of captured.warnings) {
       const at = `${place.file}:${place.line}`;
-      warnings.once(`${message} (${at})`, `${at} ${variable}`);
+      warnings.once(code, `${message} (${at})`, `${at} ${variable}`);
     }
     return { ...captured, hasAccumulator };
   }

@@ -75,8 +75,8 @@ export class Setups {
     for (const [result, state] of this.#resultToState) {
       const warning = setupChangeWarning(state, result, this.code().sources);
       if (warning === undefined) continue;
+      this.#warnings.once("DRIVER_ONLY_CHANGE", warning);
       this.#resultToState.delete(result);
-      this.#warnings.once(warning);
     }
   }
 
@@ -109,7 +109,7 @@ export class Setups {
     try {
       await dispose();
     } catch (error) {
-      this.#warnings.once(`disposing of the result of vc.setup failed: ${error}`);
+      this.#warnings.once("CLEANUP_FAILED", `disposing of the result of vc.setup failed: ${error}`);
     }
   }
 }

@@ -124,6 +124,7 @@ export class CursorSource {
   #warnOfReuse(): void {
     const { store, site } = this.#options;
     store.warn(
+      "SOURCE_REUSES_OBJECT",
       `the source of ${site} yields the same object twice in a row. If it changes that object, earlier rows change too. Yield a copy`,
     );
   }

@@ -11,6 +11,7 @@ import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { sliceOf } from "@volley/engine/operators/sources/parallelize.js";
 import { SHARED_MEMORY_ADVICE } from "../capture/warnings/capture-warnings.js";
 import type { Driver } from "../runtime/driver.js";
@@ -113,7 +114,10 @@ export class SourceStore {
       },
       onView({ buffer }) {
         if (types.isSharedArrayBuffer(buffer))
-          driver.observers.warnings.once(`a row of ${site} is in a SharedArrayBuffer. ${SHARED_MEMORY_ADVICE}`);
+          driver.observers.warnings.once(
+            "SHARED_MEMORY_COPIED",
+            `a row of ${site} is in a SharedArrayBuffer. ${SHARED_MEMORY_ADVICE}`,
+          );
       },
     };
   }
@@ -158,7 +162,7 @@ export class SourceStore {
       return this.add(rddId, bytes);
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
-      this.warn(`${error.message}. The rows stay in the driver's memory`);
+      this.warn("STORAGE_PROBLEM", `${error.message}. The rows stay in the driver's memory`);
       return inMemory(bytes);
     }
   }
@@ -174,8 +178,8 @@ export class SourceStore {
   }
 
   /** Logs a message, unless it has been logged before. */
-  warn(message: string): void {
-    this.#parts.driver.observers.warnings.once(message);
+  warn(code: WarningCode, message: string): void {
+    this.#parts.driver.observers.warnings.once(code, message);
   }
 
   addCursor(rddId: number, cursor: OpenCursor): void {

@@ -7,6 +7,7 @@ import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { isRemote } from "@volley/engine/lib/files/locations.js";
+import { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import { saveObjects } from "@volley/engine/operators/actions/save-objects.js";
@@ -114,7 +115,10 @@ export class Checkpoints {
     if (sweep === undefined) {
       sweep = sweepCheckpoints(absolutePath(directory)).catch((error: unknown) => {
         const why = error instanceof Error ? error.message : String(error);
-        process.emitWarning(`cannot remove the files that an earlier application left in ${directory}: ${why}`);
+        warnInProcess(
+          "CLEANUP_FAILED",
+          `cannot remove the files that an earlier application left in ${directory}: ${why}`,
+        );
       });
       this.#directoryToSweep.set(directory, sweep);
     }

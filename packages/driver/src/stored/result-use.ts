@@ -14,6 +14,8 @@ export type Outcome =
   | "onlyPrepared"
   /** It has failed, or was cancelled by its user. */
   | "failed"
+  /** A warning has failed it. What it has stored is dropped, or the next action would read that without the warning. */
+  | "rejected"
   /** The action no longer needs this job, which says nothing about its functions. */
   | "abandoned";
 
@@ -24,7 +26,8 @@ export class ResultUse<Capture extends CapturedValues> {
   readonly #capture: Capture;
   /** Set if the action has several jobs, each of which has a use of its own. */
   readonly #action: object | undefined;
-  readonly #results = new Set<StoredResult<Capture>>();
+  /** The number of partitions that were cached when the use began. */
+  readonly #resultToCachedCount = new Map<StoredResult<Capture>, number>();
 
   /** Must be followed by `end`. */
   constructor(stored: StoredResults<Capture>, capture: Capture, action: object | undefined) {
@@ -42,7 +45,7 @@ export class ResultUse<Capture extends CapturedValues> {
     const { origin } = result;
     assert(origin !== undefined, "an empty result is used with a claim");
     if (origin.capture !== this.#capture) this.#stored.keep(origin.capture);
-    this.#results.add(result);
+    if (!this.#resultToCachedCount.has(result)) this.#resultToCachedCount.set(result, this.#stored.cachedCount(result));
     result.users.add(this);
     void this.#stored.apply(result, "used");
     return origin;
@@ -55,10 +58,11 @@ export class ResultUse<Capture extends CapturedValues> {
 
   end(outcome: Outcome): void {
     // `unpersist` ends all uses of the origin that it forgets.
-    const results = [...this.#results].filter(({ users }) => users.has(this));
+    const results = [...this.#resultToCachedCount.keys()].filter(({ users }) => users.has(this));
     const withData = this.#findData(results, outcome);
     for (const result of results) {
-      const hasData = withData.has(result.subject);
+      const hasData = outcome !== "rejected" && withData.has(result.subject);
+      if (outcome === "rejected") this.#dropNewPartitions(result);
       const verdict = this.#verdict(result, outcome, hasData);
       if (verdict !== undefined) void this.#stored.apply(result, verdict);
       if (verdict === "roundSucceeded") result.tentativeFor = this.#action;
@@ -66,6 +70,12 @@ export class ResultUse<Capture extends CapturedValues> {
       if (result.users.size === 0) void this.#stored.apply(result, hasData ? "leftWithData" : "leftWithoutData");
     }
     this.#stored.releaseCapture(this.#capture);
+  }
+
+  /** An earlier action, such as `take`, may have filled only a part of a cache. */
+  #dropNewPartitions(result: StoredResult<Capture>): void {
+    const hasChanged = this.#stored.cachedCount(result) !== this.#resultToCachedCount.get(result);
+    if (hasChanged && result.state !== "retired") void this.#stored.apply(result, "uncached");
   }
 
   /** Returns the nodes that have stored something, and the partitioners that have placed their rows. */
@@ -92,7 +102,8 @@ export class ResultUse<Capture extends CapturedValues> {
     hasData: boolean,
   ): ResultEvent | undefined {
     const isOthers = state === "tentative" && tentativeFor !== this.#action;
-    if (outcome === "failed") return state === "tentative" && !isOthers ? "roundFailed" : undefined;
+    if (outcome === "failed" || outcome === "rejected")
+      return state === "tentative" && !isOthers ? "roundFailed" : undefined;
     if (outcome === "abandoned" || !hasData) return undefined;
     return this.#action === undefined || isOthers ? "actionSucceeded" : "roundSucceeded";
   }

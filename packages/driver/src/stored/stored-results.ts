@@ -199,6 +199,11 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
     }
   }
 
+  cachedCount(result: StoredResult<Capture>): number {
+    const node = nodeOf(result);
+    return node === undefined ? 0 : this.#parts.driver.cachedBlocks(node.id).length;
+  }
+
   /** Returns the level at which tasks cache the node's partitions now. */
   cacheLevel(node: RddNode): StorageLevel {
     return this.records.of(node).checkpointLevel ?? this.#parts.settings.of(node).storageLevel;

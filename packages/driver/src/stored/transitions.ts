@@ -45,7 +45,7 @@ export type ResultEvent =
   | "leftWithoutData"
   /** `unpersist` was called, and the cache is all that the RDD stores. */
   | "unpersisted"
-  /** `unpersist` was called on an RDD whose shuffle, counts or requested checkpoint outlive its cache. */
+  /** `unpersist` was called on an RDD whose shuffle, counts or requested checkpoint outlive its cache, or a warning has failed the action that filled it. */
   | "uncached"
   | "checkpointWritten"
   | "localCheckpointWritten";

@@ -8,6 +8,7 @@
  */
 
 import type { CapturedObjects } from "../lib/values/captured-objects.js";
+import type { WarningCode } from "../lib/warning-codes.js";
 
 /** The options that capture needs from the driver. */
 export interface CaptureOptions {
@@ -37,7 +38,7 @@ export interface CaptureOptions {
   readonly setups?: { readonly sources: string[]; readonly packages: Set<string> };
   readonly isSetup?: boolean;
   /** Logs a warning about configuration that executors may lack, unless there has been one with this subject. */
-  readonly warnOnce?: (subject: string, message: () => string) => void;
+  readonly warnOnce?: (code: WarningCode, subject: string, message: () => string) => void;
   /** The option `unconfiguredPackages`. */
   readonly unconfiguredPackages?: readonly string[] | undefined;
   /** Whether the `spreadRewrite` optimization is applied to the source of functions. */

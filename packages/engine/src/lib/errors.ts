@@ -31,6 +31,11 @@ export const ERRORS = {
     retry: false,
     doc: "`maxConsecutiveFailures` consecutive rows of one task ended in `onError`.",
   },
+  WARNING_AS_ERROR: {
+    blame: "user",
+    retry: false,
+    doc: "The option `warnings` makes a warning an error. `details.warning` is the code of that warning.",
+  },
   MEMO_IN_USE: {
     blame: "user",
     retry: false,
@@ -286,6 +291,8 @@ export interface UserPlace {
  * Context that helps locate the failing row. All fields are optional, because an error can occur before any task runs.
  */
 export interface ErrorDetails {
+  /** For WARNING_AS_ERROR, the code of the warning. */
+  readonly warning?: string | undefined;
   /** The location in the user's code that the error refers to. */
   readonly place?: UserPlace | undefined;
   /** The method whose function failed, or that was called incorrectly. */

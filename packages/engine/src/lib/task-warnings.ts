@@ -1,14 +1,18 @@
 /** Warnings that tasks send to the driver with their results. */
 
+import { checkWarningCode, type WarningCode } from "./warning-codes.js";
+
 /** The key under which a thread keeps the host of its running task, for all copies of this module. */
 export const RUNNING_TASK_IO = Symbol.for("volley.runningTaskIo");
 const thread = globalThis as { [RUNNING_TASK_IO]?: TaskWarnings | undefined };
 
+export type TaskWarning = [message: string, code: WarningCode];
+
 /** The warnings about a subject that hold for what one task has read, each with a key. */
-export type Finding = [subject: string, keyToWarning: [key: string, warning: string][]];
+export type Finding = [subject: string, keyToWarning: [key: string, warning: TaskWarning][]];
 
 interface TaskWarnings {
-  warnings?: Set<string> | undefined;
+  warnings?: Map<string, WarningCode> | undefined;
   findings?: Findings | undefined;
 }
 
@@ -19,30 +23,38 @@ export const TASK_FINDINGS_MAX = 256;
 
 /**
  * Has the driver log a warning, unless a task of the context has already sent the same text. It is cheap enough to call for
- * every row. Outside a task, it does nothing. A task sends at most 16 warnings, of up to 1,000 characters each.
+ * every row. Outside a task, it does nothing. After 16 warnings, a task sends only those with a new code. Each has up to
+ * 1,000 characters. If the option `warnings` makes it an error, the action fails when the task ends.
  *
- * @example warnOnce("the reader ignores the comments of this file")
+ * @example warnOnce("LIBRARY_ADVICE", "the reader ignores the comments of this file")
  */
-export function warnOnce(message: string): void {
+export function warnOnce(code: WarningCode, message: string): void {
+  checkWarningCode(code);
   const io = thread[RUNNING_TASK_IO];
   if (io === undefined) return;
-  io.warnings ??= new Set();
-  if (io.warnings.size < TASK_WARNINGS_MAX) io.warnings.add(message.slice(0, WARNING_LENGTH_MAX));
+  io.warnings ??= new Map();
+  // The first warning of each code is always sent, because it may have to fail the action.
+  if (io.warnings.size < TASK_WARNINGS_MAX || ![...io.warnings.values()].includes(code))
+    io.warnings.set(message.slice(0, WARNING_LENGTH_MAX), code);
 }
 
 /**
  * Reports the warnings about a subject that hold for the input of this task, of which there may be none. When the job ends,
  * the driver logs those whose key is in every report on the subject. Use it for a claim that other input can refute.
  *
- * @example warnIfTasksAgree(path, new Map(hasRows ? [] : [["empty", `${path} has no rows`]]))
+ * @example warnIfTasksAgree("LIBRARY_RESULT", path, new Map(hasRows ? [] : [["empty", `${path} has no rows`]]))
  */
-export function warnIfTasksAgree(subject: string, keyToWarning: ReadonlyMap<string, string>): void {
+export function warnIfTasksAgree(code: WarningCode, subject: string, keyToWarning: ReadonlyMap<string, string>): void {
+  checkWarningCode(code);
   const io = thread[RUNNING_TASK_IO];
   if (io === undefined) return;
   const cut = (text: string) => text.slice(0, WARNING_LENGTH_MAX);
   const entries = [...keyToWarning].slice(0, TASK_WARNINGS_MAX);
   io.findings ??= new Findings();
-  io.findings.add([subject.slice(-WARNING_LENGTH_MAX), entries.map(([key, warning]) => [cut(key), cut(warning)])]);
+  io.findings.add([
+    subject.slice(-WARNING_LENGTH_MAX),
+    entries.map(([key, warning]) => [cut(key), [cut(warning), code]]),
+  ]);
 }
 
 /** Keeps the warnings on which all findings about a subject agree. */

@@ -7,7 +7,7 @@ import { CHECKED_RESULTS_MAX, isUnchanged } from "../lib/zero-check.js";
 import type { RddServices } from "./rdd-context.js";
 
 function warn({ events }: RddServices, message: string): void {
-  events.postEvent({ kind: "log", level: "warn", message });
+  events.postEvent({ kind: "warning", code: "MERGE_DEPENDS_ON_PARTITIONS", message });
 }
 
 /** Warns of a function such as `(n) => n + 1`. Returns whether it did. */

@@ -4,6 +4,7 @@ import type { Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
+import type { WarningCode } from "../lib/warning-codes.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { Partitioner } from "../lineage/partitioner.js";
 import { StorageLevel } from "../lineage/storage-level.js";
@@ -135,7 +136,9 @@ export interface QueryOperator {
 export type LibraryEvent =
   /** Is not logged. It hides these values, such as the parameters of a query, in the messages of later events. */
   | { readonly kind: "secrets"; readonly values: readonly string[] }
-  | { readonly kind: "log"; readonly level: "debug" | "info" | "warn" | "error"; readonly message: string }
+  | { readonly kind: "log"; readonly level: "debug" | "info" | "error"; readonly message: string }
+  /** Posting it throws WARNING_AS_ERROR if the option `warnings` makes it an error. */
+  | { readonly kind: "warning"; readonly code: WarningCode; readonly message: string }
   | {
       /** A recommendation about performance. It is reported once per rule and site. */
       readonly kind: "advice";

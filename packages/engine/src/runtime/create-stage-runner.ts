@@ -107,6 +107,7 @@ function isolated(envelope: Envelope, io: TaskIo): Envelope {
   if (envelope.hasWasmLoader) {
     io.needsNewThread = true;
     warnOnce(
+      "COSTLY_CAPTURE",
       "a function captures a client that loads WebAssembly, so each of its tasks needs a new thread. Create the client in `await vc.setup(() => ...)`",
     );
   }

@@ -31,6 +31,7 @@ import { z } from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/keys/key-types.js";
 import { TASK_FINDINGS_MAX, TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
+import { WARNING_CODES } from "../lib/warning-codes.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX } from "./limits.js";
 
@@ -40,6 +41,7 @@ const METRICS_MAX = 256;
 
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
 const warningText = z.string().max(WARNING_LENGTH_MAX);
+const taskWarning = z.tuple([warningText, z.enum(WARNING_CODES)]);
 const frameIndex = z
   .number()
   .int()
@@ -156,6 +158,7 @@ export const StageSpecSchema = z.strictObject({
       workingDirectory: z.string().optional(),
       additions: count.optional(),
       setups: z.array(count).readonly().optional(),
+      restoresSharedData: z.boolean().optional(),
       recordsOutput: z.boolean().optional(),
       profile: z.boolean().optional(),
     })
@@ -318,10 +321,13 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     /** Accumulator updates: an encoded block of `AccumulatorUpdate` rows. */
     accumulators: frameIndex.optional(),
     /** The driver logs each distinct text once. */
-    warnings: z.array(warningText).max(TASK_WARNINGS_MAX).optional(),
+    warnings: z
+      .array(taskWarning)
+      .max(TASK_WARNINGS_MAX + WARNING_CODES.length)
+      .optional(),
     /** Subjects, each with the keys and texts of its warnings. The driver logs those that all tasks report. */
     findings: z
-      .array(z.tuple([warningText, z.array(z.tuple([warningText, warningText])).max(TASK_WARNINGS_MAX)]))
+      .array(z.tuple([warningText, z.array(z.tuple([warningText, taskWarning])).max(TASK_WARNINGS_MAX)]))
       .max(TASK_FINDINGS_MAX)
       .optional(),
     keyTypes: z

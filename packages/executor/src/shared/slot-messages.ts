@@ -10,7 +10,7 @@ import type { MessagePort } from "node:worker_threads";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
-import type { Finding } from "@volley/engine/lib/task-warnings.js";
+import type { Finding, TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
@@ -135,7 +135,7 @@ export interface TaskSuccess {
   readonly result?: Uint8Array | undefined;
   readonly mapOutput?: (MapOutput & { readonly shuffleId: number }) | undefined;
   readonly accumulators?: Uint8Array | undefined;
-  readonly warnings?: string[] | undefined;
+  readonly warnings?: TaskWarning[] | undefined;
   readonly findings?: Finding[] | undefined;
   readonly keyTypes?: KeyType[] | undefined;
 }

@@ -10,6 +10,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/files/locations.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { Findings } from "@volley/engine/lib/task-warnings.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/files/output-name.js";
@@ -61,7 +62,7 @@ export class SlotIo implements TaskIo {
   readonly executorId: string;
   inputFile: string | undefined;
   needsNewThread: boolean | undefined;
-  warnings: Set<string> | undefined;
+  warnings: Map<string, WarningCode> | undefined;
   findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
   readonly memory: SlotMemory;

@@ -291,6 +291,8 @@ class Slot {
   #end(message: RunTask, io: SlotIo, last: () => FromSlot): void {
     recordActivity();
     this.#needsNewThread ||= io.needsNewThread === true;
+    if (this.#stages.get(message.task.stageKey)?.environment?.restoresSharedData === true)
+      this.#needsNewThread ||= [...(io.warnings?.values() ?? [])].includes("SHARED_DATA_MODIFIED");
     let outcomeMessage: FromSlot;
     try {
       outcomeMessage = last();
@@ -374,7 +376,10 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
 
 function withWarning(message: FromSlot, warning: string | undefined): FromSlot {
   if (warning === undefined || message.type !== "succeeded") return message;
-  return { ...message, outcome: { ...message.outcome, warnings: [...(message.outcome.warnings ?? []), warning] } };
+  return {
+    ...message,
+    outcome: { ...message.outcome, warnings: [...(message.outcome.warnings ?? []), [warning, "COSTLY_CAPTURE"]] },
+  };
 }
 
 function isBytes(output: MapOutput["bytes"]): output is Uint8Array {

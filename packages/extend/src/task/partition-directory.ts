@@ -42,7 +42,7 @@ function escapeKey(key: string): string {
 
 /** A string that spells a null marker is escaped, so that it stays a string. DuckDB also reads NULL as null. */
 function escapeValue(value: string | null): string {
-  if (value === "") warnOnce(EMPTY_VALUE_WARNING);
+  if (value === "") warnOnce("VALUE_STORED_DIFFERENTLY", EMPTY_VALUE_WARNING);
   if (value === null || value === "") return NULL_VALUE;
   if (value === NULL_VALUE || value.toUpperCase() === "NULL") return value.replace(/^./, percentEncode);
   const escaped = value.replace(ESCAPED, percentEncode);

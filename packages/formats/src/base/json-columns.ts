@@ -22,6 +22,7 @@ export function jsonTextOf(value: unknown): string | undefined {
   if (!isJsonValue(value, 0, large)) return undefined;
   if (typeof value === "string" && isJsonOfContainer(value))
     warnOnce(
+      "VALUE_STORED_DIFFERENTLY",
       "a string that holds JSON is stored in a JSON column as a string, and not as the object or array that it describes. " +
         "A DataFrame returns such a column as text. Parse it with JSON.parse, or write the DataFrame itself",
     );
@@ -55,6 +56,7 @@ export function parseJsonColumn(text: string): unknown {
     text.match(STRING_OR_NUMBER)?.some((token) => !token.startsWith('"') && isChanged(token))
   )
     warnOnce(
+      "PRECISION_LOST",
       "a JSON column has numbers with more digits than a double holds, so they were rounded. To keep all digits, read the column as text, with z.string() in a schema",
     );
   return value;

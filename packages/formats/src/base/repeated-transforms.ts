@@ -1,5 +1,6 @@
 /** Readers and writers both run a schema's transforms, so rows that pass through both are transformed twice. */
 
+import { warnInProcess } from "volley/extend";
 import { isZodSchema, type ZodSchema } from "volley/schema";
 
 type Role = "reader" | "writer";
@@ -12,14 +13,15 @@ export function warnOfRepeatedTransforms(schema: ZodSchema | undefined, role: Ro
   if (schema === undefined) return;
   for (const [transform, field] of transformsIn(schema, undefined, new Set())) {
     const first = firstUses.get(transform) ?? role;
-    firstUses.set(transform, first === role ? role : "reported");
+    firstUses.set(transform, first);
     if (first === role || first === "reported") continue;
-    process.emitWarning(
+    warnInProcess(
+      "TRANSFORM_REPEATED",
       `${method}: the transform of ${field === undefined ? "the row" : `field ${JSON.stringify(field)}`} is used by ` +
         "both a reader and a writer, so it runs twice on rows that pass through both. " +
         "Describe the stored rows with a schema that has no transform",
-      "VolleyWarning",
     );
+    firstUses.set(transform, "reported");
   }
 }
 

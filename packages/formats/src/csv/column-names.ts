@@ -32,5 +32,8 @@ export function warnOfRepeatedName(header: readonly string[], names: readonly st
   const repeated = header.find((field, position) => field.trim() !== "" && names[position] !== field);
   if (repeated === undefined) return;
   const renamed = names.filter((_, position) => header[position]?.toLowerCase() === repeated.toLowerCase());
-  warnOnce(`A CSV header repeats the name ${showValue(repeated)}, so its columns are named ${renamed.join(", ")}.`);
+  warnOnce(
+    "COLUMN_NAME_REPEATED",
+    `A CSV header repeats the name ${showValue(repeated)}, so its columns are named ${renamed.join(", ")}.`,
+  );
 }

@@ -47,7 +47,8 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       const { names, fields = [], dataOffset, build } = start;
       if (context.type === undefined) warnOfRepeatedName(fields, names);
       const otherSep = names.length === 1 && settings.hasDefaultSep ? separatorHint(names[0]!, settings.sep) : "";
-      if (otherSep !== "") warnOnce(`A CSV file has only the column ${showValue(names[0])}.${otherSep}`);
+      if (otherSep !== "")
+        warnOnce("FORMAT_MISMATCH", `A CSV file has only the column ${showValue(names[0])}.${otherSep}`);
       const hint = (reason: string) =>
         nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), settings.sep);
       const textOf = () => scanner.recordText();

@@ -55,7 +55,7 @@ export async function checkpointIfDue(table: TableAccess, definition: TableDefin
     await removeExpiredLog(table, log, listed);
   } catch (error) {
     const message = `version ${version} of ${table.path} is committed, but ${outcome}: ${(error as Error).message}`;
-    postEvent(table.context, { kind: "log", level: "warn", message });
+    postEvent(table.context, { kind: "warning", code: "CLEANUP_FAILED", message });
   }
 }
 

@@ -197,7 +197,7 @@ function warnOfKeptPartitions({ state, table }: DeltaTarget, files: readonly New
   const more = kept.length > NAMED_PARTITIONS_MAX ? ` and ${kept.length - NAMED_PARTITIONS_MAX} more` : "";
   const what = kept.length === 0 ? "all partitions" : kept.slice(0, NAMED_PARTITIONS_MAX).join(", ") + more;
   const message = `overwritePartitions kept the old rows of ${what} in ${path}, because it saved no rows to them. To empty a partition, use replaceWhere`;
-  postEvent(table.context, { kind: "log", level: "warn", message });
+  postEvent(table.context, { kind: "warning", code: "PARTITIONS_KEPT", message });
 }
 
 function requireSameRowCount(

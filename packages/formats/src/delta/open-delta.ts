@@ -66,7 +66,7 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
   const state = await readLatestState(table, detail, listed);
   if (key !== undefined && state.txns.has(key)) {
     const message = `${call.site} saves nothing, because ${table.path} already has the idempotencyKey ${JSON.stringify(key)}. If these are new or corrected rows, give them another key`;
-    postEvent(call.context, { kind: "log", level: "warn", message });
+    postEvent(call.context, { kind: "warning", code: "SAVE_SKIPPED", message });
     return { ...target, state, isDone: true };
   }
   if (mustBeNew && mode !== "ignore") throw tableExists(table.path);

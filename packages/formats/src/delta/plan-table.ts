@@ -34,7 +34,7 @@ export function planTable(target: DeltaTarget, fields: readonly TableField[]): D
     const old = state.columns.find((column) => column.name === name)?.type;
     if (old === undefined || !hasJson(old) || hasJson(type) || describeType(old) !== describeType(type)) continue;
     const message = `overwriteSchema makes the JSON in the column "${name}" of ${table.path} plain text. To keep it, cast it to JSON in SQL, or declare it as z.json()`;
-    postEvent(call.context, { kind: "log", level: "warn", message });
+    postEvent(call.context, { kind: "warning", code: "VALUE_STORED_DIFFERENTLY", message });
   }
   return planOf(target, definition);
 }

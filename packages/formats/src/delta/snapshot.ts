@@ -1,7 +1,7 @@
 /** Turns the state of a table into the files that a scan reads. */
 
 import type { DeltaLogOptions, RDD, VolleyContext } from "volley";
-import { type DeltaRead, fileSystem } from "volley/extend";
+import { type DeltaRead, fileSystem, warnInProcess } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
 import {
@@ -194,14 +194,10 @@ export function partitionTexts(table: string, columns: readonly TableField[], ac
   });
 }
 
-const warnedTables = new Set<string>();
-
 function warnOfMissingZone(table: string, column: string): void {
-  if (warnedTables.has(table)) return;
-  warnedTables.add(table);
-  process.emitWarning(
+  warnInProcess(
+    "TIME_ZONE_ASSUMED",
     `the log of ${table} has no time zone for the partition column "${column}", so its values are read as UTC. ` +
       "If the writer had another time zone, they are shifted by its offset",
-    "VolleyWarning",
   );
 }

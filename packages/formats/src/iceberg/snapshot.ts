@@ -1,7 +1,7 @@
 /** Turns a snapshot of an Iceberg table into the files that a scan reads. Tasks decode the manifests. */
 
 import type { IcebergOptions, RDD, VolleyContext } from "volley";
-import { createSource, fileSystem, packRanges } from "volley/extend";
+import { createSource, fileSystem, packRanges, warnInProcess } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
 import type { DataFile, TableField, TableSnapshot } from "../table/table-snapshot.js";
@@ -75,9 +75,9 @@ export async function readIcebergSnapshot(
 /** Nothing else tells that a manifest list is cut off after a block, but the summary is only informative. */
 function warnOfMissingFiles({ name }: OpenTable, kind: "data" | "delete", found: number, expected: number): void {
   if (found < expected)
-    process.emitWarning(
+    warnInProcess(
+      "TABLE_METADATA_DAMAGED",
       `the snapshot of the Iceberg table ${name} has ${found} ${kind} files, but its summary says ${expected}. Its metadata may be damaged`,
-      "VolleyWarning",
     );
 }
 

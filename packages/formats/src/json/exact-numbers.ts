@@ -34,7 +34,11 @@ export function withExactNumbers(
       reject(
         `${path === "" ? "the line" : `field ${JSON.stringify(path)}`} has the value ${exact.slice(0, 100)}, which would be rounded. ${ADVICE}`,
       );
-    else warnOnce(`JSON input has decimals with more digits than a double holds, so they were rounded. ${ADVICE}.`);
+    else
+      warnOnce(
+        "PRECISION_LOST",
+        `JSON input has decimals with more digits than a double holds, so they were rounded. ${ADVICE}.`,
+      );
     return rounded;
   };
   const quoted = quoteLongNumbers(text);

@@ -83,7 +83,7 @@ export class FieldSearch {
         pathToWarning.set(field, `No JSON record that was read has the schema's field ${showValue(field)}.${hint}`);
       }
     }
-    warnIfTasksAgree(this.#subject, pathToWarning);
+    warnIfTasksAgree("FIELD_NOT_READ", this.#subject, pathToWarning);
   }
 
   #objectsAt(path: string, fields: readonly DeclaredField[]): Objects {

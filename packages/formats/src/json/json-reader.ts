@@ -73,7 +73,10 @@ export const jsonReader: FormatReader<JsonSettings> = {
         }
         const isFirst = !isMultiLineJson && start <= BOM_BYTES && window.positionOf(start).offset <= BOM_BYTES;
         if (isFirst && Array.isArray(row) && isRecord(row[0]) && context.type === undefined)
-          warnOnce(`A JSON file begins with an array of objects, which is read as one row. ${MULTI_LINE_ADVICE}.`);
+          warnOnce(
+            "FORMAT_MISMATCH",
+            `A JSON file begins with an array of objects, which is read as one row. ${MULTI_LINE_ADVICE}.`,
+          );
         // Skipping the bad lines of a file that is one JSON value would silently lose most or all of its rows.
         if (row instanceof Rejection && isFirst) {
           const position = window.positionOf(start);

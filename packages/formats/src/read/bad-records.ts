@@ -102,10 +102,10 @@ export class BadRecords {
         `Every record that was read from ${path} is bad, and was ${outcome}. For example: ${reason}`,
       );
     }
-    if (length !== file.size) warnIfTasksAgree(`records ${path}`, warnings);
+    if (length !== file.size) warnIfTasksAgree("ALL_RECORDS_BAD", `records ${path}`, warnings);
     else if (!this.#hasWarnedOfFile) {
       // One example per task is enough, where a schema fits none of a thousand files.
-      for (const warning of warnings.values()) warnOnce(warning);
+      for (const warning of warnings.values()) warnOnce("ALL_RECORDS_BAD", warning);
       this.#hasWarnedOfFile = warnings.size > 0;
     }
   }

@@ -16,6 +16,7 @@ export function warnOfReplacedColumns(file: InputFile, namesInFile: readonly str
   const keys = (file.partitionValues ?? []).map(([key]) => fold(key));
   for (const name of namesInFile.filter((each) => keys.includes(fold(each))))
     warnOnce(
+      "COLUMN_NAME_REPEATED",
       `Both the files and their directories have a column ${showValue(name)}. Its values come from the directories. ` +
         "To read those of a file instead, pass the path of the file itself.",
     );

@@ -49,6 +49,7 @@ function warnOfOtherCase(fields: StructType["fields"], columns: readonly ColumnI
     const other = columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
     if (other === undefined || fields.some((field) => field.name === other.name)) continue;
     warnOnce(
+      "FIELD_NOT_READ",
       `The optional field "${name}" gets no values from a file whose column is named "${other.name}", because zod's names are case-sensitive. Declare both fields.`,
     );
   }

@@ -72,6 +72,7 @@ function unlessBlank(value: unknown, path: string): unknown {
   if (!isBlank(value)) return value;
   if (value !== null)
     warnOnce(
+      "VALUE_STORED_DIFFERENTLY",
       `the field "${path}" has no column yet, because nothing in it tells its type, so its empty values are read as null. ` +
         "To keep them, create the column first, with a save that has a schema",
     );

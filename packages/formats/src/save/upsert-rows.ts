@@ -136,6 +136,7 @@ function setsColumn(row: Record<string, unknown>, name: string, declared: Readon
   if (!Object.hasOwn(row, name)) return false;
   if (declared.has(name)) return true;
   warnOnce(
+    "UNDEFINED_IN_UPSERT",
     `the field "${name}" is undefined in a row of an upsert, so its column keeps its value. ` +
       "Set it to null to empty the column, or leave it out to silence this warning",
   );

@@ -70,7 +70,12 @@ export function binaryClassificationEvaluator<
       // Spark's result is the class that occurs.
       const only = Number(totals[0] === 0);
       const problem = `the column "${settings.labelCol}" has only the class ${only}, so the result ${only} says nothing about the scores`;
-      warn(rows, run.name, `${problem}; in crossValidator, set stratifyCol to spread a rare class over the folds`);
+      warn(
+        rows,
+        "METRIC_UNDEFINED",
+        run.name,
+        `${problem}; in crossValidator, set stratifyCol to spread a rare class over the folds`,
+      );
       return only;
     }
     return sum(await applyKernel(run.name, descending, integrateCurve, { metricName, starts }).collect(run.action));

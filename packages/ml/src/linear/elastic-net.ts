@@ -67,7 +67,7 @@ export function warnOfConstantFeature(
   const index = std.findIndex((deviation, j) => deviation === 0 && mean[j] !== 0);
   if (fitIntercept || index < 0) return;
   const problem = `the column "${featuresCol}" is constant at index ${dataset.featureIds?.[index] ?? index}, which gets the coefficient 0`;
-  warn(dataset.blocks, run.name, `${problem}; set fitIntercept to true to fit a constant term`);
+  warn(dataset.blocks, "FEATURE_TREATMENT", run.name, `${problem}; set fitIntercept to true to fit a constant term`);
 }
 
 /** Spark's number of corrections for L-BFGS. */

@@ -69,7 +69,7 @@ function warnOfLowRecall(rows: RDD<unknown>, settings: JoinSettings): void {
   if (bandSize !== undefined || recall >= MIN_RECALL) return;
   const problem = `it may find only ${Math.round(100 * recall)}% of the pairs near the threshold ${threshold}`;
   const options = bucketLength === undefined ? "numHashTables" : "bucketLength or numHashTables";
-  warn(rows, NAME, `${problem}; lower the threshold, or raise ${options}`);
+  warn(rows, "LOW_RECALL", NAME, `${problem}; lower the threshold, or raise ${options}`);
 }
 
 /** The lowest bit is the side. Different vectors may share an id, which only adds candidates. */

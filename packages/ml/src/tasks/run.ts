@@ -1,5 +1,5 @@
 import { type RDD, VolleyError } from "volley";
-import { postEvent, type RddLike, Run, withRdd } from "volley/extend";
+import { postEvent, type RddLike, Run, type WarningCode, withRdd } from "volley/extend";
 
 /** The progress of an iterative `fit`. */
 export interface IterationReport {
@@ -36,8 +36,13 @@ export async function startRun<Row, T>(
 }
 
 /** Logs that a result is probably not what the user expects. */
-export function warn({ context }: Pick<RDD<unknown>, "context">, name: string, problem: string): void {
-  postEvent(context, { kind: "log", level: "warn", message: `${name}: ${problem}` });
+export function warn(
+  { context }: Pick<RDD<unknown>, "context">,
+  code: WarningCode,
+  name: string,
+  problem: string,
+): void {
+  postEvent(context, { kind: "warning", code, message: `${name}: ${problem}` });
 }
 
 export function noRows(run: FitRun, weightCol?: string): VolleyError {

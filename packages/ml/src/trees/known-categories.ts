@@ -32,6 +32,7 @@ async function findCategories(run: FitRun, rows: RDD<unknown>, { featuresCol }: 
   if (features === undefined) {
     warn(
       rows,
+      "FEATURE_TREATMENT",
       run.name,
       `cannot find the categories in the column "${featuresCol}"; pass categoricalFeatures, or use a pipeline`,
     );
@@ -41,7 +42,8 @@ async function findCategories(run: FitRun, rows: RDD<unknown>, { featuresCol }: 
   let index = 0;
   for (const { name, size = 1, categories } of features) {
     const count = categories?.count ?? 0;
-    if (count > MAX_VALUE_BINS) warn(rows, run.name, `"${name}" has ${count} categories, so it is treated as a number`);
+    if (count > MAX_VALUE_BINS)
+      warn(rows, "FEATURE_TREATMENT", run.name, `"${name}" has ${count} categories, so it is treated as a number`);
     else if (count > 0) indices.push(index);
     index += size;
   }

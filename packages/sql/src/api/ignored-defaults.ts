@@ -5,7 +5,14 @@
  */
 
 import { VolleyError } from "volley";
-import { calledFunction, calleeOf, childrenOf, isFunctionNode, parseFunctionSource } from "volley/extend";
+import {
+  calledFunction,
+  calleeOf,
+  childrenOf,
+  isFunctionNode,
+  parseFunctionSource,
+  warnInProcess,
+} from "volley/extend";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 
 type AnyNode = Parameters<typeof childrenOf>[0];
@@ -45,8 +52,8 @@ export function refuseIgnoredDefaults(callback: unknown, method: string, paramet
     const message = `${subject} has ${operator} after a column, ${NO_EFFECT}. ${ADVICE}`;
     if (operand === "column") throw new VolleyError("INVALID_ARGUMENT", message);
     if (warnedSources.has(sourceOf(owner))) continue;
+    warnInProcess("DEFAULT_IGNORED", `${message}. If the argument is optional, give its parameter a default`);
     warnedSources.add(sourceOf(owner));
-    process.emitWarning(`${message}. If the argument is optional, give its parameter a default`, "VolleyWarning");
   }
 }
 

@@ -55,6 +55,7 @@ export async function fillMissing(
       const isNumeric = isInteger(type) || type.id === "DECIMAL";
       if (isNumeric && (typeof value === "number" || typeof value === "bigint"))
         builder.warn(
+          "DEFAULT_IGNORED",
           `fillna skips the ${type.sql} column "${name}", which cannot hold the value exactly. Spark would cast the ` +
             "value. Fill that column by its name, or pass a subset without it",
         );

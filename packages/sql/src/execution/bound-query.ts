@@ -282,7 +282,7 @@ export class BoundQuery {
       if (!VolleyError.is(error, "OUT_OF_MEMORY") || !runner.hasLargeTasks) throw error;
       const { context, site } = this.#builder.action;
       const message = `The query of ${site} ran out of memory, and runs again with smaller splits and without large broadcasts`;
-      postEvent(context, { kind: "log", level: "warn", message });
+      postEvent(context, { kind: "warning", code: "QUERY_OUT_OF_MEMORY", message });
       return this.run(output, select, reason, use, SMALL_TASKS);
     }
   }

@@ -1,7 +1,14 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, type InputListing, postEvent, separatorHint, withCallSite } from "volley/extend";
+import {
+  type CallSite,
+  type InputListing,
+  postEvent,
+  separatorHint,
+  type WarningCode,
+  withCallSite,
+} from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
 import { containsKind, TypeInference, type ValueType } from "volley/schema";
 import { boundPlan, constantsOf } from "../analysis/bound-plan.js";
@@ -247,10 +254,10 @@ export class QueryBuilder {
   }
 
   /** Logs a warning, once for this query. */
-  warn(message: string): void {
+  warn(code: WarningCode, message: string): void {
     if (this.#warnings.has(message)) return;
     this.#warnings.add(message);
-    postEvent(this.action.context, { kind: "log", level: "warn", message });
+    postEvent(this.action.context, { kind: "warning", code, message });
   }
 
   /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
@@ -417,7 +424,7 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     const { analyzer } = this.action;
     const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
-    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn(message));
+    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn("SQL_FUNCTION_CALLS", message));
     let sites = 0;
     const positioned = replaceCalls(checked, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
     const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
@@ -502,7 +509,7 @@ export class QueryBuilder {
     return optimize(this.action.analyzer, {
       ...query,
       positionFunction: ROW_POSITIONS.macro,
-      warn: (message) => this.warn(message),
+      warn: (message) => this.warn("SQL_FUNCTION_CALLS", message),
     });
   }
 

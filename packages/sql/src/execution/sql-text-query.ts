@@ -109,7 +109,10 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
   const conflict = await mixedColumnIn(bound, describePart, builder);
   if (conflict !== undefined) {
     if (isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
-    builder.warn(`${conflict}, so all of its values are compared and returned as text. Cast one of them`);
+    builder.warn(
+      "COMPARED_AS_TEXT",
+      `${conflict}, so all of its values are compared and returned as text. Cast one of them`,
+    );
   }
   if (isSpark) {
     await refuseConvertedKeys(bound, describePart, builder.action.settings.timeZone);

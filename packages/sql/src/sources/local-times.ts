@@ -28,7 +28,7 @@ export async function warnOfLocalTimes(
     const message =
       `z.date() reads ${showValue(text)} in the column ${showValue(name)} as a time in UTC, and not in ${settings.timeZone}. ` +
       'For a local time, read it with z.string(), and cast it to "timestamp" or "date"';
-    warn({ context }, message);
+    warn({ context }, "TIME_ZONE_ASSUMED", message);
   }
 }
 

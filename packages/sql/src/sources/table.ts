@@ -1,8 +1,7 @@
 /** The contract between a query and the tables that it reads. */
 
 import type { RDD, VolleyContext } from "volley";
-import type { CallSite, InputListing } from "volley/extend";
-import { postEvent } from "volley/extend";
+import { type CallSite, type InputListing, postEvent, type WarningCode } from "volley/extend";
 import type { RefreshInput } from "volley/formats";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
@@ -122,6 +121,6 @@ export function bytesOfColumns(tableBytes: number, read: readonly unknown[], all
   return (tableBytes * Math.max(1, read.length)) / all.length;
 }
 
-export function warn({ context }: Pick<Action, "context">, message: string): void {
-  postEvent(context, { kind: "log", level: "warn", message });
+export function warn({ context }: Pick<Action, "context">, code: WarningCode, message: string): void {
+  postEvent(context, { kind: "warning", code, message });
 }

@@ -43,7 +43,7 @@ export function jsonFormat(isMultiLine: boolean, badRecords: SkipOption): FileFo
         if (badRecords === undefined || jsonProblem(line.trim()) === undefined) inference.addLine(line);
       }
     }
-    return inference.columns(files[0]?.path ?? "the input", (message) => warn(action, message));
+    return inference.columns(files[0]?.path ?? "the input", (message) => warn(action, "TYPE_GUESSED", message));
   }
 
   return {
@@ -80,7 +80,7 @@ export function csvOrTsvFormat(dialect: CsvDialect, badRecords: SkipOption): Fil
       const description = await formatOf(first).describe(files, declared, action);
       const [only, second] = description.columns;
       const hint = only !== undefined && second === undefined ? separatorHint(only.name, sepOf(first)) : "";
-      if (hint !== "") warn(action, `${first?.path} has only one column.${hint}`);
+      if (hint !== "") warn(action, "FORMAT_MISMATCH", `${first?.path} has only one column.${hint}`);
       return description;
     },
 
@@ -158,7 +158,7 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
       const message =
         `the column "${column.name}" of ${file.path} has empty strings, which Spark would read as nulls. ` +
         'Pass emptyValue: null for nulls, or emptyValue: "" to keep them';
-      warn(action, message);
+      warn(action, "EMPTY_STRINGS_KEPT", message);
     },
 
     async cut(files, bytes, _, { context, site, signal, isDryRun }) {

@@ -95,6 +95,7 @@ function checkPositions(columns: readonly Field[], header: readonly string[], { 
   if (reorderedKeys(names).some((name) => renamed.includes(name))) requireWrittenOrder(names, path);
   if (renamed.some((name) => inFile.includes(normalize(name))))
     warnOnce(
+      "FORMAT_MISMATCH",
       `A CSV file has the header ${listNames(header)}, but enforceSchema reads its columns as ${listNames(names)}. ` +
         "Without that option, the columns are matched by name.",
     );

@@ -37,7 +37,10 @@ export function keepLongNumbers({ spec, file, scratchPath }: Staging, isInferred
   file.localPath = scratchPath("json");
   renameSync(scratchPath("quoted"), file.localPath);
   if (hasQuoted && scalars.some(({ id, sql }) => sql === "JSON" || id === "VARIANT"))
-    warnOnce("A JSON file has decimals with more digits than a DOUBLE holds. In a JSON column, they become strings.");
+    warnOnce(
+      "VALUE_STORED_DIFFERENTLY",
+      "A JSON file has decimals with more digits than a DOUBLE holds. In a JSON column, they become strings.",
+    );
 }
 
 function hasLongNumber(path: string): boolean {

@@ -81,7 +81,10 @@ function warnOfIgnoredFields(row: SqlType, table: SqlType): void {
   const ignored = missingFields(row, table);
   if (ignored.length === 0) return;
   const names = ignored.map((name) => `"${name}"`).join(", ");
-  warnOnce(`read.parquet ignores ${names}, which some files have but the first one lacks. ${MERGE_ADVICE}`);
+  warnOnce(
+    "FIELD_NOT_READ",
+    `read.parquet ignores ${names}, which some files have but the first one lacks. ${MERGE_ADVICE}`,
+  );
 }
 
 /** Returns the paths of the struct fields that `stored` has and `type` lacks. */

@@ -104,7 +104,7 @@ function decimalReader(type: SqlType, { label }: ToJsOptions): (text: string) =>
     const number = Number(text);
     if (hasWarned || text.length <= EXACT_DIGITS) return number;
     hasWarned = unscaledDecimal(number, precision, scale) !== unscaledDecimal(text, precision, scale);
-    if (hasWarned) warnOnce(warning);
+    if (hasWarned) warnOnce("PRECISION_LOST", warning);
     return number;
   };
 }
@@ -112,7 +112,10 @@ function decimalReader(type: SqlType, { label }: ToJsOptions): (text: string) =>
 function toDate(day: DuckDBDateValue, { label }: ToJsOptions): Date {
   const date = new Date(day.days * MS_PER_DAY);
   if (Number.isNaN(date.getTime()) && day.isFinite)
-    warnOnce(`${label} has a day outside the range of a Date, so it became an invalid Date. Cast the value to VARCHAR`);
+    warnOnce(
+      "PRECISION_LOST",
+      `${label} has a day outside the range of a Date, so it became an invalid Date. Cast the value to VARCHAR`,
+    );
   return date;
 }
 

@@ -181,6 +181,14 @@ export class DurableDirectory {
     });
   }
 
+  /** Removes published partitions, unless another driver has completed the directory. */
+  async withdraw(partitions: ReadonlySet<number>): Promise<void> {
+    const names = await visibleNames(this.#store, this.path);
+    if (names.includes(SUCCESS_NAME)) return;
+    const withdrawn = names.filter((name) => partitions.has(Number(PART.exec(name)?.[1])));
+    await this.#store.removeObjects(withdrawn.map((name) => `${this.path}/${name}`));
+  }
+
   /** Removes the files of this run's tasks that were not published. */
   async closeJob(): Promise<void> {
     // Without the marker, tasks that are still running record no further uploads.

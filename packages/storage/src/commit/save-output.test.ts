@@ -168,8 +168,7 @@ it.each(["index.js", "package.json", "node_modules/pg/index.cjs", "index.js/", "
 );
 
 it("reports a failed cleanup as a warning, which changes the outcome of neither a commit nor a failed job", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+  const warn = vi.fn();
   const cleanUp = () => Promise.reject(new Error("busy"));
   const output: Output = {
     directory: root,
@@ -177,11 +176,11 @@ it("reports a failed cleanup as a warning, which changes the outcome of neither 
     commit: () => leftoverOf(cleanUp()),
     abort: cleanUp,
   };
-  const tools = { isOnCluster: false, listAgain: fileSystem.listAgain.bind(fileSystem), warn() {} };
+  const tools = { isOnCluster: false, listAgain: fileSystem.listAgain.bind(fileSystem), warn };
   await saveWith(request(join(root, "out")), tasks("x"), output, tools);
   const error = new VolleyError("USER_FUNCTION_FAILED", "boom");
   await expect(saveWith(request(join(root, "out")), () => Promise.reject(error), output, tools)).rejects.toBe(error);
-  expect(warn.mock.calls).toEqual([
+  expect(warn.mock.calls.map(([, message]) => [message])).toEqual([
     [expect.stringMatching(/is saved, but .* cannot be removed: busy/)],
     ["cannot remove the files left by a failed save: busy"],
   ]);

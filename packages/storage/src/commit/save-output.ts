@@ -3,6 +3,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/files/locations.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import { listingsOf } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
@@ -19,7 +20,7 @@ interface SaveTools {
   /** Whether other hosts write the files. */
   readonly isOnCluster: boolean;
   readonly listAgain: ListAgain;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
   /** Runs the commit of the files, together with its undoing if it fails. */
   readonly runCommit?: ((files: readonly PartFile[], commit: () => Promise<void>) => Promise<void>) | undefined;
 }
@@ -42,7 +43,7 @@ export async function saveOutput(
     if (isUndone) throw error;
     isUndone = true;
     const reason = await reasonOf(error, output);
-    await undo(output);
+    await undo(output, warn);
     throw reason;
   };
   try {
@@ -53,14 +54,20 @@ export async function saveOutput(
     const files = results.flatMap(filesOf ?? ((rows) => rows)).map((row) => partFile(row, output.directory));
     if (isOnCluster && !isRemote(output.directory)) rejectModules(files);
     const rewrite = new Rewrite(path, removesFiles(mode) ? listingsOf(root) : [], listAgain);
+    const check = async (isReplaced: (name: string) => boolean) => {
+      await rewrite.check(isReplaced);
+      const warning = mode === "overwritePartitions" ? rewrite.partitionsWarning(files) : undefined;
+      if (warning !== undefined) warn("PARTITIONS_KEPT", warning);
+    };
     await runCommit(files, async () => {
-      const { leftover } = await output.commit(files, (isReplaced) => rewrite.check(isReplaced)).catch(fail);
+      const { leftover } = await output.commit(files, check).catch(fail);
       if (leftover !== undefined)
-        process.emitWarning(`${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`);
+        warn(
+          "CLEANUP_FAILED",
+          `${path} is saved, but its ${output.directory} cannot be removed: ${messageOf(leftover)}`,
+        );
     });
     rewrite.committed(files);
-    const warning = mode === "overwritePartitions" ? rewrite.partitionsWarning(files) : undefined;
-    if (warning !== undefined) warn(warning);
   } catch (error) {
     const [start] = await Promise.allSettled([begun]);
     if (start.status === "fulfilled") return fail(error);
@@ -76,11 +83,11 @@ async function reasonOf(error: unknown, output: Output): Promise<unknown> {
 }
 
 /** Aborts the output. The caller already has an error to report, so a cleanup failure becomes a warning. */
-async function undo(output: Output): Promise<void> {
+async function undo(output: Output, warn: Warn): Promise<void> {
   try {
     await output.abort();
   } catch (error) {
-    process.emitWarning(`cannot remove the files left by a failed save: ${messageOf(error)}`);
+    warn("CLEANUP_FAILED", `cannot remove the files left by a failed save: ${messageOf(error)}`);
   }
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 
 /** Most waits are for a commit that ends sooner, and are not worth a message. */
 const WARN_AFTER_MS = 3_000;
@@ -7,7 +8,7 @@ const WARN_AFTER_MS = 3_000;
 export interface WaitTools {
   /** Throws if the caller should stop waiting. */
   readonly checkCancelled: () => void;
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
   /** See the option of this name. */
   readonly lockTimeoutMs?: number | undefined;
 }
@@ -28,7 +29,7 @@ export function startWait(target: string, cause: string, tools: WaitTools): (pau
     }
     if (waitedMs >= WARN_AFTER_MS && !hasWarned) {
       hasWarned = true;
-      warn?.(`${target}: waiting for ${cause}`);
+      warn?.("WAITING", `${target}: waiting for ${cause}`);
     }
     await delay(pauseMs);
     checkCancelled();

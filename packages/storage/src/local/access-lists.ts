@@ -7,6 +7,7 @@ import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import { join } from "../paths.js";
 import { errorCode } from "./file-store.js";
 
@@ -21,7 +22,7 @@ export async function copyAccessLists(
   from: string,
   to: string,
   subdirectories: readonly string[],
-  warn?: (message: string) => void,
+  warn?: Warn,
 ): Promise<void> {
   if (process.platform === "win32") return;
   const all = [".", ...subdirectories.map((name) => `./${name}`)];
@@ -33,6 +34,7 @@ export async function copyAccessLists(
     if ((await countLists([...sources, ...copies])) === 0) {
       if (!(await mayHideList(sources))) continue;
       return warn?.(
+        "PERMISSIONS_CHANGED",
         `cannot tell whether ${from} has an access control list. If it has one, the save removes it and gives its permissions to the file's group. ` +
           "Install coreutils and GNU tar, or move the list to the parent directory",
       );

@@ -7,6 +7,8 @@
  * paths.ts.
  */
 
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
+
 export interface FileStat {
   readonly kind: "file" | "directory" | "other";
   /** The size in bytes, or 0 if this is not a regular file. */
@@ -65,17 +67,12 @@ export interface FileStore extends ListingStore {
    * Gives a directory the mode of another, and its owner and group where that is permitted. Rejects with OUTPUT_FAILED if
    * another group would gain read access, and calls `warn` if it would gain other access.
    */
-  copyPermissions(from: string, to: string, warn?: (message: string) => void): Promise<void>;
+  copyPermissions(from: string, to: string, warn?: Warn): Promise<void>;
   /**
    * Gives a file or directory the access control list of another, and does the same for these subdirectories of both.
    * Rejects with OUTPUT_FAILED if it finds a list that it cannot copy, and calls `warn` if it may have missed one.
    */
-  copyAccessLists?(
-    from: string,
-    to: string,
-    subdirectories: readonly string[],
-    warn?: (message: string) => void,
-  ): Promise<void>;
+  copyAccessLists?(from: string, to: string, subdirectories: readonly string[], warn?: Warn): Promise<void>;
   removeFile(path: string): Promise<void>;
   /** Removes an empty directory; ENOTEMPTY otherwise. */
   removeDirectory(path: string): Promise<void>;

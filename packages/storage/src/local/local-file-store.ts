@@ -127,7 +127,7 @@ export const localFileStore: FileStore = {
       const problem = `this user is not in the group ${gid} of ${from}, so a save gives that group's permissions to the group ${copy.gid}. Join the group, or change it with chgrp`;
       if ((onlyOfGroup & 0o4) !== 0)
         throw new VolleyError("OUTPUT_FAILED", `cannot keep the rows private: ${problem}`, { details: { path: from } });
-      warn?.(problem);
+      warn?.("PERMISSIONS_CHANGED", problem);
     }
     // File systems without permissions give all directories the same mode, and may reject the call.
     if (copy.mode !== mode) await chmod(to, mode);

@@ -5,9 +5,8 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { isMainThread } from "node:worker_threads";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { warnOnce } from "@volley/engine/lib/task-warnings.js";
+import { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 
 /** DuckDB is not listed, because `volley/sql` requires one exact version. */
 const SUPPORTED: Readonly<Record<string, readonly [oldest: string, newestMajor: number]>> = {
@@ -50,6 +49,5 @@ export function checkPeerVersion(name: string, feature: string, from: string): v
   checked.add(`${name} ${from}`);
   if (Number.parseInt(version, 10) <= newestMajor) return;
   const warning = `${feature} has not been tested with ${name} ${version}. If it fails, run: ${install(newestMajor)}`;
-  if (isMainThread) process.emitWarning(warning, "VolleyWarning");
-  else warnOnce(warning);
+  warnInProcess("UNTESTED_VERSION", warning);
 }

@@ -1,7 +1,7 @@
 /** Tells outages from permanent failures of Kafka requests, and retries the former. */
 
 import { VolleyError } from "volley";
-import { retryOutages } from "volley/extend";
+import { retryOutages, type Warn } from "volley/extend";
 import type { Cluster } from "./connection-options.js";
 
 /**
@@ -61,7 +61,7 @@ export function kafkaFailure({ servers }: Cluster, action: string, cause: unknow
 
 export interface RetryContext {
   readonly signal?: AbortSignal | undefined;
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
 }
 
 /** Repeats `attempt` after transient errors, until the cluster's `retryTimeout` has passed since the first. */
@@ -72,7 +72,7 @@ export async function retrying<T>(
   attempt: () => Promise<T>,
 ): Promise<T> {
   const onLongOutage = (error: unknown) =>
-    warn?.(`is retrying, because it ${kafkaFailure(cluster, action, error).message}`);
+    warn?.("RETRYING", `is retrying, because it ${kafkaFailure(cluster, action, error).message}`);
   try {
     return await retryOutages(attempt, {
       timeoutMs: cluster.retryTimeoutMs,

@@ -1,5 +1,5 @@
 import type { RDD, Resource, VolleyContext } from "volley";
-import { checkOptions, formatRow, partitionOfKey, postEvent } from "volley/extend";
+import { checkOptions, formatRow, partitionOfKey, postEvent, type Warn } from "volley/extend";
 import { invalidArgument, requireOneOf, requireText } from "../core/arguments.js";
 import { type Encodable, type KafkaSinkFormat, parseFormat, resolveOutputFormat } from "../records/formats.js";
 import { currentQuery } from "../sinks/current-query.js";
@@ -106,8 +106,8 @@ export function kafkaSink<
           "a kafkaSink for bad records writes their original bytes, so it takes neither key nor value",
         );
       const rdd = query?.isForBadRecords ? (given as RDD<BadStreamRecord>).map(toDeadLetter) : given;
-      const warn = (message: string) =>
-        postEvent(context, { kind: "log", level: "warn", message: `kafkaSink ${message}` });
+      const warn: Warn = (code, message) =>
+        postEvent(context, { kind: "warning", code, message: `kafkaSink ${message}` });
       const retry = { signal: query?.signal, warn };
       const previous = run?.nextBatch === `${queryId} ${batchId}` ? run : undefined;
       const { hints, key, value } = previous ?? (await prepare(batchId, retry));

@@ -6,7 +6,7 @@ import {
   type Resource,
   type VolleyContext,
 } from "volley";
-import { checkOptions, createSourceAsync, postEvent } from "volley/extend";
+import { checkOptions, createSourceAsync, postEvent, type Warn } from "volley/extend";
 import { requireCount, requireOneOf, requireText } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { type Decoded, type FieldFormat, type KafkaFormat, parseFormat } from "../records/formats.js";
@@ -153,8 +153,8 @@ class KafkaSource extends BuiltInSource<unknown> {
   override async initialOffset(context: VolleyContext, isTable: boolean): Promise<Offset> {
     const { cluster, topics } = this.#settings;
     const retryTimeoutMs = Math.min(cluster.retryTimeoutMs, FIRST_CONNECTION_TIMEOUT_MS);
-    const warn = (message: string) =>
-      postEvent(context, { kind: "log", level: "warn", message: `kafkaSource ${message}` });
+    const warn: Warn = (code, message) =>
+      postEvent(context, { kind: "warning", code, message: `kafkaSource ${message}` });
     const client = new KafkaClient(cluster);
     try {
       return await retrying({ ...cluster, retryTimeoutMs }, `list the offsets of ${topics.join(", ")}`, {}, () =>
@@ -308,7 +308,7 @@ class KafkaReader implements SourceReader<unknown> {
         await retrying(patient, action, {}, () => commit(Object.fromEntries(offsets)));
         this.#hasGroupFailed = false;
       } catch (error) {
-        if (!this.#hasGroupFailed) this.#query.warn(`continues, but it ${(error as Error).message}`);
+        if (!this.#hasGroupFailed) this.#query.warn("RETRYING", `continues, but it ${(error as Error).message}`);
         this.#hasGroupFailed = true;
       }
     }
@@ -366,12 +366,13 @@ class KafkaReader implements SourceReader<unknown> {
 
   #lose(loss: string): void {
     if (this.#settings.failOnDataLoss) throw dataLossError(loss);
-    if (!this.#reportedLosses.includes(loss)) this.#query.warn(`continues although ${loss}`);
+    if (!this.#reportedLosses.includes(loss)) this.#query.warn("STREAM_INPUT_SKIPPED", `continues although ${loss}`);
     this.#losses.push(loss);
   }
 
   #reportTaskLosses(): void {
-    for (const loss of new Set(this.#taskLosses?.value)) this.#query.warn(`continues although ${loss}`);
+    for (const loss of new Set(this.#taskLosses?.value))
+      this.#query.warn("STREAM_INPUT_SKIPPED", `continues although ${loss}`);
     this.#taskLosses = undefined;
   }
 }

@@ -1,6 +1,6 @@
 /** Resolves the option `startingOffsets` of a new query. */
 
-import { showValue } from "volley/extend";
+import { showValue, type Warn } from "volley/extend";
 import { isRecord, isValidDate } from "volley/schema";
 import { invalidArgument } from "../core/arguments.js";
 import type { KafkaClient } from "./client.js";
@@ -38,7 +38,7 @@ export async function resolveStart(
   client: KafkaClient,
   start: Start,
   isTable: boolean,
-  warn: (message: string) => void,
+  warn: Warn,
 ): Promise<ListedOffsets> {
   const { topics, groupId } = start;
   const streamDefault = groupId === undefined ? "latest" : "committed";
@@ -67,7 +67,10 @@ export async function resolveStart(
       return offset < 0n ? first : Number(offset);
     });
     if (missing.length > 0 && !isTable)
-      warn(`starts ${missing.join(", ")} at the earliest record, because the group "${groupId}" has no offset there`);
+      warn(
+        "STREAM_STARTS_EMPTY",
+        `starts ${missing.join(", ")} at the earliest record, because the group "${groupId}" has no offset there`,
+      );
   } else if (isValidDate(startingOffsets)) {
     const found = (await listOffsets(client, topics, Math.max(0, startingOffsets.getTime()))).offsets;
     offsets = each((topic, partition, _first, end) =>
@@ -91,6 +94,7 @@ export async function resolveStart(
   );
   if (isTable && skipped.length > 0)
     warn(
+      "STREAM_TABLE_INCOMPLETE",
       `starts a table after the first records of ${skipped.join(", ")}, so it lacks their keys. To read them, start a new checkpoint with startingOffsets: "earliest"`,
     );
   return { offsets, topicIds: latest.topicIds };

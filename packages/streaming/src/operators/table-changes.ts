@@ -56,7 +56,11 @@ function* numberVersions(partition: number, rows: Iterable<TableRow>): Generator
   let index = 0;
   for (const [key, value, rank] of rows) {
     if (key !== null && key !== undefined) yield [key as string, [partition, index++, value ?? null, rank]];
-    else warnOnce("a table ignores the rows whose key is null or undefined. Filter them out to silence this warning");
+    else
+      warnOnce(
+        "STREAM_TABLE_INCOMPLETE",
+        "a table ignores the rows whose key is null or undefined. Filter them out to silence this warning",
+      );
   }
 }
 

@@ -14,6 +14,7 @@ import {
   copyRow,
   listingsOfRdd,
   mergeCachedPartitions,
+  type Warn,
   withCallSite,
   withoutSecrets,
 } from "volley/extend";
@@ -65,7 +66,7 @@ export interface BatchRunnerParts {
   readonly checkpoint: Checkpoint;
   readonly readers: readonly SourceReader<unknown>[];
   readonly signal: AbortSignal;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 export interface BatchResult {
@@ -289,6 +290,7 @@ export class BatchRunner {
       this.#comparedJoins.add(site);
       if (left.some((type) => right.includes(type))) continue;
       this.#parts.warn(
+        "KEY_TYPES_DIFFER",
         `compares keys of the type ${left[0]} with keys of the type ${right[0]} in ${site}, and those never match. ` +
           "Convert the keys of one side. A Kafka key is bytes unless it has a format, and a 64-bit integer is a bigint",
       );
@@ -302,6 +304,7 @@ export class BatchRunner {
       if (this.#hasWarnedOfSeconds || time < UNIX_SECONDS.from || time >= UNIX_SECONDS.until) continue;
       this.#hasWarnedOfSeconds = true;
       warn(
+        "EVENT_TIME_IMPLAUSIBLE",
         `got the event time ${time} from ${site}, which is in 1970 and looks like seconds. Windows and joins would ` +
           "then cover a thousand times their duration. Event times are milliseconds, so multiply seconds by 1000",
       );
@@ -318,6 +321,7 @@ export class BatchRunner {
       if (listing === undefined) continue;
       this.#warnedTransforms.add(node);
       this.#parts.warn(
+        "STREAM_TABLE_INCOMPLETE",
         `uses ${withoutSecrets(listing.paths.join(", "))} in ${node.transformSite}. Those files are listed only once, so the query ` +
           "will not see new files. To reload them, join the stream with tableOf(() => rdd, { key, refresh })",
       );
@@ -452,12 +456,16 @@ export class BatchRunner {
     const subject = `the state of ${describePart(checkpoint.metadata.operators[this.#operatorIds[index]!]!)} in ${checkpoint.directory.path}`;
     if (conflict !== undefined) {
       warn(
+        "STATE_TYPE_CHANGED",
         `has found that ${subject} ${conflict}. Keys of different types never match, and your functions must handle ` +
           'both types of values. If they do, silence this warning with allowChanges: ["stateType"]',
       );
     }
     if (newFields.length > 0)
-      warn(`computes ${newFields.join(", ")}, which ${subject} lacks. Your functions must handle the older values`);
+      warn(
+        "STATE_TYPE_CHANGED",
+        `computes ${newFields.join(", ")}, which ${subject} lacks. Your functions must handle the older values`,
+      );
   }
 
   #cache(rdd: RDD<unknown>): RDD<unknown> {

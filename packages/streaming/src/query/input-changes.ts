@@ -4,16 +4,17 @@
  * decides between them. If the process dies before that answer, the next run still finds both.
  */
 
+import type { Warn } from "volley/extend";
 import type { Offset } from "../core/log-records.js";
 import type { ChangedInput, SourceReader } from "../sources/source.js";
 
 export class InputChanges {
-  readonly #warn: (message: string) => void;
+  readonly #warn: Warn;
   #changes: readonly ChangedInput[] = [];
   /** Logs the sink's first answer since the changes. A later one may be about the changed rows. */
   #decision: Promise<unknown> | undefined;
 
-  constructor(warn: (message: string) => void) {
+  constructor(warn: Warn) {
     this.#warn = warn;
   }
 
@@ -44,6 +45,7 @@ export class InputChanges {
     for (const { paths } of this.#changes) {
       const files = paths.length > 1 ? `${paths[0]}, like ${paths.length - 1} more,` : paths[0];
       this.#warn(
+        "STREAM_OUTPUT_NEEDS_REVIEW",
         `repeats an unfinished batch, whose file ${files} has changed since the sink ${history}. ` +
           "Check the output for missing or repeated rows of that file",
       );

@@ -1,7 +1,7 @@
 /** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
 
-import { HashPartitioner, type RDD, StorageLevel } from "volley";
-import { loadScope, mapBatches, userFunctionError, warnOnce } from "volley/extend";
+import { HashPartitioner, type RDD, StorageLevel, VolleyError } from "volley";
+import { loadScope, mapBatches, userFunctionError, type Warn, warnOnce } from "volley/extend";
 import type { KeySample } from "../operators/key-sample.js";
 import { lastValues } from "../operators/table-changes.js";
 import { keyRows, lookupUpdater, type TableJoin } from "../operators/table-join.js";
@@ -18,7 +18,7 @@ const REFRESH_RETRY_MS = 60_000;
 interface QueryTools {
   readonly numPartitions: number;
   readonly signal: AbortSignal;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 export class LoadedTable {
@@ -43,9 +43,13 @@ export class LoadedTable {
       await this.#load(loading.signal);
       this.#refreshAtMs = performance.now() + refreshMs;
     } catch (error) {
-      if (this.#current === undefined || this.#query.signal.aborted) throw error;
+      if (this.#current === undefined || this.#query.signal.aborted || VolleyError.is(error, "WARNING_AS_ERROR"))
+        throw error;
       this.#refreshAtMs = performance.now() + Math.min(refreshMs, REFRESH_RETRY_MS);
-      this.#query.warn(`keeps the old rows of ${site}, because its refresh failed: ${(error as Error).message}`);
+      this.#query.warn(
+        "STREAM_TABLE_INCOMPLETE",
+        `keeps the old rows of ${site}, because its refresh failed: ${(error as Error).message}`,
+      );
     } finally {
       loading.abort();
     }
@@ -93,12 +97,19 @@ export class LoadedTable {
       throw error;
     }
     if (old?.rows === rows && Number.isFinite(this.#loader.refreshMs))
-      warn(`got the same RDD again from ${site}, which cannot have new files. Create the RDD inside the function`);
-    if (this.#current.isEmpty && old?.isEmpty !== true) warn(`got no rows from ${site}, so nothing matches that table`);
+      warn(
+        "STREAM_TABLE_INCOMPLETE",
+        `got the same RDD again from ${site}, which cannot have new files. Create the RDD inside the function`,
+      );
+    if (this.#current.isEmpty && old?.isEmpty !== true)
+      warn("STREAM_STARTS_EMPTY", `got no rows from ${site}, so nothing matches that table`);
     await old?.pages.unpersist();
   }
 }
 
 function warnOfRepeatedKey(): void {
-  warnOnce("several rows of a table from tableOf have the same key, so only the last of them is joined");
+  warnOnce(
+    "STREAM_TABLE_INCOMPLETE",
+    "several rows of a table from tableOf have the same key, so only the last of them is joined",
+  );
 }

@@ -32,6 +32,8 @@ export interface ExecutionParts extends StepObserver {
   readonly layout: RecordLayout;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: StreamingQueryProgress) => void;
+  /** Is called before a batch is written, and again with the rows that its sinks have refused. It may throw. */
+  readonly onCounts: (batchId: number, counts: BatchResult["counts"]) => void;
 }
 
 /** An idle query polls its sources less and less often, between these limits. */
@@ -152,11 +154,12 @@ export class QueryExecution {
     const name = settings.queryName ?? queryId.slice(0, 8);
     context.setLocalProperty("spark.job.description", `streaming query ${name}, batch ${plan.batchId}`);
     if (plan.batchId !== settings.skipBatch) return;
-    warn(`skips the input of batch ${plan.batchId}, as skipBatch asks`);
+    warn("STREAM_INPUT_SKIPPED", `skips the input of batch ${plan.batchId}, as skipBatch asks`);
     const tables = settings.isTable ? [...stream.sources.keys()] : tableJoinsOf(stream).flatMap(({ table }) => table);
     for (const index of new Set(tables)) {
       if (sameOffset(plan.start[index], plan.end[index])) continue;
       warn(
+        "STREAM_INPUT_SKIPPED",
         `also skips changes of the table from its ${this.#describeSource(index)}, so those keys are missing or keep ` +
           "their old values until they change again",
       );
@@ -176,6 +179,7 @@ export class QueryExecution {
       for (const index of sourcesOf(stream, parents[1]!)) {
         if (sameOffset(commit.end[index], layout.initialOffsets[index])) continue;
         warn(
+          "STREAM_TABLE_INCOMPLETE",
           `starts the table of ${site} empty, but continues its ${this.#describeSource(index)}, so the table lacks the ` +
             'keys that were read before. To read them again, give that source a new name, with allowChanges: ["sources"]',
         );
@@ -199,6 +203,7 @@ export class QueryExecution {
     const { stream, warn } = this.#parts;
     for (const index of mixedSources(stream)) {
       warn(
+        "LATE_ROWS_DROPPED",
         `has no watermark per partition for its ${this.#describeSource(index)}, so it will drop ` +
           "the records of a partition that is behind the others as late. Also call withWatermark on that source's " +
           "stream before any transform, stateful operator or union with another kind of source",
@@ -260,7 +265,7 @@ export class QueryExecution {
       isRepeated = true;
       this.#retries++;
       this.#sinkSignal = AbortSignal.any([signal]);
-      warn(`is retrying after a failure: ${error instanceof Error ? error.message : error}`);
+      warn("RETRYING", `is retrying after a failure: ${error instanceof Error ? error.message : error}`);
     };
     const attempt = async () => {
       if (isRepeated) await checkpoint.requireOwnership();
@@ -317,6 +322,7 @@ export class QueryExecution {
       this.#warnedSilences[index] = input.lastRowMs;
       const sources = sourcesOf(stream, node).map((source) => this.#describeSource(source));
       warn(
+        "WAITING",
         `has had no rows from its ${sources.join(" or ")} for more than a minute, which holds the watermark back, so no ` +
           `window closes and no state expires. To continue without that input, give ${node.site} the option idleTimeout`,
       );
@@ -347,6 +353,7 @@ export class QueryExecution {
     if (this.#hasWarnedOfKeys || !stream.stateful.some(({ operator }) => operator.returnsInputRows)) return;
     this.#hasWarnedOfKeys = true;
     warn(
+      "STREAM_OUTPUT_NEEDS_REVIEW",
       `has set aside rows of batch ${batchId} that its sink refused, but dropDuplicates has seen their keys, and so will drop ` +
         "their corrections. Write those to the output yourself, and move the sink's checks into the schema of the source",
     );
@@ -387,6 +394,7 @@ export class QueryExecution {
       rejected.push(...(rejectedBySink ?? []));
       return rejectedBySink !== undefined;
     };
+    this.#parts.onCounts(batchId, batch.counts);
     await write("lateRowSink", settings.lateRowSink, batch.lateRows);
     const isWritten = await write(MAIN_SINK, settings.sink, batch.output, {
       ...roleOfSink(this.#parts.stream, settings),
@@ -404,6 +412,7 @@ export class QueryExecution {
       );
     if (numBadRecords > batch.counts.numBadRecords) this.#warnOfRememberedKeys(batchId);
     this.#batch = { ...batch, counts: { ...batch.counts, numBadRecords } };
+    this.#parts.onCounts(batchId, this.#batch.counts);
     const records = all.length > 0 ? context.union(all) : context.emptyRDD<BadStreamRecord>();
     await write("badRecordSink", settings.badRecordSink, storable(records), { isForBadRecords: true });
     return { kind: "written" };

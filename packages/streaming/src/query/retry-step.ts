@@ -3,7 +3,7 @@ import { type RetryOptions, VolleyError } from "volley";
 import { parseRetryOptions, withRetries } from "volley/extend";
 
 /** Another attempt cannot fix these, and after some of them the query must not write again. */
-const FINAL_CODES = /^(CHECKPOINT_|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
+const FINAL_CODES = /^(CHECKPOINT_|WARNING_AS_ERROR$|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
 
 interface Step {
   readonly retry: RetryOptions | undefined;

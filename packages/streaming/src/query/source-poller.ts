@@ -6,6 +6,7 @@
  * round is not in the checkpoint: after a restart, a new one asks in the same order.
  */
 
+import type { Warn } from "volley/extend";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import type { SourceReader } from "../sources/source.js";
 import type { StreamPlan } from "./stream-plan.js";
@@ -18,7 +19,7 @@ interface PollerParts {
   readonly stream: StreamPlan;
   readonly readers: readonly SourceReader<unknown>[];
   readonly isAvailableNow: boolean;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 interface Round {
@@ -148,7 +149,10 @@ export class SourcePoller {
     await this.#hold(this.#streams, batch);
     if (performance.now() < round.warnAtMs) return;
     round.warnAtMs = Number.POSITIVE_INFINITY;
-    this.#parts.warn("is still reading earlier changes of a table, for which the stream of that join is waiting");
+    this.#parts.warn(
+      "WAITING",
+      "is still reading earlier changes of a table, for which the stream of that join is waiting",
+    );
   }
 
   /** Returns whether the table has more changes up to its fixed end. */

@@ -9,6 +9,8 @@ import {
   postEvent,
   runComputation,
   type StorageDirectory,
+  type Warn,
+  type WarningCode,
   withArgumentCheck,
 } from "volley/extend";
 import { Checkpoint } from "../checkpoint/checkpoint.js";
@@ -18,6 +20,7 @@ import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
 import { ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
+import type { BatchResult } from "./batch-runner.js";
 import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
 import { QueryExecution, recover } from "./query-execution.js";
@@ -175,21 +178,33 @@ class RunningQuery implements StreamingQuery {
     this.#hasLateRowSink = parts.settings.lateRowSink !== undefined;
     this.#context = parts.context;
     const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
-    const warn = (message: string) => this.#log("warn", message);
+    const warn: Warn = (code, message) => this.#warn(code, message);
+    const onCounts = (batchId: number, counts: BatchResult["counts"]) => this.#warnOfRows(batchId, counts);
     const onLongStep = (step: string, startMs: number | undefined) =>
       postEvent(this.#context, { kind: "libraryStep", library: "streaming", step, ...(startMs && { startMs }) });
     const { sources, operators } = parts.checkpoint.changes;
     for (const part of [...sources.added, ...operators.added]) this.#log("info", `adds the ${describePart(part)}`);
     for (const part of [...sources.removed, ...operators.removed])
-      warn(`discards the offsets or the state of the ${describePart(part)}, as allowChanges permits`);
+      warn(
+        "CHECKPOINT_PARTS",
+        `discards the offsets or the state of the ${describePart(part)}, as allowChanges permits`,
+      );
     const ambiguous = findAmbiguous(sources.parts) ?? findAmbiguous(operators.parts);
     if (ambiguous !== undefined && parts.settings.checkpointLocation !== undefined) {
       warn(
+        "CHECKPOINT_PARTS",
         `has more than one ${describePart(ambiguous)}, which its checkpoint tells apart only by their order in the ` +
           'code. Call .name("...") on each, so that reordering them cannot swap their offsets or state',
       );
     }
-    this.#execution = new QueryExecution({ ...parts, signal: this.#stopping.signal, onProgress, onLongStep, warn });
+    this.#execution = new QueryExecution({
+      ...parts,
+      signal: this.#stopping.signal,
+      onProgress,
+      onCounts,
+      onLongStep,
+      warn,
+    });
     this.#ended = this.#run(parts);
   }
 
@@ -267,7 +282,7 @@ class RunningQuery implements StreamingQuery {
     this.#context.removeListener(listener);
     const releases = await Promise.allSettled(this.#execution.release());
     for (const result of [...releases, ...(await Promise.allSettled([close()]))]) {
-      if (result.status === "rejected") this.#log("warn", `could not release a resource: ${result.reason}`);
+      if (result.status === "rejected") this.#warn("CLEANUP_FAILED", `could not release a resource: ${result.reason}`);
     }
     this.#isActive = false;
     for (const done of this.#waiting) done();
@@ -295,43 +310,54 @@ class RunningQuery implements StreamingQuery {
     this.#log(isAwaited ? "info" : "error", `failed: ${isOfTask ? error.stack : message}`);
   }
 
-  #log(level: "info" | "warn" | "error", message: string): void {
+  #log(level: "info" | "error", message: string): void {
     postEvent(this.#context, { kind: "log", level, message: `the streaming query ${this.name ?? this.id} ${message}` });
   }
 
-  #report(progress: StreamingQueryProgress): void {
-    if (this.#progress.push(progress) > RECENT_PROGRESS_MAX) this.#progress.shift();
-    const { batchId, numRowsDroppedByWatermark, numFutureRows } = progress;
+  #warn(code: WarningCode, message: string): void {
+    postEvent(this.#context, {
+      kind: "warning",
+      code,
+      message: `the streaming query ${this.name ?? this.id} ${message}`,
+    });
+  }
+
+  #warnOfRows(batchId: number, counts: BatchResult["counts"]): void {
+    const { numRowsDroppedByWatermark, numFutureRows } = counts;
     if (numRowsDroppedByWatermark > 0 && !this.#hasLateRowSink) {
       this.#warnSometimes(
-        "late",
+        "LATE_ROWS_DROPPED",
         `dropped ${numRowsDroppedByWatermark} late rows in batch ${batchId}. Increase the delay of withWatermark to keep ` +
           "such rows, or receive them with lateRowSink. numRowsDroppedByWatermark in the progress reports counts further ones",
       );
     }
     if (numFutureRows > 0) {
       this.#warnSometimes(
-        "future",
+        "EVENT_TIME_IMPLAUSIBLE",
         `read ${numFutureRows} rows in batch ${batchId} whose event time is too far in the future to move the watermark. ` +
           "Check that the times are in milliseconds, or increase the option maxAhead of withWatermark",
       );
     }
-    if (progress.numBadRecords >= Math.max(ONLY_BAD_RECORDS_MIN, progress.numInputRows)) {
+    if (counts.numBadRecords >= Math.max(ONLY_BAD_RECORDS_MIN, counts.numInputRows)) {
       this.#warnSometimes(
-        "bad",
-        `set ${progress.numBadRecords} records of batch ${batchId} aside as bad, which is most or all of them. Check that ` +
+        "ALL_RECORDS_BAD",
+        `set ${counts.numBadRecords} records of batch ${batchId} aside as bad, which is most or all of them. Check that ` +
           "the formats and schemas of its sources and sinks fit the data",
       );
     }
+  }
+
+  #report(progress: StreamingQueryProgress): void {
+    if (this.#progress.push(progress) > RECENT_PROGRESS_MAX) this.#progress.shift();
     const metrics = Object.fromEntries(Object.entries(progress).filter(([, value]) => Number.isFinite(value)));
     const name = this.name === undefined ? {} : { name: this.name };
     postEvent(this.#context, { kind: "libraryProgress", library: "streaming", id: this.id, ...name, metrics });
   }
 
-  #warnSometimes(topic: string, message: string): void {
-    if (performance.now() < (this.#warnedAtMs.get(topic) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return;
-    this.#warnedAtMs.set(topic, performance.now());
-    this.#log("warn", message);
+  #warnSometimes(code: WarningCode, message: string): void {
+    if (performance.now() < (this.#warnedAtMs.get(code) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return;
+    this.#warnedAtMs.set(code, performance.now());
+    this.#warn(code, message);
   }
 }
 

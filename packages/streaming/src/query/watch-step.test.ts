@@ -11,7 +11,7 @@ it("reports only a long step, and warns with its name less and less often", asyn
     ["polling", 5000],
     ["polling", undefined],
   ]);
-  expect(observer.warn.mock.calls.flat()).toEqual(
+  expect(observer.warn.mock.calls.map(([, message]) => message)).toEqual(
     [60, 120].map((age) => expect.stringContaining(`${age} seconds polling`)),
   );
 });

@@ -126,7 +126,11 @@ export class FieldDecoder {
   constructor(format: FieldFormat | undefined, timeoutMs: number, signal: AbortSignal) {
     this.#format = format;
     // A task's own warnings reach the driver only when it ends.
-    this.#patience = { timeoutMs, signal, warn: (message) => process.emitWarning(`kafkaSource ${message}`) };
+    this.#patience = {
+      timeoutMs,
+      signal,
+      warn: (code, message) => process.emitWarning(`kafkaSource ${message}`, { type: "VolleyWarning", code }),
+    };
     const source = format?.format === "json" ? "json" : format?.format === "string" ? "text" : "columnar";
     this.#convert = converterTo(format?.type ?? UNKNOWN_TYPE, source);
   }

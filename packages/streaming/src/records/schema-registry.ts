@@ -1,7 +1,7 @@
 /** A client of Confluent's Schema Registry. No error shows a credential. */
 
 import { VolleyError } from "volley";
-import { checkOptions, outsideClient, retryOutages } from "volley/extend";
+import { checkOptions, outsideClient, retryOutages, type Warn } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
 
 /** The options of `schemaRegistry`. Credentials are sent to the executors, but are never logged or stored. */
@@ -43,7 +43,7 @@ export interface ResolvedSchema {
 export interface Patience {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
 }
 
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -120,7 +120,7 @@ export async function askRegistry<T>(registry: SchemaRegistry, path: string, pat
     throw registryFailure(describe(new Error(String(answer.message).slice(0, 500))));
   };
   const { timeoutMs, signal, warn } = patience;
-  const onLongOutage = (error: unknown) => warn?.(`is retrying, because it ${describe(error)}`);
+  const onLongOutage = (error: unknown) => warn?.("RETRYING", `is retrying, because it ${describe(error)}`);
   try {
     return await retryOutages(attempt, {
       timeoutMs,

@@ -173,6 +173,6 @@ async function compact(call: DeltaCall, smallFiles: SmallFiles, signal: AbortSig
     // Another writer has changed the files, or the query is stopping.
     if (VolleyError.is(error, "TABLE_CONFLICT") || signal?.aborted) return;
     const message = `${METHOD} could not compact the small files of ${call.path}, and will try again later: ${(error as Error).message}`;
-    postEvent(call.context, { kind: "log", level: "warn", message });
+    postEvent(call.context, { kind: "warning", code: "CLEANUP_FAILED", message });
   }
 }

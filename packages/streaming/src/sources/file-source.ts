@@ -272,6 +272,7 @@ class FileReader implements SourceReader<unknown> {
       if (this.#hasWarnedOfSubdirectory || this.#settings.path.includes("**")) return;
       this.#hasWarnedOfSubdirectory = true;
       this.#query.warn(
+        "FILES_SKIPPED",
         `does not read the subdirectory ${skipped}. To read files at any depth, give fileSource a pattern such as ` +
           `${this.#settings.path.replace(/\/+$/, "")}/**/*. To hide a subdirectory, start its name with an underscore`,
       );
@@ -299,6 +300,7 @@ class FileReader implements SourceReader<unknown> {
     const hasSameContents = isSame || (current.contents !== undefined && current.contents === read.contents);
     if (isReplaced && !hasSameContents) {
       this.#query.warn(
+        "STREAM_FILE_CHANGED",
         `reads ${file.path} again from its start, because the file was replaced. The rows that it had before are ` +
           "repeated, unless the sink replaces rows by key. To deliver a correction, write only the corrected rows to a " +
           "file with a new name",
@@ -330,13 +332,14 @@ class FileReader implements SourceReader<unknown> {
         ? ""
         : " Only samples of so large a file are compared, so a correction can look like a copy.";
     this.#query.warn(
+      "FILES_SKIPPED",
       `does not read ${example.path}${others} again. It was replaced by a file with the same contents, as after a ` +
         `restore.${doubt} To read it again, give it another name`,
     );
   }
 
   #warnOfChange(path: string, message: string): void {
-    if (!this.#modified.has(path)) this.#query.warn(message);
+    if (!this.#modified.has(path)) this.#query.warn("STREAM_FILE_CHANGED", message);
     this.#modified.add(path);
   }
 
@@ -380,7 +383,7 @@ class FileReader implements SourceReader<unknown> {
       const advice = "Restore it, or skip it by giving fileSource the option ignoreMissingFiles: true";
       throw new VolleyError("FILE_NOT_FOUND", `fileSource cannot read ${problem}. ${advice}`, { cause });
     }
-    this.#query.warn(`skips ${problem}`);
+    this.#query.warn("STREAM_INPUT_SKIPPED", `skips ${problem}`);
   }
 
   /** Follows the log backwards from `offset`, to the current position or to a compacted entry. */

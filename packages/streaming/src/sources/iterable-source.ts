@@ -145,7 +145,10 @@ class IterableReader<T> implements SourceReader<T> {
     // After the first silence, only the rows that the iterable has ready count as written.
     this.#tableWaitMs = hasMore ? this.#tableWaitMs - (performance.now() - startedAt) : 0;
     if (hasMore && this.#tableWaitMs <= 0)
-      this.#query.warn("starts to join a table whose iterable has not been silent yet, so the table may lack keys");
+      this.#query.warn(
+        "STREAM_TABLE_INCOMPLETE",
+        "starts to join a table whose iterable has not been silent yet, so the table may lack keys",
+      );
     return hasMore;
   }
 
@@ -183,6 +186,7 @@ class IterableReader<T> implements SourceReader<T> {
     if (performance.now() - this.#backlog.sinceMs < this.#catchUpTimeoutMs) return true;
     if (!this.#backlog.hasTimedOut)
       this.#query.warn(
+        "STREAM_TABLE_INCOMPLETE",
         "joins a table whose iterable has more rows ready than the query can read, so the table may lack keys or have " +
           "old values. To wait longer, raise the catchUpTimeout of iterableSource",
       );

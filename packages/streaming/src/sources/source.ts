@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
-import type { RddLike, StorageDirectory } from "volley/extend";
+import type { RddLike, StorageDirectory, Warn } from "volley/extend";
 import type { CheckedRecords } from "volley/formats";
 import type { Offset } from "../core/log-records.js";
 
@@ -36,7 +36,7 @@ export interface ReaderContext {
   readonly signal: AbortSignal;
   /** Tells an idle query that there may be new rows. */
   readonly wake: () => void;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 export interface SourceLog {

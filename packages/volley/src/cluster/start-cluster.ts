@@ -60,6 +60,7 @@ export async function startCluster({
       application.log("error", reason);
       void started?.stop(reason);
     },
+    warn: (code, message) => started?.driver.warn(code, message),
     log: (level, message) => started?.driver.events.append({ kind: "log", level, message }),
   };
   if (master.kind !== "external") checkCertificateFiles(options);

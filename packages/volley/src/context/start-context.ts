@@ -59,15 +59,17 @@ export async function startContext(given: VolleyOptions, site: CallSite): Promis
   const started = isLocalMaster(master)
     ? await startLocal({ ...start, master })
     : await (await import("../cluster/start-cluster.js")).startCluster({ ...start, master });
-  const warn = (message: string) => started.driver.events.append({ kind: "log", level: "warn", message });
-  if (!debug && resolved.debug === undefined && isInspectorOpen() && isLocalMaster(master)) warn(INSPECTOR_WARNING);
+  const { warn } = started.driver;
+  if (!debug && resolved.debug === undefined && isInspectorOpen() && isLocalMaster(master))
+    warn("BREAKPOINTS_IGNORED", INSPECTOR_WARNING);
   const repeated = repeatedContextWarning(site, started.driver);
-  if (repeated !== undefined) warn(repeated);
+  if (repeated !== undefined) warn("MANY_CONTEXTS", repeated);
   if (debug) {
     const message = debugsTasks
       ? "the option debug is on, so executors run as threads of this process. Breakpoints in tasks stop if the debugger attaches to worker threads"
       : "breakpoints in tasks do not stop on a cluster. Use a local master to debug them";
-    started.driver.events.append({ kind: "log", level: debugsTasks ? "info" : "warn", message });
+    if (debugsTasks) started.driver.events.append({ kind: "log", level: "info", message });
+    else warn("BREAKPOINTS_IGNORED", message);
   }
   if (started.driver.observers.recordsDetails)
     started.driver.events.append({ kind: "configuration", options: displayedOptions(given, process.env) });

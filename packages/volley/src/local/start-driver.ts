@@ -13,7 +13,6 @@ import { writeStderr } from "@volley/driver/observe/write-stderr.js";
 import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
 import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
-import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
 
 const PROFILE_REPORT = "volley-report.html";
@@ -100,17 +99,18 @@ async function createObservers(options: ResolvedOptions, applicationId: string):
   const isUploaded = (path: string | undefined): path is string => path !== undefined && isCloudUrl(path);
   const uploader = [eventLogDir, reportFile, profileFile].some(isUploaded)
     ? new Uploader(storeOptions(options), join(distDirectory(), "upload.cjs"), (message) =>
-        writeStderr(`volley: warn: ${stripTerminalEscapes(message)}\n`),
+        observers.printWarning("STORAGE_PROBLEM", message),
       )
     : undefined;
   const rotation = { fileBytesMax: options.eventLogMaxFileSizeMiB * (1 << 20), filesMax: options.eventLogMaxFiles };
-  const observers = new Observers({
+  const observers: Observers = new Observers({
     applicationId,
     eventLogDir: isUploaded(eventLogDir) ? undefined : eventLogDir,
     uploader,
     recordsDetails: (options.uiPort ?? options.eventLogDir ?? options.reportFile) !== undefined,
     progress: options.progress ?? (process.stderr.isTTY === true && process.env.CI === undefined),
     logLevel: options.logLevel,
+    warnings: options.warnings,
     jobLog: { isLocal: options.master.startsWith("local"), maxTaskAttempts: options.maxTaskAttempts, eventLogDir },
     eventLogRotation: rotation,
     onDefect: (error) => process.emitWarning(error instanceof Error ? error : String(error), { code: "VOLLEY_DEFECT" }),

@@ -51,7 +51,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       debug: options.debug,
       parentDir: options.localDir ?? tmpdir(),
       stopTimeoutMs: options.stopTimeoutMs,
-      warn: (message) => local?.driver.events.append({ kind: "log", level: "warn", message }),
+      warn: (message) => local?.driver.warn("PENDING_WORK_CUT_OFF", message),
     },
     executors,
   );

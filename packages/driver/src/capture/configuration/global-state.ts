@@ -83,7 +83,9 @@ function sourcesOf(root: string): string[] {
   let sources = sourcesByRoot().get(root);
   if (sources === undefined) {
     const files = new Set([...parsedFilesIn(root), ...requiredFiles().filter((file) => file.startsWith(root))]);
-    sources = [...files].map((file) => readSourceFile(file).source);
+    // A dependency that is installed inside the directory is another package.
+    const own = [...files].filter((file) => !file.includes("node_modules", root.length));
+    sources = own.map((file) => readSourceFile(file).source);
     sourcesByRoot().set(root, sources);
   }
   return sources;

@@ -82,7 +82,7 @@ function checkStatements(
       packages.restartWith([target, ...roots]);
     const doubt = doubtAbout(access);
     if (doubt === undefined) throw configurationError(lost, program);
-    warnOnce?.(target, () => `${doubt}, ${configurationError(lost, program).message}`);
+    warnOnce?.("DRIVER_ONLY_CHANGE", target, () => `${doubt}, ${configurationError(lost, program).message}`);
   }
   const imported = program.loadedBy((text) => loads && sources.some((source) => source.includes(text))).packages;
   for (const root of new Set([...named, ...imported])) {
@@ -120,7 +120,7 @@ function warnOfGlobalState(run: CaptureRun, nodes: readonly GraphNode[]): void {
     const product = [...program.imported].find((one) => familyOf(one).includes(root)) ?? root;
     if (isCovered(run, product)) continue;
     const call = program.of(product).find(({ isDeliberate, access }) => isDeliberate && access.kind === "call");
-    if (call !== undefined) run.options.warnOnce?.(product, () => lostStateWarning(call));
+    if (call !== undefined) run.options.warnOnce?.("DRIVER_ONLY_CHANGE", product, () => lostStateWarning(call));
     else if (named.has(root)) warnOfUnseen(run, root, "such as the state that it keeps in globalThis");
   }
 }
@@ -132,5 +132,6 @@ function isCovered({ packages, options }: CaptureRun, root: string): boolean {
 }
 
 function warnOfUnseen(run: CaptureRun, root: string, reason: string): void {
-  if (!isCovered(run, root)) run.options.warnOnce?.(root, () => unseenConfigurationWarning(root, reason));
+  if (!isCovered(run, root))
+    run.options.warnOnce?.("PACKAGE_NOT_CHECKED", root, () => unseenConfigurationWarning(root, reason));
 }

@@ -27,6 +27,7 @@ import type {
 } from "acorn";
 import { isBundle, type SourceFile } from "../modules/user-sources.js";
 import { type Load, loadAt } from "../source/module-loads.js";
+import { SourceCode } from "../source/source-code.js";
 import { decoratorsOf, isTypeOnly, type SyntaxTree, unwrapped } from "../source/syntax-tree.js";
 import { type Call, Callable, Cell, type Term, termsOf } from "./value-flow.js";
 
@@ -363,11 +364,30 @@ class FactReader {
     return this.#assign(node.id, constructors, node);
   }
 
+  #specifierPrefix(argument: AnyNode | undefined): string {
+    const references = this.#tree.scopes.scopes.flatMap((scope) => scope.references);
+    const [definition] = references.find(({ identifier }) => Object.is(identifier, argument))?.resolved?.defs ?? [];
+    const isConstant =
+      definition?.type === "Variable" && definition.parent.kind === "const" && definition.node.id.type === "Identifier";
+    const value = isConstant ? ((definition.node.init ?? undefined) as AnyNode | undefined) : argument;
+    return this.#resolvesPath(value) ? "/" : prefixOf(value);
+  }
+
+  /** Other functions of that name, such as `require.resolve`, may return the file of a package. */
+  #resolvesPath(node: AnyNode | undefined): boolean {
+    if (node?.type !== "CallExpression") return false;
+    let root: AnyNode = calleeOf(node);
+    if (nameOf(root) !== "resolve") return false;
+    while (root.type === "MemberExpression") root = root.object;
+    const load = SourceCode.ofLoadedModule(this.#facts.file.source).importTable.names.get(nameOf(root));
+    return /^(node:)?path$/.test(load?.specifier ?? "");
+  }
+
   #load(node: AnyNode, isDroppedResult: boolean, isUnusedBinding = this.#unusedLoads.has(node)): Term[] {
     const load = loadAt(node, this.#tree);
     if (load === undefined) return [];
     const { kind, specifier = "", argument } = load;
-    if (load.specifier === undefined) this.#facts.hiddenLoads.push(prefixOf(argument));
+    if (load.specifier === undefined) this.#facts.hiddenLoads.push(this.#specifierPrefix(argument));
     if (isBuiltin(specifier)) return [];
     const isPackage = this.#isPackage(specifier);
     const file = this.#facts.file.path;

@@ -67,6 +67,7 @@ export function warnOfUnsentChanges(run: CaptureRun, nodes: readonly GraphNode[]
     if (!isImplicit && !sources.some((text) => text.includes(`.${String(key)}(`))) continue;
     const name = `${nameOf(holder)}${typeof key === "symbol" ? `[${key.description}]` : `.${key}`}`;
     run.options.warnOnce?.(
+      "DRIVER_ONLY_CHANGE",
       name,
       () =>
         `the program has changed ${name} only on the driver. Make the change in \`await vc.setup(() => { ... })\`, so that tasks have it too`,

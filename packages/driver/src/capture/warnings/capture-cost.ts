@@ -22,7 +22,7 @@ export function costWarnings(nodes: readonly GraphNode[], options: CaptureOption
   const variable = step.kind === "variable" ? step.name : "";
   const { operator, ...place } = options.describe(from?.step.kind === "root" ? from.step.index : 0);
   const message = `The function passed to ${operator} captures \`${variable}\`, which contains ${count} functions: serializing them took ${Math.round(ms / 1000)} s. If it is a package that the program configures, do that in vc.setup. Otherwise create it inside the function, or at the top level of a module that the function imports; if this is a bundle, exclude packages from it`;
-  return [{ variable, place, message }];
+  return [{ code: "COSTLY_CAPTURE", variable, place, message }];
 }
 
 /** Returns the variable of a root function through which a value was reached. */

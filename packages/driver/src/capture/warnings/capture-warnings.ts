@@ -3,9 +3,11 @@
 import { types } from "node:util";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { GraphNode } from "../graph/graph.js";
 
 export interface CaptureWarning {
+  readonly code: WarningCode;
   readonly variable: string;
   readonly place: UserPlace;
   readonly message: string;
@@ -27,7 +29,7 @@ function sharedMemoryWarning(buffer: GraphNode, options: CaptureOptions): Captur
     const { operator, ...place } = options.describe(node.step.index);
     const where = variable === undefined ? "" : ` in \`${variable}\``;
     const message = `${operator} captures a SharedArrayBuffer${where}. ${SHARED_MEMORY_ADVICE}`;
-    return [{ variable: "SharedArrayBuffer", place, message }];
+    return [{ code: "SHARED_MEMORY_COPIED", variable: "SharedArrayBuffer", place, message }];
   }
   return [];
 }

@@ -38,7 +38,8 @@ export class CallTallies implements JobListener {
   }
 
   #newTally(isDurable: boolean): CallTally {
-    return new CallTally((message) => this.#warnings.always(message), isDurable);
+    const warn = (message: string) => this.#warnings.always("CALLS_FAILED", message);
+    return new CallTally(warn, isDurable, this.#warnings.treatmentOf("CALLS_FAILED") === "error");
   }
 
   #takeInferenceTally(root: RddNode): CallTally | undefined {

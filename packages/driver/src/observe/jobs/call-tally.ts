@@ -6,14 +6,16 @@ const OPERATORS_MAX = 10_000;
 export class CallTally {
   readonly #warn: (message: string) => void;
   readonly #isDurable: boolean;
+  readonly #warnsAtEnd: boolean;
   readonly #idToAttempts = new Map<number, number>();
   /** By operator and partition, so that a retried task replaces its count. */
   readonly #siteToFailures = new Map<string, Map<string, number>>();
   /** The rows that have failed at the start of each task, since a task of the operator last had its first success. */
   readonly #siteToSeries = new Map<string, { total: number; readonly taskToRows: Map<string, number> }>();
 
-  /** With `isDurable`, the action stores its rows for later runs. */
-  constructor(warn: (message: string) => void, isDurable = false) {
+  /** With `isDurable`, the action stores its rows for later runs. With `warnsAtEnd`, only `logFailures` warns, where it may throw. */
+  constructor(warn: (message: string) => void, isDurable = false, warnsAtEnd = false) {
+    this.#warnsAtEnd = warnsAtEnd;
     this.#warn = warn;
     this.#isDurable = isDurable;
   }
@@ -29,7 +31,8 @@ export class CallTally {
   /** `rows` is the task's count so far, and `error` is its first error. */
   failed(site: string, task: string, rows: number, error: string): void {
     if (!this.#siteToFailures.has(site) && this.#siteToFailures.size < OPERATORS_MAX) {
-      this.#siteToFailures.set(site, new Map());
+      this.#siteToFailures.set(site, new Map([[task, rows]]));
+      if (this.#warnsAtEnd) return;
       this.#warn(`a call of ${site} failed, and onError replaces its result: ${error.replace(/\p{Cc}/gu, " ")}`);
       if (this.#isDurable)
         this.#warn(

@@ -6,6 +6,7 @@
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { Finding } from "@volley/engine/lib/task-warnings.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
@@ -27,7 +28,7 @@ export interface JobHooks {
   readonly callTally?: CallTally;
   readonly onKeyTypes?: (stageId: number, types: readonly KeyType[]) => void;
   readonly onFinding?: (finding: Finding) => void;
-  readonly onWarning?: (message: string) => void;
+  readonly onWarning?: Warn;
 }
 
 export interface JobListener {

@@ -17,18 +17,22 @@ export class JobWarnings implements JobListener {
   onJobStart({ action }: ObservedJob): JobHooks {
     const findings = this.#actionToFindings.get(action) ?? new Findings();
     this.#actionToFindings.set(action, findings);
-    return { onWarning: (message) => this.#warnings.once(message), onFinding: (finding) => findings.add(finding) };
+    return {
+      onWarning: (code, message) => this.#warnings.once(code, message),
+      onFinding: (finding) => findings.add(finding),
+    };
   }
 
   onJobEnd({ action }: ObservedJob, hasSucceeded: boolean): void {
     if (!hasSucceeded) return;
     for (const [, warnings] of this.#actionToFindings.get(action)?.list() ?? []) {
-      for (const [, message] of warnings) this.#warnings.once(message);
+      for (const [, [message, code]] of warnings) this.#warnings.once(code, message);
     }
   }
 
   onEnvironmentChanged(node: RddNode, name: string): void {
     this.#warnings.once(
+      "STALE_VARIABLES",
       `process.env.${name} has changed since the RDD of ${node.site} was cached, and a partition that is computed again ` +
         "would see the new value. Read it into a variable outside the function, or call unpersist()",
     );
@@ -36,6 +40,7 @@ export class JobWarnings implements JobListener {
 
   onRowsReplaced(node: RddNode): void {
     this.#warnings.once(
+      "STALE_VARIABLES",
       `the checkpoint of ${node.site} was written from later variables or random numbers than an RDD that was derived from ` +
         "it had used. That RDD now reads the checkpoint, so its rows may change. Checkpoint an RDD before its first action",
     );

@@ -27,6 +27,7 @@ export class MissingAction implements JobListener {
   onStopping(): void {
     if (this.#lastTransformation === undefined) return;
     this.#warnings.once(
+      "NO_ACTION",
       `no job has run, because ${this.#lastTransformation} is a lazy transformation. Call an action, such as collect(), count() or saveAsTextFile()`,
     );
   }

@@ -94,6 +94,7 @@ export class RepeatedCalls implements JobListener {
       const shufflesCalls = isExchange(node) && node.inputs[0]!.kind === "memoize.call";
       if (!shufflesCalls || shuffles?.isShuffleComplete(node.id)) continue;
       this.#warnings.once(
+        "CALLS_REPEATED",
         `${action} calls the function passed to ${node.site} for all rows that have no stored result, not only for the rows that it returns, because memoize shuffles the rows. To try the function on a few rows, reduce its input first, for example with input.limit(5)`,
       );
     }
@@ -117,6 +118,7 @@ export class RepeatedCalls implements JobListener {
         ? "Call cache() on its result, or pass the option memoize"
         : "Call cache() on its result";
     this.#warnings.once(
+      "CALLS_REPEATED",
       `the function passed to ${site} is called twice for the same rows, because ${action} evaluates them again. ${remedy}`,
       `repeated calls of ${site}`,
     );

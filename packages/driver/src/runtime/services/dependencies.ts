@@ -1,3 +1,4 @@
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { EventLog } from "../../observe/event-log.js";
 import type { DriverBlocks } from "../blocks/driver-blocks.js";
 import type { QueuedEvent } from "../core-loop.js";
@@ -13,6 +14,7 @@ export interface ServicesDependencies {
   readonly blocks: DriverBlocks;
   readonly jobs: JobTable;
   readonly events: EventLog;
+  readonly warn: Warn;
   readonly now: () => number;
   readonly post: (events: readonly QueuedEvent[]) => void;
   /** Whether an RDD is still persisted. */

@@ -40,7 +40,7 @@ export class DriverServicesImpl implements DriverServices {
   readonly #locations: Locations;
   readonly #reports: Reports;
   readonly #rateLimits = new RateLimits();
-  readonly memos = new Memos((message) => this.#dependencies.events.append({ kind: "log", level: "warn", message }));
+  readonly memos = new Memos((code, message) => this.#dependencies.warn(code, message));
   readonly #locks = new PartitionLocks<ExecutorLink>(
     (link) => this.#dependencies.registry.get(link.identity.executorId) === link,
   );

@@ -5,6 +5,7 @@
 
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
 import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";
 import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
@@ -39,11 +40,11 @@ interface OpenMemo {
 }
 
 export class Memos {
-  readonly #warn: (message: string) => void;
+  readonly #warn: Warn;
   readonly #pathToId = new Map<string, Promise<number>>();
   readonly #memos: OpenMemo[] = [];
 
-  constructor(warn: (message: string) => void) {
+  constructor(warn: Warn) {
     this.#warn = warn;
   }
 
@@ -61,29 +62,35 @@ export class Memos {
     if (!sourceToSite.has(source)) {
       const [other] = sourceToSite.values();
       sourceToSite.set(source, site);
-      // The other function may not have stored anything yet.
-      if (other !== undefined)
-        this.#warn(
-          `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
-        );
-      else await this.#reportStoredResults(directory, memoized);
+      try {
+        // The other function may not have stored anything yet.
+        if (other !== undefined)
+          this.#warn(
+            "MEMO_OF_OTHER_FUNCTION",
+            `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
+          );
+        else await this.#reportStoredResults(directory, memoized);
+      } catch (error) {
+        // A warning that is an error must fail the next action too.
+        sourceToSite.delete(source);
+        throw error;
+      }
     }
     return memoId;
   }
 
-  async #reportStoredResults(
-    directory: StorageDirectory,
-    { source, site }: MemoizedFunction,
-  ): Promise<void> {
+  async #reportStoredResults(directory: StorageDirectory, { source, site }: MemoizedFunction): Promise<void> {
     const { path } = directory;
     const files = await listFiles(directory);
     const count = files.reduce((sum, { results }) => sum + results, 0);
     if (files.some((file) => file.source !== source))
       this.#warn(
+        "MEMO_OF_OTHER_FUNCTION",
         `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
       );
     else if (count > 0)
       this.#warn(
+        "RESULTS_REUSED",
         `${site} reuses up to ${count} ${count === 1 ? "result" : "results"} of an earlier run from ${path}. Files and services that your functions read are not compared. To compute the results again, choose a new path for memoize`,
       );
   }
@@ -123,6 +130,7 @@ export class Memos {
     await Promise.all(files.map(({ name }) => directory.remove(`${RESULTS_DIRECTORY}/${name}`)));
     for (const { name, results } of recovered === undefined ? [] : files)
       this.#warn(
+        "STORAGE_PROBLEM",
         `the memoized file ${directory.path}/${RESULTS_DIRECTORY}/${name} is damaged. ${recovered} of its ${results} results were intact and have been moved to a new file. The calls for the others are repeated`,
       );
     return {};

@@ -57,6 +57,7 @@ export class RowChecks {
     this.noPromise(value);
     if (typeof value === "string" && value.length > 1)
       warnOnce(
+        "STRING_FLATTENED",
         "a function passed to flatMap or a similar method returned a string, so each of its characters becomes a row. Return [text] for one row, or [...text] if you want the characters",
       );
     return checkedIterable(value);

@@ -61,6 +61,7 @@ export class TaskTables {
       checked++;
       if (checked > CHECKED_RESULTS_MAX || canMerge(result)) return result;
       warnOnce(
+        "MERGE_DEPENDS_ON_PARTITIONS",
         "foldByKey also merges the results of partitions with its function, and merging one into the initial value changed it. The answer therefore depends on the partitions. Use aggregateByKey(zero, addValue, mergeResults), with a zero that changes nothing",
       );
       return result;

@@ -127,7 +127,7 @@ export class StateWatch {
       set: (created: unknown) => {
         Object.defineProperty(value, "v", { value: created, writable: true });
         if (variable.isFromCall === true && isData(created))
-          warnOnce(warningOf({ variable, subject: "captured" }, "first"));
+          warnOnce("CAPTURE_MODIFIED", warningOf({ variable, subject: "captured" }, "first"));
         else this.#watchCreated(variable, created);
       },
     });
@@ -162,7 +162,8 @@ export class StateWatch {
       const changed = watch.snapshot.findChange(watch.variable.isWritten);
       if (changed === undefined) continue;
       const { purpose } = watch.variable;
-      warnOnce(warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
+      const code = watch.subject === "broadcast" ? "SHARED_DATA_MODIFIED" : "CAPTURE_MODIFIED";
+      warnOnce(code, warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
     }
     if (this.#budget.setupValuesLeft > 0) this.#warnOfChangedSetups();
   }
@@ -173,7 +174,7 @@ export class StateWatch {
       const warning = data.findChange();
       if (warning === undefined) continue;
       watchedSetupData.delete(data);
-      warnOnce(warning);
+      warnOnce("SHARED_DATA_MODIFIED", warning);
     }
   }
 }

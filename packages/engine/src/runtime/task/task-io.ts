@@ -11,6 +11,7 @@ import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
 import type { Findings } from "../../lib/task-warnings.js";
+import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { CallSession, CountInput } from "../calls/call-host.js";
@@ -187,7 +188,7 @@ export interface TaskIo {
   /** Set by a task that has left its thread in a state that later tasks must not see. */
   needsNewThread?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
-  warnings?: Set<string> | undefined;
+  warnings?: Map<string, WarningCode> | undefined;
   /** What was passed to `warnIfTasksAgree`. */
   findings?: Findings | undefined;
   keyTypes?: KeyType[] | undefined;

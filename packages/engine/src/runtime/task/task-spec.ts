@@ -57,6 +57,8 @@ export interface StageEnvironment {
   readonly setups?: readonly number[] | undefined;
   /** Whether to send what tasks print to the driver, for the web UI. Executors on a cluster always do. */
   readonly recordsOutput?: boolean | undefined;
+  /** Whether a slot is replaced after a task has modified its shared data, so that the next action finds the same change. */
+  readonly restoresSharedData?: boolean | undefined;
   /** Whether to sample tasks with the CPU profiler. */
   readonly profile?: boolean | undefined;
 }

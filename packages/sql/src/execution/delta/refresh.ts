@@ -115,7 +115,7 @@ export async function refreshTable(
 
   if (by !== undefined && "problem" in outcome) {
     const message = `refresh computes all rows of ${path} (${outcome.reason}), because ${outcome.problem}`;
-    postEvent(action.context, { kind: "log", level: "warn", message });
+    postEvent(action.context, { kind: "warning", code: "RESULTS_NOT_REUSED", message });
   }
   const saved = query.withBigintSums();
   const summary = { mode: "full", ...(outcome.reason && { reason: outcome.reason }) } as const;

@@ -1,0 +1,108 @@
+/**
+ * The table of all warning codes, from which `docs/guide/WARNINGS.md` is generated. Warnings that have the same cause and
+ * remedy share a code. To add one, add a line and run `npm run docs`.
+ */
+
+import { VolleyError } from "./errors.js";
+
+export interface WarningRow {
+  /**
+   * - `answer`: the answer may be wrong, so `warnings: "strict"` makes it an error.
+   * - `advice`: it is an error only if the option names it.
+   * - `background`: there is no action that it could fail, so reporting it never throws.
+   */
+  readonly kind: "answer" | "advice" | "background";
+  /** What has happened, and what to do. */
+  readonly doc: string;
+}
+
+// biome-ignore format: one line for each warning
+export const WARNINGS = {
+  CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, so the change is lost. Use an accumulator or `vc.resource`." },
+  SHARED_DATA_MODIFIED: { kind: "answer", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
+  DRIVER_ONLY_CHANGE: { kind: "answer", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
+  SHARED_MEMORY_COPIED: { kind: "answer", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },
+  STALE_VARIABLES: { kind: "answer", doc: "A cache, a checkpoint or the class of a row mixes the variables of two actions. Keep them constant, or build the RDD again." },
+  SOURCE_REUSES_OBJECT: { kind: "answer", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
+  MERGE_DEPENDS_ON_PARTITIONS: { kind: "answer", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
+  STRING_FLATTENED: { kind: "answer", doc: "A function of `flatMap` returned a string, whose characters become rows. Return an array." },
+  KEY_TYPES_DIFFER: { kind: "answer", doc: "Keys of different types are compared, and never match. Convert the keys of one side." },
+  MEMO_OF_OTHER_FUNCTION: { kind: "answer", doc: "`memoize` uses the results of another function, or of an earlier version. Choose a new path." },
+  PRECISION_LOST: { kind: "answer", doc: "A number or a time does not fit its JavaScript type. Read it as text, or cast it explicitly." },
+  TIME_ZONE_ASSUMED: { kind: "answer", doc: "A time without a zone is read as UTC. If it is a local time, convert it explicitly." },
+  FORMAT_MISMATCH: { kind: "answer", doc: "A file seems to have another separator, header or layout. Correct the options of the reader." },
+  FIELD_NOT_READ: { kind: "answer", doc: "A field of the schema or of a file gets no values. Check its name and case, or pass `mergeSchema`." },
+  ALL_RECORDS_BAD: { kind: "answer", doc: "All records of a file, or most of a batch, are bad. Check that the format and the schema fit the data." },
+  TRANSFORM_REPEATED: { kind: "answer", doc: "A reader and a writer both run a transform of a schema. Describe the stored rows without it." },
+  VALUE_STORED_DIFFERENTLY: { kind: "answer", doc: "A value will be read back as text or as null. Convert it, or declare its column in a schema." },
+  UNDEFINED_IN_UPSERT: { kind: "answer", doc: "An undefined field leaves the old value of its column. Set it to null, or leave it out." },
+  PARTITIONS_KEPT: { kind: "answer", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
+  TABLE_METADATA_DAMAGED: { kind: "answer", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
+  SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice, or for other rows. Make its result a column first." },
+  DEFAULT_IGNORED: { kind: "answer", doc: "A default for missing values has no effect on a column. Use `coalesce`, or fill the column by its name." },
+  COMPARED_AS_TEXT: { kind: "answer", doc: "A column of a query has values of several types, which all become text. Cast one of them." },
+  METRIC_UNDEFINED: { kind: "answer", doc: "A metric lacks the rows of one class. In `crossValidator`, set `stratifyCol`." },
+  LOW_RECALL: { kind: "answer", doc: "A similarity join will miss many pairs. Change the options that the message names." },
+  LATE_ROWS_DROPPED: { kind: "answer", doc: "A stream drops rows behind its watermark. Increase the delay, give each source a watermark, or pass `lateRowSink`." },
+  EVENT_TIME_IMPLAUSIBLE: { kind: "answer", doc: "Event times are in 1970 or far in the future. Give them in milliseconds, or increase `maxAhead`." },
+  STREAM_TABLE_INCOMPLETE: { kind: "answer", doc: "The table of a stream's join may lack rows or have old ones. Load it from its start, with unique keys, as the message describes." },
+  STREAM_FILE_CHANGED: { kind: "answer", doc: "A file has changed after a stream read it, so rows are missing or repeated. Deliver corrections as new files." },
+  STATE_TYPE_CHANGED: { kind: "answer", doc: "The keys or the state of a stream differ in type from the stored ones. Handle both, and pass `allowChanges`." },
+  BATCH_ALREADY_WRITTEN: { kind: "answer", doc: "A sink skips a batch whose id it has seen. Pass `batchTimeMs` on to `addBatch`." },
+  LIBRARY_RESULT: { kind: "answer", doc: "A library that is built on `volley/extend` doubts its result. See the documentation of that library." },
+  RESULTS_REUSED: { kind: "advice", doc: "`durable` or `memoize` reuses results of an earlier run. If a file or a service has changed, pass a new revision or path." },
+  RESULTS_NOT_REUSED: { kind: "advice", doc: "`durable` or `refresh` cannot use earlier results, and computes all rows. The message names the cause." },
+  PACKAGE_NOT_CHECKED: { kind: "advice", doc: "Volley cannot see whether the driver configures a package. Use `vc.setup`, or list it in `unconfiguredPackages`." },
+  COSTLY_CAPTURE: { kind: "advice", doc: "A captured package or client is slow to copy, or leaves connections open. Create it in `vc.setup`." },
+  CALLS_REPEATED: { kind: "advice", doc: "An asynchronous function is called more often than the result needs. Cache its RDD, or limit its input." },
+  CALLS_FAILED: { kind: "advice", doc: "`onError` has replaced the results of failed calls. With `memoize`, the next run repeats only those." },
+  TYPE_GUESSED: { kind: "advice", doc: "The values of a column do not settle its type. Pass a schema." },
+  EMPTY_STRINGS_KEPT: { kind: "advice", doc: "A CSV file has empty strings, which Spark would read as nulls. Pass `emptyValue`." },
+  COLUMN_NAME_REPEATED: { kind: "advice", doc: "A header, or a file and its directory, have the same name twice. Rename one, or use the column that the message names." },
+  UNEXPECTED_COLUMNS: { kind: "advice", doc: "A save creates very many columns, or leaves out one that `deleteWhere` uses. Create the table with a schema." },
+  FILES_SKIPPED: { kind: "advice", doc: "Hidden files, subdirectories or copies of earlier files are not read. To read them, change the pattern or their names." },
+  SAVE_SKIPPED: { kind: "advice", doc: "The table already has the `idempotencyKey` of a save. Give new rows another key." },
+  PERMISSIONS_CHANGED: { kind: "advice", doc: "A save may not keep the group or the access control list of its target. Set them on the parent directory." },
+  SEQUENCE_NOT_ADVANCED: { kind: "advice", doc: "Later inserts may repeat the saved values of a column. Grant SELECT and UPDATE on its sequence." },
+  QUERY_OUT_OF_MEMORY: { kind: "advice", doc: "A query runs again with smaller tasks. To avoid that, increase `executorMemoryMiB`." },
+  FEATURE_TREATMENT: { kind: "advice", doc: "A learner ignores a constant feature, or takes categories for numbers. Set `fitIntercept` or `categoricalFeatures`." },
+  STREAM_INPUT_SKIPPED: { kind: "advice", doc: "A stream skips input, as its options allow. If you need those rows, deliver them again." },
+  STREAM_STARTS_EMPTY: { kind: "advice", doc: "A consumer group has no offset, or a table has no rows. If you expected some, check its name." },
+  UNTESTED_VERSION: { kind: "advice", doc: "A package is newer than the versions that Volley was tested with. If it fails, install an earlier one." },
+  LIBRARY_ADVICE: { kind: "advice", doc: "A library that is built on `volley/extend` gives advice. See the documentation of that library." },
+  STREAM_OUTPUT_NEEDS_REVIEW: { kind: "background", doc: "A sink may have received a batch whose file has changed, or has refused rows whose corrections will be dropped. Check the output." },
+  CHECKPOINT_PARTS: { kind: "background", doc: "A stream discards a part of its checkpoint, or tells parts apart only by their order. Name its sources and operators." },
+  WAITING: { kind: "background", doc: "A task, a lock, a commit or a step of a stream takes long. Check what the message names." },
+  RETRYING: { kind: "background", doc: "A task or a request has failed, and is repeated. If that continues, check the error in the message." },
+  CLUSTER_PROBLEM: { kind: "background", doc: "An executor or a host is lost or unsuitable, or the cluster manager does not answer. Check its logs." },
+  CLEANUP_FAILED: { kind: "background", doc: "Files or resources could not be released or compacted. The rows are not affected. Check permissions and free space." },
+  STORAGE_PROBLEM: { kind: "background", doc: "Cached rows, memoized results or logs could not be written or read. Check the disk or the store." },
+  FILES_THROUGH_DRIVER: { kind: "background", doc: "Executors read or write large local files through the driver. Use an object store or a shared file system." },
+  PENDING_WORK_CUT_OFF: { kind: "background", doc: "`stop()` has ended work that tasks left pending. Await it in the task." },
+  NO_ACTION: { kind: "background", doc: "The program has only called lazy transformations. Call an action, such as `collect`." },
+  MANY_CONTEXTS: { kind: "background", doc: "One line has created several running contexts. Share one context." },
+  BREAKPOINTS_IGNORED: { kind: "background", doc: "Breakpoints in tasks do not stop. Use a local master and the option `debug`." },
+  INSECURE_NETWORK: { kind: "background", doc: "Volley listens on a network without TLS. Set the option `tls`." },
+  REPLICA_CODE_DIFFERS: { kind: "background", doc: "Replicas run different code under one version. Give the state machine a new version." },
+  REPLICA_STOPPED: { kind: "background", doc: "A replica has stopped after a failure. Remove the cause, and start it again." },
+  COMMAND_INCOMPLETE: { kind: "background", doc: "A command of the CLI has skipped a step or a part of its input. The message says which." },
+} as const satisfies Record<string, WarningRow>;
+
+/** One of the codes of docs/guide/WARNINGS.md. */
+export type WarningCode = keyof typeof WARNINGS;
+
+export const WARNING_CODES = Object.keys(WARNINGS) as WarningCode[];
+
+/** Reports a warning. Throws WARNING_AS_ERROR if the option `warnings` makes it an error, so call it before committing output. */
+export type Warn = (code: WarningCode, message: string) => void;
+
+/** Checks the code that a library has passed, which may be written in JavaScript. */
+export function checkWarningCode(code: WarningCode): void {
+  if (!Object.hasOwn(WARNINGS, code))
+    throw new VolleyError("INVALID_ARGUMENT", `a warning needs a code such as "LIBRARY_ADVICE", but got "${code}"`);
+}
+
+/** Returns a warning as it is printed. */
+export function withCode(code: string, message: string): string {
+  return `${message} [${code}]`;
+}
