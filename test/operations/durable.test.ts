@@ -95,7 +95,7 @@ describe("durable", () => {
     expect([warnings, readdirSync(path).length]).toEqual([[REUSED], 1]);
     expect(await run(after)).toEqual([{ value: after }]);
     expect(await run(after)).toEqual([{ value: after }]);
-    expect(warnings).toEqual([REUSED, expect.stringMatching(/because map .*durable\.test\.ts.*has changed/)]);
+    expect(warnings).toEqual([REUSED, expect.stringMatching(/because map .*durable\.test\.ts.*has changed/), REUSED]);
   });
 
   it("keeps the finished partitions for the revision that its warning gives", async () => {
@@ -165,7 +165,7 @@ describe("durable", () => {
       expect(await (await vc.parallelize(["EUR"]).map(read).durable(path)).collect()).toEqual([rate]);
     }
     expect(readdirSync(path)).toHaveLength(name === "known" ? 2 : 3);
-    expect(warnings[0]).toMatch(name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/);
+    expect(warnings.at(-1)).toMatch(name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/);
   });
 
   it("sees a change in what a loaded module imports or reads", async () => {

@@ -22,7 +22,7 @@ async function failsEachTime(warning: WarningCode, action: () => Promise<unknown
 
 /** Only the last partition causes a warning. */
 function letters(vc: VolleyContext): RDD<string> {
-  return vc.parallelize(["a", "bc"], 2).flatMap((text): Iterable<string> => text);
+  return vc.parallelize(["a", "bc"], 2).flatMap((text): Iterable<string> => text.trim());
 }
 
 describe.each(MASTERS)("the strict context of volley/testing on %s", (master) => {
@@ -50,7 +50,7 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
       })
       .cache();
     await rows.count();
-    await failsEachTime("STRING_FLATTENED", () => rows.flatMap((text): Iterable<string> => text).count());
+    await failsEachTime("STRING_FLATTENED", () => rows.flatMap((text): Iterable<string> => text.trim()).count());
     expect([await rows.count(), Number(calls.value)]).toEqual([2, 2]);
   });
 
@@ -87,7 +87,7 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
     const input = newPath();
     const path = newPath();
     writeFileSync(input, '{"name":"a"}\n');
-    const rows = shared.vc.jsonFile(input, { schema: z.object({ Name: z.string().optional() }) });
+    const rows = shared.vc.jsonFile(input, { schema: z.object({ Name: z.string().nullable() }) });
     await failsEachTime("FIELD_NOT_READ", () => rows.durable(path));
   });
 
@@ -142,7 +142,7 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
     const lines = readStream(shared.vc, fileSource(input));
     const stream =
       code === "STRING_FLATTENED"
-        ? lines.flatMap((text): Iterable<string> => text)
+        ? lines.flatMap((text): Iterable<string> => text.trim())
         : lines.withWatermark(() => 8e15, 0);
     const addBatch = vi.fn(async () => {});
     const checkpointLocation = newPath();

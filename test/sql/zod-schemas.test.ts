@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { describe, expect, expectTypeOf, it, onTestFinished, vi } from "vitest";
+import { describe, expect, expectTypeOf, it } from "vitest";
 import type { BadRecord, RowSchema } from "volley";
 import { coalesce, collectList, explode, lag, max, SqlSession, sum, udf, upper, Window, when } from "volley/sql";
 import { z } from "zod";

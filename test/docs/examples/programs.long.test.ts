@@ -45,3 +45,7 @@ it("Monte Carlo pi prints a number near pi", { timeout: 60_000 }, async () => {
   const [, number] = /^pi is about ([\d.]+)\n$/.exec(await run("monte-carlo-pi")) ?? [];
   expect(Math.abs(Number(number) - Math.PI)).toBeLessThan(0.01);
 });
+
+it("the Iceberg query finds the most airports in Alaska", { timeout: 120_000 }, async () => {
+  expect(await run("iceberg-query")).toMatch(/AK.*\n.*TX.*\n.*CA/);
+});

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
 import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";

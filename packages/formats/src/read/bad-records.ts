@@ -102,10 +102,11 @@ export class BadRecords {
         `Every record that was read from ${path} is bad, and was ${outcome}. For example: ${reason}`,
       );
     }
-    if (length !== file.size) warnIfTasksAgree("ALL_RECORDS_BAD", `records ${path}`, warnings);
+    const code = this.areCollected ? "ALL_RECORDS_SET_ASIDE" : "ALL_RECORDS_SKIPPED";
+    if (length !== file.size) warnIfTasksAgree(code, `records ${path}`, warnings);
     else if (!this.#hasWarnedOfFile) {
       // One example per task is enough, where a schema fits none of a thousand files.
-      for (const warning of warnings.values()) warnOnce("ALL_RECORDS_BAD", warning);
+      for (const warning of warnings.values()) warnOnce(code, warning);
       this.#hasWarnedOfFile = warnings.size > 0;
     }
   }

@@ -6,7 +6,7 @@ import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { DriverFileSystem } from "../driver-file-system.js";
 import { listFiles } from "../listing/list-files.js";
 import { localFileStore } from "../local/local-file-store.js";

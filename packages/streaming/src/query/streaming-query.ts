@@ -340,7 +340,7 @@ class RunningQuery implements StreamingQuery {
     }
     if (counts.numBadRecords >= Math.max(ONLY_BAD_RECORDS_MIN, counts.numInputRows)) {
       this.#warnSometimes(
-        "ALL_RECORDS_BAD",
+        "ALL_RECORDS_SET_ASIDE",
         `set ${counts.numBadRecords} records of batch ${batchId} aside as bad, which is most or all of them. Check that ` +
           "the formats and schemas of its sources and sinks fit the data",
       );

@@ -1,6 +1,7 @@
 /**
  * The events on the path of a job, and their delivery to the listeners in this directory. These listeners see lineages and
  * plans, which the event log cannot hold. They name, count, warn and advise, and decide nothing about a job's rows.
+ * A warning that the user has made an error is thrown, and fails the action.
  */
 
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
