@@ -165,7 +165,9 @@ describe("durable", () => {
       expect(await (await vc.parallelize(["EUR"]).map(read).durable(path)).collect()).toEqual([rate]);
     }
     expect(readdirSync(path)).toHaveLength(name === "known" ? 2 : 3);
-    expect(warnings.at(-1)).toMatch(name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/);
+    expect(warnings[name === "known" ? 1 : 0]).toMatch(
+      name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/,
+    );
   });
 
   it("sees a change in what a loaded module imports or reads", async () => {

@@ -60,7 +60,13 @@ export async function startRerunCheck(): Promise<{ check: Check; stop(): Promise
     let ended = 0;
     const listener: VolleyListener = {
       onTaskEnd: () => void (++ended === tasks && killed.abort()),
-      onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
+      onEvent: (event) =>
+        void (
+          event.kind === "log" &&
+          event.level === "warn" &&
+          event.code !== "RESULTS_REUSED" &&
+          warnings.push(event.message)
+        ),
     };
     for (const vc of contexts) vc.addListener(listener);
     const outcome = await build(before, input)
