@@ -163,3 +163,5 @@ export {
   withoutSecrets,
   withRetries,
 } from "./task/api.js";
+/** @internal */
+export { withOwnRows } from "./with-own-rows.js";

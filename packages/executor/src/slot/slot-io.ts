@@ -65,6 +65,7 @@ export class SlotIo implements TaskIo {
   warnings: Map<string, WarningCode> | undefined;
   findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
+  readonly now = now;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;
   readonly cancellation: SlotCancellation;
