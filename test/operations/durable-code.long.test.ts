@@ -82,7 +82,8 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 it("recognizes the same code in another directory, on other lines, with other slots and other variables", async () => {
   const { row, log } = await run({ ...ORIGINAL, header: "// A comment.\n\n", slots: "2", otherVariable: "2" });
-  expect([row, log, readdirSync(scratch).length]).toEqual([original, "", 1]);
+  expect([row, readdirSync(scratch).length]).toEqual([original, 1]);
+  expect(log).toMatch(/^.* \[RESULTS_REUSED\]\n$/);
 });
 
 it.each<[keyof Version, string, RegExp]>([

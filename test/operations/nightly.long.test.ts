@@ -114,6 +114,7 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
   expect(third.end, third.log).toBe(0);
   expect(third.computed.size).toBe(0);
   expect((second.log + third.log).match(/ warn .*/g)).toEqual([
+    ...Array(4).fill(expect.stringContaining("[RESULTS_REUSED]")),
     expect.stringContaining('already has the idempotencyKey "scores-2001-03-31"'),
   ]);
   for (const secret of [secretAccessKey, old.secretAccessKey])
