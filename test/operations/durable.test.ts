@@ -27,6 +27,7 @@ import { z } from "zod";
 import { warningsOf } from "../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-durable-"));
+const REUSED = expect.stringMatching(/reuses .* partitions in .* not compared.*new revision/);
 let paths = 0;
 const newPath = () => join(root, `path-${paths++}`);
 const rowsIn = (path: string) => join(path, String(readdirSync(path)[0]));
@@ -69,7 +70,7 @@ describe("durable", () => {
       [4, 5],
       [6, 7],
     ]);
-    expect([Number(calls.value), warnings]).toEqual([2, []]);
+    expect([Number(calls.value), warnings]).toEqual([2, [expect.stringContaining("reuses 3 of 4 partitions")]]);
   });
 
   it.each([
@@ -91,10 +92,10 @@ describe("durable", () => {
     const warnings = warningsOf(vc);
     await run(before);
     await run(structuredClone(before));
-    expect([warnings, readdirSync(path).length]).toEqual([[], 1]);
+    expect([warnings, readdirSync(path).length]).toEqual([[REUSED], 1]);
     expect(await run(after)).toEqual([{ value: after }]);
     expect(await run(after)).toEqual([{ value: after }]);
-    expect(warnings).toEqual([expect.stringMatching(/because map .*durable\.test\.ts.*has changed/)]);
+    expect(warnings).toEqual([REUSED, expect.stringMatching(/because map .*durable\.test\.ts.*has changed/), REUSED]);
   });
 
   it("keeps the finished partitions for the revision that its warning gives", async () => {
@@ -164,7 +165,9 @@ describe("durable", () => {
       expect(await (await vc.parallelize(["EUR"]).map(read).durable(path)).collect()).toEqual([rate]);
     }
     expect(readdirSync(path)).toHaveLength(name === "known" ? 2 : 3);
-    expect(warnings[0]).toMatch(name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/);
+    expect(warnings[name === "known" ? 1 : 0]).toMatch(
+      name === "known" ? /DURABLE_RATE_EUR has changed/ : /environment variables.*revision/,
+    );
   });
 
   it("sees a change in what a loaded module imports or reads", async () => {
@@ -373,7 +376,7 @@ describe("durable", () => {
     expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/cannot compare .* reads the clock/)));
   });
 
-  it("warns when it reuses rows although a function or vc.setup reads a file that was not added", async () => {
+  it("says that it reuses rows, unless it has a revision", async () => {
     const file = newPath();
     writeFileSync(file, "2");
     const context = await VolleyContext.create({ master: "local[1]" });
@@ -386,7 +389,7 @@ describe("durable", () => {
       await rows.durable(path, { revision });
       return warnings.splice(0);
     };
-    const warning = [expect.stringMatching(/read with readFileSync have changed.*vc.addFile/)];
+    const warning = [REUSED];
     const read = context.range(0, 3).map((id) => id * Number(readFileSync(file, "utf8")));
     expect(await warningsOfRerun(read)).toEqual(warning);
     expect(await warningsOfRerun(read, "v1")).toEqual([]);
@@ -394,7 +397,7 @@ describe("durable", () => {
     const converted = context.range(0, 3).map((id) => id * rates.euro);
     expect(await warningsOfRerun(converted)).toEqual(warning);
     context.addFile(file);
-    expect(await warningsOfRerun(converted)).toEqual([]);
+    expect(await warningsOfRerun(converted)).toEqual(warning);
   });
 
   it("recognizes a query of an RDD, although other slots plan it in another way", async () => {
@@ -438,7 +441,7 @@ describe("durable", () => {
     expect(await Promise.all([run(vc), run(other)])).toEqual([4950, 4950]);
   });
 
-  it("keeps the column types of a DataFrame, and reuses its rows without a warning", async () => {
+  it("keeps the column types of a DataFrame, and reuses its rows", async () => {
     const path = newPath();
     const input = newPath();
     writeFileSync(input, '{"id":1}\n');
@@ -451,7 +454,7 @@ describe("durable", () => {
       const types = session.sql`select typeof(n) as n, typeof(due) as due from ${session.read.parquet(copy)}`;
       expect(await types.collect()).toEqual([{ n: "SMALLINT", due: "DATE" }]);
     }
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual([REUSED]);
     appendFileSync(input, '{"id":2}\n');
     const changed = await (await SqlSession.create(vc)).read.json(input).rdd();
     expect(await (await changed.durable(path)).count()).toBe(2);
@@ -488,9 +491,9 @@ describe("durable", () => {
       ).durable(path);
     await run(vc, false);
     await run(other, false);
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual([REUSED]);
     await run(other, true);
-    expect(warnings).toHaveLength(1);
+    expect(warnings).toHaveLength(2);
   });
 
   it.each(["array", "RDD"])("warns only if the %s of a DataFrame has changed", async (kind) => {
@@ -500,7 +503,7 @@ describe("durable", () => {
     for (const id of [1, 1, 2]) {
       const frame = session.createDataFrame(kind === "array" ? [{ id }] : context.range(0, 1).map(() => ({ id })));
       await (await frame.rdd()).durable(path);
-      counts.push(warnings.length);
+      counts.push(warnings.filter((text) => text.includes("computes all rows again")).length);
     }
     expect(counts).toEqual([0, 0, 1]);
   });

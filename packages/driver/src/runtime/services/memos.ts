@@ -5,6 +5,7 @@
 
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
 import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";
 import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
@@ -25,8 +26,6 @@ interface MemoizedFunction {
   /** The fingerprint of the function. */
   readonly source: string;
   readonly site: CallSite;
-  /** Names a function with which it reads files that the fingerprint does not cover. */
-  readonly fileReader: string | undefined;
 }
 
 interface OpenMemo {
@@ -41,11 +40,11 @@ interface OpenMemo {
 }
 
 export class Memos {
-  readonly #warn: (message: string) => void;
+  readonly #warn: Warn;
   readonly #pathToId = new Map<string, Promise<number>>();
   readonly #memos: OpenMemo[] = [];
 
-  constructor(warn: (message: string) => void) {
+  constructor(warn: Warn) {
     this.#warn = warn;
   }
 
@@ -63,29 +62,36 @@ export class Memos {
     if (!sourceToSite.has(source)) {
       const [other] = sourceToSite.values();
       sourceToSite.set(source, site);
-      // The other function may not have stored anything yet.
-      if (other !== undefined)
-        this.#warn(
-          `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
-        );
-      else await this.#warnOfStaleResults(directory, memoized);
+      try {
+        // The other function may not have stored anything yet.
+        if (other !== undefined)
+          this.#warn(
+            "MEMO_OF_OTHER_FUNCTION",
+            `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
+          );
+        else await this.#reportStoredResults(directory, memoized);
+      } catch (error) {
+        // A warning that is an error must fail the next action too.
+        sourceToSite.delete(source);
+        throw error;
+      }
     }
     return memoId;
   }
 
-  async #warnOfStaleResults(
-    directory: StorageDirectory,
-    { source, site, fileReader }: MemoizedFunction,
-  ): Promise<void> {
+  async #reportStoredResults(directory: StorageDirectory, { source, site }: MemoizedFunction): Promise<void> {
     const { path } = directory;
     const files = await listFiles(directory);
+    const count = files.reduce((sum, { results }) => sum + results, 0);
     if (files.some((file) => file.source !== source))
       this.#warn(
+        "MEMO_OF_OTHER_FUNCTION",
         `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
       );
-    else if (files.length > 0 && fileReader !== undefined)
+    else if (count > 0)
       this.#warn(
-        `${site} uses the results that are stored in ${path}, but cannot tell whether the files that your functions or vc.setup read with ${fileReader} have changed. If they have, choose a new path for memoize. To have them compared, declare them with vc.addFile`,
+        "RESULTS_REUSED",
+        `${site} reuses up to ${count} ${count === 1 ? "result" : "results"} of an earlier run from ${path}. Files and services that your functions read are not compared. To compute the results again, choose a new path for memoize`,
       );
   }
 
@@ -124,6 +130,7 @@ export class Memos {
     await Promise.all(files.map(({ name }) => directory.remove(`${RESULTS_DIRECTORY}/${name}`)));
     for (const { name, results } of recovered === undefined ? [] : files)
       this.#warn(
+        "STORAGE_PROBLEM",
         `the memoized file ${directory.path}/${RESULTS_DIRECTORY}/${name} is damaged. ${recovered} of its ${results} results were intact and have been moved to a new file. The calls for the others are repeated`,
       );
     return {};

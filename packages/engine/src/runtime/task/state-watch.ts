@@ -132,7 +132,7 @@ export class StateWatch {
       set: (created: unknown) => {
         Object.defineProperty(value, "v", { value: created, writable: true });
         if (variable.isFromCall === true && isData(created))
-          warnOnce(warningOf({ variable, subject: "captured" }, "first"));
+          warnOnce("CAPTURE_MODIFIED", warningOf({ variable, subject: "captured" }, "first"));
         else this.#watchCreated(variable, created);
       },
     });
@@ -170,13 +170,15 @@ export class StateWatch {
       budget.renew();
       watch.onChange?.();
       const { purpose } = watch.variable;
-      warnOnce(warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
+      const code = watch.subject === "broadcast" ? "SHARED_DATA_MODIFIED" : "CAPTURE_MODIFIED";
+      warnOnce(code, warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
     }
     for (const data of watchedSetupData) {
       const budget = CheckBudget.of(data.site + this.#places, this.#now);
       if (!budget.allowsCheck || !budget.spend(() => data.hasChanged())) continue;
       budget.renew();
       warnOnce(
+        "SHARED_DATA_MODIFIED",
         `a task modifies data in the result of ${data.site}, which other rows and the later tasks of the same slot share, so results depend on where tasks run. Copy the data before you change it. Keep state that is meant to change in vc.resource, and a count in an accumulator`,
       );
     }
