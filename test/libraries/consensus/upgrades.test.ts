@@ -97,14 +97,31 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     expect(await balances()).toEqual([6, 6, 6]);
   });
 
-  it("without a version, warns of other code in the log and in a peer", async () => {
-    const [a] = await deployAll({ ...LENIENT, version: undefined });
+  it.runIf(protocol === "raft")("refuses a new member with older code, and accepts it after its upgrade", async () => {
+    const [a] = await deployAll(STRICT);
+    await a?.propose(1);
+    const url = `http://127.0.0.1:${await freePort()}`;
+    const options = { id: "d", join: true, peers: { ...peers, d: url }, dir: join(root, "d"), secret: "secret" };
+    const old = await startReplica({ ...options, stateMachine: LENIENT });
+    await expect(a?.addMember("d", url)).rejects.toThrow(/version 1, but the group has the version 2/);
+    await Promise.allSettled([old.close(), old.closed, replicas.get("c")?.close()]);
+    expect([await a?.propose(1), a?.status.members]).toEqual(["ok", IDS]);
+    const upgraded = await startReplica({ ...options, stateMachine: STRICT });
+    replicas.set("d", upgraded);
+    await a?.addMember("d", url);
+    expect(await upgraded.read((balance) => balance)).toBe(2);
+    replicas.delete("d");
+    await upgraded.close();
+  });
+
+  it.each([undefined, 1])("under the version %s, warns of other code in the log and in a peer", async (version) => {
+    const [a] = await deployAll({ ...LENIENT, version });
     await a?.propose(1);
     await balances();
-    await deploy("b", { ...LENIENT, version: undefined });
+    await deploy("b", { ...LENIENT, version });
     await balances();
     expect(warnings).toEqual([]);
-    await deploy("b", { ...STRICT, version: undefined });
+    await deploy("b", { ...STRICT, version });
     expect(warnings).toContainEqual(expect.stringContaining('replica "b" differs from the one that wrote its log'));
     await expect.poll(() => warnings.join()).toContain('replica "a" differs from that of "b"');
   });

@@ -11,13 +11,21 @@ interface Task {
   ticksLeft: number;
 }
 
+/** What the leader knows of the code that its peers run. */
+export interface PeerCode {
+  problemOf(peer: NodeId): string | undefined;
+  forget(peer: NodeId): void;
+}
+
 /** Carries out membership changes and leadership transfers on a Raft leader, one protocol step at a time. */
 export class Administrator {
   readonly #node: RaftNode;
   readonly #reply: (to: NodeId, reply: LeaderReply) => void;
+  readonly #code: PeerCode;
   readonly #tasks = new Set<Task>();
 
-  constructor(node: RaftNode, reply: (to: NodeId, reply: LeaderReply) => void) {
+  constructor(node: RaftNode, reply: (to: NodeId, reply: LeaderReply) => void, code: PeerCode) {
+    this.#code = code;
     this.#node = node;
     this.#reply = reply;
   }
@@ -50,7 +58,7 @@ export class Administrator {
         const index = desiredState.type === "remove" && desiredState.id === from ? 0 : this.#node.status.commitIndex;
         this.#reply(from, { kind: "done", requestId, index });
       } else {
-        this.#takeStep(desiredState);
+        this.#takeStep(task);
       }
     }
   }
@@ -64,14 +72,29 @@ export class Administrator {
   }
 
   /** The node refuses a step that is not possible yet, and `work` then tries it again. */
-  #takeStep(desiredState: DesiredState): void {
+  #takeStep(task: Task): void {
+    const { desiredState } = task;
     const { id } = desiredState;
     const { membership } = this.#node.status;
     if (desiredState.type === "transfer") this.#node.transferLeadership(id);
     else if (desiredState.type === "remove") this.#node.changeMembership([{ id, to: "removed" }]);
-    else if (!allMembers(membership).includes(id))
+    else if (allMembers(membership).includes(id)) this.#promote(task);
+    else {
+      this.#code.forget(id);
       this.#node.changeMembership([{ id, to: "learner", address: desiredState.url }]);
-    else if (this.#node.isCaughtUp(id)) this.#node.changeMembership([{ id, to: "voter" }]);
+    }
+  }
+
+  /** A replica with old code stops at its first entry. As a voter, it would count toward every quorum all the same. */
+  #promote(task: Task): void {
+    const { id } = task.desiredState;
+    const problem = this.#code.problemOf(id);
+    if (problem === undefined) {
+      if (this.#node.isCaughtUp(id)) this.#node.changeMembership([{ id, to: "voter" }]);
+      return;
+    }
+    const isRemoved = this.#node.changeMembership([{ id, to: "removed" }]);
+    if (isRemoved) this.#reject(task, problem);
   }
 
   #reject(task: Task, reason: string): void {

@@ -10,16 +10,16 @@ import { allMembers, type NodeId } from "../core/membership.js";
 import { encode } from "./codec.js";
 import type { StateMachine, VersionEntry } from "./state-machine.js";
 
-/** What is known of a replica's code: the version that it states, or else a hash of the source of its `apply`. */
-export type Code = number | string;
+/** What is known of a replica's code: its version and a hash of the source of `apply`, as in `2:9f86d081884c7d65`. */
+export type Code = string;
 
 const ADVICE =
   "Replicas with different rules reach different states. If the rules have changed, go back to the earlier code, and " +
-  "upgrade with a version in the state machine. If they have not, stating a version ends this warning";
+  "upgrade with a higher version in the state machine. If they have not, raising the version ends this warning too";
 
-export function codeOf({ version, apply }: StateMachine<unknown, unknown, unknown>): Code {
+export function codeOf({ version = 0, apply }: StateMachine<unknown, unknown, unknown>): Code {
   const source = Function.prototype.toString.call(apply).replace(/\s+/g, " ");
-  return version ?? createHash("sha256").update(source).digest("hex").slice(0, 16);
+  return `${version}:${createHash("sha256").update(source).digest("hex").slice(0, 16)}`;
 }
 
 export class CodeVersions {
@@ -53,6 +53,19 @@ export class CodeVersions {
     if (differsInSource(code, this.own)) this.#warn(`that of "${peer}"`);
   }
 
+  /** A replica that is added again may have been given other code. */
+  forget(peer: NodeId): void {
+    this.#peerToCode.delete(peer);
+  }
+
+  /** Says why a peer could not apply the group's entries, if that is known. */
+  problemOf(peer: NodeId, groupVersion: number): string | undefined {
+    const code = this.#peerToCode.get(peer);
+    const needed = Math.max(groupVersion, this.#proposed.version);
+    if (code === undefined || versionOf(code) >= needed) return undefined;
+    return `"${peer}" has the state machine version ${versionOf(code)}, but the group has the version ${needed}. Start it with the code of that version or later, and add it again`;
+  }
+
   /** On the leader, proposes the next version of the group if there is one. A new term can lose the entry, and repeats it. */
   raiseIfSupported(groupVersion: number): void {
     if (versionOf(this.own) <= groupVersion || this.#codesOfMembers().includes(undefined)) return;
@@ -69,15 +82,15 @@ export class CodeVersions {
   }
 
   #warn(other: string): void {
-    const problem = `the source of the apply function of replica "${this.#id}" differs from ${other}`;
+    const problem = `the source of the apply function of replica "${this.#id}" differs from ${other}, which has the same version`;
     warnInProcess("REPLICA_CODE_DIFFERS", `${problem}. ${ADVICE}`);
   }
 }
 
 function versionOf(code: Code): number {
-  return typeof code === "number" ? code : 0;
+  return Number(/^(\d+):/.exec(code)?.[1] ?? 0);
 }
 
 function differsInSource(one: Code | undefined, other: Code): boolean {
-  return typeof one === "string" && typeof other === "string" && one !== other;
+  return one !== undefined && one !== other && versionOf(one) === versionOf(other);
 }

@@ -13,7 +13,7 @@ import { allMembers, membershipOf, type NodeId } from "../core/membership.js";
 import { MultiPaxosNode } from "../core/paxos/multi-paxos-node.js";
 import { RaftNode } from "../core/raft/raft-node.js";
 import { isVolleyError, messageOf, volleyError } from "../errors.js";
-import { Administrator } from "./administrator.js";
+import { Administrator, type PeerCode } from "./administrator.js";
 import { Applier } from "./applier.js";
 import { Client, type Submit } from "./client.js";
 import { CodeVersions, codeOf } from "./code-versions.js";
@@ -73,7 +73,11 @@ export class Host {
       fail: (error) => this.#fail(error),
     });
     this.#requests = new RequestQueue(timeoutMs, () => this.#diagnose());
-    this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply) : undefined;
+    const code: PeerCode = {
+      problemOf: (peer) => versions.problemOf(peer, this.applier.version ?? 0),
+      forget: (peer) => versions.forget(peer),
+    };
+    this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply, code) : undefined;
     this.client = new Client(id, incarnation, this.#requests, this.#submit);
     this.applier = new Applier(settings, this.client, this.watchers);
     this.applier.apply(stored.snapshot, []);

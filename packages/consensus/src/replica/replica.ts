@@ -87,7 +87,8 @@ export interface Replica<State, Command, Result> {
   /**
    * Raft only. Adds a replica that was started with `join: true`. It is a learner until it has caught up, and the
    * promise resolves once it is a voter (Ongaro's dissertation, chapter 4). After a timeout it may remain a learner;
-   * call `addMember` again or `removeMember`. Rejects with INVALID_ARGUMENT if another member has the id or the URL.
+   * call `addMember` again or `removeMember`. Rejects with INVALID_ARGUMENT if another member has the id or the URL,
+   * or if the replica's state machine is older than the group's.
    *
    * @example
    * await replica.addMember("d", "http://127.0.0.1:7104");

@@ -144,10 +144,13 @@ const STATE_MACHINE: StateMachine<Replicated, Entry, Outcome> = {
   // Raise it with any change to `reduce` or to the state, and keep the earlier rules for the earlier versions.
   version: 1,
   initial: () => ({ epoch: 0, cluster: initialState() }),
-  apply({ epoch, cluster }, entry) {
+  // Replicas compare the source of this function, and each build gives its variables other names. A bound one has no source.
+  apply: applyEntry.bind(undefined),
+};
+
+function applyEntry({ epoch, cluster }: Replicated, entry: Entry): { state: Replicated; result: Outcome } {
     if (entry.type === "takeOver") return { state: { epoch: epoch + 1, cluster }, result: { epoch: epoch + 1 } };
     if (entry.epoch !== epoch) return { state: { epoch, cluster }, result: { epoch } };
     const { state, orders } = reduce(cluster, entry.command);
     return { state: { epoch, cluster: state }, result: { epoch, orders } };
-  },
-};
+}

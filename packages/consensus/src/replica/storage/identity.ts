@@ -16,8 +16,8 @@ export interface Identity {
   readonly protocol: string;
   /** The sorted ids of the cluster's first members, or none if this replica joined later. */
   readonly founders: readonly string[];
-  /** The version of the state machine, or the hash of its source. It may change from one start to the next. */
-  readonly code?: number | string | undefined;
+  /** The version of the state machine and the hash of its source. It may change from one start to the next. */
+  readonly code?: string | undefined;
 }
 
 const IdentityFile = z.object({
@@ -26,7 +26,7 @@ const IdentityFile = z.object({
   protocol: z.string(),
   founders: z.array(z.string()),
   incarnation: z.int().nonnegative(),
-  code: z.union([z.int(), z.string()]).optional(),
+  code: z.coerce.string().optional(),
   /** The ids of this replica's directory and of its peers' directories. See `directory-ids.ts`. */
   directoryIds: z
     .array(z.tuple([z.string(), z.string()]).readonly())

@@ -50,8 +50,8 @@ export const Envelope = z.object({
   to: z.string(),
   /** The ids of the data directories that the sender knows, including its own. */
   directoryIds: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly(),
-  /** The version of the sender's state machine, or the hash of its source. */
-  code: z.union([z.int(), z.string()]),
+  /** The version of the sender's state machine and the hash of its source. */
+  code: z.string(),
   messages: z.array(Bytes),
 });
 export type Envelope = z.infer<typeof Envelope>;
