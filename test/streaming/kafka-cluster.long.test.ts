@@ -4,7 +4,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { VolleyContext } from "volley";
 import { postgresSink } from "volley/postgres";
 import {
   type KafkaRecord,
@@ -51,8 +50,8 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     tls: { ca: cluster.ca },
     sasl: { mechanism: "SCRAM-SHA-512", username: "volley", password } as const,
   });
-  const records = (subscribe: string, options: Partial<KafkaSourceOptions> = {}, vc = context()) =>
-    readStream(vc, kafkaSource({ ...connection(), subscribe, startingOffsets: "earliest", ...options }));
+  const records = (subscribe: string, options: Partial<KafkaSourceOptions> = {}) =>
+    readStream(context(), kafkaSource({ ...connection(), subscribe, startingOffsets: "earliest", ...options }));
   const replicasOf = async (topic: string) => (await cluster.run("replicas", topic)).map((line) => line.split(" "));
   const inSync = (topic: string) =>
     vi.waitFor(
@@ -173,6 +172,26 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     expect(warnings.filter((warning) => warning.includes("cache()"))).toEqual([]);
   });
 
+  it("leaves the slots to other jobs during an outage that begins in a batch", async () => {
+    await cluster.run("create", "stalled");
+    for (const partition of range(0, 3))
+      await cluster.run("produce", "stalled", "lz4", partition, 10 * partition, 10 * partition + 10);
+    let killed: Promise<unknown> | undefined;
+    const stream = records("stalled").transform((rows) => {
+      killed ??= Promise.all([1, 2].map((node) => cluster.signal(node, "SIGKILL")));
+      return rows.map(({ value }) => Number(String(value)));
+    });
+    const sink = memorySink<number>();
+    const query = await stream.writeStream({ sink, trigger: AVAILABLE_NOW });
+    await expect.poll(() => events.join()).toContain("will repeat reading and computing batch 0");
+    expect(await context().range(0, 10).count()).toBe(10);
+    await killed;
+    for (const node of [2, 1]) cluster.start(node);
+    await query.awaitTermination();
+    expect(ascending([...sink.rows])).toEqual(range(0, 30));
+    await inSync("stalled");
+  });
+
   it("copies every record once through a rolling restart and a full outage", async () => {
     const total = 30_000;
     for (const topic of ["input", "output"]) await cluster.run("create", topic);
@@ -181,9 +200,7 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     const sink = kafkaSink({ ...connection(), topic: "output", transactionalId: "copier" });
     const checkpointLocation = newDirectory();
     const slow = await records("input", { maxOffsetsPerTrigger: 20 }).writeStream({ sink, checkpointLocation });
-    // The tasks of the first query keep every slot of their context while they retry.
-    await using other = await VolleyContext.create({ master: "local[1]", maxTaskAttempts: 1 });
-    const impatient = await records("output", { retryTimeout: "5 seconds" }, other).writeStream({ sink: memorySink() });
+    const impatient = await records("output", { retryTimeout: "5 seconds" }).writeStream({ sink: memorySink() });
     await makesProgress(slow);
     for (const node of [1, 2]) {
       await cluster.signal(node, "SIGTERM");

@@ -16,6 +16,11 @@ export const ERROR_CODES = {
     retry: true,
     doc: "A Kafka broker is unreachable, rejected a request, or no longer has the records that a batch needs.",
   },
+  KAFKA_UNAVAILABLE: {
+    blame: "environment",
+    retry: false,
+    doc: "A task could not reach Kafka. Its query waits on the driver for `retryTimeout`, and then repeats the batch.",
+  },
   SCHEMA_REGISTRY_FAILED: {
     blame: "environment",
     retry: false,

@@ -86,3 +86,23 @@ export async function retrying<T>(
     throw kafkaFailure(cluster, action, error, advice);
   }
 }
+
+/** A task waits about as long as the election of a leader takes. It must not keep its slot from other queries for longer. */
+const TASK_PATIENCE_MS = 3_000;
+
+/** Like `retrying`, but leaves a longer outage to the driver, with KAFKA_UNAVAILABLE. */
+export async function retryingInTask<T>(
+  cluster: Cluster,
+  action: string,
+  signal: AbortSignal,
+  attempt: () => Promise<T>,
+): Promise<T> {
+  try {
+    const timeoutMs = Math.min(cluster.retryTimeoutMs, TASK_PATIENCE_MS);
+    return await retryOutages(attempt, { timeoutMs, isOutage: isTransient, signal });
+  } catch (cause) {
+    signal.throwIfAborted();
+    const failure = kafkaFailure(cluster, action, cause);
+    throw isTransient(cause) ? new VolleyError("KAFKA_UNAVAILABLE", failure.message, { cause }) : failure;
+  }
+}

@@ -247,6 +247,17 @@ class KafkaReader implements SourceReader<unknown> {
     return createSourceAsync(context, rangesOf(start, end), read, { name: "kafkaSource" }).flatMap(rowsOfChunk);
   }
 
+  async awaitRecovery(failure: Error, outageMs: number): Promise<void> {
+    const { cluster, topics } = this.#settings;
+    // The driver may reach brokers that the executors cannot.
+    if (outageMs >= cluster.retryTimeoutMs)
+      throw kafkaFailure(cluster, "read a batch", failure.cause, `. It retried for ${cluster.retryTimeoutMs} ms (retryTimeout)`);
+    await this.#listOffsets(topics, "latest").catch((error: unknown) => {
+      // The tasks report the records of a deleted topic.
+      if (unknownTopicOf(error) === undefined) throw error;
+    });
+  }
+
   partitionsOf(start: Offset, end: Offset): string[] {
     return rangesOf(start, end).map(nameOf);
   }

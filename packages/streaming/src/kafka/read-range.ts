@@ -6,7 +6,7 @@ import { FieldDecoder, type FieldFormat } from "../records/formats.js";
 import type { BadStreamRecord } from "../sources/bad-records.js";
 import type { BrokerHints, KafkaClient } from "./client.js";
 import type { Cluster } from "./connection-options.js";
-import { retrying, unknownTopicOf } from "./failures.js";
+import { retryingInTask, unknownTopicOf } from "./failures.js";
 import { type Fetched, type FetchedRecord, fetchBatches } from "./fetch-batches.js";
 import { listOffsets, POSITIONS, type TopicIds } from "./offsets.js";
 
@@ -84,7 +84,7 @@ export async function* readRange(settings: ReadSettings, range: OffsetRange): As
   );
   for (let position = range.start; position < end; ) {
     const action = `read partition ${partition} of the topic "${topic}" at offset ${position}`;
-    const result = await retrying(cluster, action, { signal }, () =>
+    const result = await retryingInTask(cluster, action, signal, () =>
       fetch(client, { ...range, start: position }, topicIds[topic]!),
     );
     if ("reason" in result) {

@@ -269,9 +269,27 @@ export class QueryExecution {
     };
     const attempt = async () => {
       if (isRepeated) await checkpoint.requireOwnership();
-      return this.#unlessStopped(step(isRepeated));
+      return this.#unlessStopped(this.#throughOutages(name, () => step(isRepeated)));
     };
     return watchStep(this.#parts, name, () => retryStep({ retry: settings.retry, signal, onRetry }, attempt));
+  }
+
+  /** Tasks give up their slots during an outage of a source, so the query waits here and repeats the step. */
+  async #throughOutages<T>(name: string, step: () => Promise<T>): Promise<T> {
+    const { checkpoint, warn } = this.#parts;
+    let firstFailureMs: number | undefined;
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!VolleyError.is(error, "KAFKA_UNAVAILABLE")) throw error;
+        firstFailureMs ??= performance.now();
+        this.#retries++;
+        warn("RETRYING", `will repeat ${name}, with the calls of its functions, after an outage: ${error.message}`);
+        for (const reader of this.#readers) await reader.awaitRecovery?.(error, performance.now() - firstFailureMs);
+        await checkpoint.requireOwnership();
+      }
+    }
   }
 
   async #waitForPoll(triggerAtMs: number, isCaughtUp: boolean): Promise<void> {

@@ -78,6 +78,11 @@ export interface SourceReader<T> {
   readWithBadRecords?(start: Offset, end: Offset): Promise<CheckedRecords>;
   /** Whether the input of the last read has been changed since, so that another read would return other rows. */
   hasChanged?(): Promise<boolean>;
+  /**
+   * Called after a task has met an outage, which has lasted `outageMs` so far. Resolves when the source answers again, and
+   * rejects when its time for retries is over.
+   */
+  awaitRecovery?(failure: Error, outageMs: number): Promise<void>;
   /** Called before the sinks get the last read. It logs the input that was read, if that differs from the planned one. */
   logRead?(end: Offset, wasOffered: boolean): Promise<ChangedInput | undefined>;
   /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */
