@@ -188,7 +188,7 @@ describe("a secured cluster", { timeout: 600_000 }, () => {
     await killed;
     for (const node of [2, 1]) cluster.start(node);
     await query.awaitTermination();
-    expect(ascending([...sink.rows])).toEqual(range(0, 30));
+    expect(ascending(sink.batches.flatMap(({ rows }) => rows))).toEqual(range(0, 30));
     await inSync("stalled");
   });
 

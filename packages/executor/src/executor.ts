@@ -405,6 +405,7 @@ export class Executor {
       localInputBlocks: (task) => this.#service.localInputBlocks(task),
       closeStream: (slotId, stream) => this.#service.closeStream(slotId, stream),
       profiled: (stageId, nodes) => this.#reporter.profile(stageId, nodes),
+      progressed: (reports) => this.#reporter.progress(reports),
       printed: (text) => this.#reporter.output(text),
       lostBlock: (name) => this.#blocks.markLost(name),
       release: (slotId) => this.#service.release(slotId),

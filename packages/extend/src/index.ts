@@ -126,6 +126,7 @@ export {
   checkedPayload,
   compiledSchema,
   copyRow,
+  currentScan,
   deferTermination,
   describeRecord,
   describeValueAt,

@@ -118,7 +118,12 @@ onEveryMaster("the options of asynchronous functions", (context) => {
     const controller = new AbortController();
     context().addListener({
       onEvent(event) {
-        if (event.kind === "taskProgress" && event.rowsDone === 4 && event.rowsFailed === 1 && event.rows === 900)
+        if (
+          event.kind === "taskProgress" &&
+          event.rowsDone === 4 &&
+          event.rowsFailed === 1 &&
+          Math.round(5 / (event.share ?? 0)) === 900
+        )
           controller.abort();
       },
     });

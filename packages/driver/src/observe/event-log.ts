@@ -8,6 +8,11 @@ import { Redactor } from "./redactor.js";
  */
 const EVENTS_RETAINED_MAX = 4096;
 
+/** Progress reaches only live subscribers, so that a log does not grow with the time that tasks take. */
+function isStored({ kind }: VolleyEvent): boolean {
+  return kind !== "taskProgress";
+}
+
 /**
  * An ordered, in-memory log of events. Appending takes microseconds and never blocks, so a slow subscriber such as a
  * file must keep its own queue. A subscriber that throws is reported once and unsubscribed, without affecting the job.
@@ -31,9 +36,10 @@ export class EventLog {
 
   append(body: EventBody): void {
     const event = this.redactor.redact(body) as VolleyEvent;
-    event.seq = this.#nextSeq++;
+    if (isStored(event)) this.#nextSeq++;
+    event.seq = this.#nextSeq - 1;
     event.timeMs = this.#clock();
-    this.#ring[event.seq % this.#retainedMax] = event;
+    if (isStored(event)) this.#ring[event.seq % this.#retainedMax] = event;
     for (const subscriber of this.#subscribers) {
       try {
         subscriber(event);
@@ -50,6 +56,13 @@ export class EventLog {
     return () => {
       this.#subscribers.delete(subscriber);
     };
+  }
+
+  /** Like `subscribe`, for a subscriber that stores the events. */
+  subscribeStore(store: { add(event: VolleyEvent): void }): void {
+    this.subscribe((event) => {
+      if (isStored(event)) store.add(event);
+    });
   }
 
   /** Yields the retained events starting at `fromSeq`, oldest first. */

@@ -104,7 +104,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
   }),
   z.object({ ...base, kind: z.literal("stageSkipped"), stageId: count, tasks: count, jobIds: z.array(count) }),
   z.object({ ...base, kind: z.literal("taskStart"), ...task }),
-  /** The rows so far of a running task's asynchronous operators. `rows` is the size of their input, if it is known. */
+  /** The rows so far of a running task, a few times a second. It is not stored, and repeats the `seq` of the event before it. */
   z.object({
     ...base,
     kind: z.literal("taskProgress"),
@@ -113,7 +113,10 @@ export const EventSchema = z.discriminatedUnion("kind", [
     rowsDone: count,
     rowsFailed: count,
     rowsReused: count,
-    rows: count.optional(),
+    /** The finished share of the task's input, from 0 to 1, if its size is known. */
+    share: z.number().min(0).max(1).optional(),
+    /** The time since the task last began or finished a row. */
+    stalledMs: count,
   }),
   z.object({
     ...base,

@@ -76,7 +76,7 @@ export class Observers {
         options.eventLogRotation,
       );
       this.#file = file;
-      this.log.subscribe((event) => file.add(event));
+      this.log.subscribeStore(file);
     }
     this.#uploader = options.uploader;
     this.logLevel = options.logLevel;

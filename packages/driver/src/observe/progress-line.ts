@@ -1,6 +1,6 @@
 /**
  * A terminal progress line for running stages, in the style of Spark's console progress bar: `[Stage 3: collect at
- * words.ts:12 =====>      (12 + 4) / 40, 2.4/s, 12 s left]`. It only shows stages that run for a noticeable time, and
+ * words.ts:12 =====>      37%, 1,200 done, 95 rows/s, 22 s left]`. It only shows stages that run for a noticeable time, and
  * is cleared when nothing is running.
  */
 
@@ -15,6 +15,8 @@ const STAGES_SHOWN_MAX = 2;
 const WIDTH_DEFAULT = 80;
 /** The rate and the time left are omitted if a stage has fewer columns. */
 const ESTIMATE_WIDTH_MIN = 56;
+/** The room for the number of a stage and for its bar. */
+const HEAD_WIDTH_MIN = 18;
 const CLEAR = "\r\x1b[K";
 
 export interface ProgressTerminal {
@@ -75,15 +77,13 @@ export class ProgressLine {
 function formatStage(stage: StageProgress, width: number, now: number): string {
   const { stageId, name, tasks, active, done } = stage;
   const rows = stage.rows.summary();
-  // The rows of asynchronous calls say more than the tasks, and need the room of the bar.
-  if (rows !== undefined) return `[Stage ${stageId}: ${formatRows(rows)}]`.slice(0, width);
   const estimated = width < ESTIMATE_WIDTH_MIN ? undefined : stage.estimate(now);
   const estimate = estimated === undefined ? "" : `, ${estimated.rate}, ${estimated.left}`;
-  const tail = `(${done} + ${Math.max(0, active)}) / ${tasks}${estimate}]`;
+  const tail = `${rows === undefined ? `(${done} + ${Math.max(0, active)}) / ${tasks}${estimate}` : formatRows(rows, width - HEAD_WIDTH_MIN)}]`;
   // Names come from user code, so replace control characters before writing to the terminal.
-  const head = `[Stage ${stageId}: ${name.replaceAll(/\p{Cc}/gu, "?").slice(0, Math.max(0, width - tail.length - 24))} `;
+  const head = `[Stage ${stageId}: ${name.replaceAll(/\p{Cc}/gu, "?").slice(0, Math.max(0, width - tail.length - HEAD_WIDTH_MIN))} `;
   const bar = Math.max(0, width - head.length - tail.length - 1);
-  const filled = tasks === 0 ? bar : Math.floor((bar * done) / tasks);
+  const filled = tasks === 0 ? bar : Math.floor(bar * (rows?.share ?? done / tasks));
   return `${head}${"=".repeat(Math.max(0, filled - 1))}${filled > 0 ? ">" : ""}${" ".repeat(bar - filled)} ${tail}`.slice(
     0,
     width,

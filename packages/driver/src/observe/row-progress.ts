@@ -1,36 +1,44 @@
-/** The progress of a stage's asynchronous calls in rows, which the progress line and the web UI show. */
+/** The progress of a stage in rows and in percent, which the progress line, the log and the web UI show. */
 
 import type { EventOf } from "./events.js";
 import { formatCount, formatDuration } from "./units.js";
 
-/** The rate is that of about this much recent time, because a resumed job starts with a burst of reused rows. */
-const RATE_WINDOW_MS = 20_000;
-const SAMPLE_INTERVAL_MS = 1_000;
+/** The rate is that of the recent samples, because a resumed job starts with a burst of reused rows. */
+const SAMPLES_MAX = 30;
+const SAMPLE_INTERVAL_MS = 750;
+const REPORT_GAP_MS = 5;
 const COUNTS = ["rowsDone", "rowsFailed", "rowsReused"] as const;
 
 type Counts = Record<(typeof COUNTS)[number], number>;
 
 export interface RowSummary extends Counts {
   readonly perSecond: number;
-  /** Undefined until the size of some partition is known. */
+  /** From 0 to 1. This and `leftMs` are undefined until the size of some partition is known. */
+  readonly share: number | undefined;
   readonly leftMs: number | undefined;
+}
+
+interface Sample {
+  readonly timeMs: number;
+  readonly rows: number;
 }
 
 export class RowProgress {
   readonly #tasks: number;
-  readonly #running = new Map<number, Counts & { readonly rows?: number | undefined }>();
+  readonly #start: Sample;
+  readonly #running = new Map<number, EventOf<"taskProgress">>();
   readonly #finished: Counts = { rowsDone: 0, rowsFailed: 0, rowsReused: 0 };
   #finishedTasks = 0;
-  readonly #samples: { readonly timeMs: number; readonly rows: number }[];
+  #samples: Sample[] = [];
   #latestMs: number | undefined;
 
   constructor({ tasks, timeMs }: EventOf<"stageSubmitted">) {
     this.#tasks = tasks;
-    this.#samples = [{ timeMs, rows: 0 }];
+    this.#start = { timeMs, rows: 0 };
   }
 
   add(event: EventOf<"taskProgress" | "taskEnd">): void {
-    const { timeMs } = event;
+    this.#sampleBefore(event.timeMs);
     if (event.kind === "taskProgress") this.#running.set(event.taskId, event);
     else {
       this.#running.delete(event.taskId);
@@ -39,27 +47,52 @@ export class RowProgress {
       if (!COUNTS.some((name) => name in event.metrics)) return;
       for (const name of COUNTS) this.#finished[name] += event.metrics[name] ?? 0;
     }
-    this.#latestMs = timeMs;
-    if (timeMs - this.#samples.at(-1)!.timeMs >= SAMPLE_INTERVAL_MS)
-      this.#samples.push({ timeMs, rows: sum(this.#counts()) });
-    while (this.#samples.length > 2 && timeMs - this.#samples[1]!.timeMs > RATE_WINDOW_MS) this.#samples.shift();
+    this.#latestMs = event.timeMs;
   }
 
-  /** Returns undefined if the stage has made no asynchronous calls. */
+  /** Returns undefined if no task has reported anything yet. */
   summary(): RowSummary | undefined {
     if (this.#latestMs === undefined) return undefined;
     const counts = this.#counts();
-    const oldest = this.#samples[0]!;
-    const perMs = Math.max(0, sum(counts) - oldest.rows) / Math.max(1, this.#latestMs - oldest.timeMs);
-    const sizes = [...this.#running.values()].flatMap(({ rows }) => rows ?? []);
-    const knownTasks = this.#finishedTasks + sizes.length;
-    const total = (sizes.reduce((a, b) => a + b, sum(this.#finished)) / knownTasks) * this.#tasks;
-    const isKnown = knownTasks > 0 && perMs > 0 && this.#finishedTasks < this.#tasks;
-    return {
-      ...counts,
-      perSecond: 1_000 * perMs,
-      leftMs: isKnown ? Math.max(0, total - sum(counts)) / perMs : undefined,
-    };
+    const rows = sum(counts);
+    const isOver = this.#finishedTasks >= this.#tasks;
+    // The first sample is after the start of the slots and their packages, which says nothing about the rest.
+    const [first = this.#start] = this.#samples;
+    const oldest = isOver || this.#samples.length < 2 ? this.#start : first;
+    const perMs = Math.max(0, rows - oldest.rows) / Math.max(1, this.#latestMs - oldest.timeMs);
+    const share = this.#share(rows);
+    if (rows === 0 && share === undefined) return undefined;
+    // A query has no rows to show while it runs.
+    const msSoFar = rows > 0 ? rows / perMs : this.#latestMs - this.#start.timeMs;
+    const leftMs = share === undefined ? 0 : (msSoFar * (1 - share)) / share;
+    return { ...counts, perSecond: 1_000 * perMs, share, leftMs: leftMs > 0 && leftMs < Infinity ? leftMs : undefined };
+  }
+
+  /** Tasks weigh by their rows. One whose size is not known counts as an average one. */
+  #share(rows: number): number | undefined {
+    const known = [...this.#running.values()].flatMap(({ share, ...task }) =>
+      share ? { share, rows: sum(task) } : [],
+    );
+    const knownTasks = this.#finishedTasks + known.length;
+    if (knownTasks === 0) return undefined;
+    if (rows === 0 || known.some((task) => task.rows === 0))
+      return Math.min(1, known.reduce((all, { share }) => all + share, this.#finishedTasks) / this.#tasks);
+    const knownRows = known.reduce((all, task) => all + task.rows / task.share, sum(this.#finished));
+    const share = rows / ((knownRows / knownTasks) * this.#tasks);
+    return share < 1.1 ? Math.min(1, share) : undefined;
+  }
+
+  /** Takes a sample between two reports, because the tasks of one report arrive as separate events. */
+  #sampleBefore(timeMs: number): void {
+    const latestMs = this.#latestMs;
+    const last = this.#samples.at(-1);
+    if (latestMs === undefined || timeMs - latestMs < REPORT_GAP_MS) return;
+    if (last !== undefined && latestMs - last.timeMs < SAMPLE_INTERVAL_MS) return;
+    const rows = sum(this.#counts());
+    // The count starts again after a retry, and when a task reads the cache that it has just filled.
+    if (last !== undefined && rows < last.rows) this.#samples = [];
+    if (rows > 0 && rows !== last?.rows) this.#samples.push({ timeMs: latestMs, rows });
+    if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
   }
 
   #counts(): Counts {
@@ -75,13 +108,22 @@ function sum({ rowsDone, rowsFailed, rowsReused }: Counts): number {
   return rowsDone + rowsFailed + rowsReused;
 }
 
-/** `1,200 done, 3 failed, 800 reused, 95 rows/s, 2 min 5 s left`. Counts of zero other than the first are left out. */
-export function formatRows({ rowsDone, rowsFailed, rowsReused, perSecond, leftMs }: RowSummary): string {
-  return [
-    `${formatCount(rowsDone)} done`,
-    ...(rowsFailed > 0 ? [`${formatCount(rowsFailed)} failed`] : []),
-    ...(rowsReused > 0 ? [`${formatCount(rowsReused)} reused`] : []),
-    `${perSecond.toFixed(perSecond < 10 ? 1 : 0)} rows/s`,
-    ...(leftMs === undefined ? [] : [`${formatDuration(leftMs)} left`]),
-  ].join(", ");
+/** `37%, 1,200 done, 3 failed, 800 reused, 95 rows/s, 2 min 5 s left`, without what is zero or not known. */
+export function formatRows({ share, perSecond, leftMs, ...counts }: RowSummary, width = Infinity): string {
+  const percent = share === undefined ? [] : [`${Math.floor(100 * share)}%`];
+  const left = leftMs === undefined ? [] : [formatTimeLeft(leftMs)];
+  const rate = `${perSecond < 10 ? perSecond.toPrecision(2) : formatCount(Math.round(perSecond))} rows/s`;
+  const done = [
+    `${formatCount(counts.rowsDone)} done`,
+    ...(counts.rowsFailed > 0 ? [`${formatCount(counts.rowsFailed)} failed`] : []),
+    ...(counts.rowsReused > 0 ? [`${formatCount(counts.rowsReused)} reused`] : []),
+  ];
+  const details = sum(counts) === 0 ? [] : [[...done, rate], [rate]];
+  const texts = details.map((middle) => [...percent, ...middle, ...left].join(", "));
+  return texts.find(({ length }) => length <= width) ?? [...percent, ...left].join(", ");
+}
+
+export function formatTimeLeft(leftMs: number): string {
+  const seconds = Math.ceil(leftMs / 1_000);
+  return `${seconds < 60 ? `${seconds} s` : formatDuration(seconds * 1_000)} left`;
 }

@@ -1,8 +1,7 @@
 /** The counts of a running stage, which the progress line and the job log both show. */
 
 import type { EventOf } from "./events.js";
-import { RowProgress } from "./row-progress.js";
-import { formatDuration } from "./units.js";
+import { formatTimeLeft, RowProgress } from "./row-progress.js";
 
 export class StageProgress {
   readonly stageId: number;
@@ -35,7 +34,6 @@ export class StageProgress {
     const perSecond = this.done / ((now - this.startedMs) / 1_000);
     const rate =
       perSecond < 0.1 ? `${(perSecond * 60).toFixed(1)}/min` : `${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s`;
-    const seconds = Math.ceil(Math.max(0, this.tasks - this.done) / perSecond);
-    return { rate, left: `${seconds < 60 ? `${seconds} s` : formatDuration(seconds * 1_000)} left` };
+    return { rate, left: formatTimeLeft((1_000 * Math.max(0, this.tasks - this.done)) / perSecond) };
   }
 }

@@ -9,6 +9,7 @@
  */
 
 import { constructsTypedArrays } from "../analysis/array-allocations.js";
+import { takesConstantTime } from "../analysis/constant-time.js";
 import { hasSideEffects } from "../analysis/effects.js";
 import { UNKNOWN, type ValueInfo } from "../analysis/function-info.js";
 import { spreadRewriteOffset } from "../analysis/spread-rewrite.js";
@@ -17,7 +18,7 @@ import { assert } from "../lib/assert.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
 import { SCAN } from "./emit/expressions.js";
-import { type BindingRef, FunctionBuilder, type InputRef, POOL } from "./emit/function-builder.js";
+import { type BindingRef, FunctionBuilder, type InputRef, POOL, ROW_SCAN } from "./emit/function-builder.js";
 import { OperatorEmitter, type Scanner } from "./emit/operator-emitter.js";
 import {
   type EndFragments,
@@ -157,10 +158,19 @@ class PipelineCompiler {
       if ("emit" in operator) this.#customSteps.set(node, operator.emit(new OperatorEmitter(this.#fn, node)));
     }
     const count = sink.rowCount !== undefined && chain.length === 0 ? this.#knownRowCount() : undefined;
+    if (count === undefined) this.#fn.counting = this.#counting(isChunked);
     if (count === undefined) this.#emitHead(sink);
     else sink.rowCount?.(count);
     const source = this.#fn.finish(end.kind === "rows" || end.kind === "pairs", () => sink.end?.());
     return isChunked ? flattenChunks(source) : source;
+  }
+
+  #counting(isChunked: boolean): FunctionBuilder["counting"] {
+    const { head } = this.#request;
+    const operator = operatorOf(head.node);
+    if (isChunked || (head.kind === "operator" && operator.shape === "partition" && operator.countsRows === true))
+      return "runtime";
+    return this.#knownBindings()?.every(takesConstantTime) === true ? "batches" : "rows";
   }
 
   #emitEnd(isChunked: boolean): EndFragments {
@@ -232,7 +242,9 @@ class PipelineCompiler {
     for (const name of fired) this.#fired.add(name);
     const fn = this.#fn;
     fn.pooledSources ??= optimized.pooledSources;
+    const hasBatches = scan.kind === "custom" ? scan.isRange : scan.kind !== "records";
     const emitRow = ({ steps, output }: Pipeline) => {
+      if (fn.counting === "rows" || (fn.counting === "batches" && !hasBatches)) fn.w.line(`${ROW_SCAN}.next();`);
       if (optimized.pooledSources !== undefined) {
         if (scan.kind === "batches") fn.beforeRows.add(`${POOL}.check(t.batches.holdsPlainData(${SCAN.batch}));`);
         fn.w.line(sink.releasesArrays!(POOL));

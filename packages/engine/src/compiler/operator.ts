@@ -114,6 +114,8 @@ export interface PartitionOperator<P> extends Producer<P> {
   /** True when `emit` writes `await`: the pipeline becomes asynchronous. */
   readonly async?: boolean;
   readonly barrier?: boolean;
+  /** @internal Whether its runtime counts the progress of its input rows, instead of the pipeline counting its outputs. */
+  readonly countsRows?: boolean;
   /** Whether several of its partitions read the same partition of a parent. Accumulators count that partition once. */
   readonly rereadsPartitions?: boolean;
   emit(e: OperatorEmitter<P>, next: EmitNext): void;

@@ -365,6 +365,16 @@ export const LockReleaseSchema = z.strictObject({
   /** Executors whose copies could not be read. The partition was computed again, so these copies must be removed. */
   staleOn: z.array(shortString),
 });
+/** The fields are those of the event `taskProgress`. */
+const TaskProgressSchema = z.strictObject({
+  taskId: count,
+  rowsDone: count,
+  rowsFailed: count,
+  rowsReused: count,
+  share: z.number().min(0).max(1).optional(),
+  stalledMs: count,
+});
+export type TaskProgressReport = z.infer<typeof TaskProgressSchema>;
 export const ReportRequestSchema = z.strictObject({
   executorId: shortString,
   incarnation: shortString,
@@ -389,6 +399,7 @@ export const ReportRequestSchema = z.strictObject({
   leaving: z.strictObject({ graceMs: count, hasLeft: z.boolean() }).optional(),
   moved: z.array(OutputMoveSchema).optional(),
   released: z.array(LockReleaseSchema).optional(),
+  progress: z.array(TaskProgressSchema).optional(),
   /** What tasks have printed since the last report, on a cluster host or if the stage asks for it. */
   output: z.string().optional(),
   /** The CPU profiles of the tasks that have ended since the last report. */
@@ -460,14 +471,6 @@ export const CallsRequestSchema = z.strictObject({
     z.strictObject({ op: z.literal("failures"), site: z.string().max(200), rows: count, error: z.string().max(1_000) }),
     /** Reports that the task's first `rows` rows have failed, or with 0 that a row has succeeded. */
     z.strictObject({ op: z.literal("series"), site: z.string().max(200), rows: count, limit: z.number().positive() }),
-    /** `rows` is the size of the task's input, if known. */
-    z.strictObject({
-      op: z.literal("progress"),
-      rowsDone: count,
-      rowsFailed: count,
-      rowsReused: count,
-      rows: count.optional(),
-    }),
     /** Asks for the exclusive use of a range of key hashes until the task ends. */
     z.strictObject({ op: z.literal("claimMemo"), memoId, from: count, until: count }),
     z.strictObject({ op: z.literal("listMemo"), memoId, from: count, until: count }),

@@ -1,9 +1,9 @@
-/** The host of a task's asynchronous operators: timers that cancellation interrupts, and reports of progress. */
+/** The host of a task's asynchronous operators: timers that cancellation interrupts, and requests to the driver. */
 
 import { setMaxListeners } from "node:events";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
-import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
+import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
 import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
 import type { TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { afterRunningFor, isDebugged } from "../shared/debugging.js";
@@ -11,9 +11,6 @@ import type { AskDriver } from "./ask-driver.js";
 import { pauseLimits, startWhenBooked, waitForPermit } from "./permits.js";
 import { TaskMemoStore } from "./task-memo-store.js";
 
-const REPORT_INTERVAL_MS = 500;
-/** The time that each report may spend on counting the input. */
-const COUNTING_MS = 25;
 /** How often a task asks for a range of keys that another task is using. */
 const CLAIM_INTERVAL_MS = 100;
 /** Tasks replace `Math.random` with a seeded generator, whose sequence must not depend on retries. */
@@ -24,25 +21,17 @@ type Io = TaskIo & Required<Pick<TaskIo, "readObject" | "writeObject" | "cancell
 export class TaskCalls {
   readonly #io: Io;
   readonly #ask: AskDriver;
-  /** Of a chain of operators, the first in the data flow starts last. Only its rows count as done. */
-  #leader: { readonly countInput: CountInput | undefined; readonly rowsBefore: number } | undefined;
-  #reportAt = performance.now() + REPORT_INTERVAL_MS;
 
   constructor(io: Io, ask: AskDriver) {
     this.#io = io;
     this.#ask = ask;
   }
 
-  start(countInput: CountInput | undefined): CallSession {
-    const { metrics, cancellation } = this.#io;
-    const { signal } = cancellation;
-    const leader = { countInput, rowsBefore: (metrics.rowsDone ?? 0) + (metrics.rowsFailed ?? 0) };
-    this.#leader = leader;
+  start(): CallSession {
+    const { signal } = this.#io.cancellation;
     const waits = new Waits();
     let booking: Promise<void> = Promise.resolve();
-    const ticker = setInterval(() => this.#reportIfDue(), REPORT_INTERVAL_MS / 2).unref();
     const close = () => {
-      clearInterval(ticker);
       signal.removeEventListener("abort", close);
       waits.interrupt();
     };
@@ -92,11 +81,6 @@ export class TaskCalls {
         return result!;
       },
       pause: (limits, delayMs) => void pauseLimits(limits, delayMs, this.#ask),
-      count: (outcome, rows) => {
-        if (this.#leader === leader || outcome === "rowsFailed") metrics[outcome] = (metrics[outcome] ?? 0) + rows;
-        // A function that computes without waiting keeps the ticker from running.
-        this.#reportIfDue();
-      },
       openMemo: async (memo, range) => {
         while (!this.#ask({ op: "claimMemo", memoId: memo.memoId, ...range }).isGranted)
           await waits.sleep(CLAIM_INTERVAL_MS);
@@ -106,27 +90,6 @@ export class TaskCalls {
         return store;
       },
     };
-  }
-
-  #reportIfDue(): void {
-    const now = performance.now();
-    if (now < this.#reportAt) return;
-    this.#reportAt = now + REPORT_INTERVAL_MS;
-    const { countInput, rowsBefore } = this.#leader!;
-    const rows = countInput?.(() => performance.now() < now + COUNTING_MS);
-    const { rowsDone = 0, rowsFailed = 0, rowsReused = 0 } = this.#io.metrics;
-    try {
-      this.#ask({
-        op: "progress",
-        rowsDone,
-        rowsFailed,
-        rowsReused,
-        rows: rows === undefined ? rows : rowsBefore + rows,
-      });
-    } catch (error) {
-      // The task notices its cancellation by itself.
-      if (!VolleyError.is(error, "CANCELLED")) throw error;
-    }
   }
 }
 

@@ -9,6 +9,7 @@ import * as zlib from "node:zlib";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { inputError } from "@volley/storage/file-errors.js";
 import { onSharedMemory } from "../shared/shared-memory.js";
+import type { SlotReplies } from "../shared/slot-messages.js";
 import type { ChunkSource } from "./chunk-source.js";
 import { CompressedInput, FormatError } from "./compressed-input.js";
 import { READ_CHUNK_BYTES } from "./read-file.js";
@@ -24,6 +25,9 @@ export class InflatedFile implements ChunkSource {
   readonly #chunks = this.#decodeFile();
   readonly #file: StoredFile;
   #decoder: Decoder | undefined;
+  /** The compressed bytes that have been decoded, apart from those of the current decoder. */
+  #storedBytes = 0;
+  #inflatedBytes = 0;
 
   constructor(path: string, codec: string, file: StoredFile) {
     this.#file = file;
@@ -32,10 +36,14 @@ export class InflatedFile implements ChunkSource {
     this.#createDecoder = decoderFactory(codec);
   }
 
-  async next(): Promise<{ chunks: readonly Uint8Array[]; done: boolean }> {
+  async next(): Promise<SlotReplies["nextChunks"]> {
     try {
       const { value, done } = await this.#chunks.next();
-      return done === true ? { chunks: [], done: true } : { chunks: [onSharedMemory(value)], done: false };
+      if (done === true) return { chunks: [], done: true };
+      this.#inflatedBytes += value.length;
+      const storedBytes = this.#storedBytes + (this.#decoder?.bytesWritten ?? 0);
+      const storedPerByte = storedBytes / (this.#inflatedBytes + (this.#decoder?.readableLength ?? 0));
+      return { chunks: [onSharedMemory(value)], done: false, storedPerByte };
     } catch (cause) {
       this.close();
       if (!(cause instanceof FormatError)) throw inputError(this.#path, cause);
@@ -54,7 +62,9 @@ export class InflatedFile implements ChunkSource {
     const input = new CompressedInput(this.#file.chunks);
     while (await input.hasMore()) {
       const create = this.#createDecoder;
-      yield* create === undefined ? decodeZstdFrame(input.zstdFrame()) : this.#decodeStream(input, create());
+      yield* create === undefined
+        ? decodeZstdFrame(this.#counted(input.zstdFrame()))
+        : this.#decodeStream(input, create());
       await input.skipPadding();
       // Brotli has neither a signature nor a checksum, so a second stream could not be told from garbage.
       if (this.#codec === "brotli" && (await input.hasMore()))
@@ -62,7 +72,15 @@ export class InflatedFile implements ChunkSource {
     }
   }
 
+  async *#counted(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of chunks) {
+      this.#storedBytes += chunk.length;
+      yield chunk;
+    }
+  }
+
   async *#decodeStream(input: CompressedInput, decoder: Decoder): AsyncGenerator<Buffer> {
+    this.#storedBytes += this.#decoder?.bytesWritten ?? 0;
     this.#decoder = decoder;
     let written = 0;
     let lastChunk: Buffer = Buffer.alloc(0);

@@ -7,6 +7,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 import { decodeBzip2Block } from "./bzip2-decoder.js";
 import { READ_CHUNK_BYTES, readPlainFile } from "./read-file.js";
 
@@ -58,6 +59,7 @@ function* readStream(input: BitReader, path: string): Generator<Uint8Array> {
     const bitCount = input.findMarker(MARKER_BITS + CHECKSUM_BITS, BLOCK_BITS_MAX);
     if (bitCount === undefined) throw damaged(path, "it is truncated");
     const decoded = decode(singleBlockStream(input.bytes(bitCount), bitCount, checksum), path);
+    currentScan().storedPerByte = bitCount / 8 / decoded.length;
     for (let at = 0; at < decoded.length; at += READ_CHUNK_BYTES) yield decoded.subarray(at, at + READ_CHUNK_BYTES);
     input.skip(bitCount);
     combined = (((combined << 1) | (combined >>> 31)) ^ checksum) >>> 0;

@@ -123,7 +123,7 @@ export class DriverClient {
   async calls(request: CallsRequest): Promise<CallsReply> {
     const when = (error: unknown) => VolleyError.is(error, "FETCH_FAILED");
     const post = () => this.#postJson("/v1/calls", request, CallsReplySchema);
-    const policy = { ...CALLS_RETRY, when: request.request.op === "progress" ? () => false : when };
+    const policy = { ...CALLS_RETRY, when };
     const host = { sleep: (ms: number) => sleep(ms, undefined, { ref: false }), random: Math.random };
     const reply = await withRetries(post, policy, host).catch((cause: unknown) => {
       // The scheduler would interpret FETCH_FAILED as a lost map output.

@@ -11,7 +11,14 @@
 import { type CallNode, CallTree } from "@volley/engine/lib/call-tree.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
-import type { BlockChange, LockRelease, OutputMove, ReportRequest, TaskEnd } from "@volley/engine/wire/messages.js";
+import type {
+  BlockChange,
+  LockRelease,
+  OutputMove,
+  ReportRequest,
+  TaskEnd,
+  TaskProgressReport,
+} from "@volley/engine/wire/messages.js";
 import { shiftFrames } from "@volley/engine/wire/shift-frames.js";
 import type { DriverClient } from "./driver-client.js";
 
@@ -77,6 +84,7 @@ export class Reporter {
   #moved: OutputMove[] = [];
   #released: LockRelease[] = [];
   readonly #profiles = new Map<number, CallTree>();
+  #progress: TaskProgressReport[] = [];
   #output = "";
   readonly #outputLimiter = new OutputLimiter(OUTPUT_BURST);
   /** The limiter's clock, which stands still while too much output is waiting. */
@@ -139,8 +147,7 @@ export class Reporter {
 
   task(report: TaskReport): void {
     this.#tasks.push(report);
-    if (report.end.outcome === "succeeded" && this.#host.hasBacklog())
-      this.#flushWithin(BACKLOG_DELAY_MS);
+    if (report.end.outcome === "succeeded" && this.#host.hasBacklog()) this.#flushWithin(BACKLOG_DELAY_MS);
     else this.#flushSoon();
   }
 
@@ -165,6 +172,12 @@ export class Reporter {
     if (this.#output.length < OUTPUT_BURST) this.#outputTime = performance.now();
     this.#output += this.#outputLimiter.take(text, this.#outputTime);
     this.#flushSoon();
+  }
+
+  /** Replaces any progress that has not been sent yet. */
+  progress(reports: TaskProgressReport[]): void {
+    this.#progress = reports;
+    this.#flushWithin(BACKLOG_DELAY_MS);
   }
 
   /** The profile is sent with the end of its task. */
@@ -232,7 +245,9 @@ export class Reporter {
 
   get #hasNews(): boolean {
     if (this.#onExitAcknowledged !== undefined || performance.now() >= this.#heartbeatDueMs) return true;
-    return [this.#tasks, this.#blocks, this.#moved, this.#released, this.#output].some(({ length }) => length > 0);
+    return [this.#tasks, this.#blocks, this.#moved, this.#released, this.#progress, this.#output].some(
+      ({ length }) => length > 0,
+    );
   }
 
   #piggyback(report: Report | undefined): void {
@@ -266,6 +281,7 @@ export class Reporter {
       ...(isHeartbeat ? { status: this.#host.status() } : {}),
       ...(this.#moved.length > 0 ? { moved: this.#moved } : {}),
       ...(this.#released.length > 0 ? { released: this.#released } : {}),
+      ...(this.#progress.length > 0 ? { progress: this.#progress } : {}),
       ...(this.#output === "" ? {} : { output: this.#output }),
       ...(this.#profiles.size === 0
         ? {}
@@ -277,6 +293,7 @@ export class Reporter {
     this.#blocks = [];
     this.#moved = [];
     this.#released = [];
+    this.#progress = [];
     this.#profiles.clear();
     this.#output = "";
     return { request, frames };

@@ -11,6 +11,7 @@ import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
+import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
 import { TaskTable } from "../core/task-table.js";
 import { failureOf } from "../shared/failure.js";
 import type { FromSlot, LocalInputBlocks, SlotReply, SlotRequest, TaskSuccess } from "../shared/slot-messages.js";
@@ -40,6 +41,7 @@ export interface SlotPoolHost {
   localInputBlocks(task: TaskSpec): LocalInputBlocks;
   serve(slotId: number, task: TaskSpec, request: SlotRequest): SlotReply | Promise<SlotReply>;
   closeStream(slotId: number, stream: number): void;
+  progressed(reports: TaskProgressReport[]): void;
   /** User code has printed this text, and the driver wants it. */
   printed(text: string): void;
   /** A task of this stage has ended with this CPU profile. */
@@ -71,6 +73,9 @@ const WAIT_FOR_SLOT_MS = 10;
  * slow tasks have 64 threads after four rounds.
  */
 const STARTING_PER_READY = 2;
+/** While tasks run, their counts are read at each tick, and some of the ticks report them. */
+const TICK_MS = 50;
+const TICKS_PER_REPORT = 8;
 /** How often a stopping pool looks whether a cancelled task has ended. */
 const LEAVE_POLL_MS = 10;
 
@@ -106,6 +111,7 @@ export class SlotPool {
   #host: SlotPoolHost | undefined;
   #failedStarts = 0;
   #growScheduled = false;
+  #ticker: NodeJS.Timeout | undefined;
   #stopped = false;
 
   /** Starts one thread immediately. It receives no tasks until `attach` is called. */
@@ -297,8 +303,22 @@ export class SlotPool {
     slot.state = "busy";
     slot.task = task;
     slot.run = run;
+    this.#ticker ??= this.#after(TICK_MS, () => this.#tick(1));
     if (this.#tasks.stateOf(task.taskId)?.kind !== "stopping")
       this.#tasks.move(task.taskId, { kind: "running", slotId: slot.thread.id, run });
+  }
+
+  #tick(count: number): void {
+    const nowMs = performance.now();
+    const reports: TaskProgressReport[] = [];
+    for (const { task, thread } of this.#slots.values()) {
+      if (task === undefined) continue;
+      thread.progress.tick(task.taskId, nowMs);
+      const report = count % TICKS_PER_REPORT === 0 ? thread.progress.report(nowMs) : undefined;
+      if (report !== undefined) reports.push(report);
+    }
+    if (reports.length > 0) this.#host?.progressed(reports);
+    this.#ticker = this.hasTasks ? this.#after(TICK_MS, () => this.#tick(count + 1)) : undefined;
   }
 
   /** Ends the slot's task. The caller must update the slot's state. */

@@ -155,13 +155,9 @@ export class SlotService {
     for (const [stream, { slotId }] of this.#streams) this.closeStream(slotId, stream);
   }
 
-  #calls({ taskId }: TaskSpec, request: CallsRequest["request"]): CallsReply | Promise<CallsReply> {
+  #calls({ taskId }: TaskSpec, request: CallsRequest["request"]): Promise<CallsReply> {
     const { driver, executorId, epoch } = this.#dependencies;
-    const reply = driver.calls({ executorId, epoch: epoch(), taskId, request });
-    if (request.op !== "progress") return reply;
-    // The task does not wait for a report of progress, and the next one replaces a lost one.
-    reply.catch(() => undefined);
-    return {};
+    return driver.calls({ executorId, epoch: epoch(), taskId, request });
   }
 
   #block(name: string): BlockLocation | Promise<BlockLocation> {

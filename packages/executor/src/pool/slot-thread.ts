@@ -21,6 +21,7 @@ import {
 } from "../shared/slot-messages.js";
 import { ensureWorkingDirectory } from "../shared/working-directory.js";
 import { releaseExecutionMemory } from "../slot/slot-memory.js";
+import { ProgressReader } from "./progress-reader.js";
 
 export interface SlotOptions {
   /** The bundled entry point of a slot. */
@@ -62,6 +63,7 @@ let slots = 0;
 
 export class SlotThread {
   readonly id = ++slots;
+  readonly progress = new ProgressReader();
   readonly #worker: Worker;
   readonly #replyPort: MessagePort;
   readonly #control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
@@ -91,6 +93,7 @@ export class SlotThread {
       answers: port2,
       control: this.#control,
       memory: options.memory,
+      progress: this.progress.cells,
     };
     this.#replyPort = port1;
     this.#memory = options.memory;

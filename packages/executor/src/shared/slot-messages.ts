@@ -90,6 +90,7 @@ export interface SlotData {
   readonly answers: MessagePort;
   readonly control: Int32Array;
   readonly memory: Int32Array;
+  readonly progress: Float64Array;
 }
 
 export interface RunTask {
@@ -293,7 +294,8 @@ export interface SlotReplies {
   mapOutputs: ShuffleOutputs;
   fetchSegments: { readonly stream: number; readonly outcome: FetchOutcome | undefined };
   hasMoved: boolean;
-  nextChunks: { readonly chunks: readonly Uint8Array[]; readonly done: boolean };
+  /** `storedPerByte` is the ratio by which a file has been compressed so far. */
+  nextChunks: { readonly chunks: readonly Uint8Array[]; readonly done: boolean; readonly storedPerByte?: number };
   openFile: { readonly stream: number };
   calls: CallsReply;
   readObject: Uint8Array | undefined;

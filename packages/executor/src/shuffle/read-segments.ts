@@ -4,6 +4,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { TaskFetchError } from "@volley/engine/runtime/task/task-io.js";
+import { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import { segmentChunks } from "../blocks/segment-chunks.js";
 import { type FileRange, readBlockFile } from "../io/read-block-file.js";
@@ -42,7 +43,9 @@ function* readFrom(
   const { order, remote } = planRead(channel, tableOf(channel, cache, read), read, from);
   try {
     remote.prefetch();
-    for (const step of order) {
+    const scan = read.mapRange === undefined ? currentScan() : undefined;
+    for (const [index, step] of order.entries()) {
+      scan?.reach((index + 1) / order.length);
       if (typeof step === "number") {
         const output = tableOf(channel, cache, read).outputs[step];
         if (output === undefined || !("location" in output)) return step;

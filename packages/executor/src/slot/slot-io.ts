@@ -12,11 +12,12 @@ import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { Findings } from "@volley/engine/lib/task-warnings.js";
 import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-import type { CallSession, CountInput } from "@volley/engine/runtime/calls/call-host.js";
+import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/files/output-name.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
 import type { FileSplit, OutputFile, SpillFile, TaskIo, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import { currentScan, readProgress, TaskProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
@@ -66,6 +67,7 @@ export class SlotIo implements TaskIo {
   findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
   readonly now = now;
+  readonly progress: TaskProgress;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;
   readonly cancellation: SlotCancellation;
@@ -102,6 +104,7 @@ export class SlotIo implements TaskIo {
     this.partition = task.partition;
     this.attempt = task.attempt;
     this.executorId = data.executorId;
+    this.progress = new TaskProgress(data.progress);
     this.#sampler = new HeapSampler(data.control);
     this.memory = new SlotMemory(channel, data.control, data.memory, {
       now,
@@ -163,6 +166,7 @@ export class SlotIo implements TaskIo {
 
   readFile(split: FileSplit): Iterable<Uint8Array> {
     this.inputFile = split.path;
+    if (split.codec === undefined) currentScan().storedPerByte = 1;
     if (split.codec === undefined) return this.#readStored(split);
     // A compressed file is always read whole.
     const whole = { ...split, start: 0, length: split.fileLength };
@@ -191,9 +195,9 @@ export class SlotIo implements TaskIo {
     this.#channel.ask({ op: "writeObject", directory, name, bytes: this.shared(bytes) });
   }
 
-  startCalls(countInput: CountInput | undefined): CallSession {
+  startCalls(): CallSession {
     this.#calls ??= new TaskCalls(this, (request) => this.#channel.ask({ op: "calls", request }));
-    const session = this.#calls.start(countInput);
+    const session = this.#calls.start();
     // An operator whose output is abandoned may never finish.
     this.#owned({ dispose: session.close });
     return session;
@@ -253,6 +257,10 @@ export class SlotIo implements TaskIo {
 
   /** Releases the task's memory and files, whatever its outcome. Only output that was handed over remains. */
   end(): void {
+    const progress = readProgress(this.progress.cells);
+    for (const name of ["rowsDone", "rowsFailed", "rowsReused"] as const) {
+      if (progress[name] > 0) this.metrics[name] = progress[name];
+    }
     this.memory.releaseAll();
     for (const open of this.#open) open.dispose();
     this.#open.clear();
@@ -272,7 +280,8 @@ export class SlotIo implements TaskIo {
   }
 
   *#readOnMainThread(split: FileSplit): Generator<Uint8Array> {
-    for (const chunk of readStream(this.#channel, this.#channel.ask({ op: "openFile", split }).stream)) {
+    const { stream } = this.#channel.ask({ op: "openFile", split });
+    for (const chunk of readStream(this.#channel, stream, currentScan())) {
       // A chunk is freed only after this thread has also collected its garbage.
       recordSharedBytes(chunk.byteLength);
       yield chunk;

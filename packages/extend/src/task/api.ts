@@ -22,6 +22,7 @@ export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/t
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
+export { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";

@@ -1,5 +1,6 @@
 import type { RecordBatch, Schema } from "apache-arrow";
 import type { FileRange } from "volley/extend";
+import { currentScan } from "volley/extend";
 import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
@@ -84,7 +85,9 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
   // Counting the rows of the earlier ranges takes many small reads, so it is done only for a bad record.
   let rowsBeforeRange: number | undefined;
   let rowsRead = 0;
+  const scan = currentScan();
   for (let batch = decoding(path, nextBatch); batch !== undefined; batch = decoding(path, nextBatch)) {
+    scan.startBatch(batch.numRows);
     for (let index = 0, count = batch.numRows; index < count; index++, rowsRead++) {
       const row = build(index);
       if (row instanceof RejectedRow) {
@@ -98,10 +101,14 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
 
 /** Yields a stream of the record batches that begin in the range, with the schema and the dictionaries. */
 function* messagesOf(input: RandomAccess, layout: IpcLayout, range: FileRange): Generator<Uint8Array> {
+  const scan = currentScan();
   yield schemaMessage(layout.schema);
   for (const block of layout.blocks()) {
-    if (block.isDictionary || isInRange(range, block.offset)) yield readBlock(input, layout.schema, block);
-    else if (block.offset >= range.start) return;
+    if (block.isDictionary || isInRange(range, block.offset)) {
+      const bytes = readBlock(input, layout.schema, block);
+      scan.reach((block.offset + bytes.length - range.start) / range.length);
+      yield bytes;
+    } else if (block.offset >= range.start) return;
   }
 }
 

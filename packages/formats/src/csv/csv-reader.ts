@@ -53,6 +53,7 @@ export const csvReader: FormatReader<CsvReadSettings> = {
         nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), settings.sep);
       const textOf = () => scanner.recordText();
       let isInData = false;
+      window.showProgress(range);
       while (scanner.next()) {
         isInData ||= scanner.position.offset >= dataOffset;
         // In a file with one column, a blank line is a null.

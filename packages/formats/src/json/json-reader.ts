@@ -36,6 +36,7 @@ export const jsonReader: FormatReader<JsonSettings> = {
       return isMultiLineJson ? arrayLines(chunks, range.file.path) : chunks;
     };
     const window = new TextWindow(range, { encoding, readFrom });
+    window.showProgress(range);
     const needsExactNumbers = longNumberFinder(window, context);
     let mayBeFlat = encoding === undefined && context.isInlined === true && context.type === undefined;
     mayBeFlat &&= context.schema === undefined && (range.file.partitionValues ?? []).length === 0;

@@ -1,5 +1,5 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { type FileRange, partsOfField } from "volley/extend";
+import { currentScan, type FileRange, partsOfField } from "volley/extend";
 import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext, RowRange } from "../read/format-reader.js";
@@ -59,6 +59,10 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
     const isDeleted = deletionTest?.([groups[0]!.start, groups.at(-1)!.end]);
     const chunks = groups.flatMap(({ group }) => cursors.flatMap((one) => one.wholeChunks(group)));
     const merging = { ...input, read: mergeRanges(chunks, input.read) };
+    const scan = currentScan();
+    const rowsBefore = scan.rows;
+    const rowCount = groups.reduce((sum, { start, end }) => sum + end - start, 0);
+    scan.follow(() => (scan.rows - rowsBefore) / rowCount);
     for (const { group, start, end } of groups) {
       for (const cursor of cursors) cursor.startRowGroup(group, merging);
       for (let offset = start; offset < end; offset++) {

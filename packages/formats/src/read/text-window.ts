@@ -4,7 +4,7 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import { type FileRange, readFile, requireText, showValue, singleByteDecoder } from "volley/extend";
+import { currentScan, type FileRange, readFile, requireText, showValue, singleByteDecoder } from "volley/extend";
 import { invalidRecord, type RecordPosition, Rejection } from "./bad-records.js";
 
 export const LF = 10;
@@ -151,6 +151,12 @@ export class TextWindow {
     }
     this.#latin1 ??= this.bytes.toString("latin1");
     return this.#latin1.slice(from, until);
+  }
+
+  /** Makes the position of this window in its range the progress of the task. */
+  showProgress({ start, length }: FileRange): void {
+    const scan = currentScan();
+    scan.follow(() => ((this.#offset + this.at - start) * scan.storedPerByte) / length);
   }
 
   positionOf(index: number): RecordPosition {

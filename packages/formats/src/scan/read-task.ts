@@ -1,7 +1,7 @@
 /** The part of `readRecords` that runs in tasks. */
 
 import { type BadRecord, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
-import { compiledSchema, type FileRange, type InputFile, type UsedParts } from "volley/extend";
+import { compiledSchema, currentScan, type FileRange, type InputFile, type UsedParts } from "volley/extend";
 import { isRecord } from "volley/schema";
 import { arrowReader } from "../arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
@@ -82,7 +82,7 @@ export function readRanges(
   const read =
     pathColumn === undefined ? readPlain : readWithPath.bind(undefined, readPlain, pathColumn, settings, shownPaths);
   function* readAll() {
-    for (const range of ranges) yield* read(range);
+    for (const range of currentScan().parts(ranges, ({ length }) => length)) yield* read(range);
   }
   // Every row passes through each generator, and large files have one range per partition.
   return ranges.length === 1 ? read(ranges[0]!) : readAll();

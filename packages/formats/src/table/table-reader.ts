@@ -1,6 +1,7 @@
 /** Reads the data files of a Delta or Iceberg table in tasks. */
 
 import type { FileRange, UsedParts } from "volley/extend";
+import { currentScan } from "volley/extend";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";
@@ -34,7 +35,7 @@ export function* readTableRanges(
 ): Generator<unknown> {
   const context = { ...readContext(settings, usedFields, usedParts), reference: undefined, badRecords };
   const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
-  for (const range of ranges) {
+  for (const range of currentScan().parts(ranges, ({ length }) => length)) {
     const file: DataFile = range.file;
     // Only the footer tells which rows belong to a part of a file.
     if (onlyCounts && file.rowCount !== undefined && range.length === file.size) {

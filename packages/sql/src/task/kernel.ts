@@ -97,6 +97,8 @@ export class KernelConnection {
   callsJavaScript = false;
   /** The values of the parameters that queries may use. */
   parameters: Parameters = { values: {}, types: {} };
+  /** Receives the share of a running query that DuckDB has done. */
+  onProgress: ((share: number) => void) | undefined;
   readonly #slotMemory = slotMemory();
   #isRunning = false;
   #state: "open" | "closing" | "closed" = "open";
@@ -138,6 +140,8 @@ export class KernelConnection {
       // For a file with structs, it reads several times the bytes that a selective query needs.
       disable_parquet_prefetching: "true",
       parquet_metadata_cache: "false",
+      enable_progress_bar_print: "false",
+      enable_progress_bar: "true",
     });
     return connection;
   }
@@ -199,7 +203,7 @@ export class KernelConnection {
   }
 
   async #interruptibly<T>(call: () => Promise<T>): Promise<T> {
-    const timer = setInterval(() => this.#task.signal.aborted && this.native.interrupt(), POLL_MS);
+    const timer = setInterval(() => this.#poll(), POLL_MS);
     this.#isRunning = true;
     try {
       return await call();
@@ -210,13 +214,19 @@ export class KernelConnection {
     }
   }
 
+  #poll(): void {
+    if (this.#task.signal.aborted) return this.native.interrupt();
+    const { percentage } = this.native.progress;
+    if (percentage > 0) this.onProgress?.(percentage / 100);
+  }
+
   /** Runs the query on this thread, and on DuckDB's own if it has any. That leaves libuv's few threads to others. */
   async #runInSteps(prepared: DuckDBPreparedStatement): Promise<DuckDBResult> {
     const { RESULT_READY, NO_TASKS_AVAILABLE } = duckdb().DuckDBPendingResultState;
     const pending = prepared.start();
     try {
       for (let state = pending.runTask(); state !== RESULT_READY; state = pending.runTask()) {
-        if (this.#task.signal.aborted) this.native.interrupt();
+        this.#poll();
         this.#task.signal.throwIfAborted();
         if (state === NO_TASKS_AVAILABLE) await (this.kernel.threads > 1 ? setTimeout(1) : setImmediate());
       }

@@ -2,7 +2,7 @@
 
 import { statSync } from "node:fs";
 import { type CollectionAccumulator, VolleyError } from "volley";
-import { addTaskMetrics, type Batch, localPathOf, type QueryOperator } from "volley/extend";
+import { addTaskMetrics, type Batch, currentScan, localPathOf, type QueryOperator } from "volley/extend";
 import { executionError, FAULTY_OPTIMIZERS } from "../base/duckdb.js";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import {
@@ -101,6 +101,8 @@ export async function runFragment(
 ): Promise<Rows> {
   // Exchanges are read before DuckDB's memory is reserved, because fetching them needs memory too.
   const received = await receive(spec, parameters);
+  // The inputs that have just been read say nothing about the query.
+  currentScan().showShare(0);
   const { slots = sharesOf(spec.stageTasks) } = spec.whole ?? {};
   const connection = await KernelConnection.open(spec.timeZone, slots, spec.whole !== undefined);
   connection.parameters = bindParameters(spec.whole?.parameters ?? []);
@@ -239,7 +241,11 @@ async function run(
   if (spec.whole !== undefined && !hasNested && !/file_row_number|file_index/.test(sql))
     await connection.configure({ disabled_optimizers: FAULTY_OPTIMIZERS });
   const finishProfile = await startProfile(connection, scans);
+  const scan = currentScan();
+  connection.onProgress = (share) => scan.showShare(share);
   return runQuery(connection, sql, spec.output, partition, async (rows, shuffled) => {
+    connection.onProgress = undefined;
+    if (spec.output.kind === "rows") scan.expect(rows);
     const { rowsScanned, bytesRead, spilledBytes, operators } = await finishProfile();
     requireUnchanged(files);
     const exchanged = [...pieces.values()].flat().reduce((sum, path) => sum + statSync(path).size, 0);

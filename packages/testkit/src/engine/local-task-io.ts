@@ -5,6 +5,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
 import type { FileSplit, MapOutput, OutputFile, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import { TaskProgress } from "@volley/engine/runtime/task/task-progress.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 
 /** Files, cached partitions and sources by name. */
@@ -91,6 +92,7 @@ export function localTaskIo(
     executorId: "local",
     now: () => performance.now(),
     metrics: store.metrics,
+    progress: new TaskProgress(),
     memory: { reserve: () => true, release: () => undefined },
     spills: new SpillHistory(undefined),
     readBlock(id) {

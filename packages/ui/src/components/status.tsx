@@ -18,10 +18,21 @@ export function computationLink({ computationId, name, site }: Computation) {
   );
 }
 
-export function ProgressBar({ done, total, state }: { done: number; total: number; state: State }) {
+export function ProgressBar({
+  done,
+  total,
+  state,
+  share,
+}: {
+  done: number;
+  total: number;
+  state: State;
+  share?: number | undefined;
+}) {
   return (
     <span class={`progress ${stateClass(state)}`}>
-      <progress value={done} max={Math.max(total, 1)} aria-label="Tasks" /> {done}/{total}
+      <progress value={share === undefined ? done : share * total} max={Math.max(total, 1)} aria-label="Tasks" /> {done}
+      /{total}
     </span>
   );
 }

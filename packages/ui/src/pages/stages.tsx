@@ -66,9 +66,13 @@ function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Sta
   const others = (["running", "failed", "killed"] as const).filter((name) => attempts[name] > 0);
   return (
     <>
-      <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} />
+      <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} share={rows?.share} />
       {others.map((name) => `, ${attempts[name]} ${name === "running" && state === "unfinished" ? state : name}`)}
-      {rows && <div class="muted">Rows: {formatRows(state === "running" ? rows : { ...rows, leftMs: undefined })}</div>}
+      {rows && (
+        <div class="muted">
+          Rows: {formatRows(state === "running" ? rows : { ...rows, share: undefined, leftMs: undefined })}
+        </div>
+      )}
     </>
   );
 }

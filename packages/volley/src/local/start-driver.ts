@@ -118,7 +118,7 @@ async function createObservers(options: ResolvedOptions, applicationId: string):
   if (isUploaded(eventLogDir)) {
     const objects = new EventLogObjects(eventLogDir, applicationId, uploader!, rotation);
     await objects.create();
-    observers.log.subscribe((event) => objects.add(event));
+    observers.log.subscribeStore(objects);
   }
   if ((reportFile ?? profileFile) !== undefined) {
     const { writeFilesAtEnd } = await import("@volley/driver/ui/report-file.js");

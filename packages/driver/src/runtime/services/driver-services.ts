@@ -107,7 +107,7 @@ export class DriverServicesImpl implements DriverServices {
 
   async calls({ executorId, epoch, taskId, request }: CallsRequest): Promise<CallsReply> {
     this.#checkEpoch({ executorId, epoch });
-    const { registry, events } = this.#dependencies;
+    const { registry } = this.#dependencies;
     const link = registry.get(executorId) as ExecutorLink;
     const description = link.taskDescriptions.get(taskId);
     if (description === undefined) return { failure: { code: "CANCELLED", message: "the task has ended" } };
@@ -130,11 +130,6 @@ export class DriverServicesImpl implements DriverServices {
           isGranted: (tally?.series(request.site, `${stageId} ${partition}`, request.rows) ?? 0) < request.limit,
         };
       tally?.failed(request.site, `${stageId} ${partition}`, request.rows, request.error);
-      return {};
-    }
-    if (request.op === "progress") {
-      const { op: _, ...counts } = request;
-      events.append({ kind: "taskProgress", taskId, stageId: description.stageId, ...counts });
       return {};
     }
     return this.memos.serve(request, task).catch((error: unknown) => {

@@ -35,6 +35,10 @@ export class Reports {
       if (request.output !== undefined) this.#printed(request.executorId, request.output);
       for (const { stageId, nodes } of request.profiles ?? [])
         this.#dependencies.events.append({ kind: "stageProfile", stageId, nodes: nodes.map(inOriginalSource) });
+      for (const progress of new Map(request.progress?.map((each) => [each.taskId, each])).values()) {
+        const stageId = link.taskDescriptions.get(progress.taskId)?.stageId;
+        if (stageId !== undefined) this.#dependencies.events.append({ kind: "taskProgress", stageId, ...progress });
+      }
       const events: QueuedEvent[] = [];
       // Queued first, so that tasks which the executor hands back from now on do not count as failures.
       if (request.leaving !== undefined)

@@ -15,6 +15,8 @@ import { CodeWriter } from "./code-writer.js";
 import { codeOf } from "./expressions.js";
 
 export const POOL = "$pool";
+/** The pipeline's `RowScan`. */
+export const ROW_SCAN = "$scan";
 /** The wrapper for `ArrayPool.bind`. Each binding gets its own copy of this code, so that V8 can inline it. */
 const POOL_WRAPPER = `(typed, plain, original) => (...a) => { const isTyped = ${POOL}.wantsCall(); if (!isTyped && plain === original) return original(...a); try { return isTyped ? typed(...a) : plain(...a); } catch (e) { original(...a); throw e; } }`;
 
@@ -72,6 +74,8 @@ export class FunctionBuilder {
   readonly afterRows = new Set<string>();
   /** Set if the bindings take their typed arrays from `$pool`. See `Pipeline`. */
   pooledSources: readonly RewrittenSources[] | undefined;
+  /** How the pipeline counts its progress. With `runtime`, code outside the function counts each row. */
+  counting: "none" | "rows" | "batches" | "runtime" = "none";
   readonly #function = new Scope();
   #scope = this.#function;
   readonly #totals: string[] = [];
@@ -192,7 +196,9 @@ export class FunctionBuilder {
         } else if (this.bindings.length > 0)
           out.line(`const ${this.bindings.map((_, at) => `$b${at} = b[${at}]`).join(", ")};`);
         out.line(this.#function.declaration());
-        out.block("try", body, this.#function.handler());
+        if (this.counting === "none") return out.block("try", body, this.#function.handler());
+        out.line(`const ${ROW_SCAN} = t.io.progress.startScan();`);
+        out.block("try", body, `${this.#function.handler()} finally { ${ROW_SCAN}.end(); }`);
       },
       "})",
     );

@@ -114,11 +114,14 @@ export class HashAggregate<P> {
 
   /** Visits every key with its final state. */
   forEachGroup(visit: (key: Expression, state: Variable) => void): void {
-    this.forEachTable(() => this.forEachInTable(visit));
+    this.forEachTable((_keys, _states, share) => {
+      this.#e.announceBatch(this.#size, share);
+      this.forEachInTable(visit);
+    });
   }
 
-  /** Visits the table, or each hash bucket's table if it has spilled. `visit` gets the names of its two arrays. */
-  forEachTable(visit: (keys: string, states: string) => void): void {
+  /** Visits the table, or each hash bucket's table if it has spilled. `visit` gets the names of its two arrays, and the share of all keys that end with it. */
+  forEachTable(visit: (keys: string, states: string, share: string) => void): void {
     const e = this.#e;
     const keys = this.#keys;
     const states = this.#states;
@@ -138,7 +141,7 @@ export class HashAggregate<P> {
     e.w.line(`if (${spilled} !== undefined) t.tables.spill(${spilled}, ${keys}, ${states});`);
     e.w.block(`for (let ${bucket} = 0; ${bucket} < (${spilled}?.bucketCount ?? 1); ${bucket}++)`, () => {
       e.w.block(`if (${spilled} !== undefined)`, readBucket);
-      visit(keys, states);
+      visit(keys, states, `(${bucket} + 1) / (${spilled}?.bucketCount ?? 1)`);
     });
     e.w.line(`${keys} = undefined; ${states} = undefined; ${watch}.reset();`);
   }

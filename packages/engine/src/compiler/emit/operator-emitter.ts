@@ -7,7 +7,7 @@ import { type Expression, type Variable, variable } from "../ir/expression.js";
 import type { EmitNext, Sink } from "../operator.js";
 import type { CodeWriter } from "./code-writer.js";
 import { codeOf, SCAN } from "./expressions.js";
-import type { FunctionBuilder, InputRef } from "./function-builder.js";
+import { type FunctionBuilder, type InputRef, ROW_SCAN } from "./function-builder.js";
 import { emitBlockWrite, emitSegmentWrite } from "./row-writers.js";
 import { emitCall, emitUnnest, emitUnpair, newVariable } from "./steps.js";
 
@@ -228,7 +228,7 @@ export class OperatorEmitter<P> {
   scanInput(input: number, next: EmitNext): void {
     if (this.#fn.isAsync) return this.iterate(this.input(input), next);
     const part = this.fresh("part");
-    this.w.block(`for (const ${part} of ${this.blockInput(input)})`, () =>
+    this.w.block(`for (const ${part} of ${ROW_SCAN}.parts(${this.blockInput(input)}))`, () =>
       this.w.branch(
         `${part}.kind === "cached"`,
         () => this.scanBatches(`t.blocks.cachedBatches(${part})`),
@@ -246,6 +246,12 @@ export class OperatorEmitter<P> {
     this.w.block(`for (const ${part} of t.inputs.asTasks(${this.#input({ kind: "input", input })}))`, () =>
       this.iterate(`t.inputs.open(${part})`, next),
     );
+  }
+
+  /** @internal Tells the task's progress that the next `rows` rows end at this share of the input. Without it, the source has said so. */
+  announceBatch(rows: string, share?: string): void {
+    if (share !== undefined) this.w.line(`${ROW_SCAN}.reach(${share});`);
+    this.w.line(`${ROW_SCAN}.startBatch(${rows});`);
   }
 
   #scan(): Scanner {
@@ -317,12 +323,15 @@ export class OperatorEmitter<P> {
     const i = this.fresh("i");
     const loop = (start: string, end: string) =>
       this.loop(`for (let ${i} = ${start}; ${i} < ${end}; ${i}++)`, () => body(i));
-    if (!this.#fn.hasTotals) return loop(from, until);
+    this.w.line(`${ROW_SCAN}.expect(${until} - ${from});`);
+    const countsBatches = this.#fn.counting === "batches";
+    if (!this.#fn.hasTotals && !countsBatches) return loop(from, until);
     const start = this.fresh("start");
     const end = this.fresh("end");
     this.w.block(`for (let ${start} = ${from}; ${start} < ${until}; ${start} += ${RANGE_CHUNK_ROWS})`, () => {
       this.w.line(`const ${end} = Math.min(${until}, ${start} + ${RANGE_CHUNK_ROWS});`);
       loop(start, end);
+      if (countsBatches) this.w.line(`${ROW_SCAN}.skip(${end} - ${start});`);
     });
   }
 

@@ -6,7 +6,7 @@
 import type { Projection } from "../../columnar/decode/projection.js";
 import type { Pipeline, Scan } from "../ir/pipeline.js";
 import { SCAN } from "./expressions.js";
-import type { FunctionBuilder } from "./function-builder.js";
+import { type FunctionBuilder, ROW_SCAN } from "./function-builder.js";
 
 export interface ScanVersions {
   readonly original: Pipeline;
@@ -105,7 +105,9 @@ export function emitTextScan(fn: FunctionBuilder, input: string, { original, opt
 function emitRowLoop(fn: FunctionBuilder, count: string, body: () => void): void {
   const { index } = SCAN;
   const loop = fn.w.capture(() => fn.loop(`for (let ${index} = 0, $n = ${count}; ${index} < $n; ${index}++)`, body));
+  fn.w.line(`${ROW_SCAN}.startBatch(${count});`);
   fn.w.paste([...fn.beforeRows, ...loop, ...fn.afterRows]);
+  if (fn.counting === "batches") fn.w.line(`${ROW_SCAN}.skip(${count});`);
   fn.beforeRows.clear();
   fn.afterRows.clear();
 }

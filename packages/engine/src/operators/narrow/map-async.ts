@@ -26,6 +26,7 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
   label: "MapPartitionsRDD",
   shape: "partition",
   async: true,
+  countsRows: true,
   bindings: ({ f, settings }) => [f, settings],
   tuningFields: CALL_TUNING_FIELDS,
   codeParams: ({ settings }) => settings.kind,

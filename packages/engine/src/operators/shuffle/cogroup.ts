@@ -98,6 +98,7 @@ function emitProbe<P>(
   });
   e.mark();
   e.w.block(e.forOf(batch, `${table}.${e.isAsync ? "probeAsync" : "probe"}(${e.pairInput(1 - buildInput)})`), () => {
+    e.announceBatch(`${batch}.rowCount`);
     e.forEachPair(batch, (key, value, index) => visit(key, value, table, index));
     e.mark();
   });

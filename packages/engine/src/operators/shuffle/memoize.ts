@@ -71,6 +71,7 @@ const callOperator = defineOperator<MemoizedParams, PartitionOperator<MemoizedPa
   label: "MemoizedRDD",
   shape: "partition",
   async: true,
+  countsRows: true,
   bindings: ({ f, settings }) => [f, settings],
   tuningFields: CALL_TUNING_FIELDS,
   codeParams: () => undefined,

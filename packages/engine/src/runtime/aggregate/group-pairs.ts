@@ -6,6 +6,7 @@ import { groupIdsOf, valuesOf } from "../../kernels/hash/pair-columns.js";
 import { joinArrays } from "../../lib/join-arrays.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
 import type { TaskIo } from "../task/task-io.js";
+import { currentScan, type RowScan } from "../task/task-progress.js";
 import { PairTable } from "./pair-table.js";
 
 /** Keys, and the values of each. */
@@ -26,6 +27,7 @@ export function* groupPairs(
   site: number,
 ): Generator<Groups> {
   const table = new PairTable(io, site, true, true);
+  const scan = currentScan();
   let spilled: SpilledPairs | undefined;
   const spill = (): void => {
     const { keys } = table;
@@ -47,16 +49,20 @@ export function* groupPairs(
   }
   if (spilled === undefined) {
     const groupsMax = Math.min(CHUNK_GROUPS, Math.ceil((CHUNK_BYTES * table.keys.size) / Math.max(1, table.bytes)));
+    scan.expect(table.keys.size);
     yield* chunks(table.keys, groupsMax, table.valuesInOrder(classes));
   } else {
     spill();
-    for (let bucket = 0; bucket < spilled.bucketCount; bucket++) yield* mergeSpilledGroups(spilled.read(bucket));
+    for (let bucket = 0; bucket < spilled.bucketCount; bucket++) {
+      scan.reach((bucket + 1) / spilled.bucketCount);
+      yield* mergeSpilledGroups(spilled.read(bucket), scan);
+    }
   }
   table.clear();
 }
 
 /** Merges the partial groups that each spill wrote to a bucket. */
-function* mergeSpilledGroups(batches: Iterable<BatchView>): Generator<Groups> {
+function* mergeSpilledGroups(batches: Iterable<BatchView>, scan: RowScan): Generator<Groups> {
   const index = new KeyIndex();
   const parts: unknown[][][] = [];
   for (const batch of batches) {
@@ -69,6 +75,7 @@ function* mergeSpilledGroups(batches: Iterable<BatchView>): Generator<Groups> {
       else known.push(part);
     }
   }
+  scan.startBatch(index.size);
   // Concatenate the parts only at the end, because a growing array is copied repeatedly.
   yield* chunks(index, CHUNK_GROUPS, (groupId) => {
     const own = parts[groupId]!;

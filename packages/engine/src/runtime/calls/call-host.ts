@@ -84,11 +84,6 @@ export interface CallSession extends RetryHost {
   reportSeries(site: string, rows: number, limit: number): boolean;
   /** Waits until no other task uses the range. */
   openMemo(memo: Memo, range: HashRange): Promise<MemoStore>;
-  /** Adds rows to the task's progress. */
-  count(outcome: "rowsDone" | "rowsFailed" | "rowsReused", rows: number): void;
-  /** Rejects the current waits and all later ones, and stops reporting progress. */
+  /** Rejects the current waits and all later ones. */
   close(): void;
 }
-
-/** Returns the number of an operator's input rows, if it can be determined before `hasTime` returns false. */
-export type CountInput = (hasTime: () => boolean) => number | undefined;

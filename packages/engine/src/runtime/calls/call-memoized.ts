@@ -69,8 +69,7 @@ export async function* callMemoized(
   { memo, numPartitions }: { readonly memo: Memo; readonly numPartitions: number },
   io: TaskIo,
 ): AsyncGenerator<readonly unknown[]> {
-  // The sort has read all rows before it returns the first.
-  const caller = new Caller(f, settings, io, () => io.metrics.shuffleRowsRead || undefined);
+  const caller = new Caller(f, settings, io);
   let store: MemoStore | undefined;
   try {
     store = await caller.session.openMemo(memo, hashRangeOf(io.partition, numPartitions));
@@ -78,6 +77,9 @@ export async function* callMemoized(
     let last: Entry | undefined;
     for (const window of windowsOf(rows, settings, store)) {
       io.checkCancelled();
+      // The sort has read all rows before it returns the first.
+      caller.scan.skip(window.length);
+      caller.scan.expect(io.metrics.shuffleRowsRead);
       // The rows of a frequent key span several windows.
       const hashToEntry = new Map<number, Entry>(last === undefined ? [] : [[last.hash, last]]);
       const entries = window.map((row) => entryFor(row, hashToEntry, () => keys++));

@@ -2,7 +2,6 @@
 
 import type { TaskIo } from "../task/task-io.js";
 import { Caller, type CallSettings, outputOf } from "./caller.js";
-import { CountedInput } from "./counted-input.js";
 
 type Rows<T> = Iterable<T> | AsyncIterable<T>;
 
@@ -14,11 +13,14 @@ export async function* callRows(
   io: TaskIo,
 ): AsyncGenerator<readonly unknown[]> {
   const { kind, chunkSize } = settings;
-  const counted = Symbol.asyncIterator in rows ? undefined : new CountedInput(rows, io.memory);
-  const caller = new Caller(f, settings, io, (hasTime) => counted?.count(hasTime));
+  const caller = new Caller(f, settings, io);
+  const { scan } = caller;
+  scan.follow(() => scan.shareOfInput);
   let position = 0;
   const outputsOf = async (chunk: readonly unknown[]): Promise<unknown[]> => {
     const outputs: unknown[] = [];
+    scan.skip(chunk.length);
+    scan.finish(0);
     await caller.call(
       chunk.map((row) => ({ row, position: position++ })),
       async (part, outcome) => {
@@ -31,10 +33,9 @@ export async function* callRows(
     return outputs;
   };
   try {
-    const input = counted ?? rows;
     yield* chunkSize === undefined
-      ? caller.inOrder(input, (row) => outputsOf([row]))
-      : caller.inOrder(chunksOf(input, chunkSize), outputsOf);
+      ? caller.inOrder(rows, (row) => outputsOf([row]))
+      : caller.inOrder(chunksOf(rows, chunkSize), outputsOf);
   } finally {
     caller.close();
   }

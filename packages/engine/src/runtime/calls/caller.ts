@@ -8,8 +8,9 @@ import { describeThrown } from "../../lineage/describe-thrown.js";
 import { isCreationError } from "../slot/resource.js";
 import { RowFailure } from "../task/row-failure.js";
 import type { TaskIo } from "../task/task-io.js";
+import { currentScan, PROGRESS } from "../task/task-progress.js";
 import { isTaskError } from "../task/user-failure.js";
-import type { CallSession, CountInput, LimitUse, RateLimit } from "./call-host.js";
+import type { CallSession, LimitUse, RateLimit } from "./call-host.js";
 import { FailureSeries } from "./failure-series.js";
 import { isProgrammingError, statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
@@ -57,6 +58,7 @@ const PAUSE_MS = 200;
 const OVERTAKING_FACTOR = 32;
 
 export class Caller {
+  readonly scan = currentScan();
   readonly #f: (argument: unknown, attempt?: { signal: AbortSignal }) => unknown;
   readonly #settings: CallSettings;
   readonly #io: TaskIo;
@@ -66,11 +68,11 @@ export class Caller {
   #recovered = 0;
   #hasSucceeded = false;
 
-  constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo, countInput?: CountInput) {
+  constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo) {
     this.#f = f;
     this.#settings = settings;
     this.#io = io;
-    this.#session = io.startCalls?.(countInput);
+    this.#session = io.startCalls?.();
   }
 
   get session(): CallSession {
@@ -78,8 +80,10 @@ export class Caller {
     return this.#session;
   }
 
-  count(outcome: Parameters<CallSession["count"]>[0], rows: number): void {
-    this.#session?.count(outcome, rows);
+  count(outcome: "rowsDone" | "rowsFailed" | "rowsReused", rows: number): void {
+    const { cells } = this.#io.progress;
+    if (outcome !== "rowsDone") cells[PROGRESS[outcome]] = (cells[PROGRESS[outcome]] as number) + rows;
+    this.scan.finish(rows);
     if (this.#hasSucceeded || outcome === "rowsFailed" || rows === 0) return;
     this.#hasSucceeded = true;
     this.#reportSeries(0);

@@ -11,6 +11,7 @@ import { BlockWriter } from "../../columnar/block-writer.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { VolleyError } from "../../lib/errors.js";
 import type { FileSplit, OutputFile, TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import { partName } from "../text/text-output.js";
 import { attemptOutputName } from "./output-name.js";
 
@@ -97,8 +98,12 @@ export function* objectBatches(
   classes: ClassRegistry,
   label?: string,
 ): Generator<BatchView> {
-  for (const split of splits) {
+  const scan = currentScan();
+  for (const split of scan.parts(splits, ({ fileLength }) => fileLength)) {
+    let bytes = 0;
     for (const block of label === undefined ? frames(io, split) : labeledFrames(io, split, label)) {
+      bytes += block.byteLength;
+      scan.reach(bytes / split.fileLength);
       for (const batch of readBatches(block, classesFor(keepsClasses, classes))) {
         io.checkCancelled();
         io.metrics.rowsRead += batch.rowCount;

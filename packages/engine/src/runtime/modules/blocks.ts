@@ -7,6 +7,7 @@ import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { assert } from "../../lib/assert.js";
 import { type CachedInput, getOrCompute, getOrComputeAsync } from "../partitions/cached-partitions.js";
 import type { TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import type { TaskInput } from "../task/task-spec.js";
 import type { OpenPipeline, TaskInputs } from "./inputs.js";
 
@@ -30,14 +31,15 @@ export class TaskBlocks {
     assert(input.kind === "block", "a block input");
     const bytes = this.#io.readBlock(input.block);
     this.#io.metrics.bytesRead += bytes.byteLength;
-    return this.#counted(readBatches(bytes, this.#classes));
+    return this.#counted(bytes);
   }
 
   /** Reads consecutive blocks of a source, one at a time. */
   *sourceBatches(input: TaskInput): Iterable<BatchView> {
     assert(input.kind === "block" && input.block.kind === "source", "a source input");
     const { block, count = 1 } = input;
-    for (let partition = block.partition; partition < block.partition + count; partition++)
+    const partitions = Array.from({ length: count }, (_, index) => block.partition + index);
+    for (const partition of currentScan().parts(partitions))
       yield* this.blockBatches({ kind: "block", block: { ...block, partition } });
   }
 
@@ -60,10 +62,15 @@ export class TaskBlocks {
     return countRows(this.wholeBlock(input));
   }
 
-  *#counted(batches: Iterable<BatchView>, isInput = true): Iterable<BatchView> {
-    for (const batch of batches) {
+  *#counted(block: Uint8Array, zeroCopy = false, isInput = true): Iterable<BatchView> {
+    const scan = currentScan();
+    const total = countRows(block);
+    let rows = 0;
+    for (const batch of readBatches(block, this.#classes, zeroCopy)) {
       this.#io.checkCancelled();
       if (isInput) this.#io.metrics.rowsRead += batch.rowCount;
+      rows += batch.rowCount;
+      scan.reach(rows / total);
       yield batch;
     }
   }
@@ -71,7 +78,7 @@ export class TaskBlocks {
   /** Reads the batches of a persisted partition, computing and caching it on a miss. */
   cachedBatches(input: TaskInput, zeroCopy = false): Iterable<BatchView> {
     const block = this.#cachedBlock(input);
-    return this.#counted(readBatches(block, this.#classes, zeroCopy), !this.#computed.has(input));
+    return this.#counted(block, zeroCopy, !this.#computed.has(input));
   }
 
   cachedCount(input: TaskInput): number {
@@ -89,7 +96,7 @@ export class TaskBlocks {
   async *cachedBatchesAsync(input: TaskInput, zeroCopy = false): AsyncIterable<BatchView> {
     assert(input.kind === "cached", "a cached input");
     const block = await getOrComputeAsync(this.#io, input, () => this.#compute(input));
-    yield* this.#counted(readBatches(block, this.#classes, zeroCopy), !this.#computed.has(input));
+    yield* this.#counted(block, zeroCopy, !this.#computed.has(input));
   }
 
   #cachedBlock(input: TaskInput): Uint8Array {

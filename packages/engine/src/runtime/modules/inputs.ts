@@ -1,6 +1,7 @@
 /** `t.inputs` in generated code: opens the inputs of a task as rows. */
 
 import { assert } from "../../lib/assert.js";
+import { currentScan } from "../task/task-progress.js";
 import type { TaskInput } from "../task/task-spec.js";
 
 /** Runs a compiled pipeline, which either yields rows or fills a block. */
@@ -43,7 +44,7 @@ export class TaskInputs {
 
   /** Yields the pipelines of an input. Each must be read to its end before the next is requested. */
   *asTasks(input: TaskInput): Iterable<TaskInput> {
-    for (const part of this.parts(input)) {
+    for (const part of currentScan().parts(this.parts(input))) {
       assert(part.kind === "pipeline", "each partition has a pipeline");
       this.#enterPartition(part.partition);
       yield part;
@@ -55,11 +56,11 @@ export class TaskInputs {
     const first = parts.map(open);
     if (first.some((rows) => Symbol.asyncIterator in rows)) {
       return (async function* () {
-        for (const rows of first) yield* rows;
+        for (const rows of currentScan().parts(first)) yield* rows;
       })();
     }
     return (function* () {
-      for (const rows of first) yield* rows as Iterable<unknown>;
+      for (const rows of currentScan().parts(first)) yield* rows as Iterable<unknown>;
     })();
   }
 

@@ -3,6 +3,8 @@
  * costs more than most functions spend on a row. This `next` is small enough for V8 to inline into the caller.
  */
 
+import { currentScan, type RowScan } from "../task/task-progress.js";
+
 /** Large enough to amortize the `yield`, and small enough that a chunk of 1 MB rows fits in memory. */
 export const CHUNK_ROWS = 128;
 
@@ -17,6 +19,8 @@ export class ChunkedRows implements IterableIterator<unknown> {
   readonly #chunks: Generator<readonly unknown[], void>;
   #rows = NO_ROWS;
   #at = CHUNK_ROWS;
+  /** The scan of the pipeline, which runs ahead and so cannot count the rows itself. */
+  #scan: RowScan | undefined;
 
   /** `chunks` must not yield an empty chunk. */
   constructor(chunks: Generator<readonly unknown[], void>) {
@@ -25,6 +29,7 @@ export class ChunkedRows implements IterableIterator<unknown> {
 
   next(): IteratorResult<unknown> {
     const done = this.#at === this.#rows.length && !this.#takeChunk();
+    if (!done) this.#scan?.next();
     // A single object literal lets V8 eliminate the allocation.
     return { value: done ? undefined : this.#rows[this.#at++], done } as IteratorResult<unknown>;
   }
@@ -32,6 +37,7 @@ export class ChunkedRows implements IterableIterator<unknown> {
   #takeChunk(): boolean {
     const chunk = this.#chunks.next();
     if (chunk.done === true) return false;
+    this.#scan ??= currentScan();
     this.#rows = chunk.value;
     this.#at = 0;
     return true;

@@ -10,6 +10,7 @@ import { PairBatches } from "../../kernels/sort/sort-batches.js";
 import { sortIndices } from "../../kernels/sort/sort-indices.js";
 import { isGreater } from "../../lib/keys/ordering.js";
 import type { SpillFile, TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import { MemoryWatch } from "./memory-watch.js";
 import { type IsAfter, mergeRuns } from "./merge-runs.js";
 import { pairBlocks } from "./pair-blocks.js";
@@ -49,9 +50,11 @@ export function* sortPairs(
   let buffered: BatchView[] = [];
   let rows: number = 0;
   let bytes: number = 0;
+  let allRows = 0;
   for (const batch of batches) {
     buffered.push(batch);
     rows += batch.rowCount;
+    allRows += batch.rowCount;
     bytes += batch.byteLength;
     watch.addBytes(batch.byteLength);
     if (rows >= watch.next && watch.mustSpill(rows, rows, () => SORT_MEMORY_FACTOR * (bytes / rows))) {
@@ -62,6 +65,7 @@ export function* sortPairs(
       watch.reset();
     }
   }
+  currentScan().expect(allRows);
   const last = cancellable(io, sortInMemory(classes, buffered, reader, order).batches());
   if (runs.length === 0) yield* last;
   else yield* mergeRuns([...runs.map((run) => readRun(run, classes)), last], isAfterIn(order));

@@ -14,10 +14,11 @@ import type { Findings } from "../../lib/task-warnings.js";
 import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
-import type { CallSession, CountInput } from "../calls/call-host.js";
+import type { CallSession } from "../calls/call-host.js";
 import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";
+import type { TaskProgress } from "./task-progress.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
 export interface FileSplit {
@@ -150,7 +151,7 @@ export interface TaskMetrics {
   resultBytes: number;
   /** The estimated time for copying the values that joins and similar operators repeat. */
   copyMs?: number;
-  /** The rows of asynchronous operators whose calls succeeded, whose calls failed, and that had a stored result. */
+  /** The rows that the task has processed, apart from those whose asynchronous calls failed or had a stored result. */
   rowsDone?: number;
   rowsFailed?: number;
   rowsReused?: number;
@@ -180,6 +181,7 @@ export interface TaskIo {
   readonly memory: TaskMemory;
   readonly spills: SpillHistory;
   readonly metrics: TaskMetrics;
+  readonly progress: TaskProgress;
   readonly cancellation?: TaskCancellation;
   /** Reads a monotonic clock, in milliseconds. */
   readonly now: () => number;
@@ -235,7 +237,7 @@ export interface TaskIo {
   /** Creates or replaces an object, atomically and durably. */
   writeObject?(directory: DirectoryHandle, name: string, bytes: Uint8Array): void;
   /** Called by each asynchronous operator. A host without timers supports no option but `concurrency` and `onError`. */
-  startCalls?(countInput: CountInput | undefined): CallSession;
+  startCalls?(): CallSession;
   createSpill(): SpillFile;
   /** Creates the private directory of the task or of its slot, if necessary, and returns its path. */
   scratchDirectory?(scope: "task" | "slot"): string;

@@ -10,6 +10,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import { encodingOfMark, requireText } from "./file-signatures.js";
 import { chunkDecoder, codeUnitBytes, searchableBytes } from "./text-encodings.js";
 
@@ -26,12 +27,14 @@ const SEARCH_CHUNK_BYTES = 16 << 10;
 const LINE_CHARACTERS_MAX = 0x1fffffe8;
 
 export function* readDelimitedText(io: TaskIo, splits: readonly FileSplit[], format: TextFormat): Generator<string> {
-  for (const split of splits) {
+  const scan = currentScan();
+  for (const split of scan.parts(splits, ({ length }) => length)) {
     const encoding = format.encoding === "utf-16" ? utf16ByteOrder(io, split) : format.encoding;
     const [start, end] = lineRange(io, split, { ...format, encoding });
     if (start >= end) continue;
     for (const lines of splitLines(decodeRange(io, split, start, end, encoding), format.lineSep, split.path)) {
       io.metrics.rowsRead += lines.length;
+      scan.startBatch(lines.length);
       yield* lines;
     }
   }

@@ -1,6 +1,7 @@
 /** Reads lines together with their positions, like Hadoop's TextInputFormat. */
 
 import type { FileSplit, TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import { decodeLines } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 
@@ -16,8 +17,10 @@ const LF = 10;
 const CR = 13;
 
 export function* readPositionedLines(io: TaskIo, splits: readonly FileSplit[]): Generator<[LinePosition, string]> {
+  const scan = currentScan();
   for (const rows of readWholeLines(io, splits, decodePositionedLines)) {
     io.metrics.rowsRead += rows.length;
+    scan.startBatch(rows.length);
     yield* rows;
   }
 }

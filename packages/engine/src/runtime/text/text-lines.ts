@@ -13,6 +13,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import { decodeLines } from "./decode-lines.js";
 
 const LF = 10;
@@ -35,7 +36,14 @@ export function* readLines(io: TaskIo, splits: readonly FileSplit[]): Generator<
 
 /** Like `readLines`, but passes each run of whole lines to `decode` and yields its results. */
 export function* readWholeLines<T>(io: TaskIo, splits: readonly FileSplit[], decode: DecodeLines<T>): Generator<T> {
-  for (const split of splits) yield* new SplitReader(io, split, decode).read();
+  const scan = currentScan();
+  for (const split of scan.parts(splits, ({ length }) => length)) {
+    const decodeAndAdvance: DecodeLines<T> = (bytes, path, start) => {
+      scan.reach(((start + bytes.length - split.start) * scan.storedPerByte) / split.length);
+      return decode(bytes, path, start);
+    };
+    yield* new SplitReader(io, split, decodeAndAdvance).read();
+  }
 }
 
 class SplitReader<T> {

@@ -3,10 +3,12 @@
 import { VolleyError } from "../../lib/errors.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
+import { currentScan } from "../task/task-progress.js";
 import { requireText } from "./file-signatures.js";
 
 /** Yields `[path, bytes]` for each file, reading each file on demand. */
 export function* wholeFiles(io: TaskIo, splits: readonly FileSplit[]): Generator<[path: string, bytes: Uint8Array]> {
+  currentScan().expect(splits.length);
   for (const split of splits) {
     io.checkCancelled();
     io.metrics.rowsRead++;
@@ -37,6 +39,7 @@ export function* fixedRecords(io: TaskIo, splits: readonly FileSplit[], length: 
 function* records(io: TaskIo, split: FileSplit, first: number, until: number, length: number): Generator<Uint8Array> {
   const start = first * length;
   let left = until - first;
+  currentScan().follow(() => 1 - left / (until - first));
   let record = new Uint8Array(length);
   let filled = 0;
   for (const chunk of io.readFile({ ...split, start, length: left * length })) {

@@ -1,0 +1,230 @@
+/**
+ * How far a task is. Each pipeline counts its rows in a `RowScan`, and its source says what share of the input they are. One
+ * scan at a time, the leader, writes to cells that the host reads from another thread. A task sends no message for this.
+ */
+
+import { RUNNING_TASK_IO } from "../../lib/task-warnings.js";
+
+/** The indices of the cells. */
+export const PROGRESS = {
+  /** The leader's count, of which `rowsRunning` are not finished yet. */
+  rows: 0,
+  rowsRunning: 1,
+  /** The rows and the share of the task's earlier inputs. The share is NaN if the size of the input is not known. */
+  rowsBefore: 2,
+  shareBefore: 3,
+  sharePerRow: 4,
+  /** The rows of asynchronous operators whose calls have failed, and those that had a stored result. */
+  rowsFailed: 5,
+  rowsReused: 6,
+  /** The host changes it many times a second, which spares a task from reading the clock for each row. */
+  tick: 7,
+} as const;
+export const PROGRESS_CELLS = 8;
+
+/** Returns the rows that a task has finished, and their share of its input if that is known. */
+export function readProgress(cells: Float64Array) {
+  const cell = (name: keyof typeof PROGRESS) => cells[PROGRESS[name]] as number;
+  const rows = Math.max(0, cell("rows") - cell("rowsRunning"));
+  const share = cell("shareBefore") + rows * cell("sharePerRow");
+  const rowsFailed = cell("rowsFailed");
+  const rowsReused = cell("rowsReused");
+  const rowsDone = Math.max(0, cell("rowsBefore") + rows - rowsFailed - rowsReused);
+  // A join can have many more rows than its input, which then says nothing about the rest.
+  return { rowsDone, rowsFailed, rowsReused, share: share >= 0 && share < 1.1 ? Math.min(1, share) : undefined };
+}
+
+export class TaskProgress {
+  readonly cells: Float64Array;
+  /** The pipelines that are running. Each has been started by one that is listed before it. */
+  readonly open: RowScan[] = [];
+  leader: RowScan | undefined;
+
+  constructor(cells: Float64Array = new Float64Array(PROGRESS_CELLS)) {
+    this.cells = cells.fill(0, 0, PROGRESS.tick);
+    cells[PROGRESS.shareBefore] = Number.NaN;
+  }
+
+  /** The innermost pipeline leads, because it reads the input. */
+  startScan(): RowScan {
+    const scan = new RowScan(this, this.open.at(-1));
+    this.open.push(scan);
+    scan.lead();
+    return scan;
+  }
+}
+
+/** Returns the scan of the innermost running pipeline, for its source. Outside a task, nothing reads the result. */
+export function currentScan(): RowScan {
+  const io = (globalThis as { [RUNNING_TASK_IO]?: { progress: TaskProgress } })[RUNNING_TASK_IO];
+  return io?.progress.open.at(-1) ?? new TaskProgress().startScan();
+}
+
+/** A part of an input, as shares of the whole. */
+interface Span {
+  readonly start: number;
+  readonly width: number;
+}
+
+const WHOLE: Span = { start: 0, width: 1 };
+const UNREAD_CELLS = new Float64Array(PROGRESS_CELLS);
+
+export class RowScan {
+  /** The rows that the pipeline has begun. */
+  rows = 0;
+  /** The stored bytes for each byte that the source has read from its current file, which may be compressed. */
+  storedPerByte = 1;
+  readonly #task: TaskProgress;
+  readonly #shared: Float64Array;
+  readonly #consumer: RowScan | undefined;
+  /** This scan's part of the task's input, and the current file's or partition's part of this scan's. */
+  readonly #span: Span;
+  #part = WHOLE;
+  #input: RowScan | undefined;
+  readonly #rowsBefore: number;
+  #rowsOfInputs = 0;
+  #cells: Float64Array = UNREAD_CELLS;
+  #seenTick: number;
+  /** The share at the end of the batches so far, and their rows. */
+  #shareRead = Number.NaN;
+  #rowsRead = 0;
+  #expectedRows = Number.NaN;
+  #position: (() => number) | undefined;
+  /** Set if rows do not finish one after the other. */
+  #finishedRows: number | undefined;
+  #hasEnded = false;
+
+  constructor(task: TaskProgress, consumer: RowScan | undefined) {
+    this.#task = task;
+    this.#shared = task.cells;
+    this.#seenTick = task.cells[PROGRESS.tick] as number;
+    this.#consumer = consumer;
+    this.#span = consumer === undefined ? WHOLE : within(consumer.#span, consumer.#part);
+    this.#rowsBefore = consumer === undefined ? 0 : consumer.#rowsBefore + consumer.#rowsOfInputs;
+    if (consumer !== undefined) consumer.#input = this;
+  }
+
+  /** Counts a row before its functions run. It must stay small enough for V8 to inline. */
+  next(): void {
+    this.rows++;
+    this.#cells[PROGRESS.rows] = this.rows;
+    if (this.#shared[PROGRESS.tick] !== this.#seenTick) this.#onTick();
+  }
+
+  /** Counts a whole batch, for a pipeline whose rows cannot take long. */
+  skip(rows: number): void {
+    this.rows += rows;
+    this.#cells[PROGRESS.rows] = this.rows;
+  }
+
+  /** Counts rows that finish in any order. From the first call on, only these are progress. */
+  finish(rows: number): void {
+    this.#finishedRows = (this.#finishedRows ?? 0) + rows;
+    // Of a chain of asynchronous operators, only the first counts.
+    if (!this.#followsAsyncInput) this.lead();
+  }
+
+  end(): void {
+    this.#task.open.splice(this.#task.open.lastIndexOf(this), 1);
+    this.#hasEnded = true;
+    this.#position = undefined;
+    if (!Number.isNaN(this.#expectedRows)) this.#expectedRows = this.rows;
+    if (this.#consumer !== undefined && this.#consumer.#part !== WHOLE) this.#consumer.#rowsOfInputs += this.rows;
+    if (this.#task.leader === this) this.lead();
+  }
+
+  // A source uses one of the following ways to say how large its input is.
+
+  /** The source has exactly this many rows. */
+  expect(rows: number): void {
+    this.#position = undefined;
+    this.#shareRead = Number.NaN;
+    this.#expectedRows = rows;
+    this.lead();
+  }
+
+  /** The next batch ends at this share of the current part. */
+  reach(share: number): void {
+    this.#shareRead = shareIn(this.#part, share);
+  }
+
+  /** The next batch has this many rows. */
+  startBatch(rows: number): void {
+    this.#rowsRead += rows;
+    if (this.#shareRead > 0) this.#expectedRows = this.#rowsRead / this.#shareRead;
+    this.lead();
+  }
+
+  /** `position` returns the share of the current part that the rows so far have come from. */
+  follow(position: () => number): void {
+    this.#position = position;
+    this.lead();
+  }
+
+  /** A native engine has done this share of the work, and has no rows to show yet. */
+  showShare(share: number): void {
+    this.lead();
+    this.#shared[PROGRESS.shareBefore] = shareIn(this.#span, share);
+  }
+
+  /** Yields files or partitions, and makes each the current part in its turn. */
+  *parts<T>(parts: readonly T[], sizeOf: (part: T) => number = () => 1): Generator<T> {
+    const total = parts.reduce((sum, part) => sum + sizeOf(part), 0) || 1;
+    let start = 0;
+    for (const part of parts) {
+      this.#part = { start, width: sizeOf(part) / total };
+      start += this.#part.width;
+      yield part;
+    }
+  }
+
+  /** The share of its input that the pipeline before this one has passed on, or NaN. */
+  get shareOfInput(): number {
+    const input = this.#input;
+    if (input === undefined) return Number.NaN;
+    if (input.#hasEnded) return 1;
+    const own = input.rows / input.#estimateRows();
+    return Number.isNaN(own) ? shareIn(input.#part, input.shareOfInput) : own;
+  }
+
+  /** Makes this scan the one that the host sees. */
+  lead(): void {
+    const { leader } = this.#task;
+    if (leader !== undefined) leader.#cells = UNREAD_CELLS;
+    this.#task.leader = this;
+    const cells = this.#shared;
+    const isSerial = this.#finishedRows === undefined;
+    if (isSerial) this.#cells = cells;
+    const expectedRows = this.#estimateRows();
+    cells[PROGRESS.rows] = this.#finishedRows ?? this.rows;
+    cells[PROGRESS.rowsRunning] = isSerial && !this.#hasEnded ? 1 : 0;
+    cells[PROGRESS.rowsBefore] = this.#rowsBefore;
+    cells[PROGRESS.shareBefore] = expectedRows > 0 ? this.#span.start : Number.NaN;
+    cells[PROGRESS.sharePerRow] = expectedRows > 0 ? this.#span.width / expectedRows : 0;
+  }
+
+  get #followsAsyncInput(): boolean {
+    const input = this.#input;
+    return input !== undefined && !input.#hasEnded && (input.#finishedRows !== undefined || input.#followsAsyncInput);
+  }
+
+  #estimateRows(): number {
+    const share = this.#position === undefined ? 0 : shareIn(this.#part, this.#position());
+    if (share > 0 && this.rows > 0) this.#expectedRows = this.rows / share;
+    return this.#expectedRows;
+  }
+
+  #onTick(): void {
+    this.#seenTick = this.#shared[PROGRESS.tick] as number;
+    const { leader = this } = this.#task;
+    if (leader === this || leader.#hasEnded) this.lead();
+  }
+}
+
+function shareIn({ start, width }: Span, share: number): number {
+  return start + width * Math.min(1, share);
+}
+
+function within(outer: Span, inner: Span): Span {
+  return { start: shareIn(outer, inner.start), width: outer.width * inner.width };
+}

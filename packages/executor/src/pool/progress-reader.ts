@@ -1,0 +1,23 @@
+import { PROGRESS, PROGRESS_CELLS, readProgress } from "@volley/engine/runtime/task/task-progress.js";
+import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
+
+/** The main thread's end of the cells in which a slot counts its rows. */
+export class ProgressReader {
+  readonly cells = new Float64Array(new SharedArrayBuffer(PROGRESS_CELLS * Float64Array.BYTES_PER_ELEMENT));
+  #last = { taskId: -1, firstSeenMs: 0, position: "", movedMs: 0 };
+
+  /** Lets the running task renew its estimate, and notes whether it has moved. */
+  tick(taskId: number, nowMs: number): void {
+    this.cells[PROGRESS.tick] = nowMs;
+    const position = `${this.cells[PROGRESS.rows]} ${readProgress(this.cells).share}`;
+    if (this.#last.taskId !== taskId) this.#last = { taskId, firstSeenMs: nowMs, position, movedMs: nowMs };
+    else if (this.#last.position !== position) this.#last = { ...this.#last, position, movedMs: nowMs };
+  }
+
+  /** Returns undefined for a task that has only just started, whose cells may still be those of the one before it. */
+  report(nowMs: number): TaskProgressReport | undefined {
+    const { taskId, firstSeenMs, movedMs } = this.#last;
+    if (nowMs === firstSeenMs) return undefined;
+    return { taskId, ...readProgress(this.cells), stalledMs: Math.round(nowMs - movedMs) };
+  }
+}
