@@ -90,7 +90,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(warnings).toEqual([]);
     const orZero = distribute === "auto" ? (tip: Amount) => tip ?? 0 : (tip: Amount) => tip || 0;
     for (let use = 0; use < 2; use++) rows.agg((c) => ({ v: F.avg(orZero(c.tip)) }));
-    expect(warnings).toEqual([expect.stringContaining("coalesce(column, value)")]);
+    await expect.poll(() => warnings).toEqual([expect.stringContaining("coalesce(column, value)")]);
   });
 
   it("refuses the other tests of a column", () => {
