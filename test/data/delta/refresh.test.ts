@@ -45,8 +45,8 @@ it("runs the recipe", async () => {
   onTestFinished(() => instance.closeSync());
   const reports: unknown[] = [];
   const strict = await strictContext();
-  async function run(lateMinutes = 15) {
-    const { silver, gold } = await runPipeline(strict, root, lateMinutes);
+  async function run(lateMinutes = 15, context = strict) {
+    const { silver, gold } = await runPipeline(context, root, lateMinutes);
     reports.push([silver.reason ?? silver.mode, gold.keys ?? gold.reason ?? gold.mode]);
     const files = readdirSync(`${root}/landing`).filter((name) => name !== "wrong-header.csv");
     const bronze = `select id::int as id, seq::int as seq, op, day::date as day, origin, try_cast(delay as int) as delay
@@ -71,7 +71,8 @@ it("runs the recipe", async () => {
       await run();
     }
     deliver(root, name, changes);
-    await run();
+    // That delivery replaces a file that has been read, which a strict context refuses.
+    await run(15, name === "new-day" ? vc : strict);
   }
   deliverAirports(root, "Golden Gate");
   await run();
