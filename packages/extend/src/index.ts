@@ -149,6 +149,7 @@ export {
   replaceThread,
   requireText,
   retryOutages,
+  rowMapper,
   separatorHint,
   showValue,
   singleByteDecoder,

@@ -10,11 +10,11 @@ import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-reg
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { hasDefaultCount } from "@volley/engine/lineage/default-count.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { count } from "@volley/engine/operators/actions/count.js";
-import { hasDefaultCount } from "@volley/engine/rdd/default-partitioner.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
 import type { LineageServices, RddServices } from "@volley/engine/rdd/rdd-context.js";

@@ -51,7 +51,9 @@ export async function saveRows(
   const plans = createSource(rdd.context, listPlans, (plan) => [plan], { name });
   try {
     const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined, isTable);
-    const staged = await mapBatchesAsync([rdd, plans], stage, { name }).collect({ signal: options.signal });
+    const staged = await mapBatchesAsync([rdd, plans], stage, { name, stealing: { serializesInput: true } }).collect({
+      signal: options.signal,
+    });
     const { connection, plan } = await (opening as Promise<OpenSave>);
     await commitRows(connection, plan, () => moveRows(connection, plan, staged), options, beforeInsert);
   } finally {

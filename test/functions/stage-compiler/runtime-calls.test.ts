@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { TaskRuns } from "@volley/engine/internal/runtime/modules/runs.js";
 import { TaskRuntime } from "@volley/engine/runtime/task-runtime.js";
 import { expect, it } from "vitest";
 
@@ -15,6 +16,7 @@ it("every member of the task runtime that an operator or the compiler emits exis
     () => [],
     {} as never,
     () => {},
+    new TaskRuns({} as never, []),
   ) as unknown as Record<string, object>;
   const uses = readdirSync(ENGINE, { recursive: true, encoding: "utf8" })
     .filter((file) => /^(operators|compiler)\b.*(?<!\.test)\.ts$/.test(file))

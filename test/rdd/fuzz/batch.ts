@@ -7,6 +7,7 @@ import { type Engine, inProcess, onMaster } from "./engines.ts";
 import { fuzz } from "./fuzz.ts";
 import { largeProgram, smallProgram } from "./generator/program.ts";
 import { script } from "./generator/scripts.ts";
+import { RandomThieves } from "./random-thieves.ts";
 import { rerun, startRerunCheck } from "./reruns.ts";
 import type { Batch, BatchMessage } from "./run.ts";
 import { startScriptCheck } from "./scripts.ts";
@@ -33,7 +34,7 @@ try {
 process.disconnect();
 
 function enginesFor(seed: number): Engine[] {
-  const engines = [...local];
+  const engines = [...local, inProcess(true, () => new RandomThieves(seed))];
   // A pass must not depend on another one having run.
   if (seed % 10 === 5) engines.push(withoutOne[Math.floor(seed / 10) % withoutOne.length]!);
   if (seed % every === 0) engines.push(...real);

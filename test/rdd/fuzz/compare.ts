@@ -42,6 +42,8 @@ export async function check(source: string, engines: readonly Engine[]): Promise
   for (const engine of engines) {
     const actual = await engine.run(program);
     reference ??= actual;
+    // The program has been told that its answer may be wrong.
+    if (actual.stealing?.hasWarnedOfState === true) continue;
     for (const name of actual.applied ?? []) applied.add(name);
     const found = plain.hasAnswer ? againstOracle(actual, expected, plain) : againstEngine(actual, reference, plain);
     if (found !== undefined) return { oracle, difference: { ...found, kind: `${engine.name}: ${found.kind}` } };
@@ -53,14 +55,14 @@ const codeOf = (error: Error | undefined) => (error as { code?: string } | undef
 
 function againstOracle(actual: EngineOutcome, expected: Outcome, plain: PlainRun): Difference | undefined {
   if (REJECTIONS.includes(codeOf(actual.error)) && (plain.mayReject || expected.error !== undefined)) return undefined;
-  const isTraceSpecified = expected.error === undefined || !plain.mayRunAhead;
+  const isTraceSpecified = expected.error === undefined || !(plain.mayRunAhead || actual.stealing);
   return compareOutcomes(actual, expected, plain) ?? (isTraceSpecified ? compareTraces(actual, plain) : undefined);
 }
 
 function againstEngine(actual: EngineOutcome, reference: EngineOutcome, plain: PlainRun): Difference | undefined {
   if (REJECTIONS.includes(codeOf(actual.error)) && reference.error !== undefined) return undefined;
   const found = compareOutcomes(actual, reference, plain);
-  if (found !== undefined || actual.error !== undefined) return found;
+  if (found !== undefined || actual.error !== undefined || actual.stealing?.hasRepeatedRows) return found;
   return compareLists("different side effects", actual.traces.flat().sort(), reference.traces.flat().sort());
 }
 
@@ -100,9 +102,11 @@ export function compareLists(
 }
 
 /** Every effect must happen as often as in the oracle and, within one segment and task, in the same order. */
-function compareTraces({ traces }: EngineOutcome, { tasks, tagToSegment }: PlainRun): Difference | undefined {
+function compareTraces({ traces, stealing }: EngineOutcome, { tasks, tagToSegment }: PlainRun): Difference | undefined {
   const all = tasks.flatMap((task) => [...task.traces.values()].flat());
   const found = compareLists("wrong side effects", traces.flat().sort(), all.sort());
+  // Slots compute their rows in any order, and warn if they have computed some twice.
+  if (stealing !== undefined) return stealing.hasRepeatedRows ? undefined : found;
   if (found !== undefined) return found;
   for (const segment of new Set<Segment>(tagToSegment.values())) {
     if (!segment.isOrdered) continue;

@@ -14,12 +14,14 @@ import { splitFiles } from "@volley/storage/listing/splits.js";
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import { VolleyContext } from "volley";
 import { type Environment, fileContents, generate, type Outcome, type Program, runActions } from "./program.ts";
+import type { RandomThieves } from "./random-thieves.ts";
 
 export interface EngineOutcome extends Outcome {
   /** The events that each thread has traced, in order. */
   readonly traces: string[][];
   /** The optimizations that were applied, if the engine can tell. */
   readonly applied?: readonly string[];
+  readonly stealing?: RandomThieves | undefined;
 }
 
 export interface Engine {
@@ -53,7 +55,7 @@ function traceInMemory(tag: string, value: unknown): unknown {
 registerValue("fuzz-trace", traceInMemory);
 
 /** Runs tasks in this thread, with real closure capture, planning and serialization. It is much faster than a cluster. */
-export function inProcess(optimize: OptimizeOption): Engine {
+export function inProcess(optimize: OptimizeOption, newThieves?: () => RandomThieves): Engine {
   const host = createCodeHost();
   const run = async (program: Program): Promise<EngineOutcome> => {
     const capture = (roots: readonly unknown[]) =>
@@ -76,6 +78,8 @@ export function inProcess(optimize: OptimizeOption): Engine {
         return envelope;
       },
     });
+    const thieves = newThieves?.();
+    vc.runWithThieves = thieves?.run;
     const { store } = vc;
     store.chunkBytes = 1000;
     store.list = (paths, { minPartitions }) =>
@@ -89,9 +93,9 @@ export function inProcess(optimize: OptimizeOption): Engine {
     };
     events = [];
     const outcome = await outcomeOf(program, { vc, generate, file, trace: traceInMemory });
-    return { ...outcome, traces: [events], applied: [...vc.applied] };
+    return { ...outcome, traces: [events], applied: [...vc.applied], stealing: thieves };
   };
-  return { name: `${modeName(optimize)} in process`, run };
+  return { name: `${modeName(optimize)} in process${newThieves ? " with stealing" : ""}`, run };
 }
 
 /** Appends each event to a file of the calling thread. */

@@ -18,7 +18,7 @@ it("the fixed seeds exercise every compiler pass", async () => {
   const missing = new Set<string>(OPTIMIZATION_NAMES);
   // These are choices of the block writer, the file readers and writers, and `volley/sql`, so no plan of an RDD reports them.
   const ofFiles = ["inlineDecoding", "mergeSmallPartitions", "zodCompiler"];
-  for (const name of ["stringDictionaries", "sharedSortKeys", ...ofFiles, "sqlChecks", "skewJoin"])
+  for (const name of ["stringDictionaries", "sharedSortKeys", ...ofFiles, "sqlChecks", "skewJoin", "workStealing"])
     missing.delete(name);
   for (let seed = 1; seed <= 200 && missing.size > 0; seed++)
     for (const name of (await fuzz(seed, smallProgram, IN_PROCESS.slice(1), { shrinks: false })).applied ?? [])

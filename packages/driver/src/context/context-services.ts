@@ -102,6 +102,7 @@ export class ContextServices implements RddServices, DriverOwner {
     const events = new LibraryEvents(driver);
     const scope = new JobScope(events);
     const planner = new JobPlanner({
+      isInStream: () => events.isInStream,
       metadata,
       stored,
       optimizations,

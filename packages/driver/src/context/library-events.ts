@@ -13,7 +13,7 @@ const TEXT_LENGTH_MAX = 20_000;
 const forLog = (text: string) => maskSecrets(text.slice(0, TEXT_LENGTH_MAX));
 
 export class LibraryEvents implements EventServices {
-  readonly #current = new AsyncLocalStorage<number>();
+  readonly #current = new AsyncLocalStorage<{ computationId: number; isInStream: boolean }>();
   readonly #driver: Pick<Driver, "post" | "warn" | "observers">;
   #count = 0;
 
@@ -23,7 +23,11 @@ export class LibraryEvents implements EventServices {
 
   /** The innermost computation of the async context. */
   get computationId(): number | undefined {
-    return this.#current.getStore();
+    return this.#current.getStore()?.computationId;
+  }
+
+  get isInStream(): boolean {
+    return this.#current.getStore()?.isInStream === true;
   }
 
   postEvent(event: LibraryEvent): void {
@@ -44,7 +48,12 @@ export class LibraryEvents implements EventServices {
     const described = { library, name, site: String(site), text: text && forLog(text) };
     this.#driver.post({ kind: "computationStart", computationId, parentId: this.computationId, ...described });
     try {
-      const result = await this.#current.run(computationId, body, this.#driver.observers.recordsDetails);
+      const isInStream = this.isInStream || library === "streaming";
+      const result = await this.#current.run(
+        { computationId, isInStream },
+        body,
+        this.#driver.observers.recordsDetails,
+      );
       this.#driver.post({ kind: "computationEnd", computationId, outcome: "succeeded" });
       return result;
     } catch (error) {

@@ -19,6 +19,8 @@ interface PlannerParts {
   readonly optimizations: Optimizations;
   /** Whether stages list their operators, for the web UI. */
   readonly listsOperators: boolean;
+  /** Whether the job belongs to a streaming query, whose functions see the rows of a partition in order. */
+  readonly isInStream: () => boolean;
 }
 
 export class JobPlanner {
@@ -86,7 +88,11 @@ export class JobPlanner {
       scopeOfShuffle: (exchange) => (stored.records.of(exchange).origin?.capture ?? capture).scopeOf(exchange),
       plannedStage: (exchange) => stored.records.of(exchange).mapStage?.stage,
       captureLate: (values) => capture.roots.addLate(values),
-      compiler: { optimizations, capture: (owner, index) => capture.findOrCapture(owner, index) },
+      compiler: {
+        optimizations,
+        stealing: this.#parts.isInStream() ? "never" : "allowed",
+        capture: (owner, index) => capture.findOrCapture(owner, index),
+      },
     };
   }
 }

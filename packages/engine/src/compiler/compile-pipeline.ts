@@ -18,7 +18,8 @@ import { assert } from "../lib/assert.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
 import { SCAN } from "./emit/expressions.js";
-import { type BindingRef, FunctionBuilder, type InputRef, POOL, ROW_SCAN } from "./emit/function-builder.js";
+import { type BindingRef, FunctionBuilder, type InputRef, POOL, ROW_RUN, ROW_SCAN } from "./emit/function-builder.js";
+import { emitOffer, emitOutputs, shapedLike } from "./emit/offers.js";
 import { OperatorEmitter, type Scanner } from "./emit/operator-emitter.js";
 import {
   type EndFragments,
@@ -26,30 +27,35 @@ import {
   writeBlock,
   yieldCachedPairBatches,
   yieldChunks,
+  yieldNothing,
   yieldPairBatches,
   yieldRows,
 } from "./emit/pipeline-ends.js";
 import { emitBatchScan, emitTextScan, type ScanVersions } from "./emit/scans.js";
 import { emitSteps, newVariable } from "./emit/steps.js";
 import { PipelineStepBuilder } from "./ir/builder.js";
-import { type Expression, tuple } from "./ir/expression.js";
+import { constant, type Expression, tuple, type Variable } from "./ir/expression.js";
 import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
 import type { RowFragments, Sink } from "./operator.js";
 import { bindingsOf, operatorOf, repeatedPartOf } from "./operator-registry.js";
 import { runPasses } from "./passes/passes.js";
+import { type Run, runOf } from "./row-run.js";
 
 export interface PipelineHead {
   /**
    * `operator` runs the node's own code, `cached` reads its cached block, and `continued` reads the rows of a
-   * pipeline that was split because it grew too long, or at an RDD that the action repeats.
+   * pipeline that was split because it grew too long, or at an RDD that the action repeats. `chunk` reads rows that a
+   * task has offered.
    */
-  readonly kind: "operator" | "cached" | "continued";
+  readonly kind: "operator" | "cached" | "continued" | "chunk";
   readonly node: RddNode;
 }
 
 export type PipelineEnd =
   /** Yields rows to another pipeline. */
   | { readonly kind: "rows" }
+  /** Yields the outputs of offered rows. With a sink, it runs the steps of that, and yields undefined for each row. */
+  | { readonly kind: "chunk"; readonly sink: Sink | undefined }
   /** Yields batches of pairs to `consumer`. */
   | { readonly kind: "pairs"; readonly consumer: RddNode }
   /** Writes the block that becomes the cached partition of `node`. */
@@ -64,6 +70,8 @@ export interface PipelineRequest {
   readonly chain: readonly RddNode[];
   readonly end: PipelineEnd;
   readonly isAsync: boolean;
+  /** Whether other slots may steal the rows of its run. */
+  readonly offersRows?: boolean;
 }
 
 export interface CompilerOptions {
@@ -81,6 +89,8 @@ export interface CompiledPipeline {
   readonly passes: readonly OptimizationName[];
   /** The first operator that constructs a typed array for each row, unless such arrays are pooled. */
   readonly allocates: Owner | undefined;
+  /** Whether the end only reads or serializes its rows. */
+  readonly serializesRows: boolean;
 }
 
 export function compilePipeline(request: PipelineRequest, options: CompilerOptions): CompiledPipeline {
@@ -91,7 +101,11 @@ export function compilePipeline(request: PipelineRequest, options: CompilerOptio
 export function ownerOfEnd(end: PipelineEnd): Owner | undefined {
   if (end.kind === "rows") return undefined;
   if (end.kind === "pairs") return end.consumer;
-  return end.kind === "sink" ? end.sink : end.node;
+  return end.kind === "sink" || end.kind === "chunk" ? end.sink : end.node;
+}
+
+export function runOfPipeline({ head, chain, end }: PipelineRequest, { describe }: CompilerOptions): Run | undefined {
+  return runOf(head.kind === "operator" ? head.node : undefined, chain, "sink" in end ? end.sink : undefined, describe);
 }
 
 class PipelineCompiler {
@@ -100,6 +114,10 @@ class PipelineCompiler {
   readonly #fn: FunctionBuilder;
   readonly #endOwner: Owner;
   readonly #fired = new Set<OptimizationName>();
+  readonly #run: Run | undefined;
+  /** What the fused loop passes to the sink. */
+  #output: Expression = constant(undefined);
+  #serializesRows = false;
   #isFold = false;
   /** The code of the operators in the chain that write their own. */
   readonly #customSteps = new Map<RddNode, RowFragments>();
@@ -110,6 +128,7 @@ class PipelineCompiler {
     const analyzed = options.optimizations.has("copyElision") ? options.describe : () => UNKNOWN;
     this.#fn = new FunctionBuilder(request.isAsync, options.optimizations.has("stringDictionaries"), analyzed);
     this.#endOwner = ownerOfEnd(request.end) ?? request.head.node;
+    this.#run = runOfPipeline(request, options);
   }
 
   compile(): CompiledPipeline {
@@ -124,7 +143,15 @@ class PipelineCompiler {
       bindings.some((it) => !it.late && isRewritten(describe(it.owner, it.index)))
     )
       this.#fired.add("spreadRewrite");
-    return { source, bindings, inputs, sites, passes: [...this.#fired], allocates: this.#allocatingOperator() };
+    return {
+      source,
+      bindings,
+      inputs,
+      sites,
+      passes: [...this.#fired],
+      allocates: this.#allocatingOperator(),
+      serializesRows: this.#serializesRows,
+    };
   }
 
   /** Compiles a pipeline whose head already has the rows in the form that the end needs. */
@@ -151,6 +178,7 @@ class PipelineCompiler {
       head.kind === "cached" || (head.kind === "operator" && operatorOf(head.node).mayRunAhead === true);
     const isChunked = end.kind === "rows" && chain.length === 0 && !isAsync && mayRunAhead;
     const sink = this.#emitEnd(isChunked);
+    this.#serializesRows = sink.use?.kind === "unused" || this.#run?.sink !== undefined;
     this.#isFold = sink.releasesArrays !== undefined;
     for (const node of chain) {
       const operator = operatorOf(node);
@@ -159,14 +187,15 @@ class PipelineCompiler {
     }
     const count = sink.rowCount !== undefined && chain.length === 0 ? this.#knownRowCount() : undefined;
     if (count === undefined) this.#fn.counting = this.#counting(isChunked);
-    if (count === undefined) this.#emitHead(sink);
+    if (count === undefined) this.#emitRun(sink);
     else sink.rowCount?.(count);
-    const source = this.#fn.finish(end.kind === "rows" || end.kind === "pairs", () => sink.end?.());
+    const source = this.#fn.finish(yields(end), () => sink.end?.());
     return isChunked ? flattenChunks(source) : source;
   }
 
   #counting(isChunked: boolean): FunctionBuilder["counting"] {
-    const { head } = this.#request;
+    const { head, end } = this.#request;
+    if (end.kind === "chunk") return "none";
     const operator = operatorOf(head.node);
     if (isChunked || (head.kind === "operator" && operator.shape === "partition" && operator.countsRows === true))
       return "runtime";
@@ -179,6 +208,8 @@ class PipelineCompiler {
     switch (end.kind) {
       case "rows":
         return isChunked ? yieldChunks(e) : yieldRows(e);
+      case "chunk":
+        return end.sink === undefined ? yieldRows(e) : yieldNothing(e, end.sink.operator.emit(e));
       case "pairs":
         return yieldPairBatches(e);
       case "fill":
@@ -200,6 +231,60 @@ class PipelineCompiler {
     const operator = operatorOf(head.node);
     if (head.kind === "cached") return isAsync ? undefined : `t.blocks.cachedCount(${e.cached()})`;
     return head.kind === "operator" && operator.shape === "source" ? operator.emitCount?.(e) : undefined;
+  }
+
+  /** Writes the loop, with the start and the end of the run if there is one. */
+  #emitRun(sink: EndFragments): void {
+    const fn = this.#fn;
+    const { end, offersRows } = this.#request;
+    const run = this.#run;
+    if (run === undefined) return this.#emitHead(sink);
+    fn.runOwners = run.owners;
+    fn.w.line(`const ${ROW_RUN} = ${end.kind === "chunk" ? "p.chunk.run" : "t.runs.start(p.stealing)"};`);
+    if (end.kind === "chunk") fn.runInput = () => "p.chunk.rows";
+    if (offersRows !== true) return this.#emitHead(sink);
+    const emitOutput = (output: Variable) => this.#emitOutput(output, sink);
+    const { calls } = run;
+    if (calls === undefined) {
+      this.#emitHead(sink);
+      return emitOutputs(fn, "for", `${ROW_RUN}.finish()`, emitOutput);
+    }
+    fn.runInput = (open) => `${ROW_RUN}.until(${open()})`;
+    const emitLoops = () => {
+      this.#emitHead(sink);
+      emitOutputs(fn, "for await", `${ROW_RUN}.rest(${ROW_SCAN})`, (output) => {
+        emitOutput(output);
+        fn.w.line(fn.site(calls));
+      });
+    };
+    fn.w.block("try", emitLoops, `} finally { await ${ROW_RUN}.closeSource(); }`);
+  }
+
+  /** Writes the sink's code for an output of an offered row. */
+  #emitOutput(output: Variable, sink: EndFragments): void {
+    if (this.#run?.sink !== undefined) return sink.row(output);
+    const steps: Step[] = [];
+    const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
+    const lowered = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), output) ?? output;
+    emitSteps(this.#fn, steps, () => sink.row(shapedLike(this.#output, lowered)));
+  }
+
+  /** Writes the steps and the sink for one row. The run begins after the last operator that writes its own code. */
+  #emitSteps({ scan, steps, output }: Pipeline, scanned: Expression, sink: EndFragments): void {
+    const fn = this.#fn;
+    const start = steps.findLastIndex(({ kind }) => kind === "custom") + 1;
+    const before = steps[start - 1];
+    const emitRun = () => emitSteps(fn, steps.slice(start), () => sink.row(output));
+    emitSteps(fn, steps.slice(0, start), () => {
+      // An asynchronous operator begins its rows itself, and a scan of words has replaced the functions.
+      if (this.#run === undefined || this.#run.calls !== undefined || scan.kind === "words") return emitRun();
+      if (this.#request.offersRows !== true) {
+        fn.w.line(`${ROW_RUN}.begin();`);
+        return emitRun();
+      }
+      const first: Expression = scan.kind === "fields" ? { kind: "line" } : scanned;
+      emitOffer(fn, before?.kind === "custom" ? before.result : first, (it) => this.#emitOutput(it, sink), emitRun);
+    });
   }
 
   #emitHead(sink: EndFragments): void {
@@ -228,6 +313,7 @@ class PipelineCompiler {
     const e = new OperatorEmitter(fn, head.node, scanner);
     const operator = operatorOf(head.node);
     if (head.kind === "cached") e.scanBatches(cachedBatches(e));
+    else if (head.kind === "chunk") e.iterate("p.chunk.rows", next);
     else if (head.kind === "continued") e.iterate(e.input(0), next);
     else if (operator.shape === "exchange") operator.emitRead(e, next);
     else {
@@ -243,13 +329,14 @@ class PipelineCompiler {
     const fn = this.#fn;
     fn.pooledSources ??= optimized.pooledSources;
     const hasBatches = scan.kind === "custom" ? scan.isRange : scan.kind !== "records";
-    const emitRow = ({ steps, output }: Pipeline) => {
+    this.#output = optimized.output;
+    const emitRow = (pipeline: Pipeline) => {
       if (fn.counting === "rows" || (fn.counting === "batches" && !hasBatches)) fn.w.line(`${ROW_SCAN}.next();`);
       if (optimized.pooledSources !== undefined) {
         if (scan.kind === "batches") fn.beforeRows.add(`${POOL}.check(t.batches.holdsPlainData(${SCAN.batch}));`);
         fn.w.line(sink.releasesArrays!(POOL));
       }
-      emitSteps(fn, steps, () => sink.row(output));
+      this.#emitSteps(pipeline, row, sink);
     };
     return { original, optimized, emitRow };
   }
@@ -271,13 +358,16 @@ class PipelineCompiler {
     const bindings = () => this.#knownBindings();
     const isPure = () => bindings()?.some(hasSideEffects) === false;
     const outputUse = sink.use ?? ESCAPES;
-    return { scan, steps, output, outputUse, sinkCapabilities: sink.capabilities ?? [], isPure, bindings };
+    // A stolen row has no columns to copy, so the bytes of a map output would depend on which rows were stolen.
+    const isStolenOften = this.#request.offersRows === true && !isPure();
+    const sinkCapabilities = (sink.capabilities ?? []).filter((name) => !(isStolenOften && name === "copiesValues"));
+    return { scan, steps, output, outputUse, sinkCapabilities, isPure, bindings };
   }
 
   #knownBindings(): ValueInfo[] | undefined {
     const { chain, end } = this.#request;
     // A consumer runs between the rows, and nothing is known about it or about an operator's own code.
-    if (end.kind === "rows" || end.kind === "pairs" || this.#customSteps.size > 0) return undefined;
+    if (yields(end) || this.#customSteps.size > 0) return undefined;
     const owners = end.kind === "fill" ? chain : [...chain, this.#endOwner];
     return owners.flatMap((owner) => this.#describe(owner));
   }
@@ -292,6 +382,10 @@ class PipelineCompiler {
     const owners = end.kind === "sink" && this.#isFold ? [...chain, end.sink] : chain;
     return owners.find((owner) => this.#describe(owner).some((value) => constructsTypedArrays(value, hasPool)));
   }
+}
+
+function yields({ kind }: PipelineEnd): boolean {
+  return kind === "rows" || kind === "pairs" || kind === "chunk";
 }
 
 function withCopies(ir: PipelineStepBuilder, node: RddNode, row: Expression): Expression {

@@ -116,6 +116,8 @@ export interface PartitionOperator<P> extends Producer<P> {
   readonly barrier?: boolean;
   /** @internal Whether its runtime counts the progress of its input rows, instead of the pipeline counting its outputs. */
   readonly countsRows?: boolean;
+  /** @internal Whether it makes one independent call for each row, and so can start a run. It then reads `e.runInput()`. */
+  callsEachRow?(params: P): boolean;
   /** Whether several of its partitions read the same partition of a parent. Accumulators count that partition once. */
   readonly rereadsPartitions?: boolean;
   emit(e: OperatorEmitter<P>, next: EmitNext): void;
@@ -145,6 +147,10 @@ export interface SinkOperator<P> {
   readonly shape: "sink";
   /** Whether the result is a block of all rows in the cache's format, so that a stored block can be returned as is. */
   readonly returnsRows?: boolean;
+  /** Whether it uses nothing of what its `lower` returns, so that another slot can run those steps too. */
+  readonly dropsRows?: boolean;
+  /** Whether it may stop before the last row, so that no row may be computed ahead. */
+  readonly stopsEarly?: boolean;
   bindings?(params: P): readonly unknown[];
   /** Returns the parameters that `emit` depends on (all by default). */
   codeParams?(params: P): unknown;

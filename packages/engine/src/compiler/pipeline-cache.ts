@@ -33,13 +33,13 @@ let nextId = 0;
 
 /** Returns the same as `compilePipeline`. */
 export function compileCached(request: PipelineRequest, options: CompilerOptions): CompiledPipeline {
-  const { head, chain, end, isAsync } = request;
+  const { head, chain, end, isAsync, offersRows } = request;
   const owners = [head.node, ...chain, ownerOfEnd(end) ?? head.node];
   // The functions of a cached node are not part of the pipeline that reads its block.
   const ownerKeys = owners.map((owner) =>
     owner === head.node && head.kind !== "operator" ? "" : keyOfOwner(owner, options),
   );
-  const key = [head.kind, end.kind, isAsync, [...options.optimizations], ...ownerKeys].join("\n");
+  const key = [head.kind, end.kind, isAsync, offersRows, [...options.optimizations], ...ownerKeys].join("\n");
   let entry = cache.get(key);
   if (entry === undefined) {
     if (cache.size >= CACHED_MAX) cache.clear();
@@ -52,8 +52,7 @@ export function compileCached(request: PipelineRequest, options: CompilerOptions
 /** Replaces each operator with its position in `owners`. */
 function detach(compiled: CompiledPipeline, owners: readonly Owner[]): (owners: readonly Owner[]) => CompiledPipeline {
   return attach(
-    compiled.source,
-    compiled.passes,
+    { source: compiled.source, passes: compiled.passes, serializesRows: compiled.serializesRows },
     compiled.bindings.map(({ owner, ...ref }) => ({ ...ref, at: owners.indexOf(owner) })),
     compiled.inputs.map(({ node, what }) => ({ what, at: owners.indexOf(node) })),
     compiled.sites.map((owner) => owners.indexOf(owner)),
@@ -63,16 +62,14 @@ function detach(compiled: CompiledPipeline, owners: readonly Owner[]): (owners: 
 
 /** A separate function, so that the returned closure cannot capture the operators in `detach`. */
 function attach(
-  source: string,
-  passes: CompiledPipeline["passes"],
+  facts: Pick<CompiledPipeline, "source" | "passes" | "serializesRows">,
   bindings: readonly { at: number; index: number; late: boolean }[],
   inputs: readonly { at: number; what: CompiledPipeline["inputs"][number]["what"] }[],
   sites: readonly number[],
   allocates: number,
 ): (owners: readonly Owner[]) => CompiledPipeline {
   return (owners) => ({
-    source,
-    passes,
+    ...facts,
     bindings: bindings.map(({ at, index, late }) => ({ owner: owners[at]!, index, late })),
     inputs: inputs.map(({ at, what }) => ({ node: owners[at] as RddNode, what })),
     sites: sites.map((at) => owners[at]!),

@@ -15,6 +15,7 @@ export const OPTIMIZATION_NAMES = [
   "skewJoin",
   "mergeSmallPartitions",
   "zodCompiler",
+  "workStealing",
 ] as const;
 
 export type OptimizationName = (typeof OPTIMIZATION_NAMES)[number];

@@ -102,7 +102,7 @@ function planStage(
   const barriers = nodes.filter((node) => isBarrier(node) && metadata.checkpoint(node) === undefined);
   for (const node of barriers) requireAllTasks(node, partitions.length, metadata);
   const planner = new StagePlanner(root, request.scope, end, metadata, partitions, request.compiler);
-  const { sources, pipelines, bindings, sites, passes, allocatingSite } = planner.takeResult();
+  const { sources, pipelines, bindings, sites, passes, allocatingSite, allowsStealing } = planner.takeResult();
   return Object.freeze({
     stageId: request.nextStageId(),
     name: site.toString(),
@@ -112,6 +112,7 @@ function planStage(
       pipelines,
       bindings: resolveBindings(request, bindings),
       shuffleId: shuffle.shuffleId,
+      ...(allowsStealing && { sharesRowFunctions: true }),
     },
     ...shuffle,
     parentShuffleIds: nodes

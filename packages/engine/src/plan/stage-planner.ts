@@ -8,7 +8,12 @@
  * When changing this file, do not recurse over nodes, and keep the cost of a walk linear in the pipeline's length.
  */
 
-import type { PipelineEnd, PipelineHead } from "../compiler/compile-pipeline.js";
+import {
+  type CompiledPipeline,
+  type PipelineEnd,
+  type PipelineHead,
+  runOfPipeline,
+} from "../compiler/compile-pipeline.js";
 import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
 import type { Owner } from "../compiler/ir/pipeline.js";
 import { narrowParents, stageNodes } from "../compiler/lineage-traversal.js";
@@ -16,14 +21,23 @@ import type { AliasOperator, PartitionOperator } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
 import { compileCached } from "../compiler/pipeline-cache.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
+import type { Run } from "../compiler/row-run.js";
 import { assert } from "../lib/assert.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
-import type { PipelineSpec, TaskInput } from "../runtime/task/task-spec.js";
+import type { PipelineSpec, StealingSpec, TaskInput } from "../runtime/task/task-spec.js";
 import { type BlockId, blockName } from "../wire/block-id.js";
 import type { BindingLocation, BindingScope, CapturedBinding } from "./binding-scope.js";
 import type { PlannedTask } from "./planned-job.js";
+import {
+  hasChosenCount,
+  isSerial,
+  offerableRowsOf,
+  type Reader,
+  readerOf,
+  type StealingMode,
+} from "./stealing-rules.js";
 import { UnionLeaves } from "./union-leaves.js";
 
 /**
@@ -37,6 +51,8 @@ interface Walk {
   readonly head: PipelineHead;
   readonly chain: readonly RddNode[];
   readonly key: string;
+  /** The node whose checkpoint the head reads. */
+  readonly checkpointed: RddNode | undefined;
   /** The partition and the scope of each node of the walk. A cached head has the scope of its consumer. */
   readonly positions: ReadonlyMap<Owner, Position>;
 }
@@ -61,6 +77,7 @@ export type StageBinding =
 
 export interface StageCompiler {
   readonly optimizations: Optimizations;
+  readonly stealing: StealingMode;
   /** Returns a binding that its scope lacks, such as one of the sink of a sampling job. */
   capture(owner: Owner, index: number): CapturedBinding;
 }
@@ -70,6 +87,8 @@ interface PipelineRequest extends Position {
   readonly node: RddNode;
   /** "root" is the stage's own output. "fill" computes a block for the node's cache, so it skips the cache lookup. */
   readonly end: "root" | (PipelineEnd & { readonly kind: "rows" | "fill" | "pairs" });
+  /** How the rows are read, as far as work stealing is concerned. */
+  readonly reader: Reader;
 }
 
 export interface StagePipelines {
@@ -79,6 +98,7 @@ export interface StagePipelines {
   /** The optimizations that changed each pipeline. */
   readonly passes: readonly (readonly OptimizationName[])[];
   readonly allocatingSite: string | undefined;
+  readonly allowsStealing: boolean;
   /** Call site of each user function; undefined: the action's. */
   readonly sites: readonly (CallSite | undefined)[];
 }
@@ -93,6 +113,7 @@ export class StagePlanner {
   #compiler: StageCompiler | undefined;
   #allocatingSite: string | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
+  readonly #allowsStealing: boolean;
   readonly #async: ReadonlySet<RddNode>;
   /** These nodes end a pipeline, so that a task can tell their updates of accumulators from those of their consumers. */
   readonly #repeated: ReadonlySet<RddNode>;
@@ -122,6 +143,9 @@ export class StagePlanner {
     this.#metadata = withCurrentCheckpoints(metadata, nodes);
     this.#async = asyncNodes(nodes, replaced);
     this.#repeated = new Set(nodes.filter((node) => scope.isRepeated(node)));
+    const stopsEarly = end.kind === "sink" && end.sink.operator.stopsEarly === true;
+    const isOn = compiler.stealing !== "never" && compiler.optimizations.has("workStealing");
+    this.#allowsStealing = isOn && !stopsEarly && !nodes.some(isSerial);
     const uniform = nodes.every((node) => operatorOf(node).shape !== "alias");
     for (const partition of uniform ? partitions.slice(0, 1) : partitions) this.task(partition);
     this.#end = undefined;
@@ -140,6 +164,7 @@ export class StagePlanner {
       sites: this.#sites,
       passes: this.#passes,
       allocatingSite: this.#allocatingSite,
+      allowsStealing: this.#allowsStealing,
     };
   }
 
@@ -150,7 +175,7 @@ export class StagePlanner {
     const cachedBlocks: string[] = [];
     const queue: { request: PipelineRequest; at: number }[] = [];
     const enter = (request: PipelineRequest): number => {
-      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}`;
+      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}:${request.reader}`;
       const known = entries.get(key);
       if (known !== undefined) return known;
       const at = table.push({ kind: "list", items: [] }) - 1;
@@ -159,7 +184,7 @@ export class StagePlanner {
       return at;
     };
     const cached = (block: BlockId) => cachedBlocks.push(blockName(block));
-    const last: PipelineRequest = { node: this.#root, partition, scope: this.#scope, end: "root" };
+    const last: PipelineRequest = { node: this.#root, partition, scope: this.#scope, end: "root", reader: "observes" };
     const root = this.#resolvePipeline(last, table, enter, cached);
     for (let next = 0; next < queue.length; next++) {
       const { request, at } = queue[next]!;
@@ -179,10 +204,11 @@ export class StagePlanner {
   ) {
     const walk = this.#walk(request);
     const pipeline = this.#pipeline(walk, request);
+    const reader = walk.chain.length > 0 && request.reader === "serializes" ? "observes" : request.reader;
     const inputs = this.#inputRefs[pipeline]!.map(({ node, what }) => {
       const position = walk.positions.get(node);
       assert(position !== undefined, "every input belongs to a node on the walk");
-      return this.#input(node, what, position, walk.head, table, enter, cached);
+      return this.#input(node, what, { ...position, reader }, walk.head, table, enter, cached);
     });
     return { pipeline, inputs };
   }
@@ -206,24 +232,32 @@ export class StagePlanner {
     return this.#blockVersion(scope, node) !== undefined;
   }
 
-  #walk({ node: last, partition: wanted, scope: outer, end }: PipelineRequest): Walk {
+  #walk({ node: last, partition: wanted, scope: outer, end, reader }: PipelineRequest): Walk {
     const metadata = this.#metadata;
     const chain: RddNode[] = [];
     const positions = new Map<Owner, Position>();
-    let pathKey = `${endKey(end)}|${last.id} in ${this.#stateOf(outer).id}`;
+    let pathKey = `${endKey(end)} ${reader}|${last.id} in ${this.#stateOf(outer).id}`;
     let node = last;
     let partition = wanted;
     let scope = outer;
     let aliased = false;
+    let checkpointed: RddNode | undefined;
     const finish = (kind: PipelineHead["kind"]): Walk => {
       positions.set(node, { partition, scope });
-      return { head: { kind, node }, chain: chain.reverse(), key: `${pathKey}|${kind}|${node.id}`, positions };
+      return {
+        head: { kind, node },
+        chain: chain.reverse(),
+        key: `${pathKey}|${kind}|${node.id}`,
+        positions,
+        checkpointed,
+      };
     };
     for (;;) {
       const isFilled = node === last && end !== "root" && end.kind === "fill";
       if (!isFilled && this.#readsBlocks(scope, node)) return finish("cached");
       const checkpoint = metadata.checkpoint(node);
       if (checkpoint !== undefined) {
+        checkpointed = node;
         node = checkpoint;
         scope = this.#scope;
         pathKey += "|c";
@@ -277,10 +311,12 @@ export class StagePlanner {
     const end = request.end === "root" ? this.#end : request.end;
     const captured = (owner: Owner, index: number) =>
       (walk.positions.get(owner) ?? request).scope.find(owner, index) ?? compiler.capture(owner, index);
-    const compiled = compileCached(
-      { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(request.node) },
-      { optimizations: compiler.optimizations, describe: (owner, index) => captured(owner, index).info },
-    );
+    const describe = (owner: Owner, index: number) => captured(owner, index).info;
+    const options = { optimizations: compiler.optimizations, describe };
+    const own = { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(request.node) };
+    const run = this.#allowsStealing && request.reader !== undefined ? runOfPipeline(own, options) : undefined;
+    const inputs = run && this.#offerableRows(run, walk, compiler.stealing);
+    const compiled = compileCached({ ...own, offersRows: inputs !== undefined }, options);
     const bindingOf = ({ owner, index, late }: BindingRef): StageBinding =>
       late && "inputs" in owner ? { node: owner, lateIndex: index } : { location: captured(owner, index).location };
     // Any other pipeline hands its rows to a consumer as they are, and so must create them from the consumer's classes.
@@ -288,20 +324,48 @@ export class StagePlanner {
     const classes = isSerialized
       ? request.scope.classEnvelopeIds.map((id) => this.#binding({ location: [id, 0] }))
       : [];
-    this.#passes.push(compiled.passes);
     const { allocates } = compiled;
     if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
+    const isObserved = request.reader === "observes" && (!compiled.serializesRows || end.kind === "pairs");
+    const stealing = inputs && { stealing: { pipeline: index + 1, inputs, isObserved } };
+    this.#add(compiled, bindingOf, { ...(classes.length > 0 && { classes }), ...stealing });
+    if (run !== undefined && stealing !== undefined) {
+      const isAsync = run.calls !== undefined;
+      const head: PipelineHead = isAsync ? walk.head : { kind: "chunk", node: walk.head.node };
+      const ofChunk = { head, chain: run.chain, end: { kind: "chunk", sink: run.sink }, isAsync } as const;
+      this.#add(compileCached(ofChunk, options), bindingOf, {});
+    }
+    this.#pipelineIndex.set(walk.key, index);
+    return index;
+  }
+
+  #offerableRows({ calls, chain }: Run, walk: Walk, mode: StealingMode): StealingSpec["inputs"] | undefined {
+    const { node: head } = walk.head;
+    if (mode !== "always" && hasChosenCount(walk.checkpointed ?? head)) return undefined;
+    const { scope } = walk.positions.get(head) as Position;
+    const input = calls?.inputs[0] ?? walk.chain.at(-chain.length - 1) ?? head;
+    const isStored = (node: RddNode) =>
+      (node !== head || walk.head.kind === "cached") &&
+      !walk.chain.includes(node) &&
+      (scope.blockVersion(node) !== undefined || this.#metadata.checkpoint(node) !== undefined);
+    return offerableRowsOf(input, isStored);
+  }
+
+  #add(
+    compiled: CompiledPipeline,
+    bindingOf: (ref: BindingRef) => StageBinding,
+    rest: Pick<PipelineSpec, "classes" | "stealing">,
+  ): void {
+    this.#passes.push(rest.stealing === undefined ? compiled.passes : [...compiled.passes, "workStealing"]);
     this.#pipelines.push({
       source: this.#source(compiled.source),
       bindings: compiled.bindings.map((ref) => this.#binding(bindingOf(ref))),
       firstSite: this.#sites.length,
-      ...(classes.length > 0 && { classes }),
+      ...rest,
     });
     for (const owner of compiled.sites) this.#sites.push("site" in owner ? owner.site : undefined);
     this.#inputRefs.push(compiled.inputs);
-    this.#pipelineIndex.set(walk.key, index);
-    return index;
   }
 
   #source(source: string): number {
@@ -326,15 +390,17 @@ export class StagePlanner {
   #input(
     node: RddNode,
     what: InputRef["what"],
-    { partition, scope }: Position,
+    { partition, scope, reader: ownReader }: Position & { readonly reader: Reader },
     head: PipelineHead,
     table: TaskInput[],
     enter: (request: PipelineRequest) => number,
     cached: (block: BlockId) => void,
   ): number {
     const add = (input: TaskInput) => table.push(input) - 1;
+    const isContinued = head.kind === "continued" && head.node === node;
+    const reader = isContinued ? ownReader : readerOf(node, ownReader);
     const rows = (of: RddNode, at: number, end: PipelineRequest["end"] = { kind: "rows" }) =>
-      enter({ node: of, partition: at, scope, end });
+      enter({ node: of, partition: at, scope, end, reader });
     switch (what.kind) {
       case "partition":
         return add({ kind: "partition", partition });
@@ -347,21 +413,28 @@ export class StagePlanner {
           block,
           // Use the live level, so that tasks that start after an unpersist cache nothing.
           level: scope.cacheLevel(node).name,
-          compute: enter({ node, partition, scope: scope.enter(node), end: { kind: "fill", node } }),
+          compute: enter({
+            node,
+            partition,
+            scope: scope.enter(node),
+            end: { kind: "fill", node },
+            reader: "serializes",
+          }),
         });
       }
       case "input": {
-        if (head.kind === "continued" && head.node === node) return rows(node, partition);
+        if (isContinued) return rows(node, partition);
         const parents = inputsOf(node, partition, this.#metadata)[what.input];
         assert(parents !== undefined, `input ${what.input} of ${node.kind}`);
         const end: PipelineRequest["end"] = what.pairs === true ? { kind: "pairs", consumer: node } : { kind: "rows" };
         const items = parents.map(({ input, partition: at }) => {
           const parent = node.inputs[input]!;
-          const walk = what.blocks === true ? this.#walk({ node: parent, partition: at, scope, end }) : undefined;
+          const walk =
+            what.blocks === true ? this.#walk({ node: parent, partition: at, scope, end, reader }) : undefined;
           if (walk?.head.kind !== "cached" || walk.chain.length > 0) return rows(parent, at, end);
           const of = walk.head.node;
           const own = walk.positions.get(of) as Position;
-          return this.#input(of, { kind: "cached" }, own, walk.head, table, enter, cached);
+          return this.#input(of, { kind: "cached" }, { ...own, reader }, walk.head, table, enter, cached);
         });
         return items.length === 1 ? items[0]! : add({ kind: "list", items });
       }

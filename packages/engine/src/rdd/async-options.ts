@@ -181,6 +181,7 @@ export function callNode(
   const settings: CallSettings = {
     ...{ kind, concurrency, chunkSize, timeoutMs, maxConsecutiveFailures },
     site: String(site),
+    hasOwnConcurrency: options.concurrency !== undefined,
     takesSignal: takesSignal(f, source),
     hasOwnKey: memoize?.key !== undefined,
     budget: maxCalls === Infinity ? undefined : { operatorId: operatorIds++, maxCalls },

@@ -2,6 +2,7 @@
  * Chooses a shuffle's partitioner when the caller does not specify one, like Spark's Partitioner.defaultPartitioner.
  */
 
+import { markDefaultCount } from "../lineage/default-count.js";
 import { LateHashPartitioner } from "../lineage/late-hash-partitioner.js";
 import { HashPartitioner, Partitioner } from "../lineage/partitioner.js";
 import { PARTITIONS_MAX, requireInteger, requirePartitioner, throwInvalid } from "./arguments.js";
@@ -12,18 +13,6 @@ export type Partitioning = number | Partitioner;
 
 /** A parent's partitioner is reused unless another parent has at least this many times its partitions (as in Spark). */
 const ELIGIBLE_RATIO = 10;
-
-const withDefaultCount = new WeakSet<Partitioner>();
-
-/** Records that the user has not chosen the number of partitions. */
-export function markDefaultCount<P extends Partitioner>(partitioner: P): P {
-  withDefaultCount.add(partitioner);
-  return partitioner;
-}
-
-export function hasDefaultCount(partitioner: Partitioner | undefined): boolean {
-  return partitioner !== undefined && withDefaultCount.has(partitioner);
-}
 
 /** Returns a hash partitioner with as many partitions as the largest of the RDDs. */
 export function hashPartitionerFor(rdds: readonly RddBase[]): HashPartitioner {

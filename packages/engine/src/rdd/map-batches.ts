@@ -1,7 +1,12 @@
 /** Functions that process the rows of a partition in batches. `volley/extend` exports them too. */
 
 import { CallSite } from "../lib/call-sites/call-site.js";
-import { type MapBatchesParams, mapBatchesAsyncOperator, mapBatchesOperator } from "../operators/narrow/map-batches.js";
+import {
+  type MapBatchesParams,
+  mapBatchesAsyncOperator,
+  mapBatchesOperator,
+  type StealingHints,
+} from "../operators/narrow/map-batches.js";
 import type { Batch } from "../runtime/partitions/batch-functions.js";
 import { requireAnyFunction, requireRdd, requireSameContext } from "./arguments.js";
 import type { RDD } from "./rdd.js";
@@ -22,6 +27,8 @@ export interface BatchOptions {
   readonly name?: string | undefined;
   /** Keeps the first parent's partitioner. Set it only if every key stays in its partition. */
   readonly preservesPartitioning?: boolean | undefined;
+  /** @internal */
+  readonly stealing?: StealingHints;
 }
 
 /**
@@ -51,7 +58,13 @@ export function mapBatchesAsync<const P extends Parents, U>(
   f: (...parameters: [...BatchesOf<P, true>, partition: number]) => AsyncIterable<U> | PromiseLike<Iterable<U>>,
   options: BatchOptions = {},
 ): RDD<U> {
-  return applyToBatches(mapBatchesAsyncOperator.kind, parents, { f }, options.name ?? "mapBatchesAsync", options);
+  return applyToBatches(
+    mapBatchesAsyncOperator.kind,
+    parents,
+    { f, ...options.stealing },
+    options.name ?? "mapBatchesAsync",
+    options,
+  );
 }
 
 export function applyToBatches<U>(

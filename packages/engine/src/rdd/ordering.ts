@@ -3,6 +3,7 @@
 import { checkOptions } from "../lib/arguments/check-options.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { compareValues } from "../lib/keys/ordering.js";
+import { markDefaultCount } from "../lineage/default-count.js";
 import type { RddNode } from "../lineage/node.js";
 import { comparatorOnDriver } from "../lineage/on-driver.js";
 import { type Compare, RangePartitioner } from "../lineage/partitioner.js";
@@ -21,12 +22,7 @@ import {
   throwInvalidAt,
 } from "./arguments.js";
 import { concat } from "./collecting.js";
-import {
-  estimatedPartitions,
-  markDefaultCount,
-  type Partitioning,
-  requirePartitioning,
-} from "./default-partitioner.js";
+import { estimatedPartitions, type Partitioning, requirePartitioning } from "./default-partitioner.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";

@@ -9,9 +9,12 @@ import { assert } from "../lib/assert.js";
 import { warnOnce } from "../lib/task-warnings.js";
 import { CapturedObjects } from "../lib/values/captured-objects.js";
 import type { OpenPipeline } from "./modules/inputs.js";
+import { mapChunk, type RowFunction, TaskRuns } from "./modules/runs.js";
 import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
+import { ChunkWorker, type Rows, type StealingTask } from "./stealing/chunk-worker.js";
+import type { Theft } from "./stealing/stealing-host.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
 import { StateWatch } from "./task/state-watch.js";
 import { TaskBindings } from "./task/task-bindings.js";
@@ -81,7 +84,7 @@ export function createStageRunner(
   };
   const numberGathers = programs.numberGathers(spec.sources);
   return {
-    run: (task, io) =>
+    run: (task, io, theft) =>
       runAttempt(io, (setPartitionId) =>
         prepareTask(
           spec,
@@ -93,6 +96,7 @@ export function createStageRunner(
           numberGathers,
           new StateWatch(io.now, host),
           setPartitionId,
+          theft,
         ),
       ),
   };
@@ -123,6 +127,7 @@ function prepareTask(
   numberGathers: NumberGathers,
   watch: StateWatch,
   setPartitionId: (partition: number) => void,
+  theft: Theft | undefined,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
@@ -166,23 +171,52 @@ function prepareTask(
       registry,
       (pipeline) => pipelineAt(pipeline).bindings.length > 0,
     );
-    const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition);
+    const { accumulators } = handles;
+    const owner = {
+      io,
+      classes: registry,
+      captured,
+      accumulators,
+      compute,
+      hasModifiedState: () => watch.hasChanges(),
+    };
+    const runs = new TaskRuns(owner, definitions);
+    const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);
     runtimes.set(String(definitions), runtime);
     return runtime;
   };
-  const start = (index: number, entries: readonly number[], outerClasses: readonly number[]): ReturnType<Compiled> => {
+  const start = (
+    index: number,
+    entries: readonly number[],
+    outerClasses: readonly number[],
+    chunk?: RunningPipeline["chunk"],
+  ): ReturnType<Compiled> => {
     const pipeline = pipelineAt(index);
     const runtime = runtimeFor(pipeline.classes ?? outerClasses);
     const inputs = entries.map((entry) => runtime.inputs.entry(entry));
     return compiledOf(pipeline)(runtime, bindings.valuesOf(pipeline.bindings), {
       inputs,
       firstSite: pipeline.firstSite,
+      stealing: pipeline.stealing,
+      chunk,
     });
   };
+  const compute: StealingTask["compute"] = (work, rows, run) => {
+    if (work.kind === "pipeline") return start(work.index, [], work.classes, { rows, run }) as Rows;
+    return mapChunk(bindings.valuesOf([work.index])[0] as RowFunction, rows as Iterable<unknown>, run);
+  };
+  io.rowMapper = (f) => runtimeFor([]).runs.mapper(f, spec.sharesRowFunctions ? bindings.indexOf(f) : undefined);
+  const steal = ({ offerId, work }: Theft) => {
+    assert(io.stealing !== undefined, "the host has several slots");
+    setPartitionId(work.partition);
+    bindings.valuesOf(work.kind === "pipeline" ? pipelineAt(work.index).bindings : [work.index]);
+    return new ChunkWorker(runtimeFor(work.classes).runs.task, io.stealing, work).steal(offerId);
+  };
   // Packages that the functions import are loaded before the random numbers are seeded, and outside any user function.
-  for (const index of pipelinesThatRun(task)) bindings.valuesOf(pipelineAt(index).bindings);
+  for (const index of theft === undefined ? pipelinesThatRun(task) : []) bindings.valuesOf(pipelineAt(index).bindings);
   return {
     run: () => {
+      if (theft !== undefined) return steal(theft);
       // Any job that recomputes a map output must produce the same rows, so map stages use the id of their shuffle.
       const kind = spec.shuffleId === undefined ? "stage" : "shuffle";
       seedRandom(task.seed, { kind, id: spec.shuffleId ?? task.stageId, partition: task.partition });

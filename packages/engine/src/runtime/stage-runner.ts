@@ -1,5 +1,6 @@
 /** How a host (a slot thread or a test) runs tasks of a stage. */
 
+import type { Theft } from "./stealing/stealing-host.js";
 import type { MapOutput, TaskIo } from "./task/task-io.js";
 import type { StageSpec, TaskSpec } from "./task/task-spec.js";
 
@@ -33,8 +34,9 @@ export interface TaskOutcome {
 }
 
 export interface StageRunner {
-  /** Runs one attempt. Throws VolleyError (user errors as USER_FUNCTION_FAILED with details and cause). Asynchronous only for stages with async operators. */
-  run(task: TaskSpec, io: TaskIo): TaskOutcome | Promise<TaskOutcome>;
+  /** Runs one attempt. Throws VolleyError (user errors as USER_FUNCTION_FAILED with details and cause). Asynchronous only for stages with async operators.
+   * With `theft`, it computes rows that the task has offered in another slot, and has no result. */
+  run(task: TaskSpec, io: TaskIo, theft?: Theft): TaskOutcome | Promise<TaskOutcome>;
 }
 
 /** Compiles the code shared by a stage's tasks, once. `envelope(id)` returns an envelope's bytes. */

@@ -17,20 +17,26 @@ import { TaskFiles } from "./modules/files.js";
 import { type EnterPartition, type OpenPipeline, TaskInputs } from "./modules/inputs.js";
 import { TaskOrder } from "./modules/order.js";
 import { TaskRows } from "./modules/rows.js";
+import type { TaskRuns } from "./modules/runs.js";
 import { TaskSampling } from "./modules/sampling.js";
 import { TaskShuffle } from "./modules/shuffle.js";
 import { TaskTables } from "./modules/tables.js";
 import { BATCH_FUNCTIONS } from "./partitions/batch-functions.js";
 import { ArrayPool } from "./rows/array-pool.js";
+import type { Rows } from "./stealing/chunk-worker.js";
+import type { RowRun } from "./stealing/row-run.js";
 import { RowFailure } from "./task/row-failure.js";
 import type { TaskIo } from "./task/task-io.js";
-import type { TaskInput } from "./task/task-spec.js";
+import type { StealingSpec, TaskInput } from "./task/task-spec.js";
 import { userFailure } from "./task/user-failure.js";
 
 /** A running pipeline of the task's stage: its inputs and the index of its first site. */
 export interface RunningPipeline {
   readonly inputs: readonly TaskInput[];
   readonly firstSite: number;
+  readonly stealing?: StealingSpec | undefined;
+  /** The input of a pipeline that computes offered rows. */
+  readonly chunk?: { readonly rows: Rows; readonly run: RowRun } | undefined;
 }
 
 export class TaskRuntime {
@@ -44,6 +50,7 @@ export class TaskRuntime {
   readonly tables: TaskTables;
   readonly batches: TaskBatches;
   readonly rows: TaskRows;
+  readonly runs: TaskRuns;
   readonly order: TaskOrder;
   readonly sampling: TaskSampling;
   readonly files: TaskFiles;
@@ -57,7 +64,9 @@ export class TaskRuntime {
     openPipeline: OpenPipeline,
     host: DeserializeHost,
     enterPartition: EnterPartition,
+    runs: TaskRuns,
   ) {
+    this.runs = runs;
     this.#host = host;
     this.io = io;
     this.classes = classes;

@@ -148,8 +148,17 @@ export const StageSpecSchema = z.strictObject({
   stageKey: count,
   sources: z.array(z.string()),
   pipelines: z.array(
-    z.strictObject({ source: count, bindings: z.array(count), firstSite: count, classes: z.array(count).optional() }),
+    z.strictObject({
+      source: count,
+      bindings: z.array(count),
+      firstSite: count,
+      classes: z.array(count).optional(),
+      stealing: z
+        .strictObject({ pipeline: count, inputs: z.enum(["any", "primitives"]), isObserved: z.boolean() })
+        .optional(),
+    }),
   ),
+  sharesRowFunctions: z.boolean().optional(),
   bindings: z.array(z.tuple([count, count])),
   shuffleId: count.optional(),
   environment: z
@@ -373,6 +382,7 @@ const TaskProgressSchema = z.strictObject({
   rowsReused: count,
   share: z.number().min(0).max(1).optional(),
   stalledMs: count,
+  slots: count,
 });
 export type TaskProgressReport = z.infer<typeof TaskProgressSchema>;
 export const ReportRequestSchema = z.strictObject({

@@ -7,17 +7,18 @@ export class ProgressReader {
   #last = { taskId: -1, firstSeenMs: 0, position: "", movedMs: 0 };
 
   /** Lets the running task renew its estimate, and notes whether it has moved. */
-  tick(taskId: number, nowMs: number): void {
+  tick(taskId: number, nowMs: number, freeSlots: number, offeredRows: number): void {
+    this.cells[PROGRESS.freeSlots] = freeSlots;
     this.cells[PROGRESS.tick] = nowMs;
-    const position = `${this.cells[PROGRESS.rows]} ${readProgress(this.cells).share}`;
+    const position = `${this.cells[PROGRESS.rows]} ${offeredRows} ${readProgress(this.cells).share}`;
     if (this.#last.taskId !== taskId) this.#last = { taskId, firstSeenMs: nowMs, position, movedMs: nowMs };
     else if (this.#last.position !== position) this.#last = { ...this.#last, position, movedMs: nowMs };
   }
 
   /** Returns undefined for a task that has only just started, whose cells may still be those of the one before it. */
-  report(nowMs: number): TaskProgressReport | undefined {
+  report(nowMs: number, offeredRows: number, slots: number): TaskProgressReport | undefined {
     const { taskId, firstSeenMs, movedMs } = this.#last;
     if (nowMs === firstSeenMs) return undefined;
-    return { taskId, ...readProgress(this.cells), stalledMs: Math.round(nowMs - movedMs) };
+    return { taskId, ...readProgress(this.cells, offeredRows), slots, stalledMs: Math.round(nowMs - movedMs) };
   }
 }

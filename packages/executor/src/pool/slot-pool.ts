@@ -8,17 +8,19 @@
 
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
 import { TaskTable } from "../core/task-table.js";
 import { failureOf } from "../shared/failure.js";
-import type { FromSlot, LocalInputBlocks, SlotReply, SlotRequest, TaskSuccess } from "../shared/slot-messages.js";
+import type { FromSlot, LocalInputBlocks, ServiceRequest, SlotReply, TaskSuccess } from "../shared/slot-messages.js";
 import { ProcessSettings } from "../shared/task-environment.js";
 import { outOfMemory, sampleOf, slotToKill } from "./out-of-memory.js";
 import type { ProgramStore } from "./program-store.js";
 import { type SlotEvents, type SlotMessage, type SlotOptions, SlotThread } from "./slot-thread.js";
+import { WorkStealing } from "./work-stealing.js";
 
 export type TaskEnding =
   | {
@@ -39,7 +41,7 @@ export type TaskEnding =
 export interface SlotPoolHost {
   taskEnded(task: TaskSpec, ending: TaskEnding): void;
   localInputBlocks(task: TaskSpec): LocalInputBlocks;
-  serve(slotId: number, task: TaskSpec, request: SlotRequest): SlotReply | Promise<SlotReply>;
+  serve(slotId: number, task: TaskSpec, request: ServiceRequest): SlotReply | Promise<SlotReply>;
   closeStream(slotId: number, stream: number): void;
   progressed(reports: TaskProgressReport[]): void;
   /** User code has printed this text, and the driver wants it. */
@@ -82,6 +84,10 @@ const LEAVE_POLL_MS = 10;
 /** When the application stops, a task that is still running has this long to react to its cancellation. */
 const STOP_TASK_MS = 400;
 
+/** For each slot, offered rows may take this share of a heap, up to the given size. Their outputs may take as much. */
+const OFFERED_SHARE = 1 / 16;
+const OFFERED_MIB_MAX = 32;
+
 /** The executor gives up after this many consecutive threads exit before they are ready. */
 const FAILED_STARTS_MAX = 3;
 
@@ -89,6 +95,8 @@ interface Slot {
   readonly thread: SlotThread;
   state: "starting" | "idle" | "busy" | "ending";
   task: TaskSpec | undefined;
+  /** Set while the slot computes rows of `task`, which another slot owns. */
+  theft?: Theft | undefined;
   run: number;
   /** The task sent ahead while the slot was busy. The slot starts it without waiting for the main thread. */
   next: PipelinedTask | undefined;
@@ -106,6 +114,7 @@ export class SlotPool {
   readonly #programs: ProgramStore;
   readonly #tasks = new TaskTable();
   readonly #slots = new Map<number, Slot>();
+  readonly #stealing: WorkStealing;
   readonly #settings = new ProcessSettings();
   readonly #timers = new Set<NodeJS.Timeout>();
   #host: SlotPoolHost | undefined;
@@ -118,6 +127,8 @@ export class SlotPool {
   constructor(options: SlotPoolOptions, programs: ProgramStore) {
     this.#options = options;
     this.#programs = programs;
+    const offeredMiB = options.slots * Math.min(OFFERED_MIB_MAX, OFFERED_SHARE * options.heapMiB);
+    this.#stealing = new WorkStealing(offeredMiB * 2 ** 20, () => this.#tasks.waitingCount > 0);
     this.#startSlot();
   }
 
@@ -142,8 +153,20 @@ export class SlotPool {
       const slot = this.#slots.get(state.slotId) as Slot;
       if (state.kind === "ahead" && this.#reclaim(slot)) return this.kill(taskId, reason);
       this.#tasks.move(taskId, { ...state, kind: "stopping", reason });
-      slot.thread.cancel(state.run);
-      this.#after(this.#options.killGraceMs, () => this.#terminateIfStillRunning(slot, state.run, reason));
+      this.#cancel(slot, state.run, reason);
+      this.#cancelThieves(taskId, reason);
+    }
+  }
+
+  #cancel(slot: Slot, run: number, reason: string): void {
+    slot.thread.cancel(run);
+    this.#after(this.#options.killGraceMs, () => this.#terminateIfStillRunning(slot, run, reason));
+  }
+
+  #cancelThieves(taskId: number, reason: string): void {
+    for (const slotId of this.#stealing.withdraw(taskId)) {
+      const slot = this.#slots.get(slotId);
+      if (slot !== undefined) this.#cancel(slot, slot.run, reason);
     }
   }
 
@@ -248,6 +271,8 @@ export class SlotPool {
         const slot = this.#slots.get(thread.id) as Slot;
         // A thread that is being terminated can still ask, but its task has ended and holds no locks any more.
         if (slot.task === undefined) throw new VolleyError("CANCELLED", "the task has ended");
+        if (request.op === "stealing")
+          return this.#stealing.serve(thread.id, slot.task, request.request).then((answer) => ({ answer }));
         return (this.#host as SlotPoolHost).serve(thread.id, slot.task, request);
       },
       gone: (thread, failure) => this.#onThreadExit(this.#slots.get(thread.id) as Slot, failure),
@@ -311,20 +336,26 @@ export class SlotPool {
   #tick(count: number): void {
     const nowMs = performance.now();
     const reports: TaskProgressReport[] = [];
-    for (const { task, thread } of this.#slots.values()) {
-      if (task === undefined) continue;
-      thread.progress.tick(task.taskId, nowMs);
-      const report = count % TICKS_PER_REPORT === 0 ? thread.progress.report(nowMs) : undefined;
+    const freeSlots = Math.max(0, this.#options.slots - this.#tasks.size);
+    for (const { task, theft, thread } of this.#slots.values()) {
+      if (task === undefined || theft !== undefined) continue;
+      const { unfinishedRows, slotIds } = this.#stealing.statusOf(task.taskId);
+      thread.progress.tick(task.taskId, nowMs, freeSlots, unfinishedRows);
+      const report =
+        count % TICKS_PER_REPORT === 0 ? thread.progress.report(nowMs, unfinishedRows, slotIds.length || 1) : undefined;
       if (report !== undefined) reports.push(report);
     }
     if (reports.length > 0) this.#host?.progressed(reports);
     this.#ticker = this.hasTasks ? this.#after(TICK_MS, () => this.#tick(count + 1)) : undefined;
+    if (this.#stealing.slotsWanted > 0) this.#dispatch();
   }
 
   /** Ends the slot's task. The caller must update the slot's state. */
   #finish(slot: Slot, ending: TaskEnding): void {
     const task = slot.task;
     if (task === undefined) return;
+    if (slot.theft !== undefined) return this.#endTheft(slot, slot.theft, ending);
+    this.#cancelThieves(task.taskId, "the task has ended");
     const wasCancelled = this.#tasks.stateOf(task.taskId)?.kind === "stopping";
     slot.task = undefined;
     this.#tasks.move(task.taskId, { kind: "ended" });
@@ -332,6 +363,17 @@ export class SlotPool {
     this.#host?.release(slot.thread.id);
     // An error from a cancelled task does not count as a failure.
     this.#host?.taskEnded(task, wasCancelled && ending.outcome === "failed" ? { outcome: "killed" } : ending);
+  }
+
+  #endTheft(slot: Slot, theft: Theft, ending: TaskEnding): void {
+    slot.task = undefined;
+    slot.theft = undefined;
+    slot.onTaskEnd?.();
+    this.#host?.release(slot.thread.id);
+    this.#stealing.leave(slot.thread.id, theft, {
+      ...(ending.outcome === "succeeded" && { report: ending.success }),
+      ...(ending.outcome === "failed" && { failure: ending.failure }),
+    });
   }
 
   #lateError(slot: Slot, failure: Failure): void {
@@ -344,7 +386,9 @@ export class SlotPool {
     if (slot.run !== run || slot.task === undefined) return;
     const task = slot.task;
     slot.task = undefined;
-    if (this.#tasks.stateOf(task.taskId)?.kind === "stopping") {
+    if (slot.theft !== undefined) {
+      this.#endTheft(slot, slot.theft, { outcome: "killed" });
+    } else if (this.#tasks.stateOf(task.taskId)?.kind === "stopping") {
       this.#tasks.move(task.taskId, { kind: "ended" });
       this.#host?.taskEnded(task, { outcome: "killed" });
     } else {
@@ -405,17 +449,32 @@ export class SlotPool {
     if (this.#host === undefined || this.#stopped) return;
     const idle = [...this.#slots.values()].filter(({ state }) => state === "idle");
     while (idle.length > 0) {
-      const task = this.#takeRunnable() ?? this.#stealFromBusy();
-      if (task === undefined) return;
+      const task = this.#takeRunnable() ?? this.#takeFromBusy();
+      if (task === undefined) break;
       // A slot that has run the stage has optimized its code. Otherwise the oldest slot is the most likely to be warm.
       const warm = idle.findIndex(({ thread }) => thread.hasStage(task.stageKey));
       for (const slot of idle.splice(Math.max(0, warm), 1))
         this.#markRunning(slot, this.#send(this.#host, slot, task, false));
     }
+    // A thief leaves after its current chunk if a task is waiting.
+    this.#stealing.wake();
+    if (this.#tasks.waitingCount === 0) {
+      for (const slot of idle) this.#startTheft(slot);
+    }
+    if (idle.some(({ state }) => state === "idle")) return;
     this.#sendAhead(this.#host);
     if (this.#growScheduled || this.#missingThreads() <= 0) return;
     this.#growScheduled = true;
     this.#after(WAIT_FOR_SLOT_MS, () => this.#grow());
+  }
+
+  #startTheft(slot: Slot): void {
+    const recruited = this.#stealing.recruit(slot.thread.id, ({ stageKey }) => this.#programs.has(stageKey));
+    if (recruited === undefined) return;
+    const { task, theft } = recruited;
+    const envelopeOf = (id: number) => this.#programs.envelope(id);
+    const run = slot.thread.start(task, this.#programs.stage(task.stageKey), envelopeOf, [], false, theft);
+    Object.assign(slot, { state: "busy", task, theft, run });
   }
 
   #send(host: SlotPoolHost, slot: Slot, task: TaskSpec, ahead: boolean): PipelinedTask {
@@ -428,7 +487,7 @@ export class SlotPool {
   #sendAhead(host: SlotPoolHost): void {
     if (this.#tasks.waitingCount === 0 || this.#slots.size < this.#options.slots) return;
     const slots = [...this.#slots.values()];
-    if (slots.some(({ state }) => state !== "busy")) return;
+    if (slots.some(({ state, theft }) => state !== "busy" || theft !== undefined)) return;
     for (const slot of slots) {
       if (slot.next !== undefined || slot.thread.isAhead(slot.run)) continue;
       const task = this.#takeRunnable();
@@ -438,8 +497,8 @@ export class SlotPool {
     }
   }
 
-  /** Steals a task that was sent ahead to a busy slot, to run it on an idle one. */
-  #stealFromBusy(): TaskSpec | undefined {
+  /** Takes back a task that was sent ahead to a busy slot, to run it on an idle one. */
+  #takeFromBusy(): TaskSpec | undefined {
     for (const slot of this.#slots.values()) {
       if (this.#reclaim(slot)) return this.#takeRunnable();
     }
@@ -491,7 +550,7 @@ export class SlotPool {
     return true;
   }
 
-  /** Starts threads for the waiting tasks, up to the slot limit. */
+  /** Starts threads for the waiting tasks and rows, up to the slot limit. */
   #grow(): void {
     this.#growScheduled = false;
     if (this.#stopped) return;
@@ -504,7 +563,7 @@ export class SlotPool {
       if (slot.state === "starting") starting++;
     }
     const startingMax = STARTING_PER_READY * Math.max(1, this.#slots.size - starting);
-    const wanted = Math.min(this.#tasks.waitingCount, startingMax) - starting;
+    const wanted = Math.min(this.#tasks.waitingCount + this.#stealing.slotsWanted, startingMax) - starting;
     return Math.min(wanted, this.#options.slots - this.#slots.size);
   }
 

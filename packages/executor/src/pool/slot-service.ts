@@ -18,6 +18,7 @@ import type { DriverClient } from "../net/driver-client.js";
 import type {
   BlockLocation,
   LocalInputBlocks,
+  ServiceRequest,
   ShuffleOutputs,
   SlotReplies,
   SlotReply,
@@ -84,7 +85,7 @@ export class SlotService {
     });
   }
 
-  serve(slotId: number, task: TaskSpec, request: SlotRequest): SlotReply | Promise<SlotReply> {
+  serve(slotId: number, task: TaskSpec, request: ServiceRequest): SlotReply | Promise<SlotReply> {
     switch (request.op) {
       case "block":
         return this.#block(request.name);

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { isDebugged } from "../shared/debugging.js";
 import { failureOf } from "../shared/failure.js";
@@ -130,6 +131,7 @@ export class SlotThread {
     envelopeOf: (id: number) => Uint8Array,
     blocks: LocalInputBlocks,
     ahead = false,
+    theft?: Theft,
   ): number {
     const run = ++this.#run;
     if (ahead) Atomics.store(this.#control, CONTROL.aheadRun, run);
@@ -143,7 +145,7 @@ export class SlotThread {
         envelopes.push([id, envelopeOf(id)]);
       }
     }
-    this.#post({ type: "task", run, task, stage: stageIsNew ? stage : undefined, envelopes, blocks, ahead });
+    this.#post({ type: "task", run, task, stage: stageIsNew ? stage : undefined, envelopes, blocks, ahead, theft });
     return run;
   }
 

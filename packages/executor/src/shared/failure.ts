@@ -38,11 +38,22 @@ export function errorOf(failure: Failure): VolleyError {
   const cause = failure.cause;
   return new VolleyError(failure.code, failure.message, {
     details: failure.details,
-    ...(cause === undefined ? {} : { cause: Object.assign(new Error(cause.message), { name: cause.name }) }),
+    ...(cause === undefined ? {} : { cause: standInFor(cause) }),
   });
 }
 
+/** An error that passes through a second thread keeps its stack and its fields. */
+const standInToOriginal = new WeakMap<object, SerializedError>();
+
+function standInFor(original: SerializedError): Error {
+  const error = Object.assign(new Error(original.message), { name: original.name });
+  standInToOriginal.set(error, original);
+  return error;
+}
+
 function serializeError(error: unknown, depth = 0): SerializedError {
+  const original = standInToOriginal.get(error as object);
+  if (original !== undefined && depth === 0) return original;
   const from = (typeof error === "object" && error !== null ? error : {}) as Record<string, unknown>;
   const name = read(from, "name");
   const stack = read(from, "stack");

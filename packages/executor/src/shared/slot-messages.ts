@@ -12,6 +12,7 @@ import type { Failure } from "@volley/engine/lib/errors.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
 import type { Finding, TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
+import type { ChunkResult, EncodedRows, Offer, Reading, Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CodeReply, FileRequest } from "@volley/engine/wire/cluster.js";
@@ -104,6 +105,8 @@ export interface RunTask {
   readonly blocks: LocalInputBlocks;
   /** Sent while another task is running. The slot starts it next, unless it has been reclaimed (CONTROL.aheadRun). */
   readonly ahead: boolean;
+  /** Set if another slot runs the task, and this one is to steal from it. */
+  readonly theft?: Theft | undefined;
 }
 /** A task's input blocks that are in local memory, by name. They are sent with the task to save a request. */
 export type LocalInputBlocks = readonly (readonly [string, Uint8Array])[];
@@ -227,7 +230,20 @@ export interface FetchFailure {
 }
 export type FetchOutcome = { readonly body: Uint8Array } | FetchFailure;
 
+/** The methods of `StealingHost`. */
+export type StealingRequest =
+  | { readonly step: "open"; readonly offer: Offer }
+  | { readonly step: "add"; readonly offerId: number; readonly rows: readonly EncodedRows[] }
+  | { readonly step: "next"; readonly offerId: number; readonly rowsMax: number; readonly reading: Reading }
+  | { readonly step: "claim"; readonly offerId: number; readonly rowsMax: number }
+  | { readonly step: "finish"; readonly offerId: number; readonly result: ChunkResult }
+  | { readonly step: "close"; readonly offerId: number };
+
+/** The requests that the slot pool does not answer itself. */
+export type ServiceRequest = Exclude<SlotRequest, { op: "stealing" }>;
+
 export type SlotRequest =
+  | { readonly op: "stealing"; readonly request: StealingRequest }
   | { readonly op: "block"; readonly name: string }
   | { readonly op: "cached"; readonly name: string }
   | { readonly op: "put"; readonly name: string; readonly bytes: Uint8Array; readonly level: string }
@@ -284,6 +300,7 @@ export type SlotRequest =
 
 /** The reply type of each request. */
 export interface SlotReplies {
+  stealing: { readonly answer: unknown };
   fetchCode: FetchedCode;
   driverFile: Uint8Array | undefined;
   block: BlockLocation;

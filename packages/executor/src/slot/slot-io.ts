@@ -16,6 +16,7 @@ import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/files/output-name.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
+import type { StealingHost } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { FileSplit, OutputFile, SpillFile, TaskIo, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import { currentScan, readProgress, TaskProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
@@ -41,6 +42,7 @@ import type { OutputCache } from "../shuffle/output-cache.js";
 import { readSegments } from "../shuffle/read-segments.js";
 import { SlotCancellation } from "./slot-cancellation.js";
 import { SlotMemory } from "./slot-memory.js";
+import { stealingHostOf } from "./slot-stealing.js";
 
 /** This and `crc32` are captured when the slot starts; see intrinsics.ts. */
 const now = performance.now.bind(performance);
@@ -67,6 +69,7 @@ export class SlotIo implements TaskIo {
   findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
   readonly now = now;
+  readonly stealing: StealingHost | undefined;
   readonly progress: TaskProgress;
   readonly memory: SlotMemory;
   readonly spills: SpillHistory;
@@ -104,6 +107,8 @@ export class SlotIo implements TaskIo {
     this.partition = task.partition;
     this.attempt = task.attempt;
     this.executorId = data.executorId;
+    // The earlier attempt may have failed because several slots had its rows at once.
+    this.stealing = data.slots > 1 && task.attempt === 0 ? stealingHostOf(channel) : undefined;
     this.progress = new TaskProgress(data.progress);
     this.#sampler = new HeapSampler(data.control);
     this.memory = new SlotMemory(channel, data.control, data.memory, {
@@ -208,7 +213,10 @@ export class SlotIo implements TaskIo {
   }
 
   scratchDirectory(scope: "task" | "slot"): string {
-    const path = join(this.#localDir, scope === "slot" ? `scratch-slot-${threadId}` : `scratch-task-${this.taskId}`);
+    const path = join(
+      this.#localDir,
+      scope === "slot" ? `scratch-slot-${threadId}` : `scratch-task-${this.taskId}-${threadId}`,
+    );
     mkdirSync(path, { recursive: true, mode: 0o700 });
     if (scope !== "slot") this.#scratch ??= this.#owned({ dispose: () => removeDirectorySync(path) });
     return path;

@@ -237,7 +237,7 @@ class Slot {
       this.#end(message, io, () => ({
         type: "succeeded",
         run: message.run,
-        outcome: shareable(outcome, io, this.#stages.get(message.task.stageKey)?.shuffleId),
+        outcome: shareable(outcome, io, message.theft ? undefined : this.#stages.get(message.task.stageKey)?.shuffleId),
         metrics: io.metrics,
         runMs: this.#now() - startedAt,
       }));
@@ -260,7 +260,7 @@ class Slot {
       if (environment?.recordsOutput === true) this.forwardOutput();
       if (environment?.profile === true) this.#profiler ??= new TaskProfiler();
       this.#profiler?.beginTask();
-      const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io);
+      const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io, message.theft);
       const start = () => (needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run());
       const setups = environment?.setups;
       const outcome =

@@ -35,7 +35,7 @@ export { requirePeer } from "@volley/storage/peers/require-peer.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
-export { addTaskMetrics, deferTermination, replaceThread } from "./native-code.js";
+export { addTaskMetrics, deferTermination, replaceThread, rowMapper } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
 export { discardAccumulatorUpdates } from "./preview.js";
 export { retryOutages } from "./retry-outages.js";

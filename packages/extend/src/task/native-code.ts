@@ -1,5 +1,7 @@
 /** Support for tasks whose work is done by a native library. */
 
+import { assert } from "@volley/engine/lib/assert.js";
+import type { RowMapper } from "@volley/engine/runtime/stealing/stealing-host.js";
 import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 
 /**
@@ -43,4 +45,11 @@ export async function deferTermination<T>(call: () => Promise<T>): Promise<T> {
 export function replaceThread(): void {
   const io = runningTaskIo();
   if (io !== undefined) io.needsNewThread = true;
+}
+
+/** Returns an object that calls `f` for vectors of rows, with the help of idle slots. Call it in a task. */
+export function rowMapper(f: (row: never) => unknown): RowMapper {
+  const mapper = runningTaskIo()?.rowMapper?.(f);
+  assert(mapper !== undefined, "a task is running");
+  return mapper;
 }

@@ -89,7 +89,9 @@ export function upsertLayout({ target, definition }: DeltaPlan, planned: DeltaCo
 export function upsertFiles(rdd: RDD<unknown>, plan: DeltaPlan, planned: DeltaColumns): EncodedUpsert["files"] {
   const { site } = plan.target.call;
   const encode = encodeRows.bind(undefined, upsertLayout(plan, planned));
-  return site.attribute(() => mapBatchesAsync(rdd, encode, { name: site.operator }));
+  return site.attribute(() =>
+    mapBatchesAsync(rdd, encode, { name: site.operator, stealing: { serializesInput: true } }),
+  );
 }
 
 export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<Batch<unknown>>, partition: number) {

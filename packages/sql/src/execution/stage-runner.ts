@@ -253,6 +253,7 @@ export class StageRunner {
     const name = this.#action.site.operator;
     let firstPartition = 0;
     const stageTasks = fragments.reduce((sum, { tasks }) => sum + tasks, 0);
+    const hasChosenCount = [...this.#query.scans.values()].some(({ source }) => source.kind === "repartition");
     const rdds = fragments.map((fragment) => {
       const inputs = fragment.inputs.map((input) => this.#taskInput(input));
       const spec: FragmentSpec = {
@@ -274,6 +275,7 @@ export class StageRunner {
       const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.macro.name));
       return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions, reports) as never, {
         name,
+        stealing: { hasChosenCount, rowFunctions: hasChosenCount ? [] : functions.map(({ f }) => f) },
       }) as RDD<T>;
     });
     return rdds.length === 1 ? rdds[0]! : context.union(rdds);

@@ -5,7 +5,7 @@ import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { sparkCast, TRY_CAST } from "../spark/casts.js";
 import { replaceCalls } from "../spark/placeholders.js";
-import { scalarFunction, type UserFunction } from "../task/user-functions.js";
+import { callUserFunction, scalarFunction, type UserFunction } from "../task/user-functions.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { listType, type SqlType, type TypeId, transferType } from "../types/sql-type.js";
 
@@ -14,12 +14,12 @@ let lastId = 0;
 export class FunctionDefinition {
   /** The macro that queries call. It casts the arguments and the result of the function that tasks register. */
   readonly macro = `${GENERATED_PREFIX}udf_${++lastId}_`;
-  readonly f: UserFunction["f"];
+  readonly f: (...args: unknown[]) => unknown;
   readonly typeNames: readonly string[];
   readonly passNulls: boolean;
   #declared: Promise<UserFunction> | undefined;
 
-  constructor(f: UserFunction["f"], args: readonly string[], returns: string, passNulls: boolean) {
+  constructor(f: (...args: unknown[]) => unknown, args: readonly string[], returns: string, passNulls: boolean) {
     this.passNulls = passNulls;
     this.f = f;
     this.typeNames = [returns, ...args];
@@ -49,7 +49,12 @@ export class FunctionDefinition {
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
     const definition = `CREATE MACRO IF NOT EXISTS ${this.macro}(${parameters.join(", ")}) AS ${body}`;
     await analyzer.query(definition);
-    return { ...signature, f: this.f, passNulls: this.passNulls, macro: { name: this.macro, definition } };
+    return {
+      ...signature,
+      f: callUserFunction.bind(undefined, this.f),
+      passNulls: this.passNulls,
+      macro: { name: this.macro, definition },
+    };
   }
 }
 

@@ -148,7 +148,10 @@ export async function rowsTable(
     schema: schema?.kind === "zod" && !isValidated ? schema.schema : undefined,
   };
   const rdd = definedAt.attribute(() =>
-    mapBatchesAsync(source, ingestRows.bind(undefined, spec), { name: definedAt.operator }),
+    mapBatchesAsync(source, ingestRows.bind(undefined, spec), {
+      name: definedAt.operator,
+      stealing: { serializesInput: true },
+    }),
   );
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;
   const bytes = rows * columns.length * ASSUMED_BYTES_PER_VALUE;

@@ -107,7 +107,7 @@ export async function runFragment(
   const connection = await KernelConnection.open(spec.timeZone, slots, spec.whole !== undefined);
   connection.parameters = bindParameters(spec.whole?.parameters ?? []);
   let functionError: unknown;
-  bindFunctions(connection, functions, (error) => {
+  const closeFunctions = bindFunctions(connection, functions, (error) => {
     functionError ??= error;
   });
   for (const { macro } of functions) {
@@ -129,7 +129,9 @@ export async function runFragment(
         hasQuotedNulls,
         reportedParts,
       });
-      return await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
+      const rows = await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
+      closeFunctions();
+      return rows;
     } catch (error) {
       if (functionError !== undefined) throw functionError;
       requireUnchanged(scans.flat());

@@ -2,7 +2,7 @@
 
 import type { DuckDBDataChunk, DuckDBScalarFunction, DuckDBVector } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { userFunctionError } from "volley/extend";
+import { rowMapper, userFunctionError } from "volley/extend";
 import { duckdb } from "../base/duckdb.js";
 import { fromJs } from "../types/from-js.js";
 import { nativeType, type SqlType, transferType } from "../types/sql-type.js";
@@ -17,7 +17,8 @@ export interface FunctionSignature {
 }
 
 export interface UserFunction extends FunctionSignature {
-  readonly f: (...args: unknown[]) => unknown;
+  /** Takes the list of arguments. See `callUserFunction`. */
+  readonly f: (values: readonly unknown[]) => unknown;
   /** Whether `f` is also called if an argument is null. */
   readonly passNulls: boolean;
   /** The macro around the function. A query still calls it if DuckDB could not export its plan. */
@@ -42,18 +43,21 @@ export function scalarFunction({ name, args, returns }: FunctionSignature, run: 
   });
 }
 
-/** Binds the functions to the connection. DuckDB keeps only the text of an error, so `onError` receives the original. */
+/** Binds the functions to the connection. DuckDB keeps only the text of an error, so `onError` receives the original. Returns a function to call after the query. */
 export function bindFunctions(
   connection: KernelConnection,
   functions: readonly UserFunction[],
   onError: (error: unknown) => void,
-): void {
+): () => void {
+  const mappers: ReturnType<typeof rowMapper>[] = [];
   const byName = implementations.get(connection.kernel) ?? new Map<string, ChunkFunction | undefined>();
   implementations.set(connection.kernel, byName);
   for (const userFunction of functions) {
     const { name, args, returns } = userFunction;
     if (!byName.has(name)) connection.native.registerScalarFunction(dispatcher({ name, args, returns }, byName));
-    const run = chunkFunction(userFunction);
+    const mapper = rowMapper(userFunction.f);
+    mappers.push(mapper);
+    const run = chunkFunction(userFunction, mapper.map);
     byName.set(name, (input, output) => {
       try {
         run(input, output);
@@ -65,6 +69,9 @@ export function bindFunctions(
     runningTask().addTaskCompletionListener(() => byName.set(name, undefined));
     connection.callsJavaScript = true;
   }
+  return () => {
+    for (const mapper of mappers) mapper.close();
+  };
 }
 
 function dispatcher(
@@ -74,24 +81,33 @@ function dispatcher(
   return scalarFunction(signature, (input, output) => byName.get(signature.name)?.(input, output));
 }
 
-function chunkFunction({ args, returns, f, passNulls }: UserFunction): ChunkFunction {
-  const { signal } = runningTask();
+function chunkFunction(
+  { args, returns, passNulls }: UserFunction,
+  map: (calls: unknown[][]) => Iterable<unknown>,
+): ChunkFunction {
   const readers = args.map((type, index) => toJs(type, { bigints: false, label: `argument ${index + 1} of a udf` }));
   const toResult = fromJs(returns, "the result of a udf");
   return (input, output) => {
     const columns = readers.map((read, index) => input.getColumnValues(index).map((value) => read(value)));
     const vector = output as DuckDBVector<ReturnType<typeof toResult>>;
+    const calls: unknown[][] = [];
+    const calledRows: number[] = [];
     for (let row = 0, rows = input.rowCount; row < rows; row++) {
-      // The timer that interrupts the query cannot fire while a slow function works through a chunk.
-      signal.throwIfAborted();
       const values = columns.map((column) => column[row]);
-      vector.setItem(row, !passNulls && values.includes(null) ? null : toResult(call(f, values)));
+      if (!passNulls && values.includes(null)) {
+        vector.setItem(row, null);
+      } else {
+        calls.push(values);
+        calledRows.push(row);
+      }
     }
+    let index = 0;
+    for (const result of map(calls)) vector.setItem(calledRows[index++] as number, toResult(result));
     output.flush();
   };
 }
 
-function call(f: UserFunction["f"], values: readonly unknown[]): unknown {
+export function callUserFunction(f: (...args: unknown[]) => unknown, values: readonly unknown[]): unknown {
   let result: unknown;
   try {
     result = f(...values);

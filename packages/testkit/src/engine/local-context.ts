@@ -40,8 +40,9 @@ import {
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
-import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
-import type { MapOutput } from "@volley/engine/runtime/task/task-io.js";
+import type { CodeHost, StageRunner } from "@volley/engine/runtime/stage-runner.js";
+import type { MapOutput, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { describeDirect, directEnvelope } from "./direct-envelope.js";
 import { LocalStore, localTaskIo } from "./local-task-io.js";
 
@@ -87,6 +88,10 @@ export class LocalContext implements RddServices {
   readonly optimizations: Optimizations;
   readonly store = new LocalStore();
   checkpointDir: string | undefined;
+  /** Replaces the way in which tasks run, so that a test can steal their rows. */
+  runWithThieves:
+    | ((runner: StageRunner, task: TaskSpec, newIo: () => TaskIo) => ReturnType<StageRunner["run"]>)
+    | undefined;
 
   /** Nothing is checkpointed here: files and cached blocks belong to executors. */
   onCheckpointRequested(): void {}
@@ -417,7 +422,11 @@ export class LocalContext implements RddServices {
       partitions: [...new Set(partitions)],
       site: request.site,
       metadata: this.#metadata,
-      compiler: { optimizations: this.optimizations, capture: find },
+      compiler: {
+        optimizations: this.optimizations,
+        stealing: this.runWithThieves === undefined ? "allowed" : "always",
+        capture: find,
+      },
       plannedStage: () => undefined,
       nextStageId: () => this.#ids++,
       nextStageKey: () => this.#ids++,
@@ -446,10 +455,8 @@ export class LocalContext implements RddServices {
       const { pipeline, roots, inputs } = stage.task(partition);
       const ids = { taskId: this.#ids++, jobId: 0, stageId: stage.stageId, partition, attempt: 0 };
       const task = { ...ids, stageKey: stage.spec.stageKey, pipeline, roots, inputs, seed: partition };
-      const outcome = await runner.run(
-        task,
-        localTaskIo(this.store, ids, (shuffleId) => this.#mapOutputs.get(shuffleId) ?? []),
-      );
+      const newIo = () => localTaskIo(this.store, ids, (shuffleId) => this.#mapOutputs.get(shuffleId) ?? []);
+      const outcome = await (this.runWithThieves?.(runner, task, newIo) ?? runner.run(task, newIo()));
       if (outcome.mapOutput !== undefined) outputs[partition] = outcome.mapOutput;
       else onResult(partition, outcome.result as Uint8Array);
     }

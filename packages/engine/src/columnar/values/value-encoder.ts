@@ -42,6 +42,8 @@ const VALUE_BYTES_MAX = INT32_MAX;
 
 export class ValueEncoder {
   readonly sink: ByteSink;
+  /** Tells the objects that must not be encoded, although they could be. */
+  refuses: ((object: object) => boolean) | undefined;
   readonly #classes: ClassRegistry;
   /** The first object in a value. Most values contain no other, so they need no table. */
   #first: object | undefined;
@@ -182,6 +184,7 @@ export class ValueEncoder {
       this.sink.byte(TAG.BACK);
       return this.sink.varint(number);
     }
+    if (this.refuses?.(value) === true) throw notTransferable("an object that must not be copied");
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (prototype === Object.prototype) return this.#properties(TAG.OBJECT, value);
     if (Array.isArray(value)) return this.#array(value, prototype);

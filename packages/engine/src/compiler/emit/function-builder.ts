@@ -17,6 +17,8 @@ import { codeOf } from "./expressions.js";
 export const POOL = "$pool";
 /** The pipeline's `RowScan`. */
 export const ROW_SCAN = "$scan";
+/** The pipeline's `RowRun`. */
+export const ROW_RUN = "$run";
 /** The wrapper for `ArrayPool.bind`. Each binding gets its own copy of this code, so that V8 can inline it. */
 const POOL_WRAPPER = `(typed, plain, original) => (...a) => { const isTyped = ${POOL}.wantsCall(); if (!isTyped && plain === original) return original(...a); try { return isTyped ? typed(...a) : plain(...a); } catch (e) { original(...a); throw e; } }`;
 
@@ -76,6 +78,9 @@ export class FunctionBuilder {
   pooledSources: readonly RewrittenSources[] | undefined;
   /** How the pipeline counts its progress. With `runtime`, code outside the function counts each row. */
   counting: "none" | "rows" | "batches" | "runtime" = "none";
+  /** The operators of the pipeline's run, and how an asynchronous one among them gets its input. */
+  runOwners: ReadonlySet<Owner> = new Set();
+  runInput = (open: () => string) => open();
   readonly #function = new Scope();
   #scope = this.#function;
   readonly #totals: string[] = [];
@@ -163,6 +168,11 @@ export class FunctionBuilder {
     if (record !== undefined)
       this.#scope.records.set(site, codeOf(substitute(record, (name) => this.completeRecords.get(name))));
     return `$s = ${site};`;
+  }
+
+  /** Returns a statement that runs the user's code, with the random numbers of its row if it is part of the run. */
+  forRow(owner: Owner, statement: string): string {
+    return this.runOwners.has(owner) ? `${ROW_RUN}.enter(); ${statement} ${ROW_RUN}.leave();` : statement;
   }
 
   /** Returns a statement that ends the loop over rows. */

@@ -7,7 +7,7 @@ import { type Expression, type Variable, variable } from "../ir/expression.js";
 import type { EmitNext, Sink } from "../operator.js";
 import type { CodeWriter } from "./code-writer.js";
 import { codeOf, SCAN } from "./expressions.js";
-import { type FunctionBuilder, type InputRef, ROW_SCAN } from "./function-builder.js";
+import { type FunctionBuilder, type InputRef, ROW_RUN, ROW_SCAN } from "./function-builder.js";
 import { emitBlockWrite, emitSegmentWrite } from "./row-writers.js";
 import { emitCall, emitUnnest, emitUnpair, newVariable } from "./steps.js";
 
@@ -165,6 +165,16 @@ export class OperatorEmitter<P> {
   /** Returns code for an iterable over the rows of an input. It is asynchronous if the pipeline is. */
   input(input: number): string {
     return `t.inputs.open(${this.#input({ kind: "input", input })})`;
+  }
+
+  /** @internal Like `input(0)`, for an operator that can start a run. */
+  runInput(): string {
+    return this.#fn.runInput(() => this.input(0));
+  }
+
+  /** @internal Returns code for the run that this operator starts, if it does. */
+  run(): string {
+    return this.#fn.runOwners.has(this.#owner) ? ROW_RUN : "undefined";
   }
 
   /** Like `input`, but the iterable yields batches of pairs. */

@@ -29,6 +29,11 @@ export function yieldRows<P>(e: OperatorEmitter<P>): EndFragments {
   return { row: (row) => e.w.line(`yield ${e.code(row)};`) };
 }
 
+/** Runs the steps of a sink that drops its rows, and yields undefined for each row that reaches it. */
+export function yieldNothing<P>(e: OperatorEmitter<P>, { lower }: SinkFragments): EndFragments {
+  return { use: UNUSED, ...(lower && { lower }), row: () => e.w.line("yield;") };
+}
+
 /** Yields arrays of rows, for `ChunkedRows`. Rows are produced ahead of the consumer, so no user code may run here. */
 export function yieldChunks<P>(e: OperatorEmitter<P>): EndFragments {
   const chunk = e.let("chunk", "t.rows.emptyChunk()");

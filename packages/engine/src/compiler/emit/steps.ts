@@ -1,5 +1,6 @@
 /** Emits the steps of a pipeline. A filter or an unnest step nests the code of all later steps inside its own. */
 
+import { hasSideEffects } from "../../analysis/effects.js";
 import type { Use } from "../../analysis/uses.js";
 import { type Expression, type Variable, variable } from "../ir/expression.js";
 import type { CallStep, CopyStep, Owner, Step } from "../ir/pipeline.js";
@@ -45,10 +46,12 @@ export function emitSteps(fn: FunctionBuilder, steps: readonly Step[], emitSink:
 /** Writes a call of a user function. Each call has its own call site, which lets V8 inline the function there. */
 export function emitCall(
   fn: FunctionBuilder,
-  { owner, binding, args, result, record }: Omit<CallStep, "kind" | "callee">,
+  { owner, binding, args, result, record, callee }: Omit<CallStep, "kind" | "callee"> & Partial<CallStep>,
 ): void {
   fn.w.line(fn.site(owner, record));
-  const name = fn.local(result.name, `${fn.binding(owner, binding)}(${args.map(codeOf).join(", ")})`);
+  const name = fn.local(result.name);
+  const call = `${name} = ${fn.binding(owner, binding)}(${args.map(codeOf).join(", ")});`;
+  fn.w.line(callee === undefined || hasSideEffects(callee) ? fn.forRow(owner, call) : call);
   fn.w.line(`if (typeof ${name} === "object" && typeof ${name}?.then === "function") t.checks.noPromise(${name});`);
 }
 
@@ -101,7 +104,7 @@ export function emitUnnest(
   };
   const readIterator = () => {
     w.line(fn.site(owner, record));
-    w.line(`${isOpen} = false; ${step} = ${iterator}.next(); if (${step}.done) break;`);
+    w.line(`${isOpen} = false; ${fn.forRow(owner, `${step} = ${iterator}.next();`)} if (${step}.done) break;`);
     w.line(`${result.name} = ${step}.value; ${isOpen} = true;`);
   };
   const isPlainArray = `Array.isArray(${all}) && ${all}[Symbol.iterator] === t.rows.arrayIterator`;

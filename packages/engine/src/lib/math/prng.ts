@@ -47,6 +47,14 @@ export class Prng {
     return prng;
   }
 
+  /** Starts the sequence with this index among those of a seed of four words. It is quick enough to call for each row. */
+  reseed(seed: readonly number[], index: number): void {
+    const low = splitmix(index | 0);
+    const high = (index / 2 ** 32) | 0;
+    for (let word = 0; word < 4; word++) this.#state[word] = splitmix(((seed[word] as number) ^ low) + high);
+    this.#state[3] = (this.#state[3] as number) | 1;
+  }
+
   /** Returns a random uint32. */
   nextUint32(): number {
     const state = this.#state;

@@ -4,6 +4,7 @@ import type { Sink, SinkOperator } from "../../compiler/operator.js";
 const countOperator: SinkOperator<object> = {
   kind: "count",
   shape: "sink",
+  dropsRows: true,
   emit(e) {
     const n = e.let("n", "0");
     return {

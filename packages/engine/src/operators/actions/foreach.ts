@@ -8,6 +8,7 @@ interface ForeachParams {
 const foreachOperator: SinkOperator<ForeachParams> = {
   kind: "foreach",
   shape: "sink",
+  dropsRows: true,
   bindings: ({ f }) => [f],
   emit: () => ({ use: UNUSED, lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
 };

@@ -8,6 +8,7 @@ interface HeadParams {
 const headOperator: SinkOperator<HeadParams> = {
   kind: "head",
   shape: "sink",
+  stopsEarly: true,
   bindings: ({ n }) => [n],
   emit(e) {
     const rows = e.let("rows", "[]");

@@ -8,6 +8,7 @@ interface TakeParams {
 const takeOperator: SinkOperator<TakeParams> = {
   kind: "take",
   shape: "sink",
+  stopsEarly: true,
   bindings: ({ n }) => [n],
   emit(e) {
     const writer = e.let("writer");

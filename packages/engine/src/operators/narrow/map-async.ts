@@ -14,6 +14,7 @@ export interface CallParams {
 export const CALL_TUNING_FIELDS: readonly (keyof CallSettings)[] = [
   "site",
   "concurrency",
+  "hasOwnConcurrency",
   "timeoutMs",
   "retry",
   "rateLimit",
@@ -29,9 +30,10 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
   countsRows: true,
   bindings: ({ f, settings }) => [f, settings],
   tuningFields: CALL_TUNING_FIELDS,
-  codeParams: ({ settings }) => settings.kind,
+  codeParams: ({ settings }) => [settings.kind, settings.chunkSize === undefined],
+  callsEachRow: ({ settings }) => settings.chunkSize === undefined,
   emit: (e, next) =>
-    emitEach(e, `t.rows.call(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)})`, (output) =>
+    emitEach(e, `t.rows.call(${e.runInput()}, ${e.binding(0)}, ${e.binding(1)}, ${e.run()})`, (output) =>
       emitOutput(e, e.params.settings.kind, output, next),
     ),
 });

@@ -3,7 +3,17 @@ import type { PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { sharedPartitions } from "./zip-partitions.js";
 
-export interface MapBatchesParams {
+/** What a library tells work stealing about its function. */
+export interface StealingHints {
+  /** It reads all input rows, and only serializes them. */
+  readonly serializesInput?: boolean | undefined;
+  /** The user has chosen the number of partitions, which then limits the concurrency of later functions. */
+  readonly hasChosenCount?: boolean | undefined;
+  /** The functions that it passes to `rowMapper`. */
+  readonly rowFunctions?: readonly unknown[] | undefined;
+}
+
+export interface MapBatchesParams extends StealingHints {
   readonly f: unknown;
   /** `f` receives the fields that later steps read, after the partition index. See `OperatorEmitter.iterateRecords`. */
   readonly prunesFields?: boolean | undefined;
@@ -13,7 +23,7 @@ const COMMON = {
   label: "MapPartitionsRDD",
   shape: "partition",
   partitions: sharedPartitions,
-  bindings: ({ f }) => [f],
+  bindings: ({ f, rowFunctions = [] }) => [f, ...rowFunctions],
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
 } satisfies Partial<PartitionOperator<MapBatchesParams>>;
 
@@ -36,6 +46,7 @@ export const mapBatchesAsyncOperator = defineOperator<MapBatchesParams, Partitio
 });
 
 function argumentsCode(e: OperatorEmitter<MapBatchesParams>): string {
+  for (const index of e.params.rowFunctions?.keys() ?? []) e.binding(1 + index);
   const parents = e.node.inputs.map((_, input) => e.blockInput(input));
   return `t, ${e.binding(0)}, [${parents.join(", ")}], ${e.partition()}`;
 }

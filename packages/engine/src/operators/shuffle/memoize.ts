@@ -6,6 +6,7 @@
 import { tuple } from "../../compiler/ir/expression.js";
 import type { CustomRowOperator, PartitionOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
+import { markDefaultCount } from "../../lineage/default-count.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import { RangePartitioner } from "../../lineage/partitioner.js";
 import type { Memo } from "../../runtime/calls/call-host.js";
@@ -95,7 +96,7 @@ const restoreOperator = defineOperator<RestoreParams, PartitionOperator<RestoreP
 /** Like `mapAsync`, but calls the function only for the keys that have no stored result. */
 export function memoized(make: NodeFactory, parent: RddNode, key: KeyParams["key"], params: MemoizedParams): RddNode {
   const { kind } = params.settings;
-  const ranges = () => new RangePartitioner(1, { node: parent });
+  const ranges = () => markDefaultCount(new RangePartitioner(1, { node: parent }));
   const layout: Layout = { byHash: ranges(), byPosition: ranges(), numPartitions: 0 };
   const sorted = { order: { compare: undefined, ascending: true } };
   const keyed = make(keyOperator.kind, [parent], { key, kind, layout });

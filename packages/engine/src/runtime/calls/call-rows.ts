@@ -1,22 +1,24 @@
 /** The runtime of the asynchronous operators without `memoize`. */
 
+import type { RowRun } from "../stealing/row-run.js";
 import type { TaskIo } from "../task/task-io.js";
 import { Caller, type CallSettings, outputOf } from "./caller.js";
 
 type Rows<T> = Iterable<T> | AsyncIterable<T>;
 
-/** Yields the output of each call, in the order of the rows. */
+/** Yields the output of each call, in the order of the rows. `run` is given if the operator starts one. */
 export async function* callRows(
   rows: Rows<unknown>,
   f: (argument: unknown) => unknown,
   settings: CallSettings,
   io: TaskIo,
+  run?: RowRun,
 ): AsyncGenerator<readonly unknown[]> {
   const { kind, chunkSize } = settings;
-  const caller = new Caller(f, settings, io);
+  const caller = new Caller(f, settings, io, run?.calls);
   const { scan } = caller;
   scan.follow(() => scan.shareOfInput);
-  let position = 0;
+  let position = run === undefined ? 0 : run.position + 1;
   const outputsOf = async (chunk: readonly unknown[]): Promise<unknown[]> => {
     const outputs: unknown[] = [];
     scan.skip(chunk.length);
@@ -33,9 +35,14 @@ export async function* callRows(
     return outputs;
   };
   try {
-    yield* chunkSize === undefined
-      ? caller.inOrder(rows, (row) => outputsOf([row]))
-      : caller.inOrder(chunksOf(rows, chunkSize), outputsOf);
+    if (chunkSize !== undefined) yield* caller.inOrder(chunksOf(rows, chunkSize), outputsOf);
+    else if (run === undefined) yield* caller.inOrder(rows, (row) => outputsOf([row]));
+    else {
+      for await (const outputs of caller.inOrder(rows, (row) => run.callAsync(position, () => outputsOf([row])))) {
+        run.position++;
+        yield outputs;
+      }
+    }
   } finally {
     caller.close();
   }

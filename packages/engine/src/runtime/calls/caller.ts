@@ -4,16 +4,16 @@ import { assert } from "../../lib/assert.js";
 import { VolleyError } from "../../lib/errors.js";
 import { type RetryPolicy, withRetries } from "../../lib/retry.js";
 import { showValue } from "../../lib/text/show-value.js";
-import { describeThrown } from "../../lineage/describe-thrown.js";
 import { isCreationError } from "../slot/resource.js";
 import { RowFailure } from "../task/row-failure.js";
 import type { TaskIo } from "../task/task-io.js";
-import { currentScan, PROGRESS } from "../task/task-progress.js";
+import { currentScan, PROGRESS, type RowScan } from "../task/task-progress.js";
 import { isTaskError } from "../task/user-failure.js";
+import { type CallFailures, FailuresOfTask } from "./call-failures.js";
 import type { CallSession, LimitUse, RateLimit } from "./call-host.js";
-import { FailureSeries } from "./failure-series.js";
 import { isProgrammingError, statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
+import { slowStart } from "./slow-start.js";
 
 /** `mapValues` passes the value of a pair to the user's functions, and keeps its key. */
 export type CallKind = "map" | "mapValues" | "flatMap" | "filter" | "foreach";
@@ -21,6 +21,7 @@ export type CallKind = "map" | "mapValues" | "flatMap" | "filter" | "foreach";
 export interface CallSettings {
   readonly kind: CallKind;
   readonly concurrency: number;
+  readonly hasOwnConcurrency?: boolean | undefined;
   /** The operator and its source line, for messages. */
   readonly site: string;
   /** Whether the function's second parameter receives `{ signal }`. */
@@ -57,22 +58,36 @@ const PAUSE_MS = 200;
 /** While a call is slow or backs off, this many times `concurrency` others can finish. Their results wait in memory. */
 const OVERTAKING_FACTOR = 32;
 
+/** What the callers of one operator in one task have in common. There are several while its rows are offered. */
+export interface CallScope {
+  failures?: CallFailures | undefined;
+  /** The `concurrency` that the user has set, or a chunk's part of it. */
+  concurrency?: number | undefined;
+  scan?: RowScan;
+  /** Set if rows may be stolen. See `slowStart`. */
+  readonly idleMs?: (() => number) | undefined;
+}
+
 export class Caller {
-  readonly scan = currentScan();
+  readonly scan: RowScan;
   readonly #f: (argument: unknown, attempt?: { signal: AbortSignal }) => unknown;
   readonly #settings: CallSettings;
   readonly #io: TaskIo;
   readonly #session: CallSession | undefined;
-  readonly #series = new FailureSeries();
-  #firstError: string | undefined;
-  #recovered = 0;
-  #hasSucceeded = false;
+  readonly #scope: CallScope;
+  readonly #failures: CallFailures;
 
-  constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo) {
+  constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo, scope: CallScope = {}) {
     this.#f = f;
     this.#settings = settings;
     this.#io = io;
     this.#session = io.startCalls?.();
+    if (settings.hasOwnConcurrency === true) scope.concurrency ??= settings.concurrency;
+    scope.failures ??= new FailuresOfTask(settings, this.#session, io.progress);
+    scope.scan ??= currentScan();
+    this.scan = scope.scan;
+    this.#failures = scope.failures;
+    this.#scope = scope;
   }
 
   get session(): CallSession {
@@ -82,31 +97,22 @@ export class Caller {
 
   count(outcome: "rowsDone" | "rowsFailed" | "rowsReused", rows: number): void {
     const { cells } = this.#io.progress;
-    if (outcome !== "rowsDone") cells[PROGRESS[outcome]] = (cells[PROGRESS[outcome]] as number) + rows;
+    if (outcome === "rowsReused") cells[PROGRESS[outcome]] = (cells[PROGRESS[outcome]] as number) + rows;
     this.scan.finish(rows);
-    if (this.#hasSucceeded || outcome === "rowsFailed" || rows === 0) return;
-    this.#hasSucceeded = true;
-    this.#reportSeries(0);
-  }
-
-  /** Returns whether the action is still below `maxConsecutiveFailures`. */
-  #reportSeries(rows: number): boolean {
-    const { site, onError, maxConsecutiveFailures } = this.#settings;
-    if (onError === undefined || maxConsecutiveFailures === Infinity) return true;
-    return this.#session?.reportSeries(site, rows, maxConsecutiveFailures) ?? true;
+    if (outcome !== "rowsFailed" && rows > 0) this.#failures.succeeded();
   }
 
   close(): void {
     this.#session?.close();
-    if (this.#firstError !== undefined && this.#recovered > 1)
-      this.#session?.reportFailures(this.#settings.site, this.#recovered, this.#firstError);
+    this.#failures.report();
   }
 
   /** Applies `f`, which makes one call, to all items, and yields the results in order. */
   inOrder<T, U>(items: Iterable<T> | AsyncIterable<T>, f: (item: T) => Promise<U>) {
-    const { concurrency } = this.#settings;
+    const { concurrency = this.#settings.concurrency, idleMs } = this.#scope;
+    const pace = idleMs && this.#session && slowStart({ now: this.#io.now, idleMs, deadline: this.#session.deadline });
     const window = concurrency * OVERTAKING_FACTOR;
-    return mapInOrder(items, f, { concurrency, window }, this.#io, () => this.close());
+    return mapInOrder(items, f, { concurrency, window, pace }, this.#io, () => this.close());
   }
 
   /**
@@ -131,7 +137,8 @@ export class Caller {
         await this.call(chunk.slice(0, middle), settle);
         return this.call(chunk.slice(middle), settle);
       }
-      this.#recordFailure(chunk, error);
+      this.count("rowsFailed", chunk.length);
+      for (const { position, row } of chunk) this.#failures.failed(position, row, error);
       outcome = { error };
     }
     await settle(chunk, outcome);
@@ -144,28 +151,10 @@ export class Caller {
     return !GENERAL_STATUSES.has(status) && (isFinal || (status >= 400 && status < 500));
   }
 
-  #recordFailure(chunk: readonly PlacedRow[], error: unknown): void {
-    const { site, maxConsecutiveFailures } = this.#settings;
-    this.count("rowsFailed", chunk.length);
-    if (this.#firstError === undefined) {
-      this.#firstError = describeThrown(error);
-      this.#session?.reportFailures(site, 1, this.#firstError);
-    }
-    for (const { row, position } of chunk) {
-      const before = this.#series.leadingLength;
-      const isBelowInTask = this.#series.add(position) < maxConsecutiveFailures;
-      // Only the first rows count across tasks, because failures tend to arrive sooner than the results between them.
-      const leading = this.#series.leadingLength;
-      if (isBelowInTask && (this.#hasSucceeded || leading <= before || this.#reportSeries(leading))) continue;
-      const message = `${maxConsecutiveFailures} consecutive rows failed, most recently with ${describeThrown(error)}. If that is expected, raise maxConsecutiveFailures`;
-      throw new RowFailure(row, new VolleyError("TOO_MANY_FAILED_CALLS", message, { cause: error }), true);
-    }
-  }
-
   /** Returns the result of `onError` for a row whose call has failed. */
   async recover(error: unknown, row: unknown): Promise<unknown> {
     const { onError, kind } = this.#settings;
-    this.#recovered++;
+    this.#failures.recovered();
     try {
       return await this.#normalized(await onError!(error, argumentOf(kind, row)));
     } catch (thrown) {

@@ -9,6 +9,8 @@ export interface OrderLimits {
   readonly concurrency: number;
   /** The maximum number of calls whose results have not been yielded. Above `concurrency`, others overtake a slow call. */
   readonly window: number;
+  /** Receives each new call, and may delay the next one. */
+  readonly pace?: ((call: Promise<unknown>) => Promise<void> | undefined) | undefined;
 }
 
 interface Pending<U> {
@@ -33,7 +35,7 @@ function sizeOf(result: unknown): number {
 export async function* mapInOrder<T, U>(
   items: Iterable<T> | AsyncIterable<T>,
   f: (item: T) => Promise<U>,
-  { concurrency, window }: OrderLimits,
+  { concurrency, window, pace }: OrderLimits,
   io: TaskIo,
   interrupt: () => void,
 ): AsyncGenerator<U> {
@@ -43,7 +45,7 @@ export async function* mapInOrder<T, U>(
   let waitingBytes = 0;
   let hasFailed = false;
   let wake: (() => void) | undefined;
-  const start = (item: T): void => {
+  const start = (item: T): Promise<U> => {
     const call = { result: f(item), isSettled: false, bytes: 0 };
     const settle = (value?: U) => {
       if (pending[0] !== call) call.bytes = sizeOf(value);
@@ -59,6 +61,7 @@ export async function* mapInOrder<T, U>(
     });
     active++;
     pending.push(call);
+    return call.result;
   };
   const next = async (): Promise<U> => {
     const value = await pending[0]!.result;
@@ -69,7 +72,9 @@ export async function* mapInOrder<T, U>(
     for await (const item of items) {
       io.checkCancelled();
       if (hasFailed) break;
-      start(item);
+      const call = start(item);
+      const delay = pace?.(call);
+      if (delay !== undefined) await delay;
       while (pending.length > 0) {
         const isFull = pending.length >= window || (waitingBytes > WAITING_BYTES_MAX && pending.length >= concurrency);
         if (hasFailed || isFull || pending[0]!.isSettled) yield await next();

@@ -13,6 +13,7 @@ import { BorrowedIterators } from "../rows/borrowed-iterators.js";
 import { ChunkedRows, emptyChunk } from "../rows/chunked-rows.js";
 import { windows } from "../rows/windows.js";
 import { RowBuffer } from "../spill/row-buffer.js";
+import type { RowRun } from "../stealing/row-run.js";
 import type { TaskIo } from "../task/task-io.js";
 
 type Call = (argument: unknown) => unknown;
@@ -64,8 +65,13 @@ export class TaskRows {
   }
 
   /** Calls an async function for each row or chunk, and yields arrays of outputs in row order. */
-  call(rows: Iterable<unknown> | AsyncIterable<unknown>, f: Call, settings: CallSettings): AsyncIterable<unknown> {
-    return callRows(rows, f, settings, this.#io);
+  call(
+    rows: Iterable<unknown> | AsyncIterable<unknown>,
+    f: Call,
+    settings: CallSettings,
+    run?: RowRun,
+  ): AsyncIterable<unknown> {
+    return callRows(rows, f, settings, this.#io, run);
   }
 
   /** Like `call`, for the keys that have no stored result. */

@@ -15,7 +15,8 @@ export class CheckBudget {
   /** A subject is a value at one place in the code, so the first task of other code is always checked. */
   static of(subject: string, now: () => number): CheckBudget {
     if (subjectToBudget.size >= SUBJECTS_MAX) subjectToBudget.clear();
-    const budget = subjectToBudget.get(subject) ?? new CheckBudget(now);
+    const known = subjectToBudget.get(subject);
+    const budget = known !== undefined && known.#now === now ? known : new CheckBudget(now);
     subjectToBudget.set(subject, budget);
     return budget;
   }

@@ -58,6 +58,7 @@ export class StateWatch {
   /** The places of all variables, which tell the code of this task from other code. */
   #places = "";
   #connectionCount = 0;
+  #hasKeptFirstValue = false;
 
   constructor(now: () => number, host: Pick<CodeHost, "closureOf">) {
     this.#host = host;
@@ -131,9 +132,9 @@ export class StateWatch {
       get: () => content,
       set: (created: unknown) => {
         Object.defineProperty(value, "v", { value: created, writable: true });
-        if (variable.isFromCall === true && isData(created))
-          warnOnce("CAPTURE_MODIFIED", warningOf({ variable, subject: "captured" }, "first"));
-        else this.#watchCreated(variable, created);
+        if (variable.isFromCall !== true || !isData(created)) return this.#watchCreated(variable, created);
+        this.#hasKeptFirstValue = true;
+        warnOnce("CAPTURE_MODIFIED", warningOf({ variable, subject: "captured" }, "first"));
       },
     });
   }
@@ -156,6 +157,17 @@ export class StateWatch {
       if (object instanceof Broadcast) this.#broadcastIdToVariable.set(object.id, watch.variable);
     }
     this.#watches.push(watch);
+  }
+
+  /** Whether the task has changed its own copy of a variable so far. */
+  hasChanges(): boolean {
+    return (
+      this.#hasKeptFirstValue ||
+      this.#watches.some(({ refresh, snapshot, variable }) => {
+        refresh?.();
+        return snapshot.findChange(variable.isWritten) !== undefined;
+      })
+    );
   }
 
   /** Call it while the task is still the running one. */

@@ -8,6 +8,7 @@ export interface AccumulatorLike {
   readonly isZero: boolean | (() => boolean);
   add(...values: unknown[]): unknown;
   copy(): AccumulatorLike;
+  merge(other: AccumulatorLike): void;
   reset(): void;
 }
 
@@ -26,6 +27,9 @@ interface Tally {
 
 export class TaskAccumulators {
   readonly #idToAccumulator = new Map<number, AccumulatorLike>();
+  readonly #idToZero = new Map<number, AccumulatorLike>();
+  /** Updates from other slots, of accumulators that this task has not met itself. */
+  readonly #foreign: AccumulatorUpdate[] = [];
   readonly #tallies: Tally[] = [];
   #current = this.#newTally(undefined);
   /** The task and the partitions that are being computed, with the innermost last. */
@@ -38,6 +42,7 @@ export class TaskAccumulators {
   instanceOf(id: number, zero: AccumulatorLike): AccumulatorLike {
     const accumulator = this.#idToAccumulator.get(id) ?? forwardingTo(zero, () => this.#totalOf(id, zero));
     this.#idToAccumulator.set(id, accumulator);
+    this.#idToZero.set(id, zero);
     return accumulator;
   }
 
@@ -68,13 +73,29 @@ export class TaskAccumulators {
     }
   }
 
+  /** Keeps updates apart from the task's, until the returned function is called. That returns them. */
+  countApart(): () => AccumulatorUpdate[] {
+    const tally: Tally = { idToTotal: new Map(), block: undefined };
+    this.#enter(tally);
+    return () => {
+      this.#leave(tally);
+      return updatesOf(tally);
+    };
+  }
+
+  /** Adds the updates for a chunk of rows, as if they had been made here and now. */
+  add(updates: readonly AccumulatorUpdate[]): void {
+    for (const [id, fields] of updates) {
+      const zero = this.#idToZero.get(id);
+      if (zero === undefined) this.#foreign.push([id, fields, this.#current.block]);
+      else
+        this.#totalOf(id, zero).merge(Object.defineProperties(zero.copy(), Object.getOwnPropertyDescriptors(fields)));
+    }
+  }
+
   /** Returns the updates when the task has ended. */
   updates(): AccumulatorUpdate[] {
-    return this.#tallies.flatMap(({ idToTotal, block, repeated }) =>
-      [...idToTotal]
-        .filter(([, total]) => !isZero(total))
-        .map(([id, total]): AccumulatorUpdate => [id, ownFields(total), block, repeated]),
-    );
+    return [...this.#tallies.flatMap(updatesOf), ...this.#foreign];
   }
 
   #newTally(block: string | undefined): Tally {
@@ -116,6 +137,12 @@ function forwardingTo(zero: AccumulatorLike, target: () => AccumulatorLike): Acc
     set: (_, key, value) => Reflect.set(target(), key, value),
   });
   return Object.create(proxy, { add: { value: (...args: unknown[]) => target().add(...args) } });
+}
+
+function updatesOf({ idToTotal, block, repeated }: Tally): AccumulatorUpdate[] {
+  return [...idToTotal]
+    .filter(([, total]) => !isZero(total))
+    .map(([id, total]) => [id, ownFields(total), block, repeated]);
 }
 
 function isZero(accumulator: AccumulatorLike): boolean {

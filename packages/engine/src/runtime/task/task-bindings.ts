@@ -10,6 +10,7 @@ export class TaskBindings {
   readonly #host: DeserializeHost;
   readonly #onVariable: OnVariable;
   readonly #envelopeIdToCopy = new Map<number, ReturnType<Envelope["newCopy"]>>();
+  readonly #valueToIndex = new Map<unknown, number>();
   readonly #classes = new Map<number, Map<number, Function | undefined>>();
 
   constructor(spec: StageSpec, envelopeOf: (id: number) => Envelope, host: DeserializeHost, onVariable: OnVariable) {
@@ -28,7 +29,14 @@ export class TaskBindings {
       const roots = locations.filter(([id]) => id === envelopeId).map(([, root]) => root);
       envelopeIdToValues.set(envelopeId, this.#copyOf(envelopeId)(roots).values());
     }
-    return locations.map(([envelopeId]) => envelopeIdToValues.get(envelopeId)?.next().value);
+    const values = locations.map(([envelopeId]) => envelopeIdToValues.get(envelopeId)?.next().value);
+    for (const [at, index] of indices.entries()) this.#valueToIndex.set(values[at], index);
+    return values;
+  }
+
+  /** Returns the index of a value that `valuesOf` has returned. */
+  indexOf(value: unknown): number | undefined {
+    return this.#valueToIndex.get(value);
   }
 
   /** Returns a class from the first of these bindings' envelopes that has it. It shares its variables with the functions. */

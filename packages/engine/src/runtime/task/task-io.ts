@@ -18,6 +18,7 @@ import type { CallSession } from "../calls/call-host.js";
 import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";
+import type { RowMapper, StealingHost } from "../stealing/stealing-host.js";
 import type { TaskProgress } from "./task-progress.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
@@ -151,6 +152,9 @@ export interface TaskMetrics {
   resultBytes: number;
   /** The estimated time for copying the values that joins and similar operators repeat. */
   copyMs?: number;
+  /** The rows that other slots have computed for the task, and their time. */
+  stolenRows?: number;
+  stolenMs?: number;
   /** The rows that the task has processed, apart from those whose asynchronous calls failed or had a stored result. */
   rowsDone?: number;
   rowsFailed?: number;
@@ -183,10 +187,14 @@ export interface TaskIo {
   readonly metrics: TaskMetrics;
   readonly progress: TaskProgress;
   readonly cancellation?: TaskCancellation;
+  /** Undefined if no other slot may steal from this task. */
+  readonly stealing?: StealingHost | undefined;
+  /** Set by the task. Idle slots share the calls of `f` if it is one of the `rowFunctions` of a `mapBatchesAsync`. */
+  rowMapper?: ((f: (row: never) => unknown) => RowMapper) | undefined;
   /** Reads a monotonic clock, in milliseconds. */
   readonly now: () => number;
   /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
-  readonly inputFile?: string | undefined;
+  inputFile?: string | undefined;
   /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
   countForBlock?: ((block: string) => () => void) | undefined;
   /** Set by a task that reports only the accumulator updates of the partitions that it has cached. */

@@ -19,13 +19,15 @@ export const PROGRESS = {
   rowsReused: 6,
   /** The host changes it many times a second, which spares a task from reading the clock for each row. */
   tick: 7,
+  /** The slots of the executor that have no task, as of the last tick. */
+  freeSlots: 8,
 } as const;
-export const PROGRESS_CELLS = 8;
+export const PROGRESS_CELLS = 9;
 
-/** Returns the rows that a task has finished, and their share of its input if that is known. */
-export function readProgress(cells: Float64Array) {
+/** Returns the rows that a task has finished, and their share of its input if that is known. It has counted the `offeredRows` too. */
+export function readProgress(cells: Float64Array, offeredRows = 0) {
   const cell = (name: keyof typeof PROGRESS) => cells[PROGRESS[name]] as number;
-  const rows = Math.max(0, cell("rows") - cell("rowsRunning"));
+  const rows = Math.max(0, cell("rows") - Math.max(cell("rowsRunning"), offeredRows));
   const share = cell("shareBefore") + rows * cell("sharePerRow");
   const rowsFailed = cell("rowsFailed");
   const rowsReused = cell("rowsReused");

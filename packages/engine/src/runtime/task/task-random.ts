@@ -1,8 +1,11 @@
 /**
  * `Math.random` inside a task. Its sequence depends on the application's seed and on the partition that is being
- * computed, so a retry produces the same rows while another application produces different ones.
+ * computed, so a retry produces the same rows while another application produces different ones. In a run of row
+ * operators, each row has a sequence of its own, so that it does not matter which slot computes the row.
  */
 
+// biome-ignore lint/correctness/noNodejsModules: the language has no other way to follow a call through its awaits
+import { AsyncLocalStorage } from "node:async_hooks";
 import { Prng } from "../../lib/math/prng.js";
 
 /** What a sequence belongs to. Each kind numbers its members separately. */
@@ -19,9 +22,58 @@ interface RandomStream {
 const nativeRandom = Math.random;
 let applicationSeed = 0;
 let generator: Prng | undefined;
+/** The row whose synchronous function is running, and that of each asynchronous call. */
+let activeRow: RowRandom | undefined;
+const rowOfCall = new AsyncLocalStorage<RowRandom>();
+
+/** The random numbers of the current row of a run. A row that draws none costs nothing. */
+export class RowRandom {
+  /** The index of the current row in its partition. */
+  position: number;
+  readonly #seed: readonly number[];
+  #generator: Prng | undefined;
+  #seededAt = -1;
+
+  constructor(seed: readonly number[], firstPosition: number) {
+    this.#seed = seed;
+    this.position = firstPosition - 1;
+  }
+
+  enter(): void {
+    activeRow = this;
+  }
+
+  leave(): void {
+    activeRow = undefined;
+  }
+
+  call(f: (row: never) => unknown, row: unknown): unknown {
+    this.enter();
+    const result = f(row as never);
+    this.leave();
+    return result;
+  }
+
+  /** Gives an asynchronous call the numbers of its row. They differ from those that later operators draw for that row. */
+  callAsync<T>(position: number, call: () => T): T {
+    return rowOfCall.run(new RowRandom(this.#seed.toReversed(), position + 1), call);
+  }
+
+  nextDouble(): number {
+    this.#generator ??= new Prng(0);
+    if (this.#seededAt !== this.position) this.#generator.reseed(this.#seed, this.position);
+    this.#seededAt = this.position;
+    return this.#generator.nextDouble();
+  }
+}
+
+/** Returns the seed of a run that starts now. */
+export function nextRunSeed(): number[] {
+  return Array.from({ length: 4 }, () => (generator?.nextUint32() ?? 0) | 0);
+}
 
 /** One function for all tasks, because libraries keep the `Math.random` that they find when they are loaded. */
-const random = (): number => (generator === undefined ? nativeRandom() : generator.nextDouble());
+const random = (): number => (activeRow ?? rowOfCall.getStore() ?? generator)?.nextDouble() ?? nativeRandom();
 
 /** Replaces `Math.random`, which stays unseeded until `seedRandom` is called. Returns a function that undoes both. */
 export function replaceMathRandom(): () => void {
@@ -30,6 +82,9 @@ export function replaceMathRandom(): () => void {
   return () => {
     Math.random = previous;
     generator = undefined;
+    activeRow = undefined;
+    // Before Node 24, it slows every promise of the thread down.
+    rowOfCall.disable();
   };
 }
 

@@ -35,7 +35,18 @@ export type TaskInput =
   /** A concatenation of entries (coalesce). */
   | { readonly kind: "list"; readonly items: readonly number[] };
 
+/** How other slots may steal rows from a pipeline. */
+export interface StealingSpec {
+  /** The pipeline that computes a chunk of them. */
+  readonly pipeline: number;
+  /** Which rows may be offered. Objects may not if two rows could share one. */
+  readonly inputs: "any" | "primitives";
+  /** Whether the user's code receives the outputs. */
+  readonly isObserved: boolean;
+}
+
 export interface PipelineSpec {
+  readonly stealing?: StealingSpec | undefined;
   /** The index of the source code in `StageSpec.sources`. */
   readonly source: number;
   /** Indices into the stage's `bindings` for the source's `b[0]`, `b[1]`, ... */
@@ -75,6 +86,8 @@ export interface StageSpec {
   readonly pipelines: readonly PipelineSpec[];
   /** [envelopeId, index of the root in that envelope]. */
   readonly bindings: readonly (readonly [number, number])[];
+  /** Whether other slots may call the `rowFunctions` of a library. */
+  readonly sharesRowFunctions?: boolean | undefined;
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
   readonly environment?: StageEnvironment | undefined;

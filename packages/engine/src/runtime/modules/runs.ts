@@ -1,0 +1,57 @@
+/** `t.runs` in generated code: starts the runs of row operators. */
+
+import { OwnedRun, type OwningTask } from "../stealing/owned-run.js";
+import { RowRun } from "../stealing/row-run.js";
+import type { RowMapper, Work } from "../stealing/stealing-host.js";
+import { TaskContext } from "../task/task-context.js";
+import { nextRunSeed } from "../task/task-random.js";
+import type { StealingSpec } from "../task/task-spec.js";
+
+export type RowFunction = (row: never) => unknown;
+
+export class TaskRuns {
+  readonly task: OwningTask;
+  readonly #classes: Work["classes"];
+
+  constructor(task: OwningTask, classes: Work["classes"]) {
+    this.task = task;
+    this.#classes = classes;
+  }
+
+  start(spec: StealingSpec | undefined): RowRun {
+    if (spec === undefined) return new RowRun(nextRunSeed(), 0);
+    return new OwnedRun(this.task, this.#work("pipeline", spec.pipeline, spec.isObserved), spec.inputs);
+  }
+
+  /** See `TaskIo.rowMapper`. `binding` is the index of `f` in the stage, if other slots may call it. */
+  mapper(f: RowFunction, binding: number | undefined): RowMapper {
+    const run = new OwnedRun(this.task, this.#work("function", binding ?? 0, false), "any");
+    if (binding === undefined) run.keepRows();
+    const { io } = this.task;
+    return {
+      *map(rows) {
+        for (const row of rows) {
+          io.checkCancelled();
+          const isOffered = run.begin() && run.offer(row);
+          if (run.mustDrain) yield* run.drain();
+          if (!isOffered) yield run.call(f, row);
+        }
+        yield* run.drain(true);
+      },
+      close: () => void Array.from(run.finish()),
+    };
+  }
+
+  #work(kind: Work["kind"], index: number, isObserved: boolean): Work {
+    const partition = TaskContext.get()?.partitionId ?? this.task.io.partition;
+    return { kind, index, classes: this.#classes, seed: nextRunSeed(), partition, isObserved };
+  }
+}
+
+/** Computes a chunk for `mapper`. */
+export function* mapChunk(f: RowFunction, rows: Iterable<unknown>, run: RowRun): Generator<unknown> {
+  for (const row of rows) {
+    run.begin();
+    yield run.call(f, row);
+  }
+}

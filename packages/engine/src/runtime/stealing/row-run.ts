@@ -1,0 +1,17 @@
+import type { CallScope } from "../calls/caller.js";
+import { RowRandom } from "../task/task-random.js";
+
+/**
+ * `$run` in generated code: a run of row operators, which may be computed for any row without the rows before it. It
+ * knows the position of the current row, on which the row's random numbers depend.
+ */
+export class RowRun extends RowRandom {
+  /** For an asynchronous operator at the start of the run. */
+  calls: CallScope = {};
+
+  /** Moves on to the next row. Returns whether the row must be given to `offer`, which only an `OwnedRun` has. */
+  begin(): boolean {
+    this.position++;
+    return false;
+  }
+}

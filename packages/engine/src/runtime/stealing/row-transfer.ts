@@ -1,0 +1,81 @@
+/** Encodes the rows that pass between the slots of one task. */
+
+import type { ClassRegistry } from "../../columnar/types.js";
+import { ValueEncoder } from "../../columnar/values/value-encoder.js";
+import { VolleyError } from "../../lib/errors.js";
+import type { CapturedObjects } from "../../lib/values/captured-objects.js";
+import type { EncodedRows } from "./stealing-host.js";
+
+/** A batch of offered rows is freed as a whole. */
+const BATCH_BYTES = 1 << 20;
+
+export class RowTransfer {
+  readonly #classes: ClassRegistry;
+  readonly #captured: CapturedObjects | undefined;
+  readonly #batches: EncodedRows[] = [];
+  #open: { encoder: ValueEncoder; ends: number[]; inputFile: string | undefined } | undefined;
+  /** The size of the rows that have been added and not taken. */
+  bytes = 0;
+
+  constructor(classes: ClassRegistry, captured: CapturedObjects | undefined) {
+    this.#classes = classes;
+    this.#captured = captured;
+  }
+
+  /** Returns undefined if the value cannot be encoded, or with `isObserved` if a function could tell it from its copy. */
+  encode(value: unknown, isObserved: boolean): Uint8Array | undefined {
+    const encoder = this.#newEncoder(isObserved);
+    return tryToEncode(encoder, value) ? encoder.sink.take() : undefined;
+  }
+
+  /** Adds an input row. Returns false if a function could tell it from its copy. */
+  add(row: unknown, inputFile: string | undefined): boolean {
+    if (this.#open?.inputFile !== inputFile) this.#endBatch();
+    this.#open ??= { encoder: this.#newEncoder(true), ends: [], inputFile };
+    const { encoder, ends } = this.#open;
+    const isEncoded = tryToEncode(encoder, row);
+    if (isEncoded) {
+      this.bytes += encoder.sink.length - (ends.at(-1) ?? 0);
+      ends.push(encoder.sink.length);
+    }
+    if (!isEncoded || encoder.sink.length >= BATCH_BYTES) this.#endBatch();
+    return isEncoded;
+  }
+
+  take(): EncodedRows[] {
+    this.#endBatch();
+    this.bytes = 0;
+    return this.#batches.splice(0);
+  }
+
+  #endBatch(): void {
+    if (this.#open === undefined) return;
+    const { encoder, ends, inputFile } = this.#open;
+    if (ends.length > 0) this.#batches.push({ bytes: encoder.sink.take(), ends: Uint32Array.from(ends), inputFile });
+    this.#open = undefined;
+  }
+
+  #newEncoder(isObserved: boolean): ValueEncoder {
+    const encoder = new ValueEncoder(this.#classes);
+    if (isObserved) encoder.refuses = (object) => this.#captured?.has(object) === true || losesBehavior(object);
+    return encoder;
+  }
+}
+
+/** Encoding reads getters, and a decoded object is writable. */
+function losesBehavior(object: object): boolean {
+  if (Array.isArray(object) || ArrayBuffer.isView(object)) return !Object.isExtensible(object);
+  const hasGetter = (key: string) => Object.getOwnPropertyDescriptor(object, key)?.get !== undefined;
+  return !Object.isExtensible(object) || Object.keys(object).some(hasGetter);
+}
+
+function tryToEncode(encoder: ValueEncoder, value: unknown): boolean {
+  try {
+    encoder.encode(value);
+    return true;
+  } catch (error) {
+    if (VolleyError.is(error, "CANCELLED")) throw error;
+    // The owner passes such a row on itself. If its sink must encode it, that reports the error with the row and the line.
+    return false;
+  }
+}

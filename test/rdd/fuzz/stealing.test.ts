@@ -1,0 +1,46 @@
+/** Random programs give the same answers when their rows are stolen at random, and the fuzzer notices if chunks go astray. */
+
+import { expect, it } from "vitest";
+import { inProcess } from "./engines.ts";
+import { firstFailure } from "./fuzz.ts";
+import { smallProgram } from "./generator/program.ts";
+import { compile } from "./program.ts";
+import { type Fault, RandomThieves } from "./random-thieves.ts";
+
+function stealing(fault?: Fault) {
+  const all: RandomThieves[] = [];
+  const engine = inProcess(true, () => {
+    all.push(new RandomThieves(all.length + 1, fault));
+    return all.at(-1)!;
+  });
+  return { engine, runsWithTheft: () => all.filter(({ stolenRows }) => stolenRows > 0).length };
+}
+
+it("150 random programs agree with plain arrays", async () => {
+  const { engine, runsWithTheft } = stealing();
+  expect(await firstFailure(smallProgram, [engine], 1, 150)).toBeUndefined();
+  expect(runsWithTheft()).toBeGreaterThan(30);
+});
+
+it.each<Fault>(["lost", "doubled", "swapped"])("notices a chunk that is %s", async (fault) => {
+  expect(await firstFailure(smallProgram, [stealing(fault).engine], 1, 150)).toContain("wrong result");
+});
+
+it.each([
+  "map(() => Math.random()).collect()",
+  "filter(() => Math.random() < 0.5).flatMap(function* (n) { yield Math.random(); yield n; }).cache().collect()",
+  "map(() => Math.random()).aggregate([], (all, x) => [...all, x + Math.random()], (a, b) => a.concat(b))",
+  "filter(() => Math.random() < 0.5).zipWithIndex().map((row) => [row, Math.random()]).collect()",
+  "sample(true, 2, 1).map((n) => n + Math.random()).collect()",
+  "mapAsync(async () => [Math.random(), await null, Math.random()]).map((row) => [row, Math.random()]).collect()",
+  "map((n) => { if (Math.random() < 0.02) throw new Error(`row ` + n); }).collect()",
+])("draws the same random numbers in %s", async (steps) => {
+  const program = compile(`return [() => vc.range(0, 300, 1, 2).${steps}];`);
+  const { results, error } = await inProcess(false).run(program);
+  const { engine, runsWithTheft } = stealing();
+  for (let run = 0; run < 8; run++) {
+    const stolen = await engine.run(program);
+    expect([stolen.results, stolen.error?.message]).toEqual([results, error?.message]);
+  }
+  expect(runsWithTheft()).toBeGreaterThan(0);
+});
