@@ -1,30 +1,72 @@
-/** Lets a writer read rows twice, to infer their types and to write them, without repeating calls that may cost money. */
+/** Lets a library read rows twice, to infer their types and to use them, without repeating calls that cost time or money. */
 
-import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
-import type { RddNode } from "@volley/engine/lineage/node.js";
+import { take } from "@volley/engine/operators/actions/take.js";
 import { ASYNC_KINDS, keptCalls } from "@volley/engine/operators/narrow/kept-calls.js";
+import { recomputedFunctions } from "@volley/engine/plan/keeping-rules.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
 import { isStored } from "./merge-small-partitions.js";
-import { releaseRdd, retainRdd } from "./retain.js";
 
 export interface KeepableRows<T> {
-  /** The same rows. Both inference and the writer must read this RDD. */
+  /** The same rows. Both inference and the later jobs must read this RDD. */
   readonly rdd: RDD<T>;
-  /** Call before inference. Persists the rows, if evaluating them again would call an asynchronous function. */
-  readonly keep: () => void;
-  /** Frees the rows. Otherwise that happens when the RDD is garbage-collected. */
-  readonly release: () => Promise<void>;
+  /** Whether computing the rows calls an asynchronous function. */
+  readonly hasCalls: boolean;
+  /**
+   * Runs the jobs of inference, which keep the partitions that were costly. Such a partition is computed to its end, so
+   * each job should read at least `width` partitions, or slots would be idle meanwhile.
+   */
+  keep<R>(infer: (width: number) => Promise<R>): Promise<R>;
+  /** Returns the first rows in the same way. Accumulators do not count them. */
+  take(count: number, signal: AbortSignal | undefined): Promise<T[]>;
+  /** Frees the rows. Call it when the action ends. */
+  release(): void;
 }
 
 /** @example const { rdd, keep, release } = keepableRows(labels, "save") */
 export function keepableRows<T>(rows: RDD<T>, method: string): KeepableRows<T> {
   const { services, node: root } = baseOf(rows);
-  const isComputedOnce = (node: RddNode) => isExchange(node) || isStored(services.lineage, node);
-  const stage = [...parentsFirst([root], (node) => (isComputedOnce(node) ? [] : node.inputs))];
-  if (!stage.some((node) => ASYNC_KINDS.has(node.kind) && !isComputedOnce(node)))
-    return { rdd: rows, keep() {}, async release() {} };
-  const rdd: RDD<T> = derive(rows, new CallSite(method), keptCalls);
-  return { rdd, keep: () => retainRdd(rdd, rdd), release: () => releaseRdd(rdd, rdd) };
+  // Libraries, such as the readers of files, are built on `mapBatchesAsync`.
+  const functions = recomputedFunctions(root, (node) => isStored(services.lineage, node)).filter(
+    ({ kind }) => kind !== "mapBatchesAsync",
+  );
+  const rdd: RDD<T> = functions.length === 0 ? rows : derive(rows, new CallSite(method), keptCalls);
+  const { node } = baseOf(rdd);
+  const keeping = rdd === rows ? undefined : services.lineage.keepInputOf(node);
+  const keep: KeepableRows<T>["keep"] = (infer) => keeping?.fill(() => infer(services.defaultParallelism)) ?? infer(1);
+  return {
+    rdd,
+    hasCalls: functions.some(({ kind }) => ASYNC_KINDS.has(kind)),
+    keep,
+    take: (count, signal) => {
+      const site = new CallSite("take");
+      return keep((width) => firstRows(rdd, count, width, site, signal));
+    },
+    release: () => keeping?.release(),
+  };
+}
+
+/** Each round reads this many times more partitions than the one before. */
+const SCALE_UP_FACTOR = 4;
+
+async function firstRows<T>(
+  rdd: RDD<T>,
+  count: number,
+  width: number,
+  site: CallSite,
+  signal: AbortSignal | undefined,
+) {
+  const { services, node } = baseOf(rdd);
+  const request = { node, site, sink: { ...take(count), isUncounted: true }, options: { signal }, action: {} };
+  let rows: T[] = [];
+  let total = 1;
+  for (let start = 0, end = width; start < total && rows.length < count; start = end, end *= SCALE_UP_FACTOR) {
+    const partitions = (numPartitions: number) => {
+      total = numPartitions;
+      return Array.from({ length: Math.min(end, total) - start }, (_, index) => start + index);
+    };
+    rows = [rows, ...(await services.jobs.runJob({ ...request, partitions }))].flat() as T[];
+  }
+  return rows.slice(0, count);
 }

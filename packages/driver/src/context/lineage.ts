@@ -1,6 +1,7 @@
 /** Creates the nodes of a context's lineages. */
 
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import type { LineageServices, RddSettings } from "@volley/engine/rdd/rdd-context.js";
 import type { JobListeners } from "../observe/jobs/job-listeners.js";
@@ -21,6 +22,10 @@ export class Lineage implements LineageServices {
 
   constructor(parts: LineageParts) {
     this.#parts = parts;
+  }
+
+  keepInputOf(consumer: RddNode): RowKeeping {
+    return this.#parts.stored.keepInputOf(consumer);
   }
 
   nodeFactoryAt(site: CallSite): NodeFactory {

@@ -2,6 +2,7 @@
 
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import { onceAborted } from "../runtime/signal-fan-out.js";
 import { ResultUse } from "../stored/result-use.js";
@@ -26,6 +27,8 @@ export class ActionCall {
   readonly action: object | undefined;
   /** The stored results that it reads or writes. */
   readonly use: ResultUse<JobCapture>;
+  /** The rows that its extra jobs have kept. */
+  readonly keepings: RowKeeping[] = [];
   readonly #site: CallSite;
   readonly #controller = new AbortController();
   readonly #jobController = new AbortController();
@@ -64,6 +67,7 @@ export class ActionCall {
 
   close(): void {
     for (const stop of this.#stopListening) stop();
+    for (const keeping of this.keepings) keeping.release();
   }
 }
 

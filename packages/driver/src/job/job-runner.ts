@@ -166,7 +166,7 @@ export class JobRunner {
 
   /** Returns what an operator's `prepare` may do. Its extra jobs belong to the same call. */
   #prepareTools({ site, options }: JobRequest, call: ActionCall): ToolsFor {
-    const { metadata, fileSystem, sources } = this.#parts;
+    const { metadata, fileSystem, sources, stored } = this.#parts;
     const toolsFor: ToolsFor = (prepared) => ({
       metadata,
       signal: call.signal,
@@ -179,7 +179,12 @@ export class JobRunner {
       run: (node, sink, partitions, purpose) => {
         // A library names the RDDs that it creates for such a job by what they do.
         const stageName = node.id > prepared.id ? `${node.site.operator} for ${prepared.site}` : purpose;
-        return this.#runExtraJob(prepared, { node, sink, partitions, purpose, stageName, site, options }, call);
+        const run = () =>
+          this.#runExtraJob(prepared, { node, sink, partitions, purpose, stageName, site, options }, call);
+        if (sink.keepsRows !== true || node !== prepared.inputs[0]) return run();
+        const keeping = stored.keepInputOf(prepared);
+        call.keepings.push(keeping);
+        return keeping.fill(run, sink);
       },
     });
     return toolsFor;

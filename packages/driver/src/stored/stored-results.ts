@@ -10,6 +10,7 @@
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
 import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
+import { consumerToKeptRows, type KeptRows, type RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
@@ -47,6 +48,9 @@ export interface StoredResultsParts {
 /** What is freed when the garbage collector has found a node or a capture. It must not refer to either. */
 type Collected = { readonly rddId: number } | { readonly envelopeIds: ReadonlySet<number> };
 
+/** The blocks of kept rows have ids from here on, so that they change the id of no RDD. */
+const FIRST_KEPT_ID = 2 ** 30;
+
 export class StoredResults<Capture extends CapturedValues = CapturedValues> {
   readonly records = new ResultRecords<Capture>();
   /** The stages of each running job. A lineage that they walk cannot be cut yet. */
@@ -59,6 +63,7 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
   readonly #cachingRddIdToHandle = new Map<number, WeakRef<object> | undefined>();
   readonly #shuffleIdToResult = new Map<number, WeakRef<StoredResult<Capture>>>();
   readonly #rddIdToPendingCut = new Map<number, WeakRef<RddNode>>();
+  #keptIds = FIRST_KEPT_ID;
 
   constructor(parts: StoredResultsParts) {
     this.#parts = parts;
@@ -187,6 +192,33 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
     return this.apply(result, this.#storesMoreThanCache(node) ? "uncached" : "unpersisted");
   }
 
+  keepInputOf(consumer: RddNode): RowKeeping {
+    const kept: KeptRows = {
+      rddId: this.#keptIds++,
+      randomStream: operatorOf(consumer).countsInput === true ? undefined : consumer.id,
+      isObserved: consumer.kind !== KEPT_CALLS_KIND && consumer.kind !== "partitionBy",
+      state: "released",
+    };
+    return {
+      fill: async (run, sink) => {
+        kept.state = "filling";
+        consumerToKeptRows.set(consumer, kept).set(sink ?? consumer, kept);
+        this.#cachingRddIdToHandle.set(kept.rddId, undefined);
+        const result = await run();
+        kept.state = "filled";
+        return result;
+      },
+      release: () => {
+        if (kept.state === "released") return;
+        kept.state = "released";
+        // A map stage that is planned again must draw the same random numbers.
+        if (!isExchange(consumer)) consumerToKeptRows.delete(consumer);
+        this.#cachingRddIdToHandle.delete(kept.rddId);
+        void this.#dropBlocks(kept.rddId);
+      },
+    };
+  }
+
   /** A partition of any other RDD comes from a task that began before `unpersist`, and must be removed. */
   mayHaveBlocks(rddId: number): boolean {
     return this.#cachingRddIdToHandle.has(rddId);
@@ -211,9 +243,7 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
 
   /** Whether an action that computes the node leaves something behind. */
   storesResult(node: RddNode): boolean {
-    // Type inference persists kept calls after their save has been called.
-    const isCached = this.cacheLevel(node) !== StorageLevel.NONE || node.kind === KEPT_CALLS_KIND;
-    return isCached || this.#storesMoreThanCache(node);
+    return this.cacheLevel(node) !== StorageLevel.NONE || this.#storesMoreThanCache(node);
   }
 
   #storesMoreThanCache(node: RddNode): boolean {

@@ -9,6 +9,7 @@ import { hashDouble } from "../lib/keys/hash.js";
 import { isReference } from "../lib/values/plain-object.js";
 import { RecordTest } from "../lib/values/record-test.js";
 import { privateValuesOf } from "./deserialize-classes.js";
+import { targetOfProxy } from "./value-origins.js";
 
 export interface DataRules {
   /** Whether an object or a function belongs to the data. */
@@ -41,7 +42,12 @@ export class DataSnapshot {
     const pending = isReference(root) ? [root] : [];
     let page = this.#newPage();
     for (let object = pending.pop(); object !== undefined; object = pending.pop()) {
-      if (seen.has(object) || types.isProxy(object) || !this.#rules.includes(object)) continue;
+      if (types.isProxy(object)) {
+        const target = targetOfProxy(object);
+        if (target !== undefined) pending.push(target);
+        continue;
+      }
+      if (seen.has(object) || !this.#rules.includes(object)) continue;
       const members = membersOf(object, this.#records);
       if (members.some(isFunction) && !this.#rules.includesWithFunctions(object, members)) continue;
       if (page.length >= PAGE_VALUES) page = this.#newPage();

@@ -8,6 +8,7 @@ import { NODE } from "./envelope-format.js";
 import type { NodeRecord, Slot } from "./envelope-reader.js";
 import { resolveGlobalPath, wellKnownSymbol } from "./global-paths.js";
 import { decodePlain } from "./plain-data.js";
+import { newWatchedProxy } from "./value-origins.js";
 
 type Resolve = (slot: Slot) => unknown;
 type Constructor = new (...args: unknown[]) => object;
@@ -109,6 +110,7 @@ function construct({ strings, numbers, slots }: NodeRecord, resolve: Resolve): o
   const args = slots.slice(0, slots.length - keys.length).map(resolve);
   const options = keys.map((key, index) => [key, slots[args.length + index]] as const);
   const Ctor = resolveGlobalPath(path) as Constructor;
+  if (path.join() === "Proxy") return newWatchedProxy(args[0] as object, args[1] as object);
   // `Temporal.Instant.from`, `Reflect.get`
   if (/^[a-z]/.test(path.at(-1) as string)) return (Ctor as unknown as (...given: unknown[]) => object)(...args);
   return options.length === 0 ? new Ctor(...args) : new Ctor(...args, Object.fromEntries(options));

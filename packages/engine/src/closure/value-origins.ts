@@ -30,3 +30,16 @@ export function recordOrigin(value: unknown, kind: NodeKind, file: string | unde
 export function originOf(value: object): Origin | undefined {
   return valueToOrigin.get(value);
 }
+
+const proxyToTarget = new WeakMap<object, object>();
+
+/** Creates a captured proxy, whose target a snapshot can then read without running a trap. */
+export function newWatchedProxy(target: object, handler: object): object {
+  const proxy = new Proxy(target, handler);
+  proxyToTarget.set(proxy, target);
+  return proxy;
+}
+
+export function targetOfProxy(proxy: object): object | undefined {
+  return proxyToTarget.get(proxy);
+}

@@ -44,7 +44,7 @@ import { type Run, runOf } from "./row-run.js";
 export interface PipelineHead {
   /**
    * `operator` runs the node's own code, `cached` reads its cached block, and `continued` reads the rows of a
-   * pipeline that was split because it grew too long, or at an RDD that the action repeats. `chunk` reads rows that a
+   * pipeline that was split because it grew too long, or at an RDD that the action repeats or keeps. `chunk` reads rows that a
    * task has offered.
    */
   readonly kind: "operator" | "cached" | "continued" | "chunk";

@@ -207,4 +207,6 @@ export interface Sink<P = unknown> {
   readonly site?: CallSite;
   /** Another job of the action reads the same rows, so this one adds to accumulators only for the results that it stores. */
   readonly isUncounted?: boolean;
+  /** For an extra job over the input of the node that is being prepared: costly rows are kept for that node. */
+  readonly keepsRows?: boolean;
 }

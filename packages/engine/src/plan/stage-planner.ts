@@ -10,6 +10,7 @@
 
 import {
   type CompiledPipeline,
+  ownerOfEnd,
   type PipelineEnd,
   type PipelineHead,
   runOfPipeline,
@@ -25,10 +26,13 @@ import type { Run } from "../compiler/row-run.js";
 import { assert } from "../lib/assert.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
+import { consumerToKeptRows } from "../lineage/kept-rows.js";
 import type { RddNode } from "../lineage/node.js";
+import { StorageLevel } from "../lineage/storage-level.js";
 import type { PipelineSpec, StealingSpec, TaskInput } from "../runtime/task/task-spec.js";
 import { type BlockId, blockName } from "../wire/block-id.js";
 import type { BindingLocation, BindingScope, CapturedBinding } from "./binding-scope.js";
+import { type PlannedKeeping, planKeeping } from "./keeping-rules.js";
 import type { PlannedTask } from "./planned-job.js";
 import {
   hasChosenCount,
@@ -53,6 +57,8 @@ interface Walk {
   readonly key: string;
   /** The node whose checkpoint the head reads. */
   readonly checkpointed: RddNode | undefined;
+  /** Set if the head reads kept rows. */
+  readonly keeping: PlannedKeeping | undefined;
   /** The partition and the scope of each node of the walk. A cached head has the scope of its consumer. */
   readonly positions: ReadonlyMap<Owner, Position>;
 }
@@ -68,6 +74,8 @@ interface ScopeState {
   /** Calls to persist and unpersist after planning must not change the path that a task takes through the lineage. */
   readonly blockVersions: Map<RddNode, number | undefined>;
   readonly unionLeaves: Map<RddNode, UnionLeaves>;
+  /** By consumer. */
+  readonly keepings: WeakMap<Owner, PlannedKeeping | undefined>;
 }
 
 /** A value of the stage's programs. One that is known only after `prepare` has not been captured yet. */
@@ -89,6 +97,8 @@ interface PipelineRequest extends Position {
   readonly end: "root" | (PipelineEnd & { readonly kind: "rows" | "fill" | "pairs" });
   /** How the rows are read, as far as work stealing is concerned. */
   readonly reader: Reader;
+  /** Set if the rows of the node are kept for their consumer. */
+  readonly keeping?: PlannedKeeping | undefined;
 }
 
 export interface StagePipelines {
@@ -114,6 +124,8 @@ export class StagePlanner {
   #allocatingSite: string | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
   readonly #allowsStealing: boolean;
+  readonly #rootReader: Reader;
+  readonly #rootKeeping: PlannedKeeping | undefined;
   readonly #async: ReadonlySet<RddNode>;
   /** These nodes end a pipeline, so that a task can tell their updates of accumulators from those of their consumers. */
   readonly #repeated: ReadonlySet<RddNode>;
@@ -145,7 +157,9 @@ export class StagePlanner {
     this.#repeated = new Set(nodes.filter((node) => scope.isRepeated(node)));
     const stopsEarly = end.kind === "sink" && end.sink.operator.stopsEarly === true;
     const isOn = compiler.stealing !== "never" && compiler.optimizations.has("workStealing");
-    this.#allowsStealing = isOn && !stopsEarly && !nodes.some(isSerial);
+    this.#allowsStealing = isOn && !nodes.some(isSerial);
+    this.#rootReader = stopsEarly ? undefined : "observes";
+    this.#rootKeeping = this.#keepingOf(ownerOfEnd(end) as Owner, root, scope);
     const uniform = nodes.every((node) => operatorOf(node).shape !== "alias");
     for (const partition of uniform ? partitions.slice(0, 1) : partitions) this.task(partition);
     this.#end = undefined;
@@ -164,7 +178,7 @@ export class StagePlanner {
       sites: this.#sites,
       passes: this.#passes,
       allocatingSite: this.#allocatingSite,
-      allowsStealing: this.#allowsStealing,
+      allowsStealing: this.#allowsStealing && this.#rootReader !== undefined,
     };
   }
 
@@ -175,7 +189,7 @@ export class StagePlanner {
     const cachedBlocks: string[] = [];
     const queue: { request: PipelineRequest; at: number }[] = [];
     const enter = (request: PipelineRequest): number => {
-      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}:${request.reader}`;
+      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}:${request.reader}:${request.keeping?.rows.rddId}`;
       const known = entries.get(key);
       if (known !== undefined) return known;
       const at = table.push({ kind: "list", items: [] }) - 1;
@@ -184,7 +198,14 @@ export class StagePlanner {
       return at;
     };
     const cached = (block: BlockId) => cachedBlocks.push(blockName(block));
-    const last: PipelineRequest = { node: this.#root, partition, scope: this.#scope, end: "root", reader: "observes" };
+    const last: PipelineRequest = {
+      node: this.#root,
+      partition,
+      scope: this.#scope,
+      end: "root",
+      reader: this.#rootReader,
+      keeping: this.#rootKeeping,
+    };
     const root = this.#resolvePipeline(last, table, enter, cached);
     for (let next = 0; next < queue.length; next++) {
       const { request, at } = queue[next]!;
@@ -208,6 +229,11 @@ export class StagePlanner {
     const inputs = this.#inputRefs[pipeline]!.map(({ node, what }) => {
       const position = walk.positions.get(node);
       assert(position !== undefined, "every input belongs to a node on the walk");
+      if (walk.keeping !== undefined && what.kind === "input") {
+        const input = keptInput(walk.keeping, { ...position, node, end: { kind: "rows" }, reader }, enter);
+        cached(input.block);
+        return table.push(input) - 1;
+      }
       return this.#input(node, what, { ...position, reader }, walk.head, table, enter, cached);
     });
     return { pipeline, inputs };
@@ -216,7 +242,7 @@ export class StagePlanner {
   #stateOf(scope: BindingScope): ScopeState {
     let state = this.#scopes.get(scope);
     if (state === undefined) {
-      state = { id: this.#scopes.size, blockVersions: new Map(), unionLeaves: new Map() };
+      state = { id: this.#scopes.size, blockVersions: new Map(), unionLeaves: new Map(), keepings: new WeakMap() };
       this.#scopes.set(scope, state);
     }
     return state;
@@ -232,7 +258,19 @@ export class StagePlanner {
     return this.#blockVersion(scope, node) !== undefined;
   }
 
-  #walk({ node: last, partition: wanted, scope: outer, end, reader }: PipelineRequest): Walk {
+  #keepingOf(consumer: Owner, input: RddNode, scope: BindingScope): PlannedKeeping | undefined {
+    const { keepings } = this.#stateOf(scope);
+    const rows = consumerToKeptRows.get(consumer);
+    // Tasks are resolved again later, and must then take the same path.
+    if (rows !== undefined && this.#compiler !== undefined && !keepings.has(consumer)) {
+      const isStored = (node: RddNode) =>
+        this.#readsBlocks(scope, node) || this.#metadata.checkpoint(node) !== undefined;
+      keepings.set(consumer, planKeeping(rows, input, scope, isStored));
+    }
+    return keepings.get(consumer);
+  }
+
+  #walk({ node: last, partition: wanted, scope: outer, end, reader, keeping: ofLast }: PipelineRequest): Walk {
     const metadata = this.#metadata;
     const chain: RddNode[] = [];
     const positions = new Map<Owner, Position>();
@@ -241,18 +279,21 @@ export class StagePlanner {
     let partition = wanted;
     let scope = outer;
     let aliased = false;
+    let keeping = ofLast;
     let checkpointed: RddNode | undefined;
     const finish = (kind: PipelineHead["kind"]): Walk => {
       positions.set(node, { partition, scope });
       return {
         head: { kind, node },
         chain: chain.reverse(),
-        key: `${pathKey}|${kind}|${node.id}`,
+        key: `${pathKey}|${kind}|${node.id}|${keeping?.rows.rddId}`,
+        keeping,
         positions,
         checkpointed,
       };
     };
     for (;;) {
+      if (keeping !== undefined) return finish("continued");
       const isFilled = node === last && end !== "root" && end.kind === "fill";
       if (!isFilled && this.#readsBlocks(scope, node)) return finish("cached");
       const checkpoint = metadata.checkpoint(node);
@@ -275,6 +316,7 @@ export class StagePlanner {
         positions.set(node, { partition, scope });
         // Upstream of an alias, the last node alone no longer identifies the path.
         if (aliased) pathKey += `|${node.id}`;
+        keeping = this.#keepingOf(node, node.inputs[0]!, scope);
         node = node.inputs[0]!;
       } else if (operator.shape === "alias") {
         ({ node, partition } = this.#resolveAlias(operator, node, { partition, scope }));
@@ -400,7 +442,14 @@ export class StagePlanner {
     const isContinued = head.kind === "continued" && head.node === node;
     const reader = isContinued ? ownReader : readerOf(node, ownReader);
     const rows = (of: RddNode, at: number, end: PipelineRequest["end"] = { kind: "rows" }) =>
-      enter({ node: of, partition: at, scope, end, reader });
+      enter({
+        node: of,
+        partition: at,
+        scope,
+        end,
+        reader,
+        keeping: isContinued ? undefined : this.#keepingOf(node, of, scope),
+      });
     switch (what.kind) {
       case "partition":
         return add({ kind: "partition", partition });
@@ -460,6 +509,23 @@ function withCurrentCheckpoints(metadata: PlanMetadata, nodes: readonly RddNode[
     prepared: (node) => metadata.prepared(node),
     storageLevel: (node) => metadata.storageLevel(node),
     checkpoint: (node) => checkpoints.get(node),
+  };
+}
+
+/** An extra job reads costly rows to their end, so they may be stolen even if its sink stops early. */
+function keptInput(
+  { rows, isFilling, hasCalls }: PlannedKeeping,
+  request: PipelineRequest,
+  enter: (request: PipelineRequest) => number,
+): TaskInput & { readonly kind: "cached" } {
+  const { rddId, randomStream, isObserved, state } = rows;
+  const ownReader = isObserved ? "observes" : "serializes";
+  return {
+    kind: "cached",
+    block: { kind: "rdd", rddId, partition: request.partition },
+    level: StorageLevel.MEMORY_AND_DISK.name,
+    compute: enter({ ...request, reader: isFilling || request.reader !== undefined ? ownReader : undefined }),
+    kept: { state, randomStream, isObserved, hasCalls },
   };
 }
 

@@ -11,6 +11,7 @@ import { type BoundedDouble, meanBounds, sumBounds } from "./bounds.js";
 import { approximate, type PartialResult, requireApproximation } from "./partial-result.js";
 import { baseOf, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
+import { type RowsOfAction, readTwice } from "./read-twice.js";
 import type { NumbersOnly } from "./row-types.js";
 
 /** The maximum number of histogram buckets. More boundaries than this are impractical for the driver to distribute. */
@@ -144,9 +145,15 @@ export abstract class Numeric<T> extends RddBase {
       return (await countBuckets(this, [...buckets], false, site, options, action)) as never;
     }
     requireInteger(buckets, "histogram", "the number of buckets", 1, BUCKETS_MAX);
-    const [min, max] = await findExtremes(this, site, options, action);
-    const boundaries = evenBoundaries(min, max, buckets);
-    return [boundaries, await countBuckets(this, boundaries, true, site, options, action)] as never;
+    return readTwice(
+      this,
+      site,
+      (rows) => findExtremes(rows, site, options, action),
+      async (rows, [min, max]) => {
+        const boundaries = evenBoundaries(min, max, buckets);
+        return [boundaries, await countBuckets(rows, boundaries, true, site, options, action)] as never;
+      },
+    );
   }
 
   /**
@@ -211,7 +218,7 @@ function requireBoundaries(boundaries: unknown): asserts boundaries is readonly 
 }
 
 async function findExtremes(
-  { services, node }: RddBase,
+  { services, node }: RowsOfAction,
   site: CallSite,
   options: ActionOptions | undefined,
   action: object,
@@ -238,7 +245,7 @@ function evenBoundaries(min: number, max: number, buckets: number): number[] {
 }
 
 async function countBuckets(
-  { services, node }: RddBase,
+  { services, node }: RowsOfAction,
   boundaries: readonly number[],
   even: boolean,
   site: CallSite,

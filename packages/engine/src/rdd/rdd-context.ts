@@ -5,6 +5,7 @@ import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { Optimizations } from "../lib/optimizations.js";
 import type { WarningCode } from "../lib/warning-codes.js";
+import type { RowKeeping } from "../lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { Partitioner } from "../lineage/partitioner.js";
 import { StorageLevel } from "../lineage/storage-level.js";
@@ -199,6 +200,8 @@ export interface LineageServices {
   /** Returns a factory whose nodes all carry this call site, so a public method captures the site only once. */
   nodeFactoryAt(site: CallSite): NodeFactory;
   settingsOf(node: RddNode): RddSettings;
+  /** Lets an action keep the costly rows of a node's input between its jobs. */
+  keepInputOf(consumer: RddNode): RowKeeping;
   /** Returns the number of partitions if it is known without reading files or rows. */
   knownPartitions(node: RddNode): number | undefined;
 }

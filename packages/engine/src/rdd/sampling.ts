@@ -10,6 +10,7 @@ import { concat } from "./collecting.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
+import { type RowsOfAction, readTwice } from "./read-twice.js";
 import { fractionForSampleSize } from "./sample-size.js";
 
 /** The maximum number of attempts in takeSample. Each has about a 1 in 10,000 chance of drawing too few rows. */
@@ -89,32 +90,34 @@ export abstract class Sampling<T> extends RddBase {
     requireNumber(seed, "takeSample", "seed", Number.NEGATIVE_INFINITY);
     requireActionOptions(options, "takeSample");
     if (n === 0) return [];
-    const { services, node } = this;
+    const { services } = this;
     const site = new CallSite("takeSample");
     const action = {};
-    const counts = await services.jobs.runJob({ node, sink: count(), site, options, action });
-    const total = counts.reduce((sum, rows) => sum + (rows[0] as number), 0);
-    if (total === 0) return [];
-    const random = new Prng(seed);
-    const draw = async (from: RddBase["node"]) =>
-      concat<T>(
-        await services.jobs.runJob({ node: from, sink: { ...collect(), isUncounted: true }, site, options, action }),
+    const countRows = ({ node }: RowsOfAction) => services.jobs.runJob({ node, sink: count(), site, options, action });
+    return readTwice(this, site, countRows, async ({ node }, counts) => {
+      const total = counts.reduce((sum, rows) => sum + (rows[0] as number), 0);
+      if (total === 0) return [];
+      const random = new Prng(seed);
+      const draw = async (from: RddBase["node"]) =>
+        concat<T>(
+          await services.jobs.runJob({ node: from, sink: { ...collect(), isUncounted: true }, site, options, action }),
+        );
+      if (!withReplacement && n >= total) return shuffled(await draw(node), random);
+      const fraction = fractionForSampleSize(n, total, withReplacement);
+      const make = services.lineage.nodeFactoryAt(site);
+      for (let attempt = 0; attempt < DRAWS_MAX; attempt++) {
+        const attemptSeed = mixSeed(seed, attempt);
+        const sampled = withReplacement
+          ? poissonSample(make, node, attemptSeed, fraction)
+          : sampleInterval(make, node, attemptSeed, 0, fraction);
+        const rows = await draw(sampled);
+        if (rows.length >= n) return shuffled(rows, random).slice(0, n);
+      }
+      return throwInvalid(
+        `takeSample drew too few rows ${DRAWS_MAX} times: the rows change from one job to the next`,
+        "NONDETERMINISTIC_OUTPUT",
       );
-    if (!withReplacement && n >= total) return shuffled(await draw(node), random);
-    const fraction = fractionForSampleSize(n, total, withReplacement);
-    const make = services.lineage.nodeFactoryAt(site);
-    for (let attempt = 0; attempt < DRAWS_MAX; attempt++) {
-      const attemptSeed = mixSeed(seed, attempt);
-      const sampled = withReplacement
-        ? poissonSample(make, node, attemptSeed, fraction)
-        : sampleInterval(make, node, attemptSeed, 0, fraction);
-      const rows = await draw(sampled);
-      if (rows.length >= n) return shuffled(rows, random).slice(0, n);
-    }
-    return throwInvalid(
-      `takeSample drew too few rows ${DRAWS_MAX} times: the rows change from one job to the next`,
-      "NONDETERMINISTIC_OUTPUT",
-    );
+    });
   }
 }
 

@@ -227,6 +227,7 @@ function prepareTask(
     },
     warnOfChanges: () => watch.warnOfChanges(),
     outcome: (result) => {
+      for (const runtime of runtimes.values()) runtime.inputs.commit();
       const updates = handles.accumulators
         .updates()
         .filter(([, , block]) => io.discardsAccumulators !== true || block !== undefined);
@@ -250,6 +251,7 @@ function pipelinesThatRun(task: TaskSpec): ReadonlySet<number> {
     if (input?.kind === "pipeline") {
       for (const next of input.inputs) entries.add(next);
     }
+    if (input?.kind === "cached" && input.kept !== undefined) entries.add(input.compute);
     if (input?.kind === "list") {
       for (const next of input.items) entries.add(next);
     }

@@ -70,7 +70,7 @@ export class TaskRuntime {
     this.#host = host;
     this.io = io;
     this.classes = classes;
-    this.inputs = new TaskInputs(table, openPipeline, enterPartition);
+    this.inputs = new TaskInputs(table, openPipeline, enterPartition, runs.task);
     this.blocks = new TaskBlocks(io, classes, this.inputs, openPipeline);
     this.shuffle = new TaskShuffle(io, classes);
     this.tables = new TaskTables(io, classes);

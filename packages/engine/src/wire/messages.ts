@@ -140,7 +140,20 @@ export const TaskInputSchema = z.discriminatedUnion("kind", [
     inputs: z.array(count),
   }),
   z.strictObject({ kind: z.literal("shuffle"), shuffleId: count, partition: count }),
-  z.strictObject({ kind: z.literal("cached"), block: BlockIdSchema, level: z.string().max(32), compute: count }),
+  z.strictObject({
+    kind: z.literal("cached"),
+    block: BlockIdSchema,
+    level: z.string().max(32),
+    compute: count,
+    kept: z
+      .strictObject({
+        state: z.enum(["filling", "filled", "released"]),
+        randomStream: count.optional(),
+        isObserved: z.boolean(),
+        hasCalls: z.boolean(),
+      })
+      .optional(),
+  }),
   z.strictObject({ kind: z.literal("list"), items: z.array(count) }),
 ]);
 

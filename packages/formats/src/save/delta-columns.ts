@@ -11,7 +11,7 @@ import type { DeltaPlan } from "../delta/plan-table.js";
 import { isSameName } from "../delta/table-schema.js";
 import type { TableField } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";
-import { type ColumnSettings, columnPlanner, withTableColumns } from "./plan-columns.js";
+import { type ColumnSettings, columnPlanner, type Keep, withTableColumns } from "./plan-columns.js";
 import { isUntyped, untypedPaths, withoutUntypedFields } from "./untyped-fields.js";
 
 export interface DeltaColumns {
@@ -41,13 +41,8 @@ export interface UpsertFields {
 }
 
 /** Like `columnPlanner`, for a Delta table. */
-export function deltaPlanner(
-  rdd: RDD<unknown>,
-  settings: Omit<ColumnSettings, "format">,
-  method: string,
-  beforeReading?: () => void,
-) {
-  const planColumns = columnPlanner(rdd, { ...settings, format: "parquet" }, method, beforeReading);
+export function deltaPlanner(rdd: RDD<unknown>, settings: Omit<ColumnSettings, "format">, method: string, keep?: Keep) {
+  const planColumns = columnPlanner(rdd, { ...settings, format: "parquet" }, method, keep);
   return async (target: DeltaTarget, planner: Planner, upsert?: UpsertFields): Promise<DeltaColumns> => {
     const { required = [], otherNames = [] } = upsert ?? {};
     const { mergeSchema = false, overwriteSchema = false, partitionBy } = target.options;

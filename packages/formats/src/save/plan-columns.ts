@@ -8,6 +8,7 @@ import {
   type Batch,
   createSource,
   discardAccumulatorUpdates,
+  type keepableRows,
   mapBatchesAsync,
   type Planner,
   warnOnce,
@@ -65,6 +66,9 @@ export interface ColumnPlan extends KnownColumns {
   readonly hasRows: boolean;
 }
 
+/** See `keepableRows`. */
+export type Keep = ReturnType<typeof keepableRows>["keep"];
+
 interface ColumnRequest {
   readonly table?: readonly Field[];
   /** Fields that the stored rows have, even if the declared type lacks them. */
@@ -75,9 +79,14 @@ interface ColumnRequest {
 
 /**
  * Returns the function that plans the columns, which may be called once. Call this one when the user calls the writer, so
- * that the job has the user's call site. `beforeReading` is called if the rows are needed.
+ * that the job has the user's call site. `keep` runs the jobs, if the rows are needed.
  */
-export function columnPlanner(rdd: RDD<unknown>, settings: ColumnSettings, method: string, beforeReading = () => {}) {
+export function columnPlanner(
+  rdd: RDD<unknown>,
+  settings: ColumnSettings,
+  method: string,
+  keep: Keep = (infer) => infer(1),
+) {
   const { format, schema, examine } = settings;
   let known: KnownColumns;
   const knownForEach = async (planner: Planner) =>
@@ -98,15 +107,23 @@ export function columnPlanner(rdd: RDD<unknown>, settings: ColumnSettings, metho
     const lacksFields = isTyped(format) ? keepsOtherFields(declared) : declared.otherFields === "kept";
     const isComplete = listed === given && !lacksFields && hasTypes(format, table, declared);
     if (isComplete || !readsRows) return { ...known, type: declared, isComplete, hasRows: false };
-    beforeReading();
     const count = await planner.numPartitions(types);
-    let type: StructType | undefined;
-    for (let start = 0, end = examine === "all" ? count : 1; start < count; start = end, end *= SCALE_UP_FACTOR) {
-      const partitions = Array.from({ length: Math.min(end, count) - start }, (_, index) => start + index);
-      const found = await planner.collect(types, examine === "all" ? undefined : partitions);
-      for (const other of found) type = completeType(type ?? NO_FIELDS, other);
-      if (type !== undefined && hasTypes(format, table, type)) break;
-    }
+    const type = await keep(async (width) => {
+      let found: (StructType | null)[] = [];
+      let merged: StructType | undefined;
+      // The partitions that decide do not depend on the width, so that every machine infers the same columns.
+      for (let start = 0, end = examine === "all" ? count : 1; start < count; start = end, end *= SCALE_UP_FACTOR) {
+        const length = Math.min(Math.max(end, width), count) - found.length;
+        const partitions = Array.from({ length }, (_, index) => found.length + index);
+        if (length > 0)
+          found = [...found, ...(await planner.collect(types, examine === "all" ? undefined : partitions))];
+        for (const other of found.slice(start, end)) {
+          if (other !== null) merged = completeType(merged ?? NO_FIELDS, other);
+        }
+        if (merged !== undefined && hasTypes(format, table, merged)) break;
+      }
+      return merged;
+    });
     return { ...known, type: type ?? declared, isComplete: type !== undefined, hasRows: type !== undefined };
   };
 }
@@ -138,7 +155,7 @@ async function* examinePartition(
   settings: ColumnSettings,
   batches: AsyncIterable<Batch<unknown>>,
   knowns: AsyncIterable<Batch<KnownColumns>>,
-): AsyncGenerator<StructType> {
+): AsyncGenerator<StructType | null> {
   let known!: KnownColumns;
   for await (const batch of knowns) {
     for (const columns of batch.rows()) known = columns;
@@ -146,7 +163,7 @@ async function* examinePartition(
   const type = await examineRows(settings, known, batches);
   // The rows that are not cached are computed again for the write.
   if (settings.examine === "first") discardAccumulatorUpdates();
-  if (type !== undefined) yield type;
+  yield type ?? null;
 }
 
 /** Completes the declared type in a task. Returns undefined if there are no rows. `keep` gets the validated rows. */

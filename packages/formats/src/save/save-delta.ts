@@ -64,7 +64,7 @@ export async function saveAsDeltaTable(
   } catch (error) {
     throw withCallSite(error, site);
   } finally {
-    await release();
+    release();
   }
 }
 

@@ -26,7 +26,7 @@ import { csvCharacters, isTabSeparated } from "../csv/csv-characters.js";
 import { showsDateStyle } from "../write/column-text.js";
 import { HeldBatches } from "../write/held-batches.js";
 import { findExistingTable } from "./existing-table.js";
-import { columnPlanner, examineRows, type KnownColumns } from "./plan-columns.js";
+import { columnPlanner, examineRows, type Keep, type KnownColumns } from "./plan-columns.js";
 import { type SaveTarget, saveLayout, storedColumns } from "./save-layout.js";
 import { type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";
@@ -141,11 +141,11 @@ function layoutFinder(
   settings: SaveSettings,
   method: string,
   source: RDD<unknown>,
-  beforeInference: () => void,
+  keep: Keep,
 ) {
   const context = rdd.context as VolleyContext;
   const { format } = settings;
-  const planColumns = columnPlanner(source, { ...settings, examine: "first" }, method, beforeInference);
+  const planColumns = columnPlanner(source, { ...settings, examine: "first" }, method, keep);
   return async (planner: Planner): Promise<SaveLayout | PendingLayout> => {
     const request = { method, format, mode, partitionBy: settings.partitionBy };
     const table = await findExistingTable(context, path, request, (found) =>

@@ -42,17 +42,21 @@ export class SessionState {
   async perform<R>(text: string, call: Call, use: (action: Action) => Promise<R>): Promise<R> {
     const { site, signal, isDryRun = false } = call;
     const { context, settings, functions } = this;
+    const cleanups: (() => void)[] = [];
+    const onEnd = (cleanup: () => void) => void cleanups.push(cleanup);
     try {
       requireActionOptions({ signal }, site.operator);
       throwIfCancelled(call);
       const body = () =>
         Analyzer.using(settings.timeZone, (analyzer) =>
-          use({ context, settings, functions, analyzer, site, signal, isDryRun, scannedFiles: new Map() }),
+          use({ context, settings, functions, analyzer, site, signal, isDryRun, onEnd, scannedFiles: new Map() }),
         );
       const computation = { library: "sql", name: site.operator, site, text };
       return await (isDryRun ? body() : runComputation(context, computation, body));
     } catch (error) {
       throw withCallSite(error, site);
+    } finally {
+      for (const cleanup of cleanups) cleanup();
     }
   }
 }

@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, collectStep, keepableRows, listingsOfRdd, mapBatchesAsync } from "volley/extend";
+import { type CallSite, collectStep, keepableRows, listingsOfRdd, mapBatchesAsync, retainRdd } from "volley/extend";
 import { withoutJsonValues } from "volley/formats";
 import {
   combineTypes,
@@ -109,21 +109,25 @@ export async function rowsTable(
   given: readonly object[] | RDD<object>,
   schema: GivenSchema | undefined,
   definedAt: CallSite,
-  { context, analyzer, settings, site, signal }: Action,
+  { context, analyzer, settings, site, signal, isDryRun, onEnd }: Action,
   { isValidated = false } = {},
 ): Promise<Table> {
   const kept =
     schema === undefined && "getNumPartitions" in given
       ? definedAt.attribute(() => keepableRows(given, definedAt.operator))
       : undefined;
-  kept?.keep();
+  // A DataFrame outlives its first action, and its later ones must not repeat calls that may cost money.
+  if (kept?.hasCalls) retainRdd(kept.rdd, kept.rdd);
+  if (kept !== undefined) onEnd(kept.release);
   const data = kept?.rdd ?? given;
   const isArray = !("getNumPartitions" in data);
   let columns: readonly TableColumn[];
   if (schema === undefined) {
-    const sample = isArray
-      ? data
-      : await site.attribute(() => data.mapPartitions(uncounted).take(SAMPLE_ROWS, { signal }));
+    const firstRows = (rows: RDD<object>) =>
+      kept === undefined || kept.rdd === given || kept.hasCalls || isDryRun
+        ? rows.mapPartitions(uncounted).take(SAMPLE_ROWS, { signal })
+        : kept.take(SAMPLE_ROWS, signal);
+    const sample = isArray ? data : await site.attribute(() => firstRows(data));
     const stored = isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal });
     const records = sample
       .map(withJsonResults)

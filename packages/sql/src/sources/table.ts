@@ -41,6 +41,8 @@ export interface Action {
   readonly signal: AbortSignal | undefined;
   /** Whether the query is only planned, as for `explain()`. */
   readonly isDryRun: boolean;
+  /** Registers a function that runs when the action has ended, successfully or not. */
+  readonly onEnd: (cleanup: () => void) => void;
   /** The files of the scans that have been planned, by path. */
   readonly scannedFiles: Map<string, object>;
 }

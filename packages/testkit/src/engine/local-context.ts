@@ -17,6 +17,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
+import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { binaryFiles, binaryRecords, objectFile, wholeTextFiles } from "@volley/engine/operators/sources/files.js";
@@ -192,6 +193,10 @@ export class LocalContext implements RddServices {
   }
 
   // --- methods that RDDs call -----------------------------------------------------------------------------------------------------
+
+  keepInputOf(): RowKeeping {
+    return { fill: (run) => run(), release() {} };
+  }
 
   nodeFactoryAt(site: CallSite): NodeFactory {
     return (kind, inputs, params, options) =>

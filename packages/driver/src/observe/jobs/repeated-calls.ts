@@ -7,6 +7,7 @@ import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traver
 import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { consumerToKeptRows } from "@volley/engine/lineage/kept-rows.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { ASYNC_KINDS } from "@volley/engine/operators/narrow/kept-calls.js";
@@ -15,6 +16,7 @@ import type { JobListener, ObservedJob } from "./job-listeners.js";
 
 export interface Shuffles {
   isShuffleComplete(shuffleId: number): boolean;
+  cachedBlocks(rddId: number): readonly { readonly partition: number; readonly version?: number | undefined }[];
 }
 
 export class RepeatedCalls implements JobListener {
@@ -63,6 +65,7 @@ export class RepeatedCalls implements JobListener {
       added.push([computed, partition]);
       return true;
     };
+    const nodeToKept = new Map([...leadsToCalls].map((node) => [node, this.#keptInputsOf(node)]));
     const tasks = leadsToCalls.has(root) ? [...new Set(partitions)].map((partition) => [root, partition] as const) : [];
     for (let task = tasks.pop(); task !== undefined; task = tasks.pop()) {
       // The operators of one task share a partition that they both read.
@@ -74,17 +77,27 @@ export class RepeatedCalls implements JobListener {
         seen.add(`${node.id} ${partition}`);
         if (isExchange(node)) {
           const count = isFirstTime(node, 0) ? this.#metadata.numPartitions(node.inputs[0]!) : 0;
-          for (let index = 0; index < count; index++) tasks.push([node.inputs[0]!, index]);
+          for (let index = 0; index < count; index++) {
+            if (!nodeToKept.get(node)?.has(index)) tasks.push([node.inputs[0]!, index]);
+          }
           continue;
         }
         const isPersisted = this.#metadata.storageLevel(node) !== StorageLevel.NONE;
         // A cached partition is recorded under a negative number, because it may have been computed before it was persisted.
         if (isPersisted && !isFirstTime(node, -1 - partition)) continue;
         if (ASYNC_KINDS.has(node.kind) && !isFirstTime(node, partition)) this.#warnOfRepetition(node, action);
+        if (nodeToKept.get(node)?.has(partition)) continue;
         for (const parent of parentPartitionsOf(node, partition, this.#metadata)) stack.push(parent);
       }
     }
     return added;
+  }
+
+  /** Returns the partitions of a node's input that an extra job has kept. */
+  #keptInputsOf(node: RddNode): ReadonlySet<number> {
+    const kept = consumerToKeptRows.get(node);
+    const blocks = kept === undefined ? [] : this.#shuffles.cachedBlocks(kept.rddId);
+    return new Set(blocks.filter(({ version = 0 }) => version === 0).map(({ partition }) => partition));
   }
 
   /** Called for a job that reads only the first rows of `root`. The shuffle of `memoize` computes all of them. */

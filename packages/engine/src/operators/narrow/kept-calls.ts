@@ -13,7 +13,7 @@ const keptCallsOperator = defineOperator<object>({
   lower: (_, row) => row,
 });
 
-/** Passes on the rows of asynchronous operators. Type inference persists this node, and so leaves the user's RDD as it is. */
+/** Passes rows on. It is the consumer for which an action keeps them, if its jobs have no other in common. */
 export function keptCalls(make: NodeFactory, parent: RddNode): RddNode {
   return make(keptCallsOperator.kind, [parent], {});
 }

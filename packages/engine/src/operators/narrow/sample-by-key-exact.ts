@@ -33,7 +33,10 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams, Partitio
   countsInput: true,
   bindings: ({ seed }) => [seed],
   async prepare(node, tools): Promise<readonly [CountedInput, readonly (readonly Quota[])[]]> {
-    const byKey = (await tools.run(node.inputs[0]!, countingFor(node, countByKey()))) as readonly KeyCounts[];
+    const byKey = (await tools.run(node.inputs[0]!, {
+      ...countingFor(node, countByKey()),
+      keepsRows: true,
+    })) as readonly KeyCounts[];
     const counts = byKey.map((part) => part.reduce((sum, [, rows]) => sum + rows, 0));
     return [{ rddId: node.id, counts }, drawQuotas(byKey, node.params)];
   },

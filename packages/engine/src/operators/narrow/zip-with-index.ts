@@ -15,7 +15,8 @@ const zipWithIndexOperator = defineOperator<object, PartitionOperator<object>>({
   async prepare(node, tools): Promise<readonly [CountedInput, number[]]> {
     const parent = node.inputs[0]!;
     const partitions = Array.from({ length: (await tools.prepared(parent)) - 1 }, (_, partition) => partition);
-    const results = partitions.length === 0 ? [] : await tools.run(parent, countingFor(node, count()), partitions);
+    const sink = { ...countingFor(node, count()), keepsRows: true };
+    const results = partitions.length === 0 ? [] : await tools.run(parent, sink, partitions);
     const counts = results.map(([rows]) => rows as number);
     const starts = [0];
     for (const rows of counts) starts.push((starts.at(-1) as number) + rows);

@@ -36,6 +36,7 @@ export async function sampleRangeBounds(
   const sketches = await tools.run(node, {
     ...sampleKeys(source?.keyOf, Math.ceil((OVERSAMPLING * sampleSize) / Math.max(1, parts))),
     isUncounted: true,
+    keepsRows: true,
   });
   const weighted = weigh(sketches.map(([row]) => row as Sketch));
   const compare =

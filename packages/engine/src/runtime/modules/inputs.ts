@@ -1,6 +1,8 @@
 /** `t.inputs` in generated code: opens the inputs of a task as rows. */
 
 import { assert } from "../../lib/assert.js";
+import { KeptPartition } from "../partitions/kept-partition.js";
+import type { OwningTask } from "../stealing/owned-run.js";
 import { currentScan } from "../task/task-progress.js";
 import type { TaskInput } from "../task/task-spec.js";
 
@@ -16,8 +18,16 @@ export class TaskInputs {
   readonly #table: readonly TaskInput[];
   readonly #openPipeline: OpenPipeline;
   readonly #enterPartition: EnterPartition;
+  readonly #task: OwningTask;
+  readonly #kept: KeptPartition[] = [];
 
-  constructor(table: readonly TaskInput[], openPipeline: OpenPipeline, enterPartition: EnterPartition) {
+  constructor(
+    table: readonly TaskInput[],
+    openPipeline: OpenPipeline,
+    enterPartition: EnterPartition,
+    task: OwningTask,
+  ) {
+    this.#task = task;
     this.#enterPartition = enterPartition;
     this.#table = table;
     this.#openPipeline = openPipeline;
@@ -32,9 +42,20 @@ export class TaskInputs {
         const parts = this.parts(input);
         return parts.length === 1 ? this.open(parts[0]!) : this.#concat(parts);
       }
+      case "cached": {
+        assert(input.kept !== undefined, "a persisted partition is read in batches");
+        const partition = new KeptPartition(this.#task, input, input.kept);
+        this.#kept.push(partition);
+        return partition.open(this.open(this.entry(input.compute)));
+      }
       default:
         return assert(false, `an input of kind ${input.kind} has no rows`) as never;
     }
+  }
+
+  /** Stores the rows that the task has kept for a later job. Call it when the task has succeeded. */
+  commit(): void {
+    for (const partition of this.#kept) partition.commit();
   }
 
   /** Returns the components of an input: pipelines, and cached partitions if the operator requested blocks. */

@@ -1,4 +1,4 @@
-/** Encodes the rows that pass between the slots of one task. */
+/** Encodes the rows that pass between the slots of one task, or between the jobs of one action. */
 
 import type { ClassRegistry } from "../../columnar/types.js";
 import { ValueEncoder } from "../../columnar/values/value-encoder.js";
@@ -28,10 +28,10 @@ export class RowTransfer {
     return tryToEncode(encoder, value) ? encoder.sink.take() : undefined;
   }
 
-  /** Adds an input row. Returns false if a function could tell it from its copy. */
-  add(row: unknown, inputFile: string | undefined): boolean {
+  /** Adds a row. Returns false where `encode` would return undefined. */
+  add(row: unknown, inputFile: string | undefined, isObserved = true): boolean {
     if (this.#open?.inputFile !== inputFile) this.#endBatch();
-    this.#open ??= { encoder: this.#newEncoder(true), ends: [], inputFile };
+    this.#open ??= { encoder: this.#newEncoder(isObserved), ends: [], inputFile };
     const { encoder, ends } = this.#open;
     const isEncoded = tryToEncode(encoder, row);
     if (isEncoded) {

@@ -28,7 +28,7 @@ interface Tally {
 export class TaskAccumulators {
   readonly #idToAccumulator = new Map<number, AccumulatorLike>();
   readonly #idToZero = new Map<number, AccumulatorLike>();
-  /** Updates from other slots, of accumulators that this task has not met itself. */
+  /** Updates from other slots, of repeated partitions or of accumulators that this task has not met itself. */
   readonly #foreign: AccumulatorUpdate[] = [];
   readonly #tallies: Tally[] = [];
   #current = this.#newTally(undefined);
@@ -83,11 +83,11 @@ export class TaskAccumulators {
     };
   }
 
-  /** Adds the updates for a chunk of rows, as if they had been made here and now. */
+  /** Adds the updates for stolen or kept rows, as if they had been made here and now. */
   add(updates: readonly AccumulatorUpdate[]): void {
-    for (const [id, fields] of updates) {
+    for (const [id, fields, , repeated] of updates) {
       const zero = this.#idToZero.get(id);
-      if (zero === undefined) this.#foreign.push([id, fields, this.#current.block]);
+      if (zero === undefined || repeated !== undefined) this.#foreign.push([id, fields, this.#current.block, repeated]);
       else
         this.#totalOf(id, zero).merge(Object.defineProperties(zero.copy(), Object.getOwnPropertyDescriptors(fields)));
     }

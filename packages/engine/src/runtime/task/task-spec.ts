@@ -31,7 +31,13 @@ export type TaskInput =
   /** A reduce partition of a shuffle. */
   | { readonly kind: "shuffle"; readonly shuffleId: number; readonly partition: number }
   /** A persisted partition. If the block is not cached anywhere, entry `compute` is run and cached at `level`. */
-  | { readonly kind: "cached"; readonly block: BlockId; readonly level: string; readonly compute: number }
+  | {
+      readonly kind: "cached";
+      readonly block: BlockId;
+      readonly level: string;
+      readonly compute: number;
+      readonly kept?: KeptInput | undefined;
+    }
   /** A concatenation of entries (coalesce). */
   | { readonly kind: "list"; readonly items: readonly number[] };
 
@@ -109,4 +115,12 @@ export interface TaskSpec {
   readonly seed: number;
   /** When recomputing a lost map output, the points at which the original attempt spilled (see SpillHistory). */
   readonly spills?: readonly number[] | undefined;
+}
+
+/** Marks a cached input as the rows that an extra job keeps. Its `compute` yields rows. See `KeptRows` and `PlannedKeeping`. */
+export interface KeptInput {
+  readonly state: "filling" | "filled" | "released";
+  readonly randomStream?: number | undefined;
+  readonly isObserved: boolean;
+  readonly hasCalls: boolean;
 }

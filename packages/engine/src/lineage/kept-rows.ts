@@ -1,0 +1,28 @@
+/**
+ * Some actions read an RDD twice: an extra job samples, counts or examines its rows before the job that uses them. The extra
+ * job keeps the rows that were costly to compute, for one consumer and until the action ends. See
+ * docs/internals/work-stealing.md.
+ */
+
+import type { Sink } from "../compiler/operator.js";
+import type { RddNode } from "./node.js";
+
+export interface KeptRows {
+  /** Names the blocks. No RDD has this id. */
+  readonly rddId: number;
+  /** Names the random numbers that both jobs draw, unless the consumer already makes them the same. */
+  readonly randomStream: number | undefined;
+  /** Whether the user's code receives the rows, and so could tell some of them from their copies. */
+  readonly isObserved: boolean;
+  state: "filling" | "filled" | "released";
+}
+
+/** The kept input of a node, or of the sink of its extra job. */
+export const consumerToKeptRows = new WeakMap<RddNode | Sink, KeptRows>();
+
+export interface RowKeeping {
+  /** Runs the extra jobs. Only their tasks store rows. `sink` is given if they read the consumer's input without the consumer. */
+  fill<T>(run: () => Promise<T>, sink?: Sink): Promise<T>;
+  /** Frees the rows. */
+  release(): void;
+}

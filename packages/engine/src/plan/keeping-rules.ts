@@ -1,0 +1,43 @@
+/** Says whether the rows that an extra job computes may be costly, and whether a program could notice that they are kept. */
+
+import { takesConstantTime } from "../analysis/constant-time.js";
+import { isExchange, parentsFirst } from "../compiler/lineage-traversal.js";
+import { bindingsOf, operatorOf } from "../compiler/operator-registry.js";
+import type { KeptRows } from "../lineage/kept-rows.js";
+import type { RddNode } from "../lineage/node.js";
+import { ASYNC_KINDS } from "../operators/narrow/kept-calls.js";
+import type { BindingScope } from "./binding-scope.js";
+import { offerableRowsOf } from "./stealing-rules.js";
+
+/** Kept rows, as they were when a stage was planned. */
+export interface PlannedKeeping {
+  readonly rows: KeptRows;
+  readonly isFilling: boolean;
+  /** Asynchronous calls may cost money, so their results are kept however quick they are. */
+  readonly hasCalls: boolean;
+}
+
+/** Returns the nodes whose functions run each time that `last` is evaluated. */
+export function recomputedFunctions(last: RddNode, isStored: (node: RddNode) => boolean): RddNode[] {
+  const isSource = (node: RddNode) => isExchange(node) || isStored(node) || operatorOf(node).shape === "source";
+  const hasFunction = (node: RddNode) => bindingsOf(node).some((value) => typeof value === "function");
+  const stage = parentsFirst([last], (node) => (isSource(node) ? [] : node.inputs));
+  return stage.filter((node) => !isSource(node) && (hasFunction(node) || node.kind === "pipe"));
+}
+
+export function planKeeping(
+  rows: KeptRows,
+  input: RddNode,
+  scope: BindingScope,
+  isStored: (node: RddNode) => boolean,
+): PlannedKeeping | undefined {
+  const isQuick = (node: RddNode) =>
+    operatorOf(node).shape === "row" &&
+    bindingsOf(node).every((_, index) => {
+      const info = scope.find(node, index)?.info;
+      return info !== undefined && takesConstantTime(info);
+    });
+  const nodes = recomputedFunctions(input, isStored);
+  if (nodes.every(isQuick) || (rows.isObserved && offerableRowsOf(input, isStored) !== "any")) return undefined;
+  return { rows, isFilling: rows.state === "filling", hasCalls: nodes.some(({ kind }) => ASYNC_KINDS.has(kind)) };
+}
