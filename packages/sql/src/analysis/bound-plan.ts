@@ -37,11 +37,17 @@ export async function constantsOf(analyzer: Analyzer, parameters: Parameters): P
 }
 
 /** Returns the result of `json_serialize_plan`, or undefined if the query does not bind or has no serializable plan. */
-export async function boundPlan(
+export async function boundPlan(analyzer: Analyzer, query: string, standIns: StandIns): Promise<object | undefined> {
+  const plan = await planOrError(analyzer, query, standIns);
+  return typeof plan === "string" ? undefined : plan;
+}
+
+/** Like `boundPlan`, but returns the message of DuckDB's error if there is no plan. */
+export async function planOrError(
   analyzer: Analyzer,
   query: string,
   { constants, columnsOfTable }: StandIns,
-): Promise<object | undefined> {
+): Promise<object | string> {
   const sql = query.replace(QUOTED_OR_GENERATED, (match, name: string | undefined, table: string | undefined) => {
     if (table === undefined) return constants.get(name ?? "") ?? match;
     const items = columnsOfTable(Number(table)).map(({ name, type }) => {
@@ -55,6 +61,6 @@ export async function boundPlan(
     { values: { sql }, types: { sql: duckdb().VARCHAR } },
   );
   // DuckDB writes constants that are not finite as bare words, which JSON does not have.
-  const plan = JSON.parse(String(row?.[0]).replace(/(?<=[^\\]":)-?(NaN|Infinity)\b/gi, "null")) as { error: boolean };
-  return plan.error ? undefined : plan;
+  const plan = JSON.parse(String(row?.[0]).replace(/(?<=[^\\]":)-?(NaN|Infinity)\b/gi, "null")) as { error_message?: string };
+  return plan.error_message ?? plan;
 }

@@ -19,7 +19,6 @@ import type { Action, RegisteredFunction, Table, TableScan, WholeTable } from ".
 import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
 import { ROW_POSITION, replaceCalls } from "../spark/placeholders.js";
-import { specialize } from "../spark/specialize.js";
 import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -31,6 +30,7 @@ import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { checkRepeatedLists } from "./repeated-lists.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
+import { StepResolver } from "./step-resolver.js";
 import { FunctionDefinition, withCastArguments } from "./user-function.js";
 import { variesBetweenRuns } from "./varying-queries.js";
 
@@ -119,12 +119,21 @@ export class QueryBuilder {
   readonly #shared = new Map<string, string>();
   readonly #scans = new Map<string, TableScan>();
 
+  readonly #steps: StepResolver;
   readonly #store: (query: Resolved) => Promise<Table>;
 
   /** `store` runs a query of this builder, and returns a table of its result. */
   constructor(action: Action, store: (query: Resolved) => Promise<Table>) {
     this.action = action;
     this.#store = store;
+    this.#steps = new StepResolver({
+      action,
+      expand: (sql) => this.#expand(sql),
+      withShared: (sql) => this.withShared(sql),
+      parametersIn: (sql) => this.#usedIn(sql),
+      columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
+      bind: (sql) => this.#bind(sql),
+    });
   }
 
   /** Returns the query of a DataFrame. Calls must not overlap. `useCache` is false to compute the rows to cache. */
@@ -141,6 +150,7 @@ export class QueryBuilder {
       let resolved = table === undefined ? await node.build(this) : await this.table(table);
       if (this.#reused.nodes.has(node)) resolved = await this.#share(resolved, this.#reused.plannedApart.has(node));
       this.#resolved.set(node, resolved);
+      this.#steps.addInput(resolved.sql);
       node.names = resolved.names;
       return resolved;
     } catch (error) {
@@ -158,7 +168,9 @@ export class QueryBuilder {
       return { ...query, sql: (await this.table(await this.#store(query))).sql };
     const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
     this.#shared.set(name, query.sql);
-    return { ...query, sql: `SELECT * FROM ${name}` };
+    const reader = `SELECT * FROM ${name}`;
+    this.#steps.addShared(reader, query.sql);
+    return { ...query, sql: reader };
   }
 
   /** Whether a query may have other rows when it runs again. */
@@ -277,6 +289,7 @@ export class QueryBuilder {
     try {
       let columns = await this.#describe(sql);
       if (await this.#bindInstants(await this.#executable(sql))) {
+        this.#steps.reset();
         this.#executables.clear();
         this.#described.clear();
         columns = await this.#describe(sql);
@@ -415,21 +428,23 @@ export class QueryBuilder {
   async #executable(query: string): Promise<string> {
     const known = this.#executables.get(query);
     if (known !== undefined) return known;
-    const { analyzer } = this.action;
-    const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
-    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn(message));
+    const { macro } = ROW_POSITIONS;
     let sites = 0;
-    const positioned = replaceCalls(checked, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
-    const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
-    const sql = await specialize(analyzer, {
-      sql: typed,
-      timeZone: this.action.settings.timeZone,
-      parameters: this.#usedIn(typed),
-      columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
-      bind: (text) => this.#bind(text),
-    });
+    const sql = replaceCalls((await this.#steps.resolve(query)).sql, macro, () => `${macro}(${sites++})`);
     this.#executables.set(query, sql);
     return sql;
+  }
+
+  /** Replaces all placeholders but the typed operations. */
+  async #expand(sql: string): Promise<string> {
+    const { analyzer } = this.action;
+    const written = await withSparkExpressions(sql, analyzer, this.#sparkExpressions);
+    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn(message));
+    const typed = (await this.#declareFunctions()).reduce(withCastArguments, checked);
+    // The calls get their numbers once the steps have been put together.
+    const positioned = replaceCalls(typed, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(0)`);
+    await this.#declareFunctions();
+    return positioned;
   }
 
   async #bind(sql: string): Promise<Field[]> {

@@ -35,7 +35,7 @@ import {
   UNKNOWN,
   wrongType,
 } from "./operands.js";
-import { STAND_IN, unquoted } from "./placeholders.js";
+import { unquoted } from "./placeholders.js";
 import { eachItem, failure, keptItems, once } from "./templates.js";
 import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
 
@@ -234,9 +234,9 @@ function withField(value: string, [name = "", ...rest]: readonly string[], field
   });
 }
 
-/** The path is a string constant. The SQL needs no types, but does not bind around the stand-in of `dropField`. */
+/** The path is a string constant. */
 function setField(struct: Operand, path: Operand, value: Operand): string {
-  return struct.type.id === "SQLNULL" ? STAND_IN : withField(struct.sql, unquoted(path.sql).split("."), value.sql);
+  return withField(struct.sql, unquoted(path.sql).split("."), value.sql);
 }
 
 function withoutField(sql: string, type: SqlType, [name = "", ...rest]: readonly string[]): string {
@@ -254,7 +254,7 @@ function withoutField(sql: string, type: SqlType, [name = "", ...rest]: readonly
 
 /** The path is a string constant. Until the type is known, the unchanged struct would give other operations the wrong fields. */
 function dropField(struct: Operand, path: Operand): string {
-  return isPending(struct) ? STAND_IN : withoutField(struct.sql, struct.type, unquoted(path.sql).split("."));
+  return struct.type === UNKNOWN ? struct.sql : withoutField(struct.sql, struct.type, unquoted(path.sql).split("."));
 }
 
 export const FUNCTION_OPERATIONS = {
@@ -273,8 +273,8 @@ export const FUNCTION_OPERATIONS = {
   ),
   reverse: { write: reversed },
   sequence: { write: sequence },
-  set_field: { write: setField, mayNotBind: true },
-  drop_field: { write: dropField },
+  set_field: { write: setField },
+  drop_field: { write: dropField, needsType: "always" },
   text: unary(scalarText, plainText),
   text_without_bytes: unary(textWithoutBytes, plainText),
   strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),

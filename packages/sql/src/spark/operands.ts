@@ -26,8 +26,11 @@ export interface TypedOperation {
   readonly typedBy?: (sql: string) => string;
   /** Whether the result is a boolean, although DuckDB may not accept the operands as they are. */
   readonly isComparison?: boolean;
-  /** Whether the SQL for an unknown type fails to bind for some valid types. NULL then replaces the result. */
-  readonly mayNotBind?: boolean;
+  /**
+   * Set if no SQL serves all types of the first operand, which is then found before anything around the operation is bound.
+   * With "after a failure", the SQL for an unknown type is tried first.
+   */
+  readonly needsType?: "always" | "after a failure";
 }
 
 export const INTEGER_DIGITS: Readonly<Record<string, number>> = {

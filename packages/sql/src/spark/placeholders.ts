@@ -15,8 +15,6 @@ export const SPARK_TEXT = `${GENERATED_PREFIX}spark`;
 /** Encloses a column that is interpolated in `sparkExpr`, and keeps its own meaning. */
 export const INTERPOLATED = `${GENERATED_PREFIX}interpolated`;
 
-/** Takes the place of a typed operation that cannot be written yet. The types that follow from it are not final. */
-export const STAND_IN = `NULL /* ${GENERATED_PREFIX}type */`;
 /** The position of a row among those of its stage. The query builder replaces it by a function that counts in each task. */
 export const ROW_POSITION = `${GENERATED_PREFIX}row_position`;
 /** Encloses the list of `posexplode` where it is evaluated a second time. The query builder checks and removes it. */

@@ -1,22 +1,19 @@
 /**
  * Replaces the typed operations of a query by the SQL for the types of their operands.
  *
- * DuckDB's binder finds those types. In a copy of the query, each operand passes through a struct whose only field has a
- * numbered name, and the bound plan shows the type of every such struct. An operation can change the type of its result,
- * as a division of decimals does, so this repeats until the SQL stays the same. Most queries need one round.
+ * DuckDB's binder finds those types, in a copy of the query in which each operand passes through a probe. An operation can
+ * change the type of its result, as a division of decimals does, so this repeats until the SQL stays the same.
  */
 
 import { VolleyError } from "volley";
 import type { Analyzer } from "../analysis/analyzer.js";
-import { boundPlan, constantsOf, type StandIns } from "../analysis/bound-plan.js";
-import { type PlanField, typeOf } from "../analysis/plan-types.js";
-import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { findAll } from "../logical/syntax-tree.js";
+import { boundPlan, constantsOf, planOrError, type StandIns } from "../analysis/bound-plan.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
-import { decimalOf, isInteger, type SqlType, scalarType } from "../types/sql-type.js";
+import { decimalOf, isInteger, scalarType } from "../types/sql-type.js";
 import { ZONE_AFTER_TIME } from "./casts.js";
 import { type Operand, type TypedOperation, UNKNOWN } from "./operands.js";
-import { cutAtCalls, joinPieces, type Pieces, type Placeholder, STAND_IN, TYPED, unquoted } from "./placeholders.js";
+import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
+import { Probe, typeInError, typesInPlan } from "./probes.js";
 import { TYPED_OPERATIONS } from "./typed-operations.js";
 
 export interface TypedQuery {
@@ -28,34 +25,18 @@ export interface TypedQuery {
   readonly bind: (sql: string) => Promise<unknown>;
 }
 
-const PROBE = `${GENERATED_PREFIX}type`;
+/** In these clauses, DuckDB requires an expression to equal its copy elsewhere in the query. */
+const MATCHES_COPIES = /\b(GROUP\s+BY|DISTINCT)\b/i;
 
 export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise<string> {
-  if (!query.sql.includes(TYPED)) return query.sql;
-  const writer = new QueryWriter(query);
   const constants = await constantsOf(analyzer, bindParameters(query.parameters));
   const standIns = { constants, columnsOfTable: query.columnsOfTable };
-  let sql = writer.write();
-  for (let round = 0; round <= 2 * writer.operationCount + 2; round++) {
-    const probes = new Map<string, string>();
-    const text = writer.write(probes);
-    const plan = await boundPlan(analyzer, text, standIns);
-    if (plan === undefined && writer.usesStandIns) break;
-    if (plan === undefined) {
-      writer.usesStandIns = true;
-      continue;
-    }
-    const found = probedTypes(plan);
-    // The binder has evaluated some constants, such as the argument of a table function, so they are not in the plan.
-    for (const [name, probe] of probes) {
-      if (found.has(name)) continue;
-      const own = probedTypes(await boundPlan(analyzer, `SELECT ${probe}`, standIns)).get(name);
-      if (own !== undefined) found.set(name, own);
-    }
-    if (!writer.learn(found)) continue;
-    const previous = sql;
+  let sql = query.sql;
+  for (const sharesProbes of MATCHES_COPIES.test(query.sql) ? [false, true] : [false]) {
+    const writer = new QueryWriter(query, sharesProbes);
+    const isResolved = await findTypes(writer, analyzer, standIns);
     sql = writer.write();
-    if (sql === previous && !text.includes(STAND_IN)) return sql;
+    if (isResolved) return sql;
   }
   await query.bind(sql);
   throw new VolleyError(
@@ -64,71 +45,127 @@ export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise
   );
 }
 
+/** Sets the types of the writer's probes. Returns false if the query does not bind with them. */
+async function findTypes(writer: QueryWriter, analyzer: Analyzer, standIns: StandIns): Promise<boolean> {
+  let failedText: string | undefined;
+  for (let round = 0; round <= 3 * writer.operationCount + 2; round++) {
+    const probes = new Map<Probe, string>();
+    const text = writer.write(probes);
+    if (text === failedText) return false;
+    const plan = await planOrError(analyzer, text, standIns);
+    if (typeof plan === "string") {
+      failedText = text;
+      writer.hasFailed = true;
+      // The binder begins with the innermost operation, so each round moves outwards.
+      const reported = typeInError(plan);
+      const probe = [...probes.keys()].find(({ name }) => name === reported?.name);
+      if (reported === undefined || probe === undefined) continue;
+      probe.type = await typeAlone(probe, probe.around(`NULL::${reported.type}`), analyzer, standIns);
+      continue;
+    }
+    const previous = writer.write();
+    const found = typesInPlan(plan);
+    let isComplete = true;
+    for (const [probe, sql] of probes) {
+      const [type, otherType] = found.get(probe.name) ?? [];
+      // The binder has evaluated some constants, such as the argument of a table function, so they are not in the plan.
+      probe.type = type ?? (await typeAlone(probe, sql, analyzer, standIns));
+      if (otherType !== undefined && !probe.isAmbiguous) isComplete = false;
+      probe.isAmbiguous ||= otherType !== undefined;
+    }
+    if (isComplete && writer.write() === previous) return true;
+  }
+  return false;
+}
+
+/** Binds a probe outside its query. If that fails, the probe keeps its type. */
+async function typeAlone(probe: Probe, sql: string, analyzer: Analyzer, standIns: StandIns) {
+  return typesInPlan(await boundPlan(analyzer, `SELECT ${sql}`, standIns)).get(probe.name)?.[0] ?? probe.type;
+}
+
 /** One call of an operation. */
 interface Call {
   readonly operation: TypedOperation;
   readonly operands: readonly Pieces[];
-  /** Calls with the same text share their probes, so that an expression still equals its copy in GROUP BY. */
-  readonly textId: number;
-  readonly position: number;
+  /** The probe of each operand. */
+  readonly probes: Probe[];
+}
+
+/** Matches a string, a qualifier, or a name. */
+const SPELLED = /('[^']*')|(?:"[^"]*"|\b[a-z_]\w*)\.|"([^"]*)"|(\w+)/gi;
+
+/** Returns the same text for two spellings of an expression, such as `t.Price` and `"price"`. */
+function withoutSpelling(sql: string): string {
+  return sql.replace(
+    SPELLED,
+    (_, text?: string, quoted?: string, word?: string) => text ?? (quoted ?? word ?? "").toLowerCase(),
+  );
 }
 
 class QueryWriter {
-  /** Set once the probes have failed to bind. See `TypedOperation.mayNotBind`. */
-  usesStandIns = false;
+  /** Set once the probes have failed to bind. See `TypedOperation.needsType`. */
+  hasFailed = false;
   readonly #pieces: Pieces;
   readonly #parameters: ReadonlyMap<string, QueryParameter>;
   readonly #timeZone: string;
   readonly #calls = new Map<Placeholder, Call>();
-  readonly #textToId = new Map<string, number>();
-  /** The probes whose text has other types in other places. Each place then has a probe of its own. */
-  readonly #ambiguous = new Set<string>();
-  #types = new Map<string, SqlType>();
+  /** Set if copies of a call share their probes, so that an expression still equals its copy in GROUP BY. */
+  readonly #textToProbes: Map<string, Probe[]> | undefined;
+  readonly #sharedProbes = new Map<Placeholder, Probe[]>();
+  #probeCount = 0;
 
-  constructor({ sql, parameters, timeZone }: TypedQuery) {
+  constructor({ sql, parameters, timeZone }: TypedQuery, sharesProbes: boolean) {
     this.#timeZone = timeZone;
     this.#pieces = cutAtCalls(sql, TYPED);
     this.#parameters = new Map(parameters.map((parameter) => [`$${parameter.name}`, parameter]));
+    this.#textToProbes = sharesProbes ? new Map() : undefined;
   }
 
   get operationCount(): number {
     return this.#calls.size;
   }
 
-  /** Returns the query for the types that are known. With `probes`, it has probes, which are added there by name. */
-  write(probes?: Map<string, string>): string {
+  /** Returns the query for the types that are known. With `probes`, it has probes, which are added there with their SQL. */
+  write(probes?: Map<Probe, string>): string {
     return joinPieces(this.#pieces, (call) => this.#writeCall(call, probes).sql);
-  }
-
-  /** Returns false if some probes have several types, and the round has to be repeated. */
-  learn(found: ReadonlyMap<string, ReadonlyMap<string, SqlType>>): boolean {
-    const ambiguous = [...found].filter(([name, types]) => types.size > 1 && !name.includes("at"));
-    for (const [name] of ambiguous) this.#ambiguous.add(name);
-    if (ambiguous.length > 0) return false;
-    this.#types = new Map([...found].map(([name, types]) => [name, [...types.values()][0] ?? UNKNOWN]));
-    return true;
   }
 
   #callOf(placeholder: Placeholder): Call {
     const known = this.#calls.get(placeholder);
     if (known !== undefined) return known;
-    const strings = placeholder.operands.map((pieces) =>
-      joinPieces(pieces, (inner) => `#${this.#callOf(inner).textId}`),
-    );
-    const text = strings.join().toLowerCase().replaceAll('"', "").replace(/\w+\./g, "");
-    const textId = this.#textToId.get(text) ?? this.#textToId.size;
-    this.#textToId.set(text, textId);
-    const name = unquoted(strings[0] ?? "");
+    const [first = [], ...operands] = placeholder.operands;
+    const name = unquoted(joinPieces(first, () => ""));
     if (!Object.hasOwn(TYPED_OPERATIONS, name))
       throw new VolleyError("SQL_UNSUPPORTED", "a query cannot call Volley's internal functions");
-    const operation = TYPED_OPERATIONS[name as keyof typeof TYPED_OPERATIONS];
-    const call = { operation, operands: placeholder.operands.slice(1), textId, position: this.#calls.size };
+    const call = { operation: TYPED_OPERATIONS[name as keyof typeof TYPED_OPERATIONS], operands, probes: [] };
     this.#calls.set(placeholder, call);
     return call;
   }
 
-  #writeCall(placeholder: Placeholder, probes: Map<string, string> | undefined): Operand {
-    const { operation, operands: written, textId, position } = this.#callOf(placeholder);
+  #probeOf(placeholder: Placeholder, index: number): Probe {
+    const shared = this.#probesOfCopies(placeholder)[index];
+    if (shared !== undefined && !shared.isAmbiguous) return shared;
+    const { probes } = this.#callOf(placeholder);
+    probes[index] ??= new Probe(this.#probeCount++);
+    return probes[index];
+  }
+
+  #probesOfCopies(placeholder: Placeholder): Probe[] {
+    if (this.#textToProbes === undefined) return [];
+    const known = this.#sharedProbes.get(placeholder);
+    if (known !== undefined) return known;
+    const { operands } = placeholder;
+    const nameOf = (inner: Placeholder) => `${this.#probesOfCopies(inner)[0]?.name}()`;
+    const text = withoutSpelling(operands.map((pieces) => joinPieces(pieces, nameOf)).join());
+    const probes = this.#textToProbes.get(text) ?? operands.map(() => new Probe(this.#probeCount++));
+    this.#textToProbes.set(text, probes);
+    this.#sharedProbes.set(placeholder, probes);
+    return probes;
+  }
+
+  #writeCall(placeholder: Placeholder, probes: Map<Probe, string> | undefined): Operand {
+    const { operation, operands: written } = this.#callOf(placeholder);
+    const needsType = operation.needsType === "always" || (operation.needsType !== undefined && this.hasFailed);
     const own: string[] = [];
     const operands = written.map((pieces, index): Operand => {
       const inner = operation.resultType && onlyCall(pieces);
@@ -136,19 +173,18 @@ class QueryWriter {
       const sql = joinPieces(pieces, (call) => this.#writeCall(call, probes).sql);
       const constant = this.#constant(sql);
       if (constant !== undefined) return constant;
-      const shared = `${PROBE}${textId}_${index}`;
-      const name = this.#ambiguous.has(shared) ? `${shared}at${position}` : shared;
-      const type = this.#types.get(name) ?? UNKNOWN;
+      const probe = this.#probeOf(placeholder, index);
+      const { type } = probe;
       if (probes === undefined) return { sql, type };
-      const probe = `struct_extract(struct_pack(${name} := ${operation.typedBy?.(sql) ?? sql}), '${name}')`;
-      probes.set(name, probe);
-      own.push(probe);
-      return { sql: operation.typedBy ? sql : probe, type };
+      const probed =
+        needsType && type === UNKNOWN ? probe.failingAround(sql) : probe.around(operation.typedBy?.(sql) ?? sql);
+      probes.set(probe, probed);
+      own.push(probed);
+      return { sql: operation.typedBy ? sql : probed, type };
     });
     const anyIsNull = (values: readonly string[]) => values.map((value) => `${value} IS NULL`).join(" OR ");
     if (operation.isComparison && own.length > 0) return { sql: `(${anyIsNull(own)})`, type: UNKNOWN };
-    const standsIn = this.usesStandIns && operation.mayNotBind && own.length > 0 && operands[0]?.type === UNKNOWN;
-    const sql = standsIn ? STAND_IN : operation.write(...operands);
+    const sql = operation.write(...operands);
     const unused = own.filter((probe) => !sql.includes(probe));
     const type = operation.resultType?.(...operands) ?? UNKNOWN;
     return { sql: unused.length === 0 ? sql : `(CASE WHEN ${anyIsNull(unused)} THEN NULL ELSE ${sql} END)`, type };
@@ -188,16 +224,4 @@ const MAX_CONSTANT_DIGITS = 37;
 function onlyCall(pieces: Pieces): Placeholder | undefined {
   const [call, other] = pieces.filter((piece) => typeof piece !== "string" || piece.trim() !== "");
   return typeof call === "object" && other === undefined ? call : undefined;
-}
-
-/** Returns the types of each probe, by their SQL. */
-function probedTypes(plan: object | undefined): Map<string, Map<string, SqlType>> {
-  const isProbe = (node: object): node is Required<PlanField> =>
-    "first" in node && typeof node.first === "string" && node.first.startsWith(PROBE);
-  const found = new Map<string, Map<string, SqlType>>();
-  for (const { first: name, second } of findAll(plan, isProbe)) {
-    const type = typeOf(second);
-    found.set(name, (found.get(name) ?? new Map()).set(type.sql, type));
-  }
-  return found;
 }

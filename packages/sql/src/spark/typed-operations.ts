@@ -386,7 +386,7 @@ export const TYPED_OPERATIONS = {
 
   ...FUNCTION_OPERATIONS,
   element: { write: element },
-  field: { write: field, mayNotBind: true },
+  field: { write: field, needsType: "after a failure" },
 } satisfies Record<string, TypedOperation>;
 
 export type OperationName = keyof typeof TYPED_OPERATIONS;
