@@ -15,6 +15,7 @@ import { basename } from "../paths.js";
 import { outputExists } from "./claim-target.js";
 import { CloudClaim, claimPath } from "./cloud-claim.js";
 import { CloudCommit } from "./cloud-commit.js";
+import { notADirectory } from "./foreign-files.js";
 import { LEASE_WAIT, leaseLost } from "./lease.js";
 import { SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
@@ -49,8 +50,7 @@ export class CloudOutputJob implements Output {
     const { store, target, mode } = this.#options;
     const mustBeNew = mode === "errorIfExists" || mode === "ignore";
     const names = await store.entries(target, { limit: 1 });
-    if (mode !== "overwrite" && names.length === 0 && (await isObject(store, target)))
-      throw outputExists(target, "it is not a directory");
+    if (names.length === 0 && (await isObject(store, target))) throw notADirectory(target);
     if ((!mustBeNew && names.length > 0) || tableRoot(target) !== target || removesFiles(mode))
       await rejectLoggedTarget(target, new CloudListing(store), removesFiles(mode));
     if (names.length > 0) await checkBeforeRemoving(mode, this.#existingFiles());
@@ -81,7 +81,6 @@ export class CloudOutputJob implements Output {
     const change = await planTableChange(mode, files, { ...this.#existingFiles(), check });
     // Only objects that have been listed are deleted, because a save to a partition directory may commit in the meantime.
     const removed = change.removed.map((name) => `${target}/${name}`);
-    if (mode === "overwrite" && (await isObject(store, target))) removed.push(target);
     await this.#commit.commit({ uploads, removed, manifest: Buffer.from(change.success).toString() });
     return leftoverOf(this.abort());
   }

@@ -9,6 +9,8 @@ import { decodeManifest, SUCCESS_NAME } from "./manifest.js";
 const PART = /^\.?part-([mr]-)?(\d{5}|\d+$)/;
 /** A file manager writes these into any directory that it shows, and again when they are missing. */
 const FILE_MANAGER_CACHES = [".DS_Store", "Thumbs.db"];
+/** Keeps an otherwise empty directory in Git. An overwrite leaves the one at the top of its target. */
+export const GIT_PLACEHOLDER = ".gitkeep";
 
 export interface ReplacedFiles {
   readonly target: string;
@@ -40,10 +42,22 @@ export async function rejectForeignFiles(
   );
 }
 
+/** The error of a save that would turn a file into a directory. */
+export function notADirectory(target: string): VolleyError {
+  return new VolleyError(
+    "OUTPUT_EXISTS",
+    `cannot save to ${target}: it is not a directory. Remove it, or save to another path. ` +
+      'To replace it by one file, pass singleFile: true and mode: "overwrite" to a writer that has these options',
+    { details: { path: target } },
+  );
+}
+
 function isSavedPath(path: string): boolean {
   const segments = path.split("/");
   const name = segments.pop() ?? "";
   const directory = segments.find((segment) => !isPartitionDirectory(segment));
   if (directory !== undefined) return isMetadata(directory);
-  return name === "" || PART.test(name) || isMetadata(name) || FILE_MANAGER_CACHES.includes(name);
+  return (
+    name === "" || name === GIT_PLACEHOLDER || PART.test(name) || isMetadata(name) || FILE_MANAGER_CACHES.includes(name)
+  );
 }

@@ -9,10 +9,11 @@ import { mapBounded } from "../bounded-concurrency.js";
 import { rejectLoggedTarget } from "../listing/table-logs.js";
 import { errorCode } from "../local/file-store.js";
 import { dirname, join, resolve } from "../paths.js";
-import { deadOwner, outputExists, removeDirectories } from "./claim-target.js";
+import { deadOwner, removeDirectories } from "./claim-target.js";
 import { acquireLock, EXCLUSIVE_LOCK } from "./commit-lock.js";
 import { createDirectories } from "./create-directories.js";
 import { requireExactNames } from "./exact-names.js";
+import { GIT_PLACEHOLDER, notADirectory } from "./foreign-files.js";
 import { MANIFEST_BYTES_MAX, SUCCESS_NAME, TEMPORARY_NAME } from "./manifest.js";
 import { type CheckReplaced, newJobTag, type Output, type PartFile } from "./output.js";
 import type { OutputJobOptions } from "./output-job.js";
@@ -95,7 +96,12 @@ export class ReplaceJob implements Output {
     await store.createExclusive(join(next, SUCCESS_NAME), success);
     await store.syncFile(join(next, SUCCESS_NAME));
     const skipped = new Set([SUCCESS_NAME, ...removed].map((name) => resolve(target, name)));
-    const kept = await this.#linkEntries(target, keepsFiles(mode) ? names : [], next, skipped);
+    const kept = await this.#linkEntries(
+      target,
+      keepsFiles(mode) ? names : names.filter((name) => name === GIT_PLACEHOLDER),
+      next,
+      skipped,
+    );
     await this.#protect(next, [...new Set([...kept, ...subdirectoriesOf(files)])]);
     await store.syncDirectory(this.#work);
     await store.syncDirectory(this.#staging);
@@ -158,10 +164,10 @@ export class ReplaceJob implements Output {
 
   /** Lists the target, without what a crashed save left in it. Rejects if a running save is creating the target. */
   async #existingNames(): Promise<readonly string[]> {
-    const { target, store, mode } = this.#options;
+    const { target, store } = this.#options;
     const kind = (await store.stat(target))?.kind;
-    if (kind === undefined || (kind === "file" && mode === "overwrite")) return [];
-    if (kind !== "directory") throw outputExists(target, "it is not a directory");
+    if (kind === undefined) return [];
+    if (kind !== "directory") throw notADirectory(target);
     const names = await store.list(target);
     if (!names.includes(TEMPORARY_NAME)) return names;
     const isComplete = names.includes(SUCCESS_NAME);

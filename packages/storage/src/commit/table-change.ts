@@ -6,7 +6,7 @@ import { parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 import type { SaveMode } from "@volley/engine/rdd/rdd-context.js";
 import { parentOf, partitionOf, partitionValuesOf, selfAndAncestors } from "../listing/partition-directories.js";
 import { rejectTablesBelow } from "../listing/table-logs.js";
-import { type ReplacedFiles, rejectForeignFiles } from "./foreign-files.js";
+import { GIT_PLACEHOLDER, type ReplacedFiles, rejectForeignFiles } from "./foreign-files.js";
 import { type ManifestFile, successContents } from "./manifest.js";
 import type { CheckReplaced } from "./output.js";
 
@@ -65,7 +65,7 @@ export async function planTableChange(
   const isReplaced = (name: string) =>
     partitions === undefined || selfAndAncestors(parentOf(name)).some((directory) => partitions.has(directory));
   await check?.(isReplaced);
-  const removed = names.filter(isReplaced);
+  const removed = names.filter((name) => isReplaced(name) && name !== GIT_PLACEHOLDER);
   // The partitions of a table may have been written by any engine, each with its own names for data files.
   const extensions = new Set(partitions === undefined ? [] : added.map(({ name }) => extname(name)));
   await rejectForeignFiles(
