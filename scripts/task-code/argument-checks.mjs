@@ -37,8 +37,10 @@ export function argumentChecksOf(path, isTaskCode) {
     const declaration = statement["declaration"];
     const name = declaration?.id?.name;
     if (!names.includes(name)) return [];
-    if (declaration.type === "FunctionDeclaration") return `${name} = __check(${name});`;
-    return declaration.type === "ClassDeclaration" ? `__check(${name});` : [];
+    // The bundler renames a function whose name another module also uses, and errors would show that name.
+    const named = `Object.defineProperty(${name}, "name", { value: "${name}" })`;
+    if (declaration.type === "FunctionDeclaration") return `${name} = __check(${named});`;
+    return declaration.type === "ClassDeclaration" ? `__check(${named});` : [];
   });
   const from = isTaskCode ? "volley/extend" : "@volley/engine/lib/arguments/argument-count.js";
   return checks.length === 0 ? "" : `\nimport { withArgumentCheck as __check } from "${from}";\n${checks.join("\n")}\n`;
