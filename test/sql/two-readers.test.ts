@@ -33,7 +33,7 @@ const CSV: [body: string, Readers][] = [
   ["1.5,x\n", "neither"],
   ["15e-1,x\n", "neither"],
   ['1,"x\n', "neither"],
-  ["1,x\r\n2,y\n", "zod"],
+  ["1,x\r\n2,y\n", "both"],
   ["1,x,\n", "names"],
   ['1,"x" \n', "names"],
 ];

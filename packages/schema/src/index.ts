@@ -24,7 +24,7 @@ export { tickOf, ticksOfTime, timeReader } from "./stored-times.js";
 export type { StoredType } from "./stored-type.js";
 export { isTemporal } from "./stored-type.js";
 export { asStoredDate } from "./temporal-columns.js";
-export { BOOLEAN_TEXTS, formatScalar, NUMBER_TEXT, textParser } from "./text-values.js";
+export { BOOLEAN_TEXTS, CODE_TEXT, formatScalar, INTEGER_TEXT, NUMBER_TEXT, textParser } from "./text-values.js";
 export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "./type.js";
 export {
   combineTypes,

@@ -8,6 +8,20 @@ import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
 
 export const NUMBER_TEXT = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|Infinity|NaN)$/;
+
+/**
+ * Matches the numbers of `NUMBER_TEXT` that are inferred as integers, unless `CODE_TEXT` matches them too.
+ *
+ * @example INTEGER_TEXT.test("-12") // true
+ */
+export const INTEGER_TEXT = /^[+-]?\d+$/;
+
+/**
+ * Matches a number that is never inferred as one, because it would lose a leading zero or the plus of a phone number.
+ *
+ * @example CODE_TEXT.test("02134") // true
+ */
+export const CODE_TEXT = /^[+-]?0[0-9]|^[+][0-9]{7,}$/;
 const INTEGER = /^[+-]?\d+$/;
 /** A double keeps every number of this many digits. */
 const DOUBLE_DIGITS = 15;

@@ -192,14 +192,13 @@ describe("JSON states its types", () => {
   });
 });
 
-describe("a version after the sample of a CSV file", () => {
+describe("a further decimal place after the sample of a CSV file", () => {
   const withLast = (first: string, last: string) => fileOf("csv", `version\n${`${first}\n`.repeat(21_000)}${last}\n`);
 
-  it("fails instead of merging with an earlier one, and the schema in the error reads it", async () => {
+  it("is part of a number, unless a schema declares text", async () => {
     const path = withLast("1.1", "1.10");
     for (const each of [session, distributed]) {
-      const { message } = await failureOf(each.read.csv(path).distinct().collect());
-      expect(message).toMatch(/line 21002.*"1\.10".*varchar/i);
+      expect(await each.read.csv(path).distinct().collect()).toEqual([{ version: 1.1 }]);
     }
     expect(
       await session.read

@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { parseIsoDate, warnOnce } from "volley/extend";
+import { CODE_TEXT, INTEGER_TEXT, NUMBER_TEXT } from "volley/schema";
 
 /** A key of the `key=value` directories of a table. */
 export interface PartitionKey {
@@ -13,14 +14,14 @@ export interface PartitionKey {
   readonly spellings?: Readonly<Record<string, string>>;
 }
 
-/** In the order in which they are tried. */
+/** In the order in which they are tried. The grammar is the one by which readers infer types. */
 const TYPES = {
   date: {
     fits: (text: string) => !/[T ]/.test(text) && parseIsoDate(text) !== undefined,
     expected: "dates, such as 2026-01-05. A Date must be at midnight UTC",
   },
   timestamp: { fits: (text: string) => parseIsoDate(text) !== undefined, expected: "timestamps" },
-  integer: { fits: (text: string) => /^-?\d+$/.test(text), expected: "integers" },
+  integer: { fits: (text: string) => INTEGER_TEXT.test(text) && !CODE_TEXT.test(text), expected: "integers" },
 } as const;
 
 /** Returns the key with the type that all of its values have. */
@@ -28,7 +29,9 @@ export function inferPartitionKey(name: string, values: readonly (string | null 
   // Other writers spell null as an empty value or as NULL.
   const strings = [...new Set(values)].filter((text): text is string => Boolean(text) && text !== "NULL");
   const types = strings.length === 0 ? [] : (Object.keys(TYPES) as (keyof typeof TYPES)[]);
-  const decimals = strings.filter((text) => /^-?\d+\.\d+(E-?\d+)?$/i.test(text) && String(Number(text)) !== text);
+  const decimals = strings.filter(
+    (text) => NUMBER_TEXT.test(text) && !INTEGER_TEXT.test(text) && String(Number(text)) !== text,
+  );
   return {
     name,
     type: types.find((type) => strings.every(TYPES[type].fits)),

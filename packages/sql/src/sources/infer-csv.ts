@@ -19,19 +19,14 @@ interface CsvInference extends Pick<CsvLayout, "quoting" | "header" | "nullValue
   readonly numFiles: number;
 }
 
-const SHORT_VERSION = /^\d+\.\d$/;
 const CAST_ADVICE = "To compare the values as numbers, cast them or pass a schema";
-
-interface InferredCsv extends Pick<CsvLayout, "possibleVersions"> {
-  readonly columns: readonly Field[];
-}
 
 /** @throws FILE_DAMAGED for an irregular record, unless those are to be skipped */
 export async function inferCsvColumns(
   samples: AsyncIterable<Sample>,
   settings: CsvInference,
   action: Action,
-): Promise<InferredCsv> {
+): Promise<Field[]> {
   // The first file decides the columns. A scan rejects a file that has others.
   let keyToColumn: Map<string, { name: string; values: Set<string> }> | undefined;
   let numWholeFiles = 0;
@@ -52,12 +47,10 @@ export async function inferCsvColumns(
   if (keyToColumn === undefined)
     throw new VolleyError("FILE_NOT_FOUND", "the CSV files have no data from which to infer the columns");
   const columns: Field[] = [];
-  const possibleVersions: string[] = [];
   for (const { name, values } of keyToColumn.values()) {
     values.delete(settings.nullValue);
     const type = settings.keepsText ? TEXT : await columnType(name, [...values], settings, action);
     columns.push({ name, type });
-    if (type.id === "DOUBLE" && [...values].every((value) => SHORT_VERSION.test(value))) possibleVersions.push(name);
   }
   const empty = [...keyToColumn.values()].filter(({ values }) => values.size === 0).map(({ name }) => name);
   if (empty.length > 0 && numWholeFiles < settings.numFiles && !settings.keepsText)
@@ -65,7 +58,7 @@ export async function inferCsvColumns(
       action,
       `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
     );
-  return { columns, possibleVersions };
+  return columns;
 }
 
 async function columnType(name: string, values: string[], { formats }: CsvInference, action: Action): Promise<SqlType> {

@@ -5,14 +5,11 @@
 
 import { parseIsoDate } from "volley/extend";
 import { isChanged } from "volley/formats";
-import { BOOLEAN_TEXTS, NUMBER_TEXT, unscaledDecimal } from "volley/schema";
-import { CODE } from "../types/misread-text.js";
+import { BOOLEAN_TEXTS, CODE_TEXT, INTEGER_TEXT, NUMBER_TEXT, unscaledDecimal } from "volley/schema";
 import { decimalOf, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 
 export const TEXT = scalarType("VARCHAR");
 
-const INTEGER = /^[+-]?\d+$/;
-const IS_CODE = new RegExp(CODE);
 /** Every type of numbers holds an integer of this many characters. */
 const SHORT_NUMBER_LENGTH = 15;
 const DATE_LENGTH = 10;
@@ -21,9 +18,9 @@ const PLACEHOLDER = /^(?:[+-]?(?:inf|nan)|n\/?a|null|none|\\N)$/i;
 
 /** The types of numbers in the order of preference, each with the test of whether it holds a number unchanged. */
 const NUMBER_TYPES: readonly (readonly [SqlType, (text: string) => boolean])[] = [
-  [scalarType("BIGINT"), (text) => INTEGER.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text)],
+  [scalarType("BIGINT"), (text) => INTEGER_TEXT.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text)],
   [scalarType("DOUBLE"), isExactDouble],
-  [scalarType("HUGEINT"), (text) => INTEGER.test(text) && BigInt.asIntN(128, BigInt(text)) === BigInt(text)],
+  [scalarType("HUGEINT"), (text) => INTEGER_TEXT.test(text) && BigInt.asIntN(128, BigInt(text)) === BigInt(text)],
   [decimalOf({ precision: 38, scale: 18 }), (text) => unscaledDecimal(text, 38, 18) !== undefined],
 ];
 
@@ -47,14 +44,14 @@ export function inferText(values: readonly string[]): InferredText {
 
 /** Returns the first type that holds all of these numbers unchanged. */
 export function numberType(numbers: readonly string[]): SqlType {
-  const unusual = numbers.filter((text) => text.length > SHORT_NUMBER_LENGTH || !INTEGER.test(text));
+  const unusual = numbers.filter((text) => text.length > SHORT_NUMBER_LENGTH || !INTEGER_TEXT.test(text));
   // Among integers, one beyond 2^53 is an identifier, even if a double happens to hold it.
-  const areIntegers = unusual.every((text) => INTEGER.test(text));
+  const areIntegers = unusual.every((text) => INTEGER_TEXT.test(text));
   return NUMBER_TYPES.find(([{ id }, holds]) => !(areIntegers && id === "DOUBLE") && unusual.every(holds))?.[0] ?? TEXT;
 }
 
 function inferNumbers(values: readonly string[]): InferredText {
-  const code = values.find((value) => IS_CODE.test(value));
+  const code = values.find((value) => CODE_TEXT.test(value));
   const hasOnlyWords = !values.some((value) => /\d/.test(value));
   if (hasOnlyWords || (code !== undefined && !values.some((value) => /^-|\./.test(value)))) return { type: TEXT };
   if (code !== undefined) return { type: TEXT, whyText: `a number would drop the start of "${code}"` };
@@ -87,7 +84,7 @@ function findMerged(values: readonly string[], { id }: SqlType): [string, string
 function isExactDouble(text: string): boolean {
   if (!/\d/.test(text) || (text.length <= SHORT_NUMBER_LENGTH && !/e/i.test(text))) return true;
   const size = Math.abs(Number(text));
-  if (INTEGER.test(text)) return Number.isSafeInteger(size) || String(size) === text.replace(/^[+-]/, "");
+  if (INTEGER_TEXT.test(text)) return Number.isSafeInteger(size) || String(size) === text.replace(/^[+-]/, "");
   const underflows = size === 0 && /^[^e]*[1-9]/i.test(text);
   return Number.isFinite(size) && !underflows && !isChanged(text);
 }

@@ -10,9 +10,9 @@ import type { TableColumn } from "../types/sql-type.js";
 import { inferText } from "./infer-text.js";
 import { type Action, warn } from "./table.js";
 
-/** Returns the keys of the files' directories, sorted as DuckDB sorts them. */
+/** Returns the keys of the files' directories, in the order of the path. */
 export function partitionKeys(files: readonly InputFile[]): string[] {
-  return [...new Set(files.flatMap(({ partitionValues = [] }) => partitionValues.map(([key]) => key)))].sort();
+  return [...new Set(files.flatMap(({ partitionValues = [] }) => partitionValues.map(([key]) => key)))];
 }
 
 export function inferPartitionColumn(name: string, files: readonly InputFile[], action: Action): TableColumn {

@@ -131,12 +131,9 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
           files[0]?.path ?? "the input",
         );
       const settings = { ...layout, keepsText: dialect.inferSchema === false, numFiles: files.length };
-      const { columns, possibleVersions } =
-        declared === undefined
-          ? await inferCsvColumns(readSamples(files, "csv", layout, action), settings, action)
-          : { columns: declared, possibleVersions: [] };
+      const columns = declared ?? (await inferCsvColumns(readSamples(files, "csv", layout, action), settings, action));
       const bytesPerRow = columns.length * ASSUMED_BYTES_PER_VALUE.csv;
-      return { layout: { ...layout, possibleVersions }, columns, bytesPerRow };
+      return { layout, columns, bytesPerRow };
     },
 
     async warnOfSample(file, columns, action) {

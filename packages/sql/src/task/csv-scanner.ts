@@ -18,6 +18,9 @@ export class CsvScanner {
   lineEnd: "\n" | "\r\n" | undefined;
   readonly #quotes: CsvQuotes;
   #offset = 0;
+  /** The number of carriage returns outside quotes, and of those that a line feed follows. */
+  #carriageReturns = 0;
+  #pairs = 0;
   /** The offset after the last carriage return outside quotes. */
   #carriageReturnEnd = -1;
 
@@ -29,12 +32,20 @@ export class CsvScanner {
     return this.#quotes.isInside;
   }
 
+  /** Whether the records end in more than one of LF, CRLF and CR. */
+  get hasMixedLineEnds(): boolean {
+    const counts = [this.records - this.#pairs, this.#pairs, this.#carriageReturns - this.#pairs];
+    return counts.filter((count) => count > 0).length > 1;
+  }
+
   /** Scans the next bytes. */
   push(chunk: Uint8Array): this {
     const quotes = this.#quotes;
     for (let at = quotes.readLine(chunk, 0); at >= 0; at = quotes.readLine(chunk, at)) {
-      if (quotes.state === "afterCarriageReturn") this.#carriageReturnEnd = this.#offset + at;
-      else this.#endRecord(this.#offset + at);
+      if (quotes.state === "afterCarriageReturn") {
+        this.#carriageReturns++;
+        this.#carriageReturnEnd = this.#offset + at;
+      } else this.#endRecord(this.#offset + at);
     }
     this.#offset += chunk.length;
     return this;
@@ -43,7 +54,28 @@ export class CsvScanner {
   #endRecord(end: number): void {
     this.records++;
     this.lastRecordEnd = end;
-    this.lineEnd ??= this.#carriageReturnEnd === end - 1 ? "\r\n" : "\n";
+    const isPair = this.#carriageReturnEnd === end - 1;
+    if (isPair) this.#pairs++;
+    this.lineEnd ??= isPair ? "\r\n" : "\n";
+  }
+}
+
+const LINE_FEED = Buffer.from("\n");
+
+/** Ends every record with a line feed. The line breaks inside quotes stay as they are. */
+export function* withLineFeeds(chunks: Iterable<Uint8Array>, quoting: Quoting): Generator<Uint8Array> {
+  const quotes = new CsvQuotes({ ...quoting, allowsSpaces: true });
+  for (const chunk of chunks) {
+    const parts: Uint8Array[] = [];
+    let start = 0;
+    for (;;) {
+      const completesPair = quotes.state === "afterCarriageReturn" && chunk[start] === LINE_FEED[0];
+      const end = quotes.readLine(chunk, start);
+      if (end < 0) break;
+      if (!completesPair) parts.push(chunk.subarray(start, end - 1), LINE_FEED);
+      start = end;
+    }
+    yield Buffer.concat([...parts, chunk.subarray(start)]);
   }
 }
 

@@ -55,8 +55,6 @@ export interface CsvLayout extends TextSettings {
   readonly nullValue: string;
   /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
   readonly formats: Readonly<Record<string, string | undefined>>;
-  /** The inferred columns whose sample has only numbers such as `1.9`. They may be versions, so a later `1.10` does not fit. */
-  readonly possibleVersions: readonly string[];
   readonly header: boolean;
   /** Whether `header` is only the default, so that a first line which looks like a row is an error. */
   readonly isHeaderAssumed?: boolean | undefined;

@@ -4,15 +4,15 @@ import { VolleyError } from "volley";
 import { nullValueHint } from "volley/extend";
 import { parseError } from "../base/duckdb.js";
 import { fileList, NO_HIVE_PARTITIONING } from "../base/sql-text.js";
-import { withText } from "../types/changed-values.js";
 import { showSchema } from "../types/show-schema.js";
-import { scalarType, type TableColumn } from "../types/sql-type.js";
+import { isNumeric, type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import { NO_QUOTING, recordsOf } from "./csv-scanner.js";
 import type { FileScanSpec, Reader, StagedFile } from "./file-scan.js";
+import { fittingType } from "./fitting-type.js";
 import type { KernelConnection } from "./kernel.js";
 import { readChunks } from "./pieces.js";
 import { misreadPrefix } from "./text-conversions.js";
-import { linesOf, placeOf, SKIP_ADVICE } from "./text-file.js";
+import { linesOf, placeOf, SKIP_ADVICE, TEXT_ADVICE } from "./text-file.js";
 
 /** `problem` is the text of the error with which the scan of this file has failed. */
 export async function misreadError(
@@ -24,14 +24,18 @@ export async function misreadError(
   const { layout, stored } = spec;
   const check = reader.checks?.find(({ name }) => problem.startsWith(misreadPrefix(name)));
   if (check === undefined) return undefined;
-  const table = `read_${layout.format}(${fileList([localPath])}, ${NO_HIVE_PARTITIONING}${reader.options})`;
-  const numbered = `(SELECT row_number() OVER (), ${check.test} FROM ${table}) AS rows(number, fails)`;
+  const table = (more = "") =>
+    `read_${layout.format}(${fileList([localPath])}, ${NO_HIVE_PARTITIONING}${reader.options}${more})`;
+  const numbered = `(SELECT row_number() OVER (), ${check.test} FROM ${table()}) AS rows(number, fails)`;
   const [found] = await (await connection.run(`SELECT number FROM ${numbered} WHERE fails LIMIT 1`)).getRows();
   if (found === undefined) return undefined;
 
   const row = Number(found[0]) + (layout.format === "csv" && layout.header && part.start === 0 ? 1 : 0);
   const place = placeOf(part, lineOfRow(row, localPath, spec), layout);
-  const message = `cannot read ${place}: ${problem}, such as ${schemaWithText(stored, check.name)}`;
+  // The file may also have a malformed record, which the scan has not reached.
+  const type = await fittingType(check, table(", ignore_errors = true"), connection);
+  const caution = isNumeric(check.type) && type.id === "VARCHAR" ? `\n${TEXT_ADVICE}` : "";
+  const message = `cannot read ${place}: ${problem}, such as ${schemaWith(stored, check.name, type)}${caution}`;
   const skip = layout.format !== "parquet" && !layout.isInferred ? `\n${SKIP_ADVICE}` : "";
   return new VolleyError("FILE_DAMAGED", message + nullValueHint(problem) + skip, {
     details: { path: part.file.path },
@@ -54,7 +58,7 @@ export async function misshapenError(
     );
     if (!isCause) continue;
     const place = placeOf(part, lineOfRow(Number(number), localPath, scan.spec), layout);
-    const advice = `Pass a schema with a type that holds it, such as ${schemaWithText(stored, column.name, "JSON")}`;
+    const advice = `Pass a schema with a type that holds it, such as ${schemaWith(stored, column.name, scalarType("VARCHAR", "JSON"))}`;
     const message = `cannot read ${place}: column "${column.name}" has another shape: e${detail}. ${advice}`;
     return new VolleyError("FILE_DAMAGED", message, { details: { path: part.file.path } });
   }
@@ -74,10 +78,7 @@ function lineOfRow(row: number, localPath: string, { layout, stored }: FileScanS
   return row;
 }
 
-function schemaWithText(columns: readonly TableColumn[], failed: string, wanted?: string): string {
-  const corrected = columns.map(({ name, type }) => {
-    if (name !== failed) return { name, type };
-    return { name, type: wanted === undefined ? withText(type, () => true) : scalarType("VARCHAR", wanted) };
-  });
+function schemaWith(columns: readonly TableColumn[], failed: string, wanted: SqlType): string {
+  const corrected = columns.map(({ name, type }) => ({ name, type: name === failed ? wanted : type }));
   return showSchema(corrected, ({ name }) => name === failed);
 }

@@ -8,7 +8,7 @@ import { parseError } from "../base/duckdb.js";
 import { fileList, quoteString } from "../base/sql-text.js";
 import { childType, type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";
 import { columnsOfFile, HEADER_BYTES, readHeader } from "./csv-header.js";
-import { CsvScanner, headerRecord, NO_QUOTING } from "./csv-scanner.js";
+import { CsvScanner, headerRecord, NO_QUOTING, withLineFeeds } from "./csv-scanner.js";
 import type { CsvLayout, FileScanSpec, JsonLayout, Reader, Staging, TextLayout } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { refuseQuotedScalars } from "./quoted-scalars.js";
@@ -93,10 +93,16 @@ async function stageLines(
       isComplete,
     };
   }
+  const lineEnd = scanner.hasMixedLineEnds ? "\n" : scanner.lineEnd;
+  if (scanner.hasMixedLineEnds) {
+    // DuckDB reads one kind of line end. If its parallel reader meets another, it fails, and the task scans the whole file.
+    staging.file.localPath = staging.scratchPath(`${maxBytes}.lines`);
+    writeChunks(staging.file.localPath, withLineFeeds(readChunks(path), layout.quoting));
+  }
   // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
   // an unclosed quote: the sequential one silently drops the rest of the file.
-  const options = csvOptions(layout, scanner.lineEnd, isParallel || (isComplete && scanner.isInsideQuotes));
-  await requireWellFormedHeader(layout, inFile, options, scanner.lineEnd, staging);
+  const options = csvOptions(layout, lineEnd, isParallel || (isComplete && scanner.isInsideQuotes));
+  await requireWellFormedHeader(layout, inFile, options, lineEnd, staging);
   return { ...csvReader(layout, inFile, `${options}, ${skip}`, staging), isComplete };
 }
 

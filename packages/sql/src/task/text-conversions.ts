@@ -3,7 +3,7 @@
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, withText } from "../types/changed-values.js";
 import { decodedBytes } from "../types/declared-text.js";
-import { canBeMisread, exactValue, isMergedVersion, isMisread, isMisreadInFormat } from "../types/misread-text.js";
+import { canBeMisread, exactValue, isMisread, isMisreadInFormat } from "../types/misread-text.js";
 import { type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import type { Conversions } from "./stored-types.js";
 
@@ -17,12 +17,16 @@ export interface TextSyntax {
   readonly quotedNull?: string | undefined;
   /** The ids of the types whose values in this file are known to need no check. */
   readonly exactIds?: readonly string[];
-  /** The columns of numbers in which a value such as `1.10` fails the scan. */
-  readonly possibleVersions?: readonly string[];
 }
 
 export interface TextCheck {
   readonly name: string;
+  readonly type: SqlType;
+  /** The SQL of the column before its conversion, whose type is `asText`. */
+  readonly text: string;
+  readonly asText: SqlType;
+  readonly hasFormat: boolean;
+  readonly isInferred: boolean;
   /** The condition over the reader's columns under which the scan fails. */
   readonly test: string;
 }
@@ -30,7 +34,7 @@ export interface TextCheck {
 /** Returns the columns that the reader is to return, and the SQL that checks those whose type has changed. */
 export function textConversions(
   stored: readonly TableColumn[],
-  { isInferred, formats, quotedNull, exactIds = [], possibleVersions = [] }: TextSyntax,
+  { isInferred, formats, quotedNull, exactIds = [] }: TextSyntax,
 ): { columns: TableColumn[]; conversions: Conversions; checks: TextCheck[] } {
   const conversions = new Map<string, string>();
   const checks: TextCheck[] = [];
@@ -44,9 +48,7 @@ export function textConversions(
     if (read.sql === type.sql) return { name, type };
     const field = quotedNull === undefined ? quoteName(name) : `nullif(${quoteName(name)}, ${quoteString(quotedNull)})`;
     const text = `CAST(${field} AS ${asText.sql})`;
-    const version = possibleVersions.includes(name) ? isMergedVersion(text) : undefined;
     const test = anyScalar(text, asText, type, (value, _, scalar) => {
-      if (version !== undefined) return `(${version} OR ${isMisread(value, scalar, isInferred)})`;
       if (scalar.id === "BLOB") return `${value} IS NOT NULL AND try(from_base64(${value})) IS NULL`;
       return format === undefined ? isMisread(value, scalar, isInferred) : isMisreadInFormat(value, scalar, format);
     });
@@ -57,9 +59,10 @@ export function textConversions(
     // The usual column is a scalar, which then is cast only once.
     if (format === undefined && canBeMisread(type)) {
       const exact = `coalesce(${exactValue(text, type, isInferred)}, CASE WHEN ${text} IS NOT NULL THEN ${fail} END)`;
-      conversions.set(name, version === undefined ? exact : `CASE WHEN ${version} THEN ${fail} ELSE ${exact} END`);
+      conversions.set(name, exact);
     } else conversions.set(name, test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`);
-    if (test !== undefined) checks.push({ name, test });
+    if (test !== undefined)
+      checks.push({ name, type, text, asText, hasFormat: format !== undefined, isInferred, test });
     return { name, type: read };
   });
   return { columns, conversions, checks };

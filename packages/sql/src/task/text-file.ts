@@ -6,6 +6,7 @@ import type { FileLayout } from "./file-scan.js";
 const LINE_FEED = 10;
 
 export const SKIP_ADVICE = "To skip or collect such records, set the option badRecords.";
+export const TEXT_ADVICE = 'As text, "9" is greater than "10". To compare the values as numbers, use tryCast.';
 export const ENCODING_ADVICE = 'Set the option encoding, for example to "windows-1252".';
 
 /** Yields exactly the bytes of a range, or the whole decompressed file. */

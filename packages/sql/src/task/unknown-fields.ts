@@ -7,7 +7,7 @@ import { childPath, entriesOf, isRecord, kindOf } from "volley/schema";
 import { withText } from "../types/changed-values.js";
 import { childType, type Field, type SqlType, structType } from "../types/sql-type.js";
 import { readChunks } from "./pieces.js";
-import { wholeLines } from "./text-file.js";
+import { TEXT_ADVICE, wholeLines } from "./text-file.js";
 
 /** Returns the path of the first field of a value that is not null and that its type lacks. */
 export type UnknownFieldFinder = (value: unknown) => string | undefined;
@@ -90,7 +90,7 @@ export function requireKnownFields(
       const problem =
         findUnknown?.(value) === field
           ? `has the field ${showValue(field)}, which has no value in the rows from which the columns were inferred. Pass a schema, which names the fields to read`
-          : `has a string in the field ${showValue(field)}, which has none in the rows from which the columns were inferred. Pass a schema with a type that holds it, such as VARCHAR`;
+          : `has a string in the field ${showValue(field)}, which has none in the rows from which the columns were inferred. Pass a schema with a type that holds it, such as VARCHAR\n${TEXT_ADVICE}`;
       throw new VolleyError("INVALID_DATA", `${placeOf(number)} ${problem}`, { details: { path: file.path } });
     }
   }

@@ -4,13 +4,11 @@
  */
 
 import { ISO_DATE } from "volley/extend";
-import { BOOLEAN_TEXTS, NUMBER_TEXT } from "volley/schema";
+import { BOOLEAN_TEXTS, CODE_TEXT, NUMBER_TEXT } from "volley/schema";
 import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";
 import { decimalDigits, isFloat, isInteger, isZoned, type SqlType, scalarType, type TypeId } from "./sql-type.js";
 
-/** A number that is never inferred as one, because it would lose a leading zero or the plus of a phone number. */
-export const CODE = "^[+-]?0[0-9]|^[+][0-9]{7,}$";
 /** Matches a time that is followed by an offset or by the name of a zone. */
 const ZONE = String.raw`:\d\d(\.\d*)?\s*[^\d\s:.]`;
 const UTC = String.raw`(?i)(z|utc|gmt|[+-]00(:?00)?)\s*$`;
@@ -47,11 +45,6 @@ export function isMisread(text: string, type: SqlType, isInferred: boolean): str
 export function exactValue(text: string, type: SqlType, isInferred: boolean): string {
   const value = isDateOrTimestamp(type) ? parsedTime(text, type) : `TRY_CAST(${text} AS ${type.sql})`;
   return `CASE WHEN ${isChanged(text, value, type, isInferred)} THEN NULL ELSE ${value} END`;
-}
-
-/** Whether a text is a version such as `1.10`, which as a number would equal `1.1`. */
-export function isMergedVersion(text: string): string {
-  return `CASE WHEN ${text} LIKE '%._0' THEN NOT ends_with(${text}, '00') ELSE FALSE END`;
 }
 
 /** Like `isMisread`, for a date or a timestamp in a `strptime` format, whose `%Y` would take 24 for the year 24. */
@@ -105,7 +98,7 @@ function isNotNumber(text: string, isInferred: boolean): string {
     (sign) => `${text} >= '${sign}1' AND ${text} < '${sign}:' OR starts_with(${text}, '${sign}0.')`,
   );
   const isSuspect = `contains(${text}, '_') OR ends_with(${text}, ' ')`;
-  const isWrong = `NOT ${matches(text, NUMBER_TEXT.source)}${isInferred ? ` OR ${matches(text, CODE)}` : ""}`;
+  const isWrong = `NOT ${matches(text, NUMBER_TEXT.source)}${isInferred ? ` OR ${matches(text, CODE_TEXT.source)}` : ""}`;
   return `CASE WHEN ${starts.join(" OR ")} OR ${text} = '0' THEN ${isSuspect} ELSE ${isWrong} END`;
 }
 
