@@ -66,7 +66,9 @@ export const SETUPS: Readonly<Record<string, (program: Program, project: GuidePr
     project.addClients();
     const MYSQL_URL = program.source.includes("MYSQL_URL") ? await startMariaDb() : undefined;
     const MONGODB_URL = program.source.includes("MONGODB_URL") ? await startMongoDb() : undefined;
-    expectStatedOutput(program, await project.run(program.source, { MYSQL_URL, MONGODB_URL }).ended);
+    // Clients shift dates only outside UTC.
+    const TZ = "America/Los_Angeles";
+    expectStatedOutput(program, await project.run(program.source, { MYSQL_URL, MONGODB_URL, TZ }).ended);
   },
 
   async kafka(program, project) {
