@@ -80,6 +80,7 @@ export const COMMANDS = {
     sql: withParts({
       tpch: command("TPC-H or TPC-DS next to DuckDB", "run bench/sql.ts"),
       "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/text-scans.ts"),
+      "ported-job": command("the planning of a long DataFrame job on the driver", "run bench/ported-job.ts"),
       "spark-functions": command("typed SQL functions against DuckDB's", "run bench/spark-functions.ts"),
     }),
     streaming: withParts({

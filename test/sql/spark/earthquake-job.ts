@@ -63,9 +63,11 @@ export function cleanEarthquakes(session: F.SqlSession, directory: string) {
     .withColumn("isReviewed", (c) => c.properties.getField("status").eq("reviewed"))
     .withColumn("hasTsunami", (c) => c.properties.getField("tsunami").cast("boolean"))
     .withColumn("types", (c) => F.filter(F.split(c.properties.getField("types"), ","), (type) => type.ne("")))
-    .withColumn("products", (c) => F.transform(c.types, (type) => F.struct({ name: F.upper(type), size: F.length(type) })));
+    .withColumn("products", (c) =>
+      F.transform(c.types, (type) => F.struct({ name: F.upper(type), size: F.length(type) })),
+    );
   return timed
-    .withColumn("names", (c) => c.products.getField("name"))
+    .withColumn("names", (c) => F.transform(c.products, (product) => product.getField("name")))
     .withColumn("lastProduct", (c) => F.elementAt(c.names, -1))
     .withColumn("productCount", (c) => F.size(c.products))
     .withColumn("gap", (c) => F.coalesce(c.properties.getField("gap"), 360))
@@ -90,12 +92,29 @@ export async function runEarthquakeJob(session: F.SqlSession, directory: string)
   await events.join(regions, ["region", "network"]).write.parquet(join(directory, "facts"), { mode: "overwrite" });
   return {
     days: await events.groupBy("day").count().collect(),
-    layers: await events.groupBy("layer").agg((c) => ({ count: F.count(), miles: F.round(F.avg(c.miles), 1) })).collect(),
-    shifts: await events.where((c) => c.isReviewed).groupBy("shift").count().collect(),
+    layers: await events
+      .groupBy("layer")
+      .agg((c) => ({ count: F.count(), miles: F.round(F.avg(c.miles), 1) }))
+      .collect(),
+    shifts: await events
+      .where((c) => c.isReviewed)
+      .groupBy("shift")
+      .count()
+      .collect(),
     labels: await events.groupBy("label").count().collect(),
-    products: await events.select((c) => ({ name: F.explode(c.names) })).groupBy("name").count().collect(),
+    products: await events
+      .select((c) => ({ name: F.explode(c.names) }))
+      .groupBy("name")
+      .count()
+      .collect(),
     lastProducts: await events.groupBy("lastProduct").count().collect(),
-    felt: await events.groupBy("hemisphere").agg((c) => ({ count: F.sum(c.felt) })).collect(),
-    top: await events.orderBy((c) => [c.score.desc(), c.id]).select("id", "score").take(5),
+    felt: await events
+      .groupBy("hemisphere")
+      .agg((c) => ({ count: F.sum(c.felt) }))
+      .collect(),
+    top: await events
+      .orderBy((c) => [c.score.desc(), c.id])
+      .select("id", "score")
+      .take(5),
   };
 }

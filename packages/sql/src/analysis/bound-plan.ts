@@ -61,6 +61,8 @@ export async function planOrError(
     { values: { sql }, types: { sql: duckdb().VARCHAR } },
   );
   // DuckDB writes constants that are not finite as bare words, which JSON does not have.
-  const plan = JSON.parse(String(row?.[0]).replace(/(?<=[^\\]":)-?(NaN|Infinity)\b/gi, "null")) as { error_message?: string };
+  const plan = JSON.parse(String(row?.[0]).replace(/(?<=[^\\]":)-?(NaN|Infinity)\b/gi, "null")) as {
+    error_message?: string;
+  };
   return plan.error_message ?? plan;
 }

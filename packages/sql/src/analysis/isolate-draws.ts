@@ -4,7 +4,7 @@
  * the planner ends a stage there.
  */
 
-import { findAll, isExpression, isSelect, rewrite, rewriteChildren, type SelectTree } from "../logical/syntax-tree.js";
+import { isSelect, ownExpressions, rewrite, rewriteChildren, type SelectTree } from "../logical/syntax-tree.js";
 import type { Analyzer } from "./analyzer.js";
 
 /** `positionFunction` begins the name of the function that numbers the rows. */
@@ -20,6 +20,5 @@ export async function isolateDraws(analyzer: Analyzer, sql: string, positionFunc
 }
 
 function callsDirectly(select: SelectTree, name: string): boolean {
-  const withoutSubqueries = rewriteChildren(select, (node) => (isSelect(node) ? {} : undefined));
-  return findAll(withoutSubqueries, isExpression).some(({ function_name }) => function_name?.startsWith(name));
+  return ownExpressions(select).some(({ function_name }) => function_name?.startsWith(name));
 }

@@ -5,8 +5,9 @@ import { type Column, type Comparable, requireColumn, sparkFunction } from "./co
 import { flag, lit, ofValues } from "./functions.js";
 
 /**
- * Gives each row another BIGINT, from 0 and increasing with the order of the rows. All rows pass through one task. Unless
- * the rows are sorted or cached, another action may number them differently.
+ * Gives each row another BIGINT, from 0 and increasing with the order of the rows. All rows pass through one task. Every
+ * action over unchanged input gives the same ids. Rows from a file or a sort keep their order, and those from `distinct`,
+ * `groupBy`, a join or a window are sorted first.
  *
  * @example orders.withColumn("key", () => monotonicallyIncreasingId())
  */

@@ -10,6 +10,7 @@ import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
+import { isUnordered, type OrderContext, withStableOrder } from "../analysis/stable-order.js";
 import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
@@ -164,8 +165,10 @@ export class QueryBuilder {
   async #share(query: Resolved, isPlannedApart: boolean): Promise<Resolved> {
     await this.describe(query.sql);
     if (!(await this.mayVary(query.sql))) return query;
-    if (isPlannedApart && !this.action.isDryRun)
-      return { ...query, sql: (await this.table(await this.#store(query))).sql };
+    if (isPlannedApart && !this.action.isDryRun) {
+      const stored = { ...(await this.#store(query)), isUnordered: () => this.isUnordered(query.sql) };
+      return { ...query, sql: (await this.table(stored)).sql };
+    }
     const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
     this.#shared.set(name, query.sql);
     const reader = `SELECT * FROM ${name}`;
@@ -177,6 +180,24 @@ export class QueryBuilder {
   async mayVary(sql: string): Promise<boolean> {
     const readsVarying = [...this.#tables].some(([id, table]) => table.mayVary && sql.includes(tableQuery(id, table)));
     return readsVarying || mayVary(sql, this.action.analyzer);
+  }
+
+  /** Whether the rows of a query may come in another order when it runs again. */
+  isUnordered(sql: string): Promise<boolean> {
+    return isUnordered(this.withShared(sql), this.#orderContext());
+  }
+
+  #orderContext(): OrderContext {
+    return {
+      analyzer: this.action.analyzer,
+      positionFunction: ROW_POSITIONS.macro,
+      isUnordered: async (id) => (await this.#tables.get(id)?.isUnordered?.()) === true,
+      onUnstableDraws: () =>
+        this.warn(
+          "rand and randn with a seed may give a row another value in each action, because their SELECT also has a join, " +
+            "a grouping, a window or a subquery. Call them in a withColumn or a SELECT of their own.",
+        ),
+    };
   }
 
   /** Adds the definitions of the shared queries that a query reads. */
@@ -430,7 +451,8 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     const { macro } = ROW_POSITIONS;
     let sites = 0;
-    const sql = replaceCalls((await this.#steps.resolve(query)).sql, macro, () => `${macro}(${sites++})`);
+    const ordered = await withStableOrder((await this.#steps.resolve(query)).sql, this.#orderContext());
+    const sql = replaceCalls(ordered, macro, () => `${macro}(${sites++})`);
     this.#executables.set(query, sql);
     return sql;
   }
@@ -447,23 +469,28 @@ export class QueryBuilder {
     return positioned;
   }
 
-  async #bind(sql: string): Promise<Field[]> {
+  async #bind(sql: string): Promise<{ columns: Field[]; varies: boolean }> {
     const { analyzer } = this.action;
     const tree = await analyzer.parse(sql);
     checkQuery(tree, { generated: true });
-    this.#variesBetweenRuns ||= variesBetweenRuns(tree, analyzer.functions.volatile);
+    const varies = variesBetweenRuns(tree, analyzer.functions.volatile);
     if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
     const { values, types } = this.#parametersOf(sql);
     return analyzer.withConnection(async (connection) => {
       // The types of a prepared statement are not final until its parameters are bound.
       const result = await connection.run(`SELECT * FROM (${sql}) LIMIT 0`, values, types);
-      return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+      const columns = result
+        .columnNames()
+        .map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+      return { columns, varies };
     });
   }
 
   async #describe(query: string): Promise<Field[]> {
     try {
-      return await this.#bind(await this.#executable(query));
+      const { columns, varies } = await this.#steps.resolve(query);
+      this.#variesBetweenRuns ||= varies;
+      return columns;
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
       // The text of a DataFrame's query is generated, so a position in it would not help.

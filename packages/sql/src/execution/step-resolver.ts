@@ -23,7 +23,14 @@ export interface StepContext extends Pick<TypedQuery, "columnsOfTable"> {
   /** Adds the definitions of the shared queries that a query reads. */
   withShared(sql: string): string;
   parametersIn(sql: string): QueryParameter[];
-  bind(sql: string): Promise<Field[]>;
+  /** Checks and binds a query. `varies` is whether it reads the clock or draws random numbers. */
+  bind(sql: string): Promise<{ columns: Field[]; varies: boolean }>;
+}
+
+interface ResolvedSteps {
+  readonly sql: string;
+  readonly columns: Field[];
+  readonly varies: boolean;
 }
 
 interface Step {
@@ -31,6 +38,8 @@ interface Step {
   readonly sql: string;
   /** The same with the stand-ins of its inputs. It has the same columns. */
   readonly alone: string;
+  /** Whether an input that `alone` leaves out reads the clock or draws random numbers. */
+  readonly hasVaryingInput: boolean;
 }
 
 /** The number of characters of SQL that a session remembers. A step usually has a few thousand. */
@@ -38,8 +47,12 @@ const MAX_REMEMBERED_LENGTH = 2 ** 23;
 /** The names whose numbers differ from action to action. */
 const NUMBERED = new RegExp(String.raw`\$${GENERATED_PREFIX}p\d+_|${TABLE_FUNCTION}\((\d+)\)`, "g");
 
-interface Remembered {
+interface Derived {
   readonly sql: string;
+  readonly varies?: boolean;
+}
+
+interface Remembered extends Derived {
   /** The numbered names of the step for which `sql` was computed, in their order there. */
   readonly names: readonly string[];
 }
@@ -53,6 +66,7 @@ export class StepResolver {
   /** For the query that reads a shared one, that shared query. */
   readonly #readerToShared = new Map<string, string>();
   readonly #steps = new Map<string, Step>();
+  readonly #resolved = new Map<string, ResolvedSteps>();
 
   constructor(context: StepContext) {
     this.#context = context;
@@ -75,19 +89,30 @@ export class StepResolver {
   /** Must be called when the type of a parameter has changed. */
   reset(): void {
     this.#steps.clear();
+    this.#resolved.clear();
   }
 
-  /** Returns a query with the shared queries that it reads, and without placeholders. */
-  async resolve(query: string): Promise<Step> {
+  /** Binds a query, and returns it with the shared queries that it reads, and without placeholders. */
+  async resolve(query: string): Promise<ResolvedSteps> {
+    const known = this.#resolved.get(query);
+    if (known !== undefined) return known;
     const whole = this.#context.withShared(query);
     try {
-      return await this.#step(whole);
+      const step = await this.#step(whole);
+      return await this.#bound(query, step);
     } catch (error) {
-      if (!VolleyError.is(error) || this.#inputs.length === 0) throw error;
+      if (!VolleyError.is(error) || !this.#inputs.some((input) => whole.includes(`(${input})`))) throw error;
       // SQL cannot name every type that an input may have. If the query itself is wrong, this throws its error.
       const sql = await this.#specialize(whole);
-      return { sql, alone: sql };
+      return this.#bound(query, { sql, alone: sql, hasVaryingInput: false });
     }
+  }
+
+  async #bound(query: string, { sql, alone, hasVaryingInput }: Step): Promise<ResolvedSteps> {
+    const { columns, varies } = await this.#context.bind(alone);
+    const resolved = { sql, columns, varies: varies || hasVaryingInput };
+    this.#resolved.set(query, resolved);
+    return resolved;
   }
 
   async #step(query: string): Promise<Step> {
@@ -102,11 +127,14 @@ export class StepResolver {
   async #newStep(query: string): Promise<Step> {
     const standInToSql = new Map<string, string>();
     let own = query;
+    let hasVaryingInput = false;
     for (const input of this.#inputs) {
       if (input.length >= own.length || !own.includes(`(${input})`)) continue;
-      const { sql, alone } = await this.#step(input);
-      const standIn = `(${await this.#rowOfNulls(alone)} /* ${GENERATED_PREFIX}input ${standInToSql.size} */)`;
-      standInToSql.set(standIn, `(${sql})`);
+      const step = await this.#step(input);
+      const nulls = await this.#rowOfNulls(step.alone);
+      hasVaryingInput ||= step.hasVaryingInput || nulls.varies === true;
+      const standIn = `(${nulls.sql} /* ${GENERATED_PREFIX}input ${standInToSql.size} */)`;
+      standInToSql.set(standIn, `(${step.sql})`);
       own = own.replaceAll(`(${input})`, () => standIn);
     }
     const alone = await this.#specialize(own);
@@ -116,13 +144,14 @@ export class StepResolver {
       if (!sql.includes(standIn)) throw new VolleyError("SQL_UNSUPPORTED", "an input is part of an expression");
       sql = sql.replaceAll(standIn, () => input);
     }
-    return { sql, alone };
+    return { sql, alone, hasVaryingInput };
   }
 
-  #rowOfNulls(sql: string): Promise<string> {
+  #rowOfNulls(sql: string): Promise<Derived> {
     return this.#remember("columns", sql, async () => {
-      const columns = await this.#context.bind(sql);
-      return `SELECT ${columns.map(({ name, type }) => `NULL::${type.sql} AS ${quoteName(name)}`).join(", ")}`;
+      const { columns, varies } = await this.#context.bind(sql);
+      const items = columns.map(({ name, type }) => `NULL::${type.sql} AS ${quoteName(name)}`);
+      return { sql: `SELECT ${items.join(", ")}`, varies };
     });
   }
 
@@ -131,13 +160,14 @@ export class StepResolver {
     const { timeZone } = action.settings;
     const sql = await expand(query);
     if (!sql.includes(TYPED)) return sql;
-    return this.#remember("operations", sql, () =>
-      specialize(action.analyzer, { sql, timeZone, parameters: parametersIn(sql), columnsOfTable, bind }),
-    );
+    const specialized = await this.#remember("operations", sql, async () => ({
+      sql: await specialize(action.analyzer, { sql, timeZone, parameters: parametersIn(sql), columnsOfTable, bind }),
+    }));
+    return specialized.sql;
   }
 
   /** Returns the SQL that `compute` derives from a step, or has derived from an equal step of the session. */
-  async #remember(kind: "columns" | "operations", step: string, compute: () => Promise<string>): Promise<string> {
+  async #remember(kind: "columns" | "operations", step: string, compute: () => Promise<Derived>): Promise<Derived> {
     const { settings } = this.#context.action;
     const memory = sessionToMemory.get(settings) ?? { results: new Map<string, Remembered>(), length: 0 };
     sessionToMemory.set(settings, memory);
@@ -146,16 +176,16 @@ export class StepResolver {
     const known = memory.results.get(key);
     if (known !== undefined) {
       const oldToNew = new Map(known.names.map((name, index) => [name, names[index]]));
-      return known.sql.replace(NUMBERED, (name) => oldToNew.get(name) ?? name);
+      return { ...known, sql: known.sql.replace(NUMBERED, (name) => oldToNew.get(name) ?? name) };
     }
-    const sql = await compute();
+    const derived = await compute();
     if (memory.length > MAX_REMEMBERED_LENGTH) {
       memory.results.clear();
       memory.length = 0;
     }
-    memory.results.set(key, { sql, names });
-    memory.length += key.length + sql.length;
-    return sql;
+    memory.results.set(key, { ...derived, names });
+    memory.length += key.length + derived.sql.length;
+    return derived;
   }
 
   #keyOf(step: string, names: readonly string[]): string {

@@ -153,6 +153,16 @@ export function findAll<T extends object>(tree: unknown, test: (node: object) =>
   return found;
 }
 
+/** Returns the expressions of a SELECT, without those of the queries inside it. */
+export function ownExpressions(select: SelectTree): ExpressionTree[] {
+  const found: ExpressionTree[] = [];
+  rewriteChildren(select, (node) => {
+    if (isExpression(node)) found.push(node);
+    return isSelect(node) ? node : undefined;
+  });
+  return found;
+}
+
 /** Returns the generated column that a resolved tree refers to, if it is nothing but such a reference. */
 export function columnOf(tree: ExpressionTree): string | undefined {
   const name = tree.column_names?.[0];

@@ -60,6 +60,8 @@ export interface Table {
   readonly delta?: RefreshInput;
   /** Whether two scans may return different rows. */
   readonly mayVary?: boolean;
+  /** Whether the order of the rows may differ between actions. By default it is fixed. */
+  readonly isUnordered?: () => Promise<boolean>;
   /** The RDD that the rows come from, which `durable` compares between runs. */
   readonly origin?: RDD<unknown>;
   /** What else decides the rows of the table's files, such as the options of its reader. */

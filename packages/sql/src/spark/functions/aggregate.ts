@@ -23,7 +23,8 @@ function countDistinct(...values: string[]): string {
 }
 
 const AVERAGE = native("avg", "number", { kind: "aggregate", operation: "avg" });
-const ROW_ID = "(row_number() OVER () - 1)";
+/** By this frame, stable-order.ts finds the windows whose input needs a fixed order. */
+const ROW_ID = "(row_number() OVER (ROWS UNBOUNDED PRECEDING) - 1)";
 
 /**
  * Appends a window to a call. DuckDB cannot nest `monotonically_increasing_id` in a window, but a window without an
@@ -90,7 +91,16 @@ function moment(power: number, finish: (ratio: string) => string): SparkFunction
   return ofNumbers("list", "number", { kind: "aggregate", finish: ofList });
 }
 
+const FIRST = entry(
+  "value flag?",
+  (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`,
+  {
+    kind: "call",
+  },
+);
+
 export const AGGREGATE_FUNCTIONS = {
+  any_value: FIRST,
   // DuckDB's estimate is often off by more than Spark's 5%. The exact count is within every bound.
   approx_count_distinct: entry("value deviation?", (x) => countDistinct(x), { kind: "call" }),
   avg: AVERAGE,
@@ -107,9 +117,7 @@ export const AGGREGATE_FUNCTIONS = {
   covar_samp: ofNumbers("covar_samp", "number number", { kind: "call" }),
   cume_dist: windowed("cume_dist"),
   dense_rank: windowed("dense_rank"),
-  first: entry("value flag?", (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`, {
-    kind: "call",
-  }),
+  first: FIRST,
   grouping: windowed("grouping", "key"),
   kurtosis: moment(4, (ratio) => `${ratio} - 3`),
   lag: offset("lag"),
@@ -130,6 +138,8 @@ export const AGGREGATE_FUNCTIONS = {
   median: entry("finite", (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
   min: native("min", "number | text | list", { kind: "aggregate", operation: "min_or_max" }),
   min_by: extremeBy("arg_min_null"),
+  // Of equally frequent values, DuckDB takes the first. Spark takes any, or the least if the flag is set.
+  mode: entry("value flag?", (x) => `mode(${x} ORDER BY ${typed("sort_key", x)})`, { kind: "call" }),
   monotonically_increasing_id: entry("", () => ROW_ID, { kind: "call" }),
   nth_value: entry(
     "value rank flag?",
