@@ -12,6 +12,7 @@ import { memoryLimits, sizeExecutor, slotShareBytes } from "@volley/engine/lib/m
 import { z } from "zod";
 import * as sql from "../packages/sql/src/index.ts";
 import { SPARK_FUNCTIONS } from "../packages/sql/src/spark/function-table.ts";
+import { SYNONYMS } from "../packages/sql/src/spark/synonyms.ts";
 import { OPTION_EXCEPTIONS } from "../test/data/schema/option-exceptions.ts";
 import { DIFFERENCES } from "../test/data/schema/route-columns.ts";
 import { benchmarkChart, frontPageChart, withSpeedFigures } from "./benchmark-chart.ts";
@@ -85,7 +86,8 @@ function withSparkFunctions(page: string): string {
       (each) => each.replace(/^(column\.|create)/, "").toLowerCase() === name.replaceAll("_", ""),
     );
     const count = [...new Set(operands)].join(" to ").replace("to Infinity", "or more");
-    return `| \`${name}\` | ${count} | ${typed === undefined ? "" : `\`${typed}\``} |\n`;
+    const names = [name, ...[...SYNONYMS.keys()].filter((synonym) => SYNONYMS.get(synonym) === name)];
+    return `| \`${names.join("`, `")}\` | ${count} | ${typed === undefined ? "" : `\`${typed}\``} |\n`;
   });
   return page.replace(/(^\| In Spark's SQL \|.*\n.*\n)(\|.*\n)*/m, (_, head) => head + rows.join(""));
 }

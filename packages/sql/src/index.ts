@@ -6,6 +6,7 @@ import { ERROR_CODES } from "./error-codes.js";
 import "./error-codes.js";
 
 export {
+  anyValue,
   approxCountDistinct,
   avg,
   collectList,
@@ -27,6 +28,7 @@ export {
   median,
   min,
   minBy,
+  mode,
   percentile,
   percentileApprox,
   product,
@@ -133,6 +135,7 @@ export {
   type CaseValue,
   CaseWhen,
   coalesce,
+  col,
   expr,
   greatest,
   least,
@@ -213,6 +216,7 @@ export {
   log2,
   log10,
   nanvl,
+  pi,
   pmod,
   pow,
   radians,
@@ -266,6 +270,7 @@ export {
   hex,
   initcap,
   instr,
+  left,
   length,
   levenshtein,
   locate,
@@ -280,6 +285,7 @@ export {
   regexpReplace,
   repeat,
   reverse,
+  right,
   rpad,
   rtrim,
   type Scalar,

@@ -127,6 +127,21 @@ const NUMBERS: Expression[] = [
 
 /** These have one value for each row. */
 export const SCALARS: Expression[] = [
+  ["iso > d", (c) => c.iso.gt(c.d)],
+  ["iso <= date '2024-03-09'"],
+  ["iso >= t", (c) => c.iso.ge(c.t)],
+  ["iso < cast(wall as timestamp_ntz)", (c) => c.iso.lt(c.wall.cast("timestamp_ntz"))],
+  ["iso > timestamp '2024-03-10T03:00:00Z'", (c) => c.iso.gt(new Date("2024-03-10T03:00:00Z"))],
+  ["iso = timestamp '2024-03-10T04:00:00Z'", (c) => c.iso.eq(new Date("2024-03-10T04:00:00Z"))],
+  ["wall between d and date '2024-07-01'"],
+  ["id + i", () => F.col("id").plus(F.col("i"))],
+  ["coalesce(words, array())", (c) => F.coalesce(c.words, F.array())],
+  ["array()", () => F.array()],
+  ["pi()", () => F.pi()],
+  ["trim(both ' a,' from s)", (c) => F.trim(c.s, " a,")],
+  ["trim(leading '0+' from digits)", (c) => F.ltrim(c.digits, "0+")],
+  ["trim(trailing from s)"],
+  ["element_at(array(p, p).u, -1)", (c) => F.elementAt(F.array(c.p, c.p).getField("u"), -1)],
   ...each(pairs(CASTS), ([type, name]) => [[`cast(${name} as ${type})`, (c) => c[name].cast(type)]]),
   ...each(pairs(TRY_CASTS), ([type, name]) => [[`try_cast(${name} as ${type})`, (c) => c[name].tryCast(type)]]),
   ...NUMBERS.map(exactly),
@@ -478,6 +493,21 @@ export const QUERIES: readonly (readonly [text: string, typed?: (t: F.DataFrame)
   [
     "with u(n) as (select id from range(1, 4)) select n, (select max(i) from t) top from u where exists (select 1 from t where i = n) union all select 0, 0 order by n",
   ],
+  [
+    "select id, name, v from (select id, i, x from t) unpivot include nulls (v for name in (i, x)) order by id, name",
+    (t) => t.select("id", "i", "x").unpivot("id", null, "name", "v").orderBy("id", "name"),
+  ],
+  ["select k, b, sum(i) n, grouping(b) g from t group by k, b grouping sets ((k, b), (k)) order by k, b, g"],
+  [
+    "select offset, 2 * offset limit, abs(end) e, desc d from (select id offset, i as end, k as desc from t) where offset > 1 order by desc desc, offset limit 3 offset 1",
+  ],
+  [
+    "select do, case when check > 0 then left else order end c from (select id do, i check, k as left, s as order from t) order by do",
+  ],
+  ["select i, id from t distribute by i sort by i, id desc"],
+  ["select id from t where id = 2 distribute by id"],
+  ["select i from t where i = 3 sort by i desc limit 1"],
+  ["select now() = current_timestamp() a, curdate() = current_date() b, random() < 1 c"],
   ["select * from values (1, 'a'), (null, 'b') as v(n, s) order by n -- the end"],
   [
     "select count(distinct n) n, min(n) >= 0 ok from (select monotonically_increasing_id() n from t)",

@@ -80,6 +80,8 @@ function typedCall({ name, operands, shape }: SampleCall): Case["typed"] {
       if (text in schema) return c[text];
       return text.startsWith("'") ? text.slice(1, -1) : Number(text);
     });
+    // PySpark takes the characters after the text.
+    if (name.endsWith("trim")) values.reverse();
     const call = (typed as (...operands: unknown[]) => F.Column)(...values);
     if (shape !== "window") return call;
     return call.over(

@@ -1,6 +1,7 @@
 /** Awkward values of each kind of operand, and the calls that combine them for every entry of the table of functions. */
 
 import { SPARK_FUNCTIONS } from "../../../packages/sql/src/spark/function-table.ts";
+import { SYNONYMS } from "../../../packages/sql/src/spark/synonyms.ts";
 import { CALLBACKS } from "./callbacks.ts";
 
 const ROW_COUNT = 20;
@@ -137,6 +138,7 @@ const KINDS: Record<string, string[]> = {
   seed: ["42"],
   text: ["s", "s2"],
   part: ["p", "'a'"],
+  characters: ["p", "' aé,'"],
   padding: ["'é😀'"],
   separator: ["','"],
   regex: ["'(a)(,)?'", "'(.*)'", TEN_GROUPS],
@@ -187,7 +189,7 @@ export const WITHOUT_FIXED_VALUES = [
   "grouping",
 ];
 
-const WINDOW_FUNCTIONS = /^(first|last|lag|lead|nth_value|ntile|row_number|\w*rank|cume_dist)$/;
+const WINDOW_FUNCTIONS = /^(any_value|first|last|lag|lead|nth_value|ntile|row_number|\w*rank|cume_dist)$/;
 
 /** How Spark's SQL writes the functions that only its DataFrames have by these names. */
 const SPELLINGS: Record<string, (...operands: string[]) => string> = {
@@ -197,6 +199,7 @@ const SPELLINGS: Record<string, (...operands: string[]) => string> = {
   bitwise_xor: (x, y) => `${x} ^ ${y}`,
   // Volley's count is exact.
   approx_count_distinct: (x) => `count(distinct ${x})`,
+  mode: (x) => `mode(${x}, true)`,
   count_distinct: (...values) => `count(distinct ${values.join(", ")})`,
   sum_distinct: (x) => `sum(distinct ${x})`,
   product: (x) => `if(count(${x}) = 0, null, aggregate(collect_list(${x}), 1D, (a, b) -> a * b))`,
@@ -242,6 +245,10 @@ const FURTHER: Record<string, string[][]> = {
     ["s", "' *'", "''"],
     ["s", "'^ *'", "'-'"],
   ],
+  split: [
+    ["s", "'[, ]+'", "n"],
+    ["s2", "''", "2"],
+  ],
   median: [["x"]],
   percentile: [["x", "0.5"]],
   bround: [
@@ -263,7 +270,7 @@ const FURTHER: Record<string, string[][]> = {
   ],
 };
 
-export const SAMPLE_CALLS: SampleCall[] = Object.entries(SPARK_FUNCTIONS).flatMap(([name, { takes, kind }]) => {
+const TABLE_CALLS: SampleCall[] = Object.entries(SPARK_FUNCTIONS).flatMap(([name, { takes, kind }]) => {
   if (WITHOUT_FIXED_VALUES.includes(name)) return [];
   let shape: SampleCall["shape"] = kind === "call" ? "aggregate" : (kind ?? "scalar");
   if (WINDOW_FUNCTIONS.test(name)) shape = "window";
@@ -275,6 +282,17 @@ export const SAMPLE_CALLS: SampleCall[] = Object.entries(SPARK_FUNCTIONS).flatMa
     return { name, operands, shape, text, inSpark: SPELLINGS[name]?.(...operands) ?? text };
   });
 });
+
+/** Each synonym repeats the first and the last call of its function. */
+const SYNONYM_CALLS = [...SYNONYMS].flatMap(([synonym, name]) => {
+  const calls = TABLE_CALLS.filter((call) => call.name === name);
+  return [...calls.slice(0, 1), ...calls.slice(1).slice(-1)].map((call) => {
+    const text = call.text.replace(name, synonym);
+    return { ...call, text, inSpark: text };
+  });
+});
+
+export const SAMPLE_CALLS = [...TABLE_CALLS, ...SYNONYM_CALLS];
 
 /** What Spark is asked: the shape of each expression, by its text. */
 export const SAMPLE_QUESTIONS = Object.fromEntries([

@@ -316,3 +316,29 @@ export function percentile(
 export function percentile(column: Column, fractions: number | readonly number[]): Column {
   return sparkFunction("percentile", [column, requireFractions(fractions, "percentile")]);
 }
+
+/**
+ * Returns any value of a group. With `ignoreNulls`, it is null only if all values are.
+ *
+ * @example anyValue(c.name, { ignoreNulls: true })
+ */
+export function anyValue<T>(
+  column: Column<T>,
+  options: { readonly ignoreNulls?: boolean | undefined } = {},
+): Column<T | null> {
+  checkOptions(options, "anyValue", ["ignoreNulls"]);
+  return ofValues("any_value", [
+    requireColumn(column, "anyValue"),
+    flag(options.ignoreNulls ?? false, "anyValue", "ignoreNulls"),
+  ]);
+}
+
+/**
+ * Returns the most frequent value other than null, or null if there is none. Of several, it returns the least, as Spark's
+ * `mode` does with `deterministic`.
+ *
+ * @example mode(c.name)
+ */
+export function mode<T>(column: Column<T>): Column<T | null> {
+  return ofValues("mode", [requireColumn(column, "mode")]);
+}

@@ -2,8 +2,8 @@
 
 import { VolleyError } from "volley";
 import { copyOfData, type ValueType } from "volley/schema";
-import { quoteString } from "../base/sql-text.js";
-import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
+import { quoteName, quoteString } from "../base/sql-text.js";
+import { declaredIn, type QueryBuilder, type Resolved } from "../execution/query-builder.js";
 import { sparkCast, TRY_CAST } from "../spark/casts.js";
 import { SPARK_FUNCTIONS, type SparkFunctionName } from "../spark/function-table.js";
 import { overWindow } from "../spark/functions/aggregate.js";
@@ -561,6 +561,14 @@ export class Column<out T = unknown> {
       },
     );
   }
+}
+
+/** Returns a column of the input. `table` is empty, or a qualifier with its dot. */
+export function namedColumn<T>(name: string, table = ""): Column<T> {
+  return new Column(() => `${table}${quoteName(name)}`, {
+    kind: "reference",
+    declared: (input) => declaredIn(input, name),
+  });
 }
 
 /** Returns the SQL of a column, or of a parameter for any other value. */

@@ -6,7 +6,7 @@ import { requireDistinct } from "../analysis/schema.js";
 import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
-import { declaredIn, type QueryBuilder, type QueryNode, type Resolved } from "../execution/query-builder.js";
+import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
 import { resolveText } from "../execution/sql-text-query.js";
 import { translate } from "../spark/translate.js";
 import { arrowSchema } from "../types/arrow-schema.js";
@@ -19,6 +19,7 @@ import {
   Column,
   type Condition,
   type NullIn,
+  namedColumn,
   type Render,
   renderSortKey,
   requireColumn,
@@ -193,6 +194,52 @@ export class DataFrame<T = Row> {
   ): DataFrame<Simplify<Omit<T, From> & { [P in To]: T[From] }>> {
     requireNames([from, to], "withColumnRenamed");
     return this.#rename("withColumnRenamed", (name) => (sql.sameName(name, from) ? to : name), [from]);
+  }
+
+  /**
+   * Renames columns in place, one after the other. A name that the DataFrame lacks is ignored. An action fails with
+   * `SQL_ANALYSIS` if two columns get the same name.
+   *
+   * @example orders.withColumnsRenamed({ country: "land", total: "amount" })
+   * @see Spark's `Dataset.withColumnsRenamed`
+   */
+  withColumnsRenamed<U, const M extends Readonly<Record<string, string>>>(
+    this: DataFrame<U>,
+    names: M,
+  ): DataFrame<{ [K in keyof U as K extends keyof M ? M[K] : K]: U[K] }> {
+    if (!isRecord(names) || names instanceof Map)
+      throw invalidArgument("withColumnsRenamed", "an object of the new names by the old ones", names);
+    const pairs = Object.entries<string>(names);
+    requireNames(pairs.flat(), "withColumnsRenamed");
+    const rename = (old: string) => pairs.reduce((name, [from, to]) => (sql.sameName(name, from) ? to : name), old);
+    return this.#rename("withColumnsRenamed", rename, []);
+  }
+
+  /**
+   * Turns columns into rows. Each row gives one row for each of `values`, with the `ids`, the name of that column, and its
+   * value, even if that is null. If `values` is null, they are all other columns. An action fails unless they have a common type.
+   *
+   * @example orders.unpivot("country", ["id", "total"], "measure", "value")
+   * @see Spark's `Dataset.unpivot`
+   */
+  unpivot<
+    U,
+    Id extends ColumnName<U>,
+    Name extends string,
+    Value extends string,
+    K extends ColumnName<U> = Exclude<ColumnName<U>, Id>,
+  >(
+    this: DataFrame<U>,
+    ids: Id | readonly Id[],
+    values: K | readonly K[] | null,
+    nameColumn: Name,
+    valueColumn: Value,
+  ): DataFrame<Simplify<Pick<U, Id> & Record<Name, string> & Record<Value, U[K]>>> {
+    const kept = nameList(ids, "unpivot", 0);
+    const turned = values === null ? undefined : nameList(values, "unpivot", 1);
+    const added = [nameColumn, valueColumn] as const;
+    requireNames([...added], "unpivot");
+    return this.#derive("unpivot", (input) => sql.unpivot(input, kept, turned, added), [...kept, ...added]);
   }
 
   /**
@@ -1116,9 +1163,14 @@ export function nodeOf(frame: unknown, session: SessionState, method: string): Q
 function subsetOf(options: object, method: string): string[] | undefined {
   checkOptions(options, method, ["subset"]);
   if (!("subset" in options) || options.subset === undefined) return undefined;
-  const subset: unknown[] = [options.subset].flat();
-  requireNames(subset, method, 1);
-  return subset;
+  return nameList(options.subset, method, 1);
+}
+
+/** Returns one name, or an array of at least `least` names, as a new array. */
+function nameList(given: unknown, method: string, least: number): string[] {
+  const names: unknown[] = [given].flat();
+  requireNames(names, method, least);
+  return names;
 }
 
 function unknownColumns(): VolleyError {
@@ -1131,13 +1183,7 @@ function unknownColumns(): VolleyError {
 
 /** Any name is a column, because the names may not be known until an action runs. `list` returns them if they are. */
 function columnsOf(table = "", list = (): sql.Names => undefined): object {
-  const get = (_: object, name: string | symbol) =>
-    typeof name === "string"
-      ? new Column(() => `${table}${quoteName(name)}`, {
-          kind: "reference",
-          declared: (input) => declaredIn(input, name),
-        })
-      : undefined;
+  const get = (_: object, name: string | symbol) => (typeof name === "string" ? namedColumn(name, table) : undefined);
   const ownKeys = () => {
     const names = list();
     if (names === undefined) throw unknownColumns();

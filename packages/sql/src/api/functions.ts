@@ -6,7 +6,7 @@ import type { QueryBuilder } from "../execution/query-builder.js";
 import type { SparkFunctionName } from "../spark/function-table.js";
 import { SPARK_TEXT, typed } from "../spark/placeholders.js";
 import { isSparkFunction, translate } from "../spark/translate.js";
-import { invalidArgument, requireUnquotedValues, templateParts } from "./arguments.js";
+import { invalidArgument, requireNames, requireUnquotedValues, templateParts } from "./arguments.js";
 import {
   Column,
   type Comparable,
@@ -16,6 +16,7 @@ import {
   declaredByAny,
   type Missing,
   type NullIn,
+  namedColumn,
   nullLiterals,
   type Render,
   renderOperand,
@@ -55,6 +56,18 @@ export function required(type: ValueType): ValueType {
 export function flag(value: unknown, method: string, option: string): Column {
   if (typeof value !== "boolean") throw invalidArgument(method, `true or false as ${option}`, value);
   return new Column(() => String(value));
+}
+
+/**
+ * Returns a column by its name, like `c[name]` in a callback. The type argument is not checked, and an action fails with
+ * `SQL_ANALYSIS` if there is no such column. A dot is part of the name, as after `alias`; for a field, use `getField`.
+ *
+ * @example orders.where(() => col("total").gt(10))
+ * @see PySpark's `functions.col`
+ */
+export function col<T = Row[string]>(name: string): Column<NoInfer<T>> {
+  requireNames([name], "col");
+  return namedColumn(name);
 }
 
 /** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date an instant. */

@@ -57,8 +57,11 @@ export function struct<S extends Selection>(fields: S): Column<Selected<S>> {
 export function array<First, Rest extends Comparable<TypeOf<First>>[]>(
   first: First,
   ...rest: Rest
-): Column<(TypeOf<First> | NullIn<TypeOf<Rest[number]>>)[]> {
-  return ofValues("array", [first, ...rest], listOf);
+): Column<(TypeOf<First> | NullIn<TypeOf<Rest[number]>>)[]>;
+/** Returns an empty list, which takes the type of the lists that it meets, as in `coalesce(c.tags, array())`. */
+export function array(): Column<never[]>;
+export function array(...operands: unknown[]): Column {
+  return ofValues("array", operands, listOf);
 }
 
 /**

@@ -358,8 +358,9 @@ function seedOf(seed: number | undefined, method: string): Column[] {
 }
 
 /**
- * Returns a random DOUBLE from 0 up to 1 for each row. With a seed, the same rows in the same partitions get the same
- * values again, which are not Spark's. A task that is retried repeats its values.
+ * Returns a random DOUBLE from 0 up to 1 for each row. With a seed, every action over unchanged input gives the same
+ * values, which are not Spark's. After a grouping, a join, a window or a sort, all rows then pass through one task. A task
+ * that is retried repeats its values.
  *
  * @example orders.withColumn("draw", () => rand(42))
  */
@@ -421,4 +422,13 @@ export function shiftRight<T extends number | bigint | Missing>(
   bits: Operand<number>,
 ): Result<number, T> {
   return sparkFunction("shiftright", [column, bits]);
+}
+
+/**
+ * Returns π as a DOUBLE.
+ *
+ * @example c.total.times(pi())
+ */
+export function pi(): Column<number> {
+  return sparkFunction("pi", []);
 }

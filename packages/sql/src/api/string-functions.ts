@@ -92,12 +92,15 @@ export function concatWs(
 }
 
 /**
- * Removes spaces from both ends. Tabs and line breaks stay.
+ * Removes spaces, or else any of `characters`, from both ends. Tabs and line breaks stay.
  *
  * @example trim(c.name)
  */
-export function trim<T extends string | Missing>(column: Column<T>): Result<string, T> {
-  return sparkFunction("trim", [column]);
+export function trim<T extends string | Missing>(
+  column: Column<T>,
+  characters: Operand<string> = " ",
+): Result<string, T> {
+  return sparkFunction("trim", characters === " " ? [column] : [characters, column]);
 }
 
 /**
@@ -125,11 +128,16 @@ export function translate<T extends string | Missing>(column: Column<T>, from: s
 /**
  * Splits at each match of a regular expression, and keeps empty parts. A RegExp may have the flags `i`, `m` and `s`; `g` and
  * `u` are ignored. RE2 runs the expression, so a lookaround or a backreference throws `INVALID_ARGUMENT`.
+ * With a positive `limit`, there are at most that many parts, and the last one is the rest of the text.
  *
  * @example split(c.tags, /[,;] ?/)
  */
-export function split<T extends string | Missing>(column: Column<T>, regex: string | RegExp): Result<string[], T> {
-  return sparkFunction("split", [column, regexText(regex)]);
+export function split<T extends string | Missing>(
+  column: Column<T>,
+  regex: string | RegExp,
+  limit?: Operand<number>,
+): Result<string[], T> {
+  return sparkFunction("split", [column, regexText(regex), limit]);
 }
 
 /**
@@ -325,21 +333,27 @@ export function levenshtein<T extends string | Missing, O extends Textual>(
 }
 
 /**
- * Removes spaces from the start.
+ * Removes spaces, or else any of `characters`, from the start.
  *
  * @example ltrim(c.name)
  */
-export function ltrim<T extends string | Missing>(column: Column<T>): Result<string, T> {
-  return sparkFunction("ltrim", [column]);
+export function ltrim<T extends string | Missing>(
+  column: Column<T>,
+  characters: Operand<string> = " ",
+): Result<string, T> {
+  return sparkFunction("ltrim", characters === " " ? [column] : [characters, column]);
 }
 
 /**
- * Removes spaces from the end.
+ * Removes spaces, or else any of `characters`, from the end.
  *
  * @example rtrim(c.name)
  */
-export function rtrim<T extends string | Missing>(column: Column<T>): Result<string, T> {
-  return sparkFunction("rtrim", [column]);
+export function rtrim<T extends string | Missing>(
+  column: Column<T>,
+  characters: Operand<string> = " ",
+): Result<string, T> {
+  return sparkFunction("rtrim", characters === " " ? [column] : [characters, column]);
 }
 
 /**
@@ -426,4 +440,22 @@ export function regexpExtractAll<T extends string | Missing>(
   group?: number,
 ): Result<string[], T> {
   return sparkFunction("regexp_extract_all", [column, regexText(regex), group]);
+}
+
+/**
+ * Returns the first `count` characters. A count below 1 gives empty text.
+ *
+ * @example left(c.name, 2)
+ */
+export function left<T extends string | Missing>(column: Column<T>, count: Operand<number>): Result<string, T> {
+  return sparkFunction("left", [column, count]);
+}
+
+/**
+ * Returns the last `count` characters. A count below 1 gives empty text.
+ *
+ * @example right(c.name, 2)
+ */
+export function right<T extends string | Missing>(column: Column<T>, count: Operand<number>): Result<string, T> {
+  return sparkFunction("right", [column, count]);
 }

@@ -249,6 +249,20 @@ export async function unnest(input: Resolved, name: string, builder: QueryBuilde
   return selectFrom(items, `(${input.sql})`, "Rename or drop the other column first");
 }
 
+/** Returns a row for each of the columns `values`, with its name and its value. By default they are all but the `ids`. */
+export function unpivot(
+  input: Resolved,
+  ids: readonly string[],
+  values: Names,
+  [nameColumn, valueColumn]: readonly [string, string],
+): Resolved {
+  const items = itemsOf(input, values ?? withoutNames(input.names, ids));
+  if (items.length === 0) throw new VolleyError("SQL_ANALYSIS", "unpivot needs a column that is not one of its ids");
+  const names = `unnest([${items.map(([name]) => quoteString(name)).join(", ")}])`;
+  const list = `unnest(${typed("array", ...items.map(([, sql]) => sql))})`;
+  return selectFrom([...itemsOf(input, ids), [nameColumn, names], [valueColumn, list]], `(${input.sql})`);
+}
+
 export type Grouping = "" | "ROLLUP" | "CUBE";
 
 export function aggregate(
@@ -287,6 +301,7 @@ export async function repartition(
     estimatedRows: builder.largestTableRows(),
     label: "the result of repartition",
     mayVary: true,
+    isUnordered: () => builder.isUnordered(input.sql),
     whole: "it calls repartition",
     scan: async () => ({
       source: { kind: "repartition", plan: await builder.logicalPlan(input.sql, columns.length), count, keys },

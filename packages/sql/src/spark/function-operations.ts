@@ -68,7 +68,7 @@ function hex(sql: string, type: SqlType): string {
 
 /** Spark pads and overlays binary values byte by byte, which their text cannot do. */
 function textWithoutBytes(sql: string, type: SqlType): string {
-  if (type.id === "BLOB") throw wrongType("each of lpad, rpad and overlay", "text", type);
+  if (type.id === "BLOB") throw wrongType("each of left, right, lpad, rpad and overlay", "text", type);
   return scalarText(sql, type);
 }
 

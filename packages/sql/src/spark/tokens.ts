@@ -126,3 +126,5 @@ export function splitAtCommas(tokens: readonly Token[]): Token[][] {
   }
   return items;
 }
+
+export const words = (text: string) => new Set(text.split(/\s+/));

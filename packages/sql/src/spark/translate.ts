@@ -12,8 +12,10 @@ import type { SparkFunction } from "./functions/entry.js";
 import { structOf } from "./functions/nested.js";
 import { deferredCall, INTERPOLATED } from "./placeholders.js";
 import { toRe2 } from "./regex.js";
+import { isReservedName, trimCall, withFinalOrder, withoutRepeatedKeys } from "./spellings.js";
+import { SYNONYMS } from "./synonyms.js";
 import { VALUE_MARK } from "./templates.js";
-import { is, splitAtCommas, type Token, tokenize } from "./tokens.js";
+import { is, splitAtCommas, type Token, tokenize, words } from "./tokens.js";
 import { unsupported } from "./unsupported.js";
 
 export interface SparkText {
@@ -51,8 +53,6 @@ interface Term {
 
 type Constant = NonNullable<SparkFunction["constant"]>;
 
-const words = (text: string) => new Set(text.split(/\s+/));
-
 /** The keywords that a bracket may follow. Any other word before a bracket is a function. */
 const KEYWORDS = words(`select from where and or not in on using as by having when then else case exists over join union
   all intersect except distinct between like ilike rlike regexp values lateral rollup cube sets limit offset`);
@@ -86,7 +86,7 @@ export function translate(text: SparkText): Translation {
 const SPECIAL_FUNCTIONS = words("cast try_cast struct named_struct range");
 
 export function isSparkFunction(name: string): boolean {
-  return Object.hasOwn(SPARK_FUNCTIONS, name) || SPECIAL_FUNCTIONS.has(name);
+  return Object.hasOwn(SPARK_FUNCTIONS, name) || SYNONYMS.has(name) || SPECIAL_FUNCTIONS.has(name);
 }
 
 class Translator {
@@ -101,7 +101,7 @@ class Translator {
   }
 
   run(): Translation {
-    const pieces = this.#sequence(tokenize(this.#text.parts)).split(VALUE_MARK);
+    const pieces = this.#sequence(withFinalOrder(tokenize(this.#text.parts))).split(VALUE_MARK);
     const used = pieces.flatMap((piece, index) => (index % 2 === 1 ? (this.#bound[Number(piece)] ?? []) : []));
     return {
       parts: pieces.filter((_, index) => index % 2 === 0),
@@ -116,7 +116,7 @@ class Translator {
   }
 
   #terms(tokens: readonly Token[]): Term[] {
-    const rest = [...tokens];
+    const rest = withoutRepeatedKeys(tokens);
     const terms: Term[] = [];
     const outer = this.#generators;
     const hadWindow = this.#hasWindow;
@@ -143,6 +143,10 @@ class Translator {
       return { sql, keyword: sql.toLowerCase() };
     }
     if (token.kind !== "word" || previous?.keyword === ".") return this.#operand(rest, previous);
+    if (isReservedName(rest, previous === undefined ? "" : previous.keyword)) {
+      rest[0] = { ...token, kind: "name" };
+      return this.#operand(rest, previous);
+    }
     if (is(next, "by") && !is(token, "group", "order", "partition")) throw unsupported(`${word.toUpperCase()} BY`);
     if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
     if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to")))
@@ -165,7 +169,8 @@ class Translator {
       next?.kind !== "("
     )
       return this.#regexMatch(rest, previous);
-    if (!KEYWORDS.has(word) || (word === "rlike" && next?.kind === "(")) return this.#operand(rest, previous);
+    if (!KEYWORDS.has(word) || (is(token, "rlike", "regexp") && next?.kind === "("))
+      return this.#operand(rest, previous);
     if (word === "regexp") throw unsupported("the function regexp");
     if (word === "select") {
       this.#generators = 0;
@@ -286,12 +291,12 @@ class Translator {
   #call(token: Token, rest: Token[]): Term {
     const { children } = rest.shift() as Token;
     if (token.kind !== "word" && token.kind !== "name") throw unsupported("a value as the name of a function");
-    const name = token.text.toLowerCase();
-    const items = name === "extract" ? extractOperands(children) : splitAtCommas(children);
+    const written = token.text.toLowerCase();
+    const [name, items] = callOf(written, children);
     const all = () => items.map((item) => this.#argument(item)).join(", ");
-    if (this.#text.isRegistered?.(name) === true) return { sql: `${quoteName(name)}(${all()})` };
+    if (this.#text.isRegistered?.(written) === true) return { sql: `${quoteName(written)}(${all()})` };
     if (name === "range") return { sql: `(SELECT id FROM range(${all()}) AS numbers(id))` };
-    const columnName = `${name}(${sourceOf(children)})`;
+    const columnName = `${written}(${sourceOf(children)})`;
     if (name === "struct" || name === "named_struct") return { sql: this.#struct(name, items), columnName };
     if (name === "cast" || name === "try_cast") {
       const as = children.map((child) => is(child, "as")).lastIndexOf(true);
@@ -327,7 +332,8 @@ class Translator {
       return { sql: `${entry.position(operands[0] ?? "")} AS pos, ${sql}`, columnName: "col", hasPosition: true };
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
-    const isGenerated = entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);
+    const isGenerated =
+      name !== written || entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);
     return { sql: entry.finish?.(sql, ...operands.slice(1)) ?? sql, columnName: isGenerated ? columnName : undefined };
   }
 
@@ -383,7 +389,7 @@ class Translator {
     if (is(rest[0], "as")) rest.shift();
     const column = takeName() ?? "col";
     if (is(rest[0], ",")) throw unsupported("LATERAL VIEW with several columns");
-    return { sql: `CROSS JOIN ${call} AS ${table ?? column}(${column})`, keyword: "join" };
+    return { sql: `CROSS JOIN ${call} AS ${table ?? column}(${column})`, keyword: "lateral view" };
   }
 
   #regexMatch(rest: Token[], previous: Term): Term {
@@ -435,6 +441,12 @@ function orderNulls(terms: readonly Term[]): void {
     } else key?.push(term);
   }
   finish();
+}
+
+/** Returns the name by which the table knows a function, and the operands. */
+function callOf(name: string, tokens: readonly Token[]): [name: string, operands: Token[][]] {
+  if (name === "trim") return trimCall(tokens);
+  return [SYNONYMS.get(name) ?? name, name === "extract" ? extractOperands(tokens) : splitAtCommas(tokens)];
 }
 
 /** Turns `field FROM value` into the operands of a call. */

@@ -20,7 +20,7 @@ import {
   type SqlType,
   scalarType,
 } from "../types/sql-type.js";
-import { textAsNumber } from "./casts.js";
+import { asDate, textAsNumber } from "./casts.js";
 import { FUNCTION_OPERATIONS } from "./function-operations.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
@@ -218,11 +218,25 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
   return { write, resultType: (left, right) => arithmeticType(operator, left, right) };
 }
 
-function comparison(write: (...sql: string[]) => string): TypedOperation {
-  return { write: (...operands) => `(${write(...ofCommonType(operands))})`, isComparison: true };
+/** Constant text needs no conversion, because DuckDB gives it the type of the other operands. */
+const isComputedText = ({ type, hasFixedOffset }: Operand) => type.id === "VARCHAR" && hasFixedOffset === undefined;
+
+/** Converts text that is compared with a date or a time. With `isOrdered`, DuckDB would refuse to compare them. */
+function comparable(operands: readonly Operand[], isOrdered: boolean): string[] {
+  if (!operands.some(isComputedText) || has(operands, INSTANT.id)) return ofCommonType(operands);
+  const times = operands.filter(({ type }) => type.id === "TIMESTAMP");
+  // A parameter is a Date, which is an instant.
+  if (times.some(({ isParameter }) => isParameter || isOrdered)) return operands.map(amongInstants);
+  if (times.length > 0 || !has(operands, "DATE") || !isOrdered) return ofCommonType(operands);
+  return operands.map((operand) => (isComputedText(operand) ? asDate(operand.sql) : operand.sql));
 }
 
-const infix = (operator: string) => comparison((left, right) => `${left} ${operator} ${right}`);
+function comparison(write: (...sql: string[]) => string, isOrdered = false): TypedOperation {
+  return { write: (...operands) => `(${write(...comparable(operands, isOrdered))})`, isComparison: true };
+}
+
+const infix = (operator: string) =>
+  comparison((left, right) => `${left} ${operator} ${right}`, /^[<>]=?$/.test(operator));
 
 function choice(name: string): TypedOperation {
   return { write: (...operands) => `${name}(${ofCommonType(operands).join(", ")})` };
@@ -359,7 +373,7 @@ export const TYPED_OPERATIONS = {
   "IS DISTINCT FROM": infix("IS DISTINCT FROM"),
   "IS NOT DISTINCT FROM": infix("IS NOT DISTINCT FROM"),
   IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
-  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`)),
+  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`, true)),
   CASE: { write: caseOf },
   array: choice("list_value"),
   coalesce: choice("coalesce"),

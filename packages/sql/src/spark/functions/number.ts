@@ -132,9 +132,11 @@ export const NUMBER_FUNCTIONS = {
   log10: entry("number", (x) => `log10(${positive(x)})`),
   log1p: entry("number", log1p),
   log2: entry("number", (x) => `(ln(${positive(x)}) / ln(2))`),
+  mod: byType("%", "exact exact"),
   nanvl: entry("number number", (value, other) =>
     once([asDouble(value), asDouble(other)], (x, y) => `CASE WHEN isnan(${x}) THEN ${y} ELSE ${x} END`),
   ),
+  pi: native("pi", ""),
   pmod: entry("exact exact", pmod),
   pow: entry("number number", power),
   power: entry("number number", power),

@@ -16,10 +16,11 @@ function padding(name: string): SparkFunction {
   );
 }
 
+const asLength = (size: string) => once([asInteger(size)], (n) => `CASE WHEN ${n} < 0 THEN 0 ELSE ${n} END`);
+
 function substring(text: string, start: string, ...size: string[]): string {
   const position = once([asInteger(start)], (n) => `CASE WHEN ${n} = 0 THEN 1 ELSE ${n} END`);
-  const length = size.map((value) => once([asInteger(value)], (n) => `CASE WHEN ${n} < 0 THEN 0 ELSE ${n} END`));
-  return `substring(${[text, position, ...length].join(", ")})`;
+  return `substring(${[text, position, ...size.map(asLength)].join(", ")})`;
 }
 
 /** DuckDB's `regexp_extract` stops at the ninth group, but is faster than finding all matches. */
@@ -54,7 +55,32 @@ function concatWs(separator: string, ...values: string[]): string {
   return `concat_ws(${separator}, ${values.map((value) => typed("strings", value)).join(", ")})`;
 }
 
-function split(value: string, regex: string, plain: string): string {
+/** With a positive limit, the last part is the rest of the text. */
+function limitedSplit(value: string, regex: string, plain: string, limit: string): string {
+  return unlessNull([value, asInteger(limit)], (text, count) =>
+    once([split(text, regex, plain)], (parts) => {
+      const head = (list: string) => `list_slice(${list}, 1, ${count} - 1)`;
+      const consumed = `concat_ws('', ${head(parts)}, ${head(`regexp_extract_all(${text}, ${regex})`)})`;
+      return `CASE WHEN ${count} <= 0 OR len(${parts}) <= ${count} THEN ${parts}
+        ELSE list_append(${head(parts)}, substring(${text}, length(${consumed}) + 1)) END`;
+    }),
+  );
+}
+
+/** In Spark's SQL, the characters come before the text. */
+function trimming(name: string): SparkFunction {
+  return entry("text | characters text", (first, text?: string) =>
+    text === undefined ? `${name}(${asText(first)}, ' ')` : `${name}(${asText(text)}, ${first})`,
+  );
+}
+
+/** DuckDB would count a negative length from the other end. */
+function textEnd(name: string): SparkFunction {
+  return entry("text count", (text, size) => `${name}(${typed("text_without_bytes", text)}, ${asLength(size)})`);
+}
+
+function split(value: string, regex: string, plain: string, limit?: string): string {
+  if (limit !== undefined) return limitedSplit(value, regex, plain, limit);
   return choose(
     value,
     (text) =>
@@ -223,12 +249,13 @@ export const TEXT_FUNCTIONS = {
   hex: byType("hex", "text | integer | bytes"),
   initcap: entry("text", initcap),
   instr: entry("text part", (text, part) => integer(`instr(${text}, ${part})`)),
+  left: textEnd("left"),
   length: entry("text", (text) => integer(`length(${text})`)),
   levenshtein: entry("text text | text part", levenshtein),
   locate: entry("part text count?", locate),
   lower: entry("text", lower),
   lpad: padding("lpad"),
-  ltrim: entry("text", (text) => `ltrim(${asText(text)}, ' ')`),
+  ltrim: trimming("ltrim"),
   md5: entry("text | bytes", (x) => `md5(${asBytes(x)})`),
   octet_length: entry("text | bytes | number", (x) => integer(`octet_length(${asBytes(x)})`)),
   overlay: entry("text part count count?", overlay),
@@ -242,12 +269,13 @@ export const TEXT_FUNCTIONS = {
   repeat: entry("text count", (text, times) => `repeat(${asText(text)}, ${asInteger(times)})`),
   replace: entry("text part part?", (text, search, by = "''") => `replace(${text}, ${search}, ${by})`),
   reverse: byType("reverse", "text | list | integer"),
+  right: textEnd("right"),
   rlike: native("regexp_matches", "text regex", { constant: REGEX }),
   rpad: padding("rpad"),
-  rtrim: entry("text", (text) => `rtrim(${asText(text)}, ' ')`),
+  rtrim: trimming("rtrim"),
   sha1: entry("text | bytes", (x) => `sha1(${asBytes(x)})`),
   sha2: byType("sha2", "text bits | bytes bits"),
-  split: entry("text separator", split, {
+  split: entry("text separator days?", split, {
     constant: { index: 1, convert: (regex) => [toRe2(regex), plainText(regex)] },
   }),
   split_part: entry("text part count", splitPart),
@@ -256,7 +284,7 @@ export const TEXT_FUNCTIONS = {
   substring: entry("text count count?", substring),
   substring_index: entry("text part count", substringIndex),
   translate: native("translate", "text part part"),
-  trim: entry("text", (text) => `trim(${text}, ' ')`),
+  trim: trimming("trim"),
   unbase64: entry("base64", unbase64),
   unhex: entry("digits", (value) =>
     once([asText(value)], (text) => `CASE WHEN regexp_full_match(${text}, '[[:xdigit:]]*') THEN unhex(${text}) END`),

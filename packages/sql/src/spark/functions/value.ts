@@ -10,8 +10,10 @@ const castFunction = (type: string) =>
 
 export const VALUE_FUNCTIONS = {
   bigint: castFunction("bigint"),
+  binary: { ...castFunction("binary"), takes: "text" },
   boolean: castFunction("boolean"),
   coalesce: byType("coalesce", "number number... | text text..."),
+  decimal: castFunction("decimal"),
   double: castFunction("double"),
   float: castFunction("float"),
   greatest: byType("greatest", "number number number... | text text text..."),
