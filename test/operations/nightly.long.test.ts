@@ -15,6 +15,9 @@ import { datasetFile } from "../../examples/data/vega.ts";
 import { forwardRequest } from "../kit/forward-request.ts";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { startMinio } from "../kit/minio.ts";
+import { useStrictWarnings } from "../kit/warnings.ts";
+
+useStrictWarnings();
 
 const OUTAGE_MS = Number(process.env["NIGHTLY_OUTAGE_MS"] ?? 13_000);
 const DRIVER = fileURLToPath(new URL("nightly-driver.ts", import.meta.url));
@@ -111,6 +114,7 @@ it("ends with an exact table, repeats no stored partition, and explains itself",
   expect(third.end, third.log).toBe(0);
   expect(third.computed.size).toBe(0);
   expect((second.log + third.log).match(/ warn .*/g)).toEqual([
+    ...Array(4).fill(expect.stringContaining("[RESULTS_REUSED]")),
     expect.stringContaining('already has the idempotencyKey "scores-2001-03-31"'),
   ]);
   for (const secret of [secretAccessKey, old.secretAccessKey])

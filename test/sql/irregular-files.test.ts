@@ -30,7 +30,7 @@ it.each([
 ] as const)("advises the type that fits %s with %s and a late %s", async (format, early, late, type, most) => {
   const path = write(`late.${format}`, `${format === "csv" ? "v\n" : ""}${`${early}\n`.repeat(21_000)}${late}\n`);
   const highest = (rows: F.DataFrame) => rows.agg(() => ({ most: F.max(F.col("v")) })).first({ bigints: true });
-  const { message } = await errorOf(highest(session.read[format](path)));
+  const { message } = await errorOf(highest(format === "csv" ? session.read.csv(path) : session.read.json(path)));
   expect(message).toContain(`such as { "v": ${JSON.stringify(type)} }`);
   expect(message.includes("tryCast")).toBe(type === "VARCHAR");
   const schema: Record<string, string> = { v: type };

@@ -152,7 +152,10 @@ export {
   showValue,
   singleByteDecoder,
   typeOfKey,
+  type Warn,
+  type WarningCode,
   warnIfTasksAgree,
+  warnInProcess,
   warnOnce,
   withArgumentCheck,
   withChecksum,
@@ -160,3 +163,5 @@ export {
   withoutSecrets,
   withRetries,
 } from "./task/api.js";
+/** @internal */
+export { withOwnRows } from "./with-own-rows.js";

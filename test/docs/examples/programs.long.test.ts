@@ -2,11 +2,15 @@
  * Runs examples as programs. Each must be listed in the README, and those that are run must print their result and
  * exit.
  */
+
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
+import { useStrictWarnings } from "../../kit/warnings.ts";
+
+useStrictWarnings();
 
 const EXAMPLES = resolve(import.meta.dirname, "../../../examples");
 const names = readdirSync(EXAMPLES).flatMap((file) => (file.endsWith(".ts") ? [file.slice(0, -3)] : []));
@@ -40,4 +44,8 @@ it("the queue simulation and the survey of syntax trees print their answers", { 
 it("Monte Carlo pi prints a number near pi", { timeout: 60_000 }, async () => {
   const [, number] = /^pi is about ([\d.]+)\n$/.exec(await run("monte-carlo-pi")) ?? [];
   expect(Math.abs(Number(number) - Math.PI)).toBeLessThan(0.01);
+});
+
+it("the Iceberg query finds the most airports in Alaska", { timeout: 120_000 }, async () => {
+  expect(await run("iceberg-query")).toMatch(/AK.*\n.*TX.*\n.*CA/);
 });

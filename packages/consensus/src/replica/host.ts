@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 import {
   type Addressed,
   type ConsensusNode,
@@ -12,7 +13,7 @@ import { allMembers, membershipOf, type NodeId } from "../core/membership.js";
 import { MultiPaxosNode } from "../core/paxos/multi-paxos-node.js";
 import { RaftNode } from "../core/raft/raft-node.js";
 import { isVolleyError, messageOf, volleyError } from "../errors.js";
-import { Administrator } from "./administrator.js";
+import { Administrator, type PeerCode } from "./administrator.js";
 import { Applier } from "./applier.js";
 import { Client, type Submit } from "./client.js";
 import { CodeVersions, codeOf } from "./code-versions.js";
@@ -72,7 +73,11 @@ export class Host {
       fail: (error) => this.#fail(error),
     });
     this.#requests = new RequestQueue(timeoutMs, () => this.#diagnose());
-    this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply) : undefined;
+    const code: PeerCode = {
+      problemOf: (peer) => versions.problemOf(peer, this.applier.version ?? 0),
+      forget: (peer) => versions.forget(peer),
+    };
+    this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply, code) : undefined;
     this.client = new Client(id, incarnation, this.#requests, this.#submit);
     this.applier = new Applier(settings, this.client, this.watchers);
     this.applier.apply(stored.snapshot, []);
@@ -105,8 +110,7 @@ export class Host {
     host.#ticker = setInterval(host.#tick, settings.electionTimeoutMs / DEFAULT_TUNING.electionTicks);
     void host.stopped.then((failure) => {
       // A follower may have no pending request that could report the failure.
-      if (failure !== undefined)
-        process.emitWarning(`replica "${id}" has stopped: ${failure.message}`, "VolleyWarning");
+      if (failure !== undefined) warnInProcess("REPLICA_STOPPED", `replica "${id}" has stopped: ${failure.message}`);
     });
     return host;
   }

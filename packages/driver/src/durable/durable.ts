@@ -94,7 +94,6 @@ class DurableRun {
     const rowsIn = (found: DurableContents) => (missingIn(found).length === 0 ? found.completed : undefined);
     const missing = missingIn(contents);
     this.#report(directory, contents, total, missing.length);
-    if (contents.completed !== undefined || contents.partitions.size > 0) this.#warnOfUnseenFiles(code);
 
     const counts = new BadRecordCounts(code.badRecordIds, parts.closures);
     const writer = new DurableWriter(parts, { ...this.#request, node: root }, directory, counts);
@@ -137,8 +136,8 @@ class DurableRun {
       const directory = this.#store.directoryFor(own.revision, JSON.stringify(own.inputs), index);
       const contents = await directory.read();
       if (contents.plan === undefined) {
-        if (!(await directory.createPlan(JSON.stringify(own)))) continue;
         await this.#explainNewDirectory(directory.mostSimilarFirst(names), own, code);
+        if (!(await directory.createPlan(JSON.stringify(own)))) continue;
         return { directory, contents, root: node };
       }
       const stored = parsePlan(contents.plan);
@@ -183,37 +182,32 @@ class DurableRun {
     const { site } = this.#request;
     const reason = await explainRecomputation(this.#store, others, plan, code);
     if (reason !== undefined)
-      this.#log(
-        "warn",
+      this.#parts.driver.warn(
+        "RESULTS_NOT_REUSED",
         `${site} computes all rows again instead of using those in ${this.#store.path}, because ${reason}`,
       );
     else if (code.incomparable !== undefined && this.#revision === undefined)
-      this.#log(
-        "warn",
+      this.#parts.driver.warn(
+        "RESULTS_NOT_REUSED",
         `a rerun will not use the rows of ${site}, because Volley cannot compare ${code.incomparable}. Pass the option revision, and change it whenever the code or those rows change`,
       );
   }
 
-  #warnOfUnseenFiles({ fileReader }: DurableCode): void {
-    if (fileReader === undefined || this.#revision !== undefined) return;
-    this.#log(
-      "warn",
-      `${this.#request.site} reuses the rows of an earlier run, but cannot tell whether the files that your functions or vc.setup read with ${fileReader} have changed. Declare them with vc.addFile, or pass the option revision`,
-    );
-  }
-
   #report({ path }: DurableDirectory, contents: DurableContents, total: number | undefined, missing: number): void {
     const { site } = this.#request;
-    if (total !== undefined) this.#log("info", `${site} reuses ${total - missing} of ${total} partitions in ${path}`);
-    else if (contents.completed !== undefined) this.#log("info", `${site} reuses all partitions in ${path}`);
-    else
-      this.#log(
-        "info",
-        `${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`,
+    const isReused = total === undefined ? contents.completed !== undefined : missing < total;
+    const count = total === undefined ? "all" : `${total - missing} of ${total}`;
+    const reuse = `${site} reuses ${count} partitions in ${path}`;
+    if (isReused && this.#revision === undefined)
+      this.#parts.driver.warn(
+        "RESULTS_REUSED",
+        `${reuse} from an earlier run. Files and services that your functions read are not compared. To compute the rows again, pass a new revision`,
       );
+    else if (isReused || total !== undefined) this.#log(reuse);
+    else this.#log(`${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`);
   }
 
-  #log(level: "info" | "warn", message: string): void {
-    this.#parts.driver.post({ kind: "log", level, message });
+  #log(message: string): void {
+    this.#parts.driver.post({ kind: "log", level: "info", message });
   }
 }

@@ -7,6 +7,7 @@
  */
 
 import type { RDD } from "volley";
+import { withOwnRows } from "volley/extend";
 import { wrongSize } from "../data/columns.js";
 import type { SparseVector } from "../data/vector.js";
 import { createRandom } from "../math/random.js";
@@ -59,7 +60,7 @@ export function similarityJoin(a: RDD<unknown>, b: RDD<unknown>, settings: JoinS
   const sizes = entries.map(countEntry).reduceByKey(addSizes).filter(withArgs(hasPairs, join));
   const bucketsById = lookUp(NAME, sizes, entries).flatMap(toMembership).reduceByKey(mergeBuckets);
   const members = applyKernel(NAME, lookUp(NAME, bucketsById, ofSides(identifyRows)), sendToCells, join);
-  return members.groupByKey().flatMap(withArgs(compareCell, join));
+  return withOwnRows(members.groupByKey().flatMap(withArgs(compareCell, join)));
 }
 
 /** A user who sets `bandSize` has chosen the recall. Vectors of size 1 are the worst case of random projections. */
@@ -69,7 +70,7 @@ function warnOfLowRecall(rows: RDD<unknown>, settings: JoinSettings): void {
   if (bandSize !== undefined || recall >= MIN_RECALL) return;
   const problem = `it may find only ${Math.round(100 * recall)}% of the pairs near the threshold ${threshold}`;
   const options = bucketLength === undefined ? "numHashTables" : "bucketLength or numHashTables";
-  warn(rows, NAME, `${problem}; lower the threshold, or raise ${options}`);
+  warn(rows, "LOW_RECALL", NAME, `${problem}; lower the threshold, or raise ${options}`);
 }
 
 /** The lowest bit is the side. Different vectors may share an id, which only adds candidates. */

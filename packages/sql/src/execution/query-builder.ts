@@ -1,7 +1,14 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import { type CallSite, type InputListing, postEvent, separatorHint, withCallSite } from "volley/extend";
+import {
+  type CallSite,
+  type InputListing,
+  postEvent,
+  separatorHint,
+  type WarningCode,
+  withCallSite,
+} from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
 import { containsKind, TypeInference, type ValueType } from "volley/schema";
 import { boundPlan, constantsOf } from "../analysis/bound-plan.js";
@@ -194,6 +201,7 @@ export class QueryBuilder {
       isUnordered: async (id) => (await this.#tables.get(id)?.isUnordered?.()) === true,
       onUnstableDraws: () =>
         this.warn(
+          "SQL_UNSTABLE_DRAWS",
           "rand and randn with a seed may give a row another value in each action, because their SELECT also has a join, " +
             "a grouping, a window or a subquery. Call them in a withColumn or a SELECT of their own.",
         ),
@@ -280,10 +288,10 @@ export class QueryBuilder {
   }
 
   /** Logs a warning, once for this query. */
-  warn(message: string): void {
+  warn(code: WarningCode, message: string): void {
     if (this.#warnings.has(message)) return;
     this.#warnings.add(message);
-    postEvent(this.action.context, { kind: "log", level: "warn", message });
+    postEvent(this.action.context, { kind: "warning", code, message });
   }
 
   /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
@@ -461,7 +469,7 @@ export class QueryBuilder {
   async #expand(sql: string): Promise<string> {
     const { analyzer } = this.action;
     const written = await withSparkExpressions(sql, analyzer, this.#sparkExpressions);
-    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn(message));
+    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn("SQL_FUNCTION_CALLS", message));
     const typed = (await this.#declareFunctions()).reduce(withCastArguments, checked);
     // The calls get their numbers once the steps have been put together.
     const positioned = replaceCalls(typed, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(0)`);
@@ -544,7 +552,7 @@ export class QueryBuilder {
     return optimize(this.action.analyzer, {
       ...query,
       positionFunction: ROW_POSITIONS.macro,
-      warn: (message) => this.warn(message),
+      warn: (message) => this.warn("SQL_FUNCTION_CALLS", message),
     });
   }
 

@@ -1,7 +1,7 @@
 /** Tells outages from permanent failures of Kafka requests, and retries the former. */
 
 import { VolleyError } from "volley";
-import { retryOutages } from "volley/extend";
+import { retryOutages, type Warn } from "volley/extend";
 import type { Cluster } from "./connection-options.js";
 
 /**
@@ -61,7 +61,7 @@ export function kafkaFailure({ servers }: Cluster, action: string, cause: unknow
 
 export interface RetryContext {
   readonly signal?: AbortSignal | undefined;
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
 }
 
 /** Repeats `attempt` after transient errors, until the cluster's `retryTimeout` has passed since the first. */
@@ -72,7 +72,7 @@ export async function retrying<T>(
   attempt: () => Promise<T>,
 ): Promise<T> {
   const onLongOutage = (error: unknown) =>
-    warn?.(`is retrying, because it ${kafkaFailure(cluster, action, error).message}`);
+    warn?.("RETRYING", `is retrying, because it ${kafkaFailure(cluster, action, error).message}`);
   try {
     return await retryOutages(attempt, {
       timeoutMs: cluster.retryTimeoutMs,
@@ -84,5 +84,25 @@ export async function retrying<T>(
     signal?.throwIfAborted();
     const advice = isTransient(error) ? `. It retried for ${cluster.retryTimeoutMs} ms (retryTimeout)` : "";
     throw kafkaFailure(cluster, action, error, advice);
+  }
+}
+
+/** A task waits about as long as the election of a leader takes. It must not keep its slot from other queries for longer. */
+const TASK_PATIENCE_MS = 3_000;
+
+/** Like `retrying`, but leaves a longer outage to the driver, with KAFKA_UNAVAILABLE. */
+export async function retryingInTask<T>(
+  cluster: Cluster,
+  action: string,
+  signal: AbortSignal,
+  attempt: () => Promise<T>,
+): Promise<T> {
+  try {
+    const timeoutMs = Math.min(cluster.retryTimeoutMs, TASK_PATIENCE_MS);
+    return await retryOutages(attempt, { timeoutMs, isOutage: isTransient, signal });
+  } catch (cause) {
+    signal.throwIfAborted();
+    const failure = kafkaFailure(cluster, action, cause);
+    throw isTransient(cause) ? new VolleyError("KAFKA_UNAVAILABLE", failure.message, { cause }) : failure;
   }
 }

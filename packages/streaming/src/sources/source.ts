@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
-import type { RddLike, StorageDirectory } from "volley/extend";
+import type { RddLike, StorageDirectory, Warn } from "volley/extend";
 import type { CheckedRecords } from "volley/formats";
 import type { Offset } from "../core/log-records.js";
 
@@ -36,7 +36,7 @@ export interface ReaderContext {
   readonly signal: AbortSignal;
   /** Tells an idle query that there may be new rows. */
   readonly wake: () => void;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 export interface SourceLog {
@@ -78,6 +78,11 @@ export interface SourceReader<T> {
   readWithBadRecords?(start: Offset, end: Offset): Promise<CheckedRecords>;
   /** Whether the input of the last read has been changed since, so that another read would return other rows. */
   hasChanged?(): Promise<boolean>;
+  /**
+   * Called after a task has met an outage, which has lasted `outageMs` so far. Resolves when the source answers again, and
+   * rejects when its time for retries is over.
+   */
+  awaitRecovery?(failure: Error, outageMs: number): Promise<void>;
   /** Called before the sinks get the last read. It logs the input that was read, if that differs from the planned one. */
   logRead?(end: Offset, wasOffered: boolean): Promise<ChangedInput | undefined>;
   /** With `hasOrderedPartitions`, the name of each partition of the RDD that `read` returns. */

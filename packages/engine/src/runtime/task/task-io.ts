@@ -11,6 +11,7 @@ import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
 import type { Findings } from "../../lib/task-warnings.js";
+import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { CallSession, CountInput } from "../calls/call-host.js";
@@ -147,6 +148,8 @@ export interface TaskMetrics {
   cacheHits: number;
   cacheMisses: number;
   resultBytes: number;
+  /** The estimated time for copying the values that joins and similar operators repeat. */
+  copyMs?: number;
   /** The rows of asynchronous operators whose calls succeeded, whose calls failed, and that had a stored result. */
   rowsDone?: number;
   rowsFailed?: number;
@@ -178,6 +181,8 @@ export interface TaskIo {
   readonly spills: SpillHistory;
   readonly metrics: TaskMetrics;
   readonly cancellation?: TaskCancellation;
+  /** Reads a monotonic clock, in milliseconds. */
+  readonly now: () => number;
   /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
   readonly inputFile?: string | undefined;
   /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
@@ -187,7 +192,7 @@ export interface TaskIo {
   /** Set by a task that has left its thread in a state that later tasks must not see. */
   needsNewThread?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
-  warnings?: Set<string> | undefined;
+  warnings?: Map<string, WarningCode> | undefined;
   /** What was passed to `warnIfTasksAgree`. */
   findings?: Findings | undefined;
   keyTypes?: KeyType[] | undefined;
