@@ -130,7 +130,6 @@ export const SCALARS: Expression[] = [
   ["iso > d", (c) => c.iso.gt(c.d)],
   ["iso <= date '2024-03-09'"],
   ["iso >= t", (c) => c.iso.ge(c.t)],
-  ["iso < cast(wall as timestamp_ntz)", (c) => c.iso.lt(c.wall.cast("timestamp_ntz"))],
   ["iso > timestamp '2024-03-10T03:00:00Z'", (c) => c.iso.gt(new Date("2024-03-10T03:00:00Z"))],
   ["iso = timestamp '2024-03-10T04:00:00Z'", (c) => c.iso.eq(new Date("2024-03-10T04:00:00Z"))],
   ["wall between d and date '2024-07-01'"],
@@ -492,10 +491,6 @@ export const QUERIES: readonly (readonly [text: string, typed?: (t: F.DataFrame)
   ["select cast(x as int), t.p.u from t where year(d) = 2024 order by id"],
   [
     "with u(n) as (select id from range(1, 4)) select n, (select max(i) from t) top from u where exists (select 1 from t where i = n) union all select 0, 0 order by n",
-  ],
-  [
-    "select id, name, v from (select id, i, x from t) unpivot include nulls (v for name in (i, x)) order by id, name",
-    (t) => t.select("id", "i", "x").unpivot("id", null, "name", "v").orderBy("id", "name"),
   ],
   ["select k, b, sum(i) n, grouping(b) g from t group by k, b grouping sets ((k, b), (k)) order by k, b, g"],
   [

@@ -90,10 +90,23 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(warnings).toEqual([]);
     const orZero = distribute === "auto" ? (tip: Amount) => tip ?? 0 : (tip: Amount) => tip || 0;
     for (let use = 0; use < 2; use++) rows.agg((c) => ({ v: F.avg(orZero(c.tip)) }));
-    expect(warnings).toEqual([expect.stringContaining("coalesce(column, value)")]);
+    await expect.poll(() => warnings).toEqual([expect.stringContaining("coalesce(column, value)")]);
+  });
+
+  it("orders text against a time without a zone, unless it has an offset", async () => {
+    const isLater = (text: string) =>
+      valuesOf(session.sparkSql`select s > timestamp_ntz '2024-03-01 09:00:00' v from (select ${text} s)`);
+    expect(await isLater("2024-03-01T10:00:00")).toEqual([true]);
+    await expect(isLater("2024-03-01T10:00:00+02:00")).rejects.toThrow("Cast both sides to timestamp");
+  });
+
+  it("unpivots all other columns to their common type", async () => {
+    const wide = session.sparkSql("select 'a' k, 1 n, 2.5D x, null y");
+    expect(await valuesOf(wide.unpivot("k", null, "name", "v"))).toEqual([1, 2.5, null]);
   });
 
   it("refuses the other tests of a column", () => {
+    expect(() => rows.withColumn("v", () => F.col("tip") ?? 0)).toThrow("coalesce");
     expect(() => rows.where((c) => c.price.lt(0) || c.price.gt(9))).toThrow("a.or(b)");
     expect(() => rows.withColumn("v", (c) => (c.tip === null ? c.price : c.tip))).toThrow("a.isNull()");
     expect(() => rows.withColumn("v", (c) => (c.tip ? c.tip : c.price))).toThrow("when(a, x)");

@@ -21,6 +21,8 @@ const REFUSED: readonly RegExp[] = [
   /^format_string\('%s', d\)/,
   // Steps of days between instants outside UTC, and steps of hours between dates
   /^sequence\((t.*(month|days)|d.*hours)'?\)$/,
+  // Spark casts NaN and the infinities to a null decimal.
+  /^decimal\(x\)/,
   // An empty match follows another match.
   /^regexp_replace\(\w+, '\(\.\*\)'/,
 ];

@@ -62,7 +62,7 @@ it.each([
   ["select * from read_csv('x')", "the function read_csv"],
   ["select split(s, ',', 2, 3)", "split with 4 operands"],
   ["select split(s, t)", "not a constant string"],
-  ["select substring(s from 2)", "FROM"],
+  ["select upper(s from 2)", "FROM"],
   ["select 2 ^ 3", "the operator ^"],
   ["select 1.7::int", "the operator ::"],
   ["select exists(xs, x -> x > 1)", "a lambda"],

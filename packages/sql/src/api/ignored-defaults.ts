@@ -143,6 +143,8 @@ function heldBy(node: AnyNode, variables: Variables): Holds | undefined {
     if (isColumn(receiver)) return callee.optional ? receiver : "column";
   }
   const name = callee.type === "MemberExpression" ? callee.property : callee;
+  // Without a namespace, `col` may be the user's own function, so it causes only a warning.
+  if (name.type === "Identifier" && name.name === "col") return name === callee ? "argument" : "column";
   const isFunction = name.type === "Identifier" && FUNCTION_NAMES.has(name.name.toLowerCase());
   return isFunction && node.arguments.some((argument) => isColumn(heldBy(argument, variables))) ? "column" : undefined;
 }

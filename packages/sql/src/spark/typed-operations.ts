@@ -4,6 +4,7 @@
  */
 
 import { VolleyError } from "volley";
+import { IS_UTC } from "../base/sql-text.js";
 import { anyScalar, isRoundedToFloat } from "../types/changed-values.js";
 import {
   childType,
@@ -20,7 +21,7 @@ import {
   type SqlType,
   scalarType,
 } from "../types/sql-type.js";
-import { asDate, textAsNumber } from "./casts.js";
+import { asDate, hasZone, textAsNumber } from "./casts.js";
 import { FUNCTION_OPERATIONS } from "./function-operations.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
@@ -48,7 +49,7 @@ import {
 } from "./operands.js";
 import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
 import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "./repeated-hour.js";
-import { eachItem } from "./templates.js";
+import { eachItem, failure, once } from "./templates.js";
 import { scalarText } from "./value-text.js";
 
 const DOUBLE = scalarType("DOUBLE");
@@ -221,13 +222,23 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
 /** Constant text needs no conversion, because DuckDB gives it the type of the other operands. */
 const isComputedText = ({ type, hasFixedOffset }: Operand) => type.id === "VARCHAR" && hasFixedOffset === undefined;
 
+/** Spark drops the offset of text next to a `timestamp_ntz`, and applies it next to an inferred column. Both are a TIMESTAMP here. */
+function withoutOffset(operand: Operand): Operand {
+  if (!isComputedText(operand)) return operand;
+  const problem = "has a zone, and is compared with a time that has none. Cast both sides to timestamp";
+  const checked = (text: string) => `CASE WHEN ${hasZone(text)} AND NOT (${IS_UTC} AND ends_with(${text}, 'Z'))
+    THEN ${failure(text, problem, "VARCHAR")} ELSE ${text} END`;
+  return { ...operand, sql: once([operand.sql], checked) };
+}
+
 /** Converts text that is compared with a date or a time. With `isOrdered`, DuckDB would refuse to compare them. */
 function comparable(operands: readonly Operand[], isOrdered: boolean): string[] {
   if (!operands.some(isComputedText) || has(operands, INSTANT.id)) return ofCommonType(operands);
   const times = operands.filter(({ type }) => type.id === "TIMESTAMP");
   // A parameter is a Date, which is an instant.
-  if (times.some(({ isParameter }) => isParameter || isOrdered)) return operands.map(amongInstants);
-  if (times.length > 0 || !has(operands, "DATE") || !isOrdered) return ofCommonType(operands);
+  if (times.some(({ isParameter }) => isParameter)) return operands.map(amongInstants);
+  if (times.length > 0 && isOrdered) return operands.map(withoutOffset).map(amongInstants);
+  if (!has(operands, "DATE") || !isOrdered) return ofCommonType(operands);
   return operands.map((operand) => (isComputedText(operand) ? asDate(operand.sql) : operand.sql));
 }
 
