@@ -95,7 +95,9 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
 
   it("orders text against a time without a zone, unless it has an offset", async () => {
     const isLater = (text: string) =>
-      valuesOf(session.sparkSql`select s > timestamp_ntz '2024-03-01 09:00:00' v from (select ${text} s)`);
+      valuesOf(
+        session.sparkSql<{ v: boolean }>`select s > timestamp_ntz '2024-03-01 09:00:00' v from (select ${text} s)`,
+      );
     expect(await isLater("2024-03-01T10:00:00")).toEqual([true]);
     await expect(isLater("2024-03-01T10:00:00+02:00")).rejects.toThrow("Cast both sides to timestamp");
   });

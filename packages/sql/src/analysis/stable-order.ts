@@ -8,6 +8,7 @@ import { TABLE_FUNCTION } from "../logical/builder.js";
 import {
   type ExpressionTree,
   findAll,
+  groupsByAll,
   integerConstant,
   isExpression,
   isSelect,
@@ -19,7 +20,6 @@ import {
   type SelectTree,
   type TableTree,
 } from "../logical/syntax-tree.js";
-import { groupsByAll } from "../spark/clauses.js";
 import type { Analyzer } from "./analyzer.js";
 
 export interface OrderContext {

@@ -1,8 +1,7 @@
 /** Spark takes maps with the same entries for one key. DuckDB does so only if the entries have the same order. */
 
 import { VolleyError } from "volley";
-import { integerConstant, isSelect, type QueryTree, type SelectTree } from "../logical/syntax-tree.js";
-import { groupsByAll } from "../spark/clauses.js";
+import { groupsByAll, integerConstant, isSelect, type QueryTree, type SelectTree } from "../logical/syntax-tree.js";
 import { containsMap } from "../spark/ordering.js";
 import type { Field } from "../types/sql-type.js";
 import { type DescribePart, queriesIn, unknownTypes } from "./query-parts.js";

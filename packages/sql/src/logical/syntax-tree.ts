@@ -114,6 +114,8 @@ export function isSelect(node: object): node is SelectTree {
   return "select_list" in node;
 }
 
+export const groupsByAll = (select: SelectTree) => select.aggregate_handling === "FORCE_AGGREGATES";
+
 export function isTable(node: object): node is TableTree {
   return "sample" in node && "alias" in node && !("class" in node);
 }

@@ -4,6 +4,7 @@ import {
   columnReference,
   type ExpressionTree,
   findAll,
+  groupsByAll,
   integerConstant,
   isExpression,
   isSelect,
@@ -61,7 +62,6 @@ export async function withSparkClauses(tree: QueryTree, context: ClauseContext):
 const lower = (name: string) => name.toLowerCase();
 export const isJoin = (table: TableTree): table is JoinTree => table.type === "JOIN";
 export const matchesByName = (join: JoinTree) => join.ref_type === "NATURAL" || (join.using_columns?.length ?? 0) > 0;
-export const groupsByAll = (select: SelectTree) => select.aggregate_handling === "FORCE_AGGREGATES";
 const isWholeStar = (item: ExpressionTree) => item.class === "STAR" && !item.relation_name;
 
 interface ValuesList {
