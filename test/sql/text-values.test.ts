@@ -144,17 +144,17 @@ it("reads a JSON number into a declared type exactly", async () => {
 });
 
 it.each([
-  ["timestamp", "2026-01-05 10:30:00Z", "2026-01-05 10:30+02", {}],
-  ["timestamp", "2026-01-05 10:30:00.123000000+00:00", "2026-01-05 10:30:00 Europe/Oslo", {}],
-  ["timestamp_ms", "2026-01-05 10:30:00.123", "2026-01-05 10:30:00.1234", {}],
-  ["bigint", "007", "9007199254740993.5e0", {}],
-  ["date", "01/02/0001", "01/02/24", { dateFormat: "%m/%d/%Y" }],
-  ["blob", "AP8=", "\\xFF!", {}],
-])("a declared %s takes %s, but not %s", async (v, good, bad, options) => {
+  ["timestamp", "2026-01-05 10:30:00Z", "2026-01-05 10:30+02", {}, "TIMESTAMP WITH TIME ZONE"],
+  ["timestamp", "2026-01-05 10:30:00.123000000+00:00", "2026-01-05 10:30:00 Europe/Oslo", {}, "VARCHAR"],
+  ["timestamp_ms", "2026-01-05 10:30:00.123", "2026-01-05 10:30:00.1234", {}, "TIMESTAMP"],
+  ["bigint", "007", "9007199254740993.5e0", {}, "DECIMAL(38,18)"],
+  ["date", "01/02/0001", "01/02/24", { dateFormat: "%m/%d/%Y" }, "VARCHAR"],
+  ["blob", "AP8=", "\\xFF!", {}, "VARCHAR"],
+])("a declared %s takes %s, but not %s", async (v, good, bad, options, advised) => {
   const path = fileWith("declared.csv", `note,v\n"two\nlines",${good}\nx,${bad}\n`);
   const { message } = await errorOf(session.read.csv(path, { ...options, schema: { note: "varchar", v } }).collect());
   expect(message).toContain(`declared.csv, line 4: column "v" has the value "${bad}"`);
-  expect(message).toContain('{ "note": "VARCHAR", "v": "VARCHAR" }');
+  expect(message).toContain(`{ "note": "VARCHAR", "v": "${advised}" }`);
 });
 
 it.each([

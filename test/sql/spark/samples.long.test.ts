@@ -21,6 +21,8 @@ const REFUSED: readonly RegExp[] = [
   /^format_string\('%s', d\)/,
   // Steps of days between instants outside UTC, and steps of hours between dates
   /^sequence\((t.*(month|days)|d.*hours)'?\)$/,
+  // Spark casts NaN and the infinities to a null decimal.
+  /^decimal\(x\)/,
   // An empty match follows another match.
   /^regexp_replace\(\w+, '\(\.\*\)'/,
 ];
@@ -80,6 +82,8 @@ function typedCall({ name, operands, shape }: SampleCall): Case["typed"] {
       if (text in schema) return c[text];
       return text.startsWith("'") ? text.slice(1, -1) : Number(text);
     });
+    // PySpark takes the characters after the text.
+    if (name.endsWith("trim")) values.reverse();
     const call = (typed as (...operands: unknown[]) => F.Column)(...values);
     if (shape !== "window") return call;
     return call.over(

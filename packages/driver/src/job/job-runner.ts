@@ -17,6 +17,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
+import { areQuick, recomputedFunctions } from "@volley/engine/plan/keeping-rules.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
@@ -175,6 +176,22 @@ export class JobRunner {
       prepared: async (node) => {
         await metadata.prepareAll(node, toolsFor);
         return metadata.numPartitions(node);
+      },
+      precompute: async (partitions) => {
+        const [node] = prepared.inputs;
+        if (
+          node === undefined ||
+          areQuick(
+            recomputedFunctions(node, () => false),
+            call.capture,
+          )
+        )
+          return;
+        const sink = { ...count(), isUncounted: true };
+        const keeping = stored.keepInputOf(prepared, { keepsAll: true });
+        call.keepings.push(keeping);
+        const request = { node, sink, partitions, purpose: "computing the rows", site, options };
+        await keeping.fill(() => this.#runExtraJob(prepared, request, call), sink);
       },
       run: (node, sink, partitions, purpose) => {
         // A library names the RDDs that it creates for such a job by what they do.

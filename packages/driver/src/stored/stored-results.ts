@@ -192,11 +192,12 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
     return this.apply(result, this.#storesMoreThanCache(node) ? "uncached" : "unpersisted");
   }
 
-  keepInputOf(consumer: RddNode): RowKeeping {
+  keepInputOf(consumer: RddNode, { keepsAll = false } = {}): RowKeeping {
     const kept: KeptRows = {
       rddId: this.#keptIds++,
       randomStream: operatorOf(consumer).countsInput === true ? undefined : consumer.id,
-      isObserved: consumer.kind !== KEPT_CALLS_KIND && consumer.kind !== "partitionBy",
+      keepsAll,
+      isObserved: !keepsAll && consumer.kind !== KEPT_CALLS_KIND && consumer.kind !== "partitionBy",
       state: "released",
     };
     return {

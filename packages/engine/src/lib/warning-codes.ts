@@ -39,6 +39,7 @@ export const WARNINGS = {
   PARTITIONS_KEPT: { kind: "answer", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
   TABLE_METADATA_DAMAGED: { kind: "answer", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
   SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice, or for other rows. Make its result a column first." },
+  SQL_UNSTABLE_DRAWS: { kind: "answer", doc: "Seeded draws follow a join or a grouping in one SELECT, and may differ between actions. Draw in a SELECT of its own." },
   DEFAULT_IGNORED: { kind: "answer", doc: "A default for missing values has no effect on a column. Use `coalesce`, or fill the column by its name." },
   COMPARED_AS_TEXT: { kind: "answer", doc: "A column of a query has values of several types, which all become text. Cast one of them." },
   METRIC_UNDEFINED: { kind: "answer", doc: "A metric lacks the rows of one class. In `crossValidator`, set `stratifyCol`." },

@@ -14,6 +14,8 @@ export interface KeptRows {
   readonly randomStream: number | undefined;
   /** Whether the user's code receives the rows, and so could tell some of them from their copies. */
   readonly isObserved: boolean;
+  /** Set if the extra job has no other purpose, so that even cheap rows are kept. */
+  readonly keepsAll: boolean;
   state: "filling" | "filled" | "released";
 }
 

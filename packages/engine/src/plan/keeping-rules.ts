@@ -14,7 +14,7 @@ export interface PlannedKeeping {
   readonly rows: KeptRows;
   readonly isFilling: boolean;
   /** Asynchronous calls may cost money, so their results are kept however quick they are. */
-  readonly hasCalls: boolean;
+  readonly keepsAll: boolean;
 }
 
 /** Returns the nodes whose functions run each time that `last` is evaluated. */
@@ -25,19 +25,25 @@ export function recomputedFunctions(last: RddNode, isStored: (node: RddNode) => 
   return stage.filter((node) => !isSource(node) && (hasFunction(node) || node.kind === "pipe"));
 }
 
+/** Whether none of these nodes can take long for a row. */
+export function areQuick(nodes: readonly RddNode[], scope: BindingScope): boolean {
+  const isQuick = (node: RddNode, binding: number) => {
+    const info = scope.find(node, binding)?.info;
+    return info !== undefined && takesConstantTime(info);
+  };
+  return nodes.every(
+    (node) => operatorOf(node).shape === "row" && bindingsOf(node).every((_, at) => isQuick(node, at)),
+  );
+}
+
 export function planKeeping(
   rows: KeptRows,
   input: RddNode,
   scope: BindingScope,
   isStored: (node: RddNode) => boolean,
 ): PlannedKeeping | undefined {
-  const isQuick = (node: RddNode) =>
-    operatorOf(node).shape === "row" &&
-    bindingsOf(node).every((_, index) => {
-      const info = scope.find(node, index)?.info;
-      return info !== undefined && takesConstantTime(info);
-    });
   const nodes = recomputedFunctions(input, isStored);
-  if (nodes.every(isQuick) || (rows.isObserved && offerableRowsOf(input, isStored) !== "any")) return undefined;
-  return { rows, isFilling: rows.state === "filling", hasCalls: nodes.some(({ kind }) => ASYNC_KINDS.has(kind)) };
+  if (areQuick(nodes, scope) || (rows.isObserved && offerableRowsOf(input, isStored) !== "any")) return undefined;
+  const keepsAll = rows.keepsAll || nodes.some(({ kind }) => ASYNC_KINDS.has(kind));
+  return { rows, isFilling: rows.state === "filling", keepsAll };
 }

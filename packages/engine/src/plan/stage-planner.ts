@@ -514,7 +514,7 @@ function withCurrentCheckpoints(metadata: PlanMetadata, nodes: readonly RddNode[
 
 /** An extra job reads costly rows to their end, so they may be stolen even if its sink stops early. */
 function keptInput(
-  { rows, isFilling, hasCalls }: PlannedKeeping,
+  { rows, isFilling, keepsAll }: PlannedKeeping,
   request: PipelineRequest,
   enter: (request: PipelineRequest) => number,
 ): TaskInput & { readonly kind: "cached" } {
@@ -525,7 +525,7 @@ function keptInput(
     block: { kind: "rdd", rddId, partition: request.partition },
     level: StorageLevel.MEMORY_AND_DISK.name,
     compute: enter({ ...request, reader: isFilling || request.reader !== undefined ? ownReader : undefined }),
-    kept: { state, randomStream, isObserved, hasCalls },
+    kept: { state, randomStream, isObserved, keepsAll },
   };
 }
 

@@ -150,7 +150,7 @@ export const TaskInputSchema = z.discriminatedUnion("kind", [
         state: z.enum(["filling", "filled", "released"]),
         randomStream: count.optional(),
         isObserved: z.boolean(),
-        hasCalls: z.boolean(),
+        keepsAll: z.boolean(),
       })
       .optional(),
   }),

@@ -36,7 +36,7 @@ export interface SqlOptions {
    * reads, and covers at most 1 GiB of the files.
    */
   readonly maxPartitionBytes?: number | undefined;
-  /** The number of partitions after a shuffle. By default it depends on the size, and is at least the number of slots. */
+  /** The number of partitions after a shuffle. By default there is one for each 4 MiB until the slots are filled. */
   readonly shufflePartitions?: number | undefined;
   /**
    * A side of a join is broadcast if its measured size is at most this many bytes. With -1, a side is broadcast only if

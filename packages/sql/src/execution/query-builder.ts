@@ -17,6 +17,7 @@ import { checkQuery } from "../analysis/check-query.js";
 import { restoreTypes, withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
+import { isUnordered, type OrderContext, withStableOrder } from "../analysis/stable-order.js";
 import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
@@ -26,7 +27,6 @@ import type { Action, RegisteredFunction, Table, TableScan, WholeTable } from ".
 import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
 import { ROW_POSITION, replaceCalls } from "../spark/placeholders.js";
-import { specialize } from "../spark/specialize.js";
 import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -38,6 +38,7 @@ import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { checkRepeatedLists } from "./repeated-lists.js";
 import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
 import type { CompiledQuery } from "./stage-runner.js";
+import { StepResolver } from "./step-resolver.js";
 import { FunctionDefinition, withCastArguments } from "./user-function.js";
 import { variesBetweenRuns } from "./varying-queries.js";
 
@@ -126,12 +127,21 @@ export class QueryBuilder {
   readonly #shared = new Map<string, string>();
   readonly #scans = new Map<string, TableScan>();
 
+  readonly #steps: StepResolver;
   readonly #store: (query: Resolved) => Promise<Table>;
 
   /** `store` runs a query of this builder, and returns a table of its result. */
   constructor(action: Action, store: (query: Resolved) => Promise<Table>) {
     this.action = action;
     this.#store = store;
+    this.#steps = new StepResolver({
+      action,
+      expand: (sql) => this.#expand(sql),
+      withShared: (sql) => this.withShared(sql),
+      parametersIn: (sql) => this.#usedIn(sql),
+      columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
+      bind: (sql) => this.#bind(sql),
+    });
   }
 
   /** Returns the query of a DataFrame. Calls must not overlap. `useCache` is false to compute the rows to cache. */
@@ -148,6 +158,7 @@ export class QueryBuilder {
       let resolved = table === undefined ? await node.build(this) : await this.table(table);
       if (this.#reused.nodes.has(node)) resolved = await this.#share(resolved, this.#reused.plannedApart.has(node));
       this.#resolved.set(node, resolved);
+      this.#steps.addInput(resolved.sql);
       node.names = resolved.names;
       return resolved;
     } catch (error) {
@@ -161,17 +172,40 @@ export class QueryBuilder {
   async #share(query: Resolved, isPlannedApart: boolean): Promise<Resolved> {
     await this.describe(query.sql);
     if (!(await this.mayVary(query.sql))) return query;
-    if (isPlannedApart && !this.action.isDryRun)
-      return { ...query, sql: (await this.table(await this.#store(query))).sql };
+    if (isPlannedApart && !this.action.isDryRun) {
+      const stored = { ...(await this.#store(query)), isUnordered: () => this.isUnordered(query.sql) };
+      return { ...query, sql: (await this.table(stored)).sql };
+    }
     const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
     this.#shared.set(name, query.sql);
-    return { ...query, sql: `SELECT * FROM ${name}` };
+    const reader = `SELECT * FROM ${name}`;
+    this.#steps.addShared(reader, query.sql);
+    return { ...query, sql: reader };
   }
 
   /** Whether a query may have other rows when it runs again. */
   async mayVary(sql: string): Promise<boolean> {
     const readsVarying = [...this.#tables].some(([id, table]) => table.mayVary && sql.includes(tableQuery(id, table)));
     return readsVarying || mayVary(sql, this.action.analyzer);
+  }
+
+  /** Whether the rows of a query may come in another order when it runs again. */
+  isUnordered(sql: string): Promise<boolean> {
+    return isUnordered(this.withShared(sql), this.#orderContext());
+  }
+
+  #orderContext(): OrderContext {
+    return {
+      analyzer: this.action.analyzer,
+      positionFunction: ROW_POSITIONS.macro,
+      isUnordered: async (id) => (await this.#tables.get(id)?.isUnordered?.()) === true,
+      onUnstableDraws: () =>
+        this.warn(
+          "SQL_UNSTABLE_DRAWS",
+          "rand and randn with a seed may give a row another value in each action, because their SELECT also has a join, " +
+            "a grouping, a window or a subquery. Call them in a withColumn or a SELECT of their own.",
+        ),
+    };
   }
 
   /** Adds the definitions of the shared queries that a query reads. */
@@ -284,6 +318,7 @@ export class QueryBuilder {
     try {
       let columns = await this.#describe(sql);
       if (await this.#bindInstants(await this.#executable(sql))) {
+        this.#steps.reset();
         this.#executables.clear();
         this.#described.clear();
         columns = await this.#describe(sql);
@@ -422,40 +457,48 @@ export class QueryBuilder {
   async #executable(query: string): Promise<string> {
     const known = this.#executables.get(query);
     if (known !== undefined) return known;
-    const { analyzer } = this.action;
-    const written = await withSparkExpressions(this.withShared(query), analyzer, this.#sparkExpressions);
-    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn("SQL_FUNCTION_CALLS", message));
+    const { macro } = ROW_POSITIONS;
     let sites = 0;
-    const positioned = replaceCalls(checked, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(${sites++})`);
-    const typed = (await this.#declareFunctions()).reduce(withCastArguments, positioned);
-    const sql = await specialize(analyzer, {
-      sql: typed,
-      timeZone: this.action.settings.timeZone,
-      parameters: this.#usedIn(typed),
-      columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
-      bind: (text) => this.#bind(text),
-    });
+    const ordered = await withStableOrder((await this.#steps.resolve(query)).sql, this.#orderContext());
+    const sql = replaceCalls(ordered, macro, () => `${macro}(${sites++})`);
     this.#executables.set(query, sql);
     return sql;
   }
 
-  async #bind(sql: string): Promise<Field[]> {
+  /** Replaces all placeholders but the typed operations. */
+  async #expand(sql: string): Promise<string> {
+    const { analyzer } = this.action;
+    const written = await withSparkExpressions(sql, analyzer, this.#sparkExpressions);
+    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn("SQL_FUNCTION_CALLS", message));
+    const typed = (await this.#declareFunctions()).reduce(withCastArguments, checked);
+    // The calls get their numbers once the steps have been put together.
+    const positioned = replaceCalls(typed, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(0)`);
+    await this.#declareFunctions();
+    return positioned;
+  }
+
+  async #bind(sql: string): Promise<{ columns: Field[]; varies: boolean }> {
     const { analyzer } = this.action;
     const tree = await analyzer.parse(sql);
     checkQuery(tree, { generated: true });
-    this.#variesBetweenRuns ||= variesBetweenRuns(tree, analyzer.functions.volatile);
+    const varies = variesBetweenRuns(tree, analyzer.functions.volatile);
     if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
     const { values, types } = this.#parametersOf(sql);
     return analyzer.withConnection(async (connection) => {
       // The types of a prepared statement are not final until its parameters are bound.
       const result = await connection.run(`SELECT * FROM (${sql}) LIMIT 0`, values, types);
-      return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+      const columns = result
+        .columnNames()
+        .map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+      return { columns, varies };
     });
   }
 
   async #describe(query: string): Promise<Field[]> {
     try {
-      return await this.#bind(await this.#executable(query));
+      const { columns, varies } = await this.#steps.resolve(query);
+      this.#variesBetweenRuns ||= varies;
+      return columns;
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
       // The text of a DataFrame's query is generated, so a position in it would not help.

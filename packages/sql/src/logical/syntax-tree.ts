@@ -114,6 +114,8 @@ export function isSelect(node: object): node is SelectTree {
   return "select_list" in node;
 }
 
+export const groupsByAll = (select: SelectTree) => select.aggregate_handling === "FORCE_AGGREGATES";
+
 export function isTable(node: object): node is TableTree {
   return "sample" in node && "alias" in node && !("class" in node);
 }
@@ -150,6 +152,16 @@ export function findAll<T extends object>(tree: unknown, test: (node: object) =>
   if (typeof tree !== "object" || tree === null) return found;
   if (test(tree)) found.push(tree);
   for (const value of Object.values(tree)) findAll(value, test, found);
+  return found;
+}
+
+/** Returns the expressions of a SELECT, without those of the queries inside it. */
+export function ownExpressions(select: SelectTree): ExpressionTree[] {
+  const found: ExpressionTree[] = [];
+  rewriteChildren(select, (node) => {
+    if (isExpression(node)) found.push(node);
+    return isSelect(node) ? node : undefined;
+  });
   return found;
 }
 

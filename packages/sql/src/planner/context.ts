@@ -35,6 +35,8 @@ export interface PlanContext extends PlannerInput {
   plan(node: LogicalNode): Relation;
 }
 
+/** Each further slot starts a thread and a DuckDB, which fewer bytes do not pay for. */
+const BYTES_PER_SLOT = 4 * 2 ** 20;
 const MAX_BYTES_PER_PARTITION = 64 * 2 ** 20;
 /** Partitions up to this size fit every slot that DuckDB can run in. */
 export const MIN_BYTES_PER_PARTITION = 2 * 2 ** 20;
@@ -54,13 +56,16 @@ export function withinPartitionLimit(bytes: number, { settings }: PlannerInput):
   return Math.min(bytes, settings.maxPartitionBytes ?? bytes);
 }
 
-export function shufflePartitionsFor(bytes: number, { settings }: PlannerInput): number {
+export function shufflePartitionsFor(bytes: number, input: PlannerInput): number {
+  const { settings } = input;
   const byMemory = Math.max(
     MIN_BYTES_PER_PARTITION,
     (settings.slotMemory ?? Number.POSITIVE_INFINITY) / MEMORY_PER_BYTE,
   );
   const bySize = Math.min(Math.ceil(bytes / Math.min(byMemory, MAX_BYTES_PER_PARTITION)), MAX_SHUFFLE_PARTITIONS);
-  return settings.shufflePartitions ?? Math.max(settings.slots, bySize);
+  // A single task would do without the further shuffles that bound its memory.
+  const worthwhile = Math.max(2, Math.ceil(bytes / withinPartitionLimit(BYTES_PER_SLOT, input)));
+  return settings.shufflePartitions ?? Math.max(Math.min(settings.slots, worthwhile), bySize);
 }
 
 /** Whether `bytes` need many more partitions than `count`. A number that the user has chosen is never too small. */

@@ -195,13 +195,18 @@ export function groupBy(relation: Relation, keys: readonly string[], context: Pl
   return shuffleToFit([{ relation, keys }], context)[0]!;
 }
 
+/** Shuffling this much takes about a second. */
+const SMALL_TABLE_BYTES = 64 * 2 ** 20;
+
 /**
- * Brings the rows of each output directory together if a shuffle has spread them, because every task would otherwise write a
- * file to every directory. `positions` are those of the partition columns. A user's `repartition` is kept.
+ * Brings the rows of each output directory together if they are few, or if a shuffle has spread them, because every task would
+ * otherwise write a file to every directory. `positions` are those of the partition columns. A user's `repartition` is kept.
  */
 export function groupForWrite(result: Relation, positions: readonly number[], context: PlannerInput): Relation {
   const keys = positions.flatMap((position) => result.columns[position] ?? []);
-  if (keys.length === 0 || !isSpreadByPlanner(result, context)) return result;
+  const isSmall =
+    result.estimatedBytes <= withinPartitionLimit(SMALL_TABLE_BYTES, context) && !isRepartitioned(result, context);
+  if (keys.length === 0 || !(isSmall || isSpreadByPlanner(result, context))) return result;
   return splitSkewed(groupBy(result, keys, context), context);
 }
 
@@ -217,10 +222,13 @@ export function mergeForWrite(result: Relation, context: PlannerInput): Relation
   return readStage(stage, context, { all: sizeOf(stage, context) <= smallBytes });
 }
 
-function isSpreadByPlanner({ fragments }: Relation, context: PlannerInput): boolean {
-  const inputs = fragments.flatMap((fragment) => fragment.inputs);
-  const isRepartitioned = inputs.some(({ name }) => context.sources.get(name)?.kind === "repartition");
-  return !isRepartitioned && inputs.some((input) => input.kind === "exchange" && !input.all);
+function isSpreadByPlanner(relation: Relation, context: PlannerInput): boolean {
+  const inputs = relation.fragments.flatMap((fragment) => fragment.inputs);
+  return !isRepartitioned(relation, context) && inputs.some((input) => input.kind === "exchange" && !input.all);
+}
+
+function isRepartitioned({ fragments }: Relation, { sources }: PlannerInput): boolean {
+  return fragments.some(({ inputs }) => inputs.some(({ name }) => sources.get(name)?.kind === "repartition"));
 }
 
 /** Delays the stages that are built from a relation until the stages whose sizes chose their plan have finished. */

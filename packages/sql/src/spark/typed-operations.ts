@@ -4,6 +4,7 @@
  */
 
 import { VolleyError } from "volley";
+import { IS_UTC } from "../base/sql-text.js";
 import { anyScalar, isRoundedToFloat } from "../types/changed-values.js";
 import {
   childType,
@@ -20,7 +21,7 @@ import {
   type SqlType,
   scalarType,
 } from "../types/sql-type.js";
-import { textAsNumber } from "./casts.js";
+import { asDate, hasZone, textAsNumber } from "./casts.js";
 import { FUNCTION_OPERATIONS } from "./function-operations.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
 import {
@@ -48,7 +49,7 @@ import {
 } from "./operands.js";
 import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
 import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "./repeated-hour.js";
-import { eachItem } from "./templates.js";
+import { eachItem, failure, once } from "./templates.js";
 import { scalarText } from "./value-text.js";
 
 const DOUBLE = scalarType("DOUBLE");
@@ -218,11 +219,35 @@ function arithmetic(operator: ArithmeticOperator): TypedOperation {
   return { write, resultType: (left, right) => arithmeticType(operator, left, right) };
 }
 
-function comparison(write: (...sql: string[]) => string): TypedOperation {
-  return { write: (...operands) => `(${write(...ofCommonType(operands))})`, isComparison: true };
+/** Constant text needs no conversion, because DuckDB gives it the type of the other operands. */
+const isComputedText = ({ type, hasFixedOffset }: Operand) => type.id === "VARCHAR" && hasFixedOffset === undefined;
+
+/** Spark drops the offset of text next to a `timestamp_ntz`, and applies it next to an inferred column. Both are a TIMESTAMP here. */
+function withoutOffset(operand: Operand): Operand {
+  if (!isComputedText(operand)) return operand;
+  const problem = "has a zone, and is compared with a time that has none. Cast both sides to timestamp";
+  const checked = (text: string) => `CASE WHEN ${hasZone(text)} AND NOT (${IS_UTC} AND ends_with(${text}, 'Z'))
+    THEN ${failure(text, problem, "VARCHAR")} ELSE ${text} END`;
+  return { ...operand, sql: once([operand.sql], checked) };
 }
 
-const infix = (operator: string) => comparison((left, right) => `${left} ${operator} ${right}`);
+/** Converts text that is compared with a date or a time. With `isOrdered`, DuckDB would refuse to compare them. */
+function comparable(operands: readonly Operand[], isOrdered: boolean): string[] {
+  if (!operands.some(isComputedText) || has(operands, INSTANT.id)) return ofCommonType(operands);
+  const times = operands.filter(({ type }) => type.id === "TIMESTAMP");
+  // A parameter is a Date, which is an instant.
+  if (times.some(({ isParameter }) => isParameter)) return operands.map(amongInstants);
+  if (times.length > 0 && isOrdered) return operands.map(withoutOffset).map(amongInstants);
+  if (!has(operands, "DATE") || !isOrdered) return ofCommonType(operands);
+  return operands.map((operand) => (isComputedText(operand) ? asDate(operand.sql) : operand.sql));
+}
+
+function comparison(write: (...sql: string[]) => string, isOrdered = false): TypedOperation {
+  return { write: (...operands) => `(${write(...comparable(operands, isOrdered))})`, isComparison: true };
+}
+
+const infix = (operator: string) =>
+  comparison((left, right) => `${left} ${operator} ${right}`, /^[<>]=?$/.test(operator));
 
 function choice(name: string): TypedOperation {
   return { write: (...operands) => `${name}(${ofCommonType(operands).join(", ")})` };
@@ -359,7 +384,7 @@ export const TYPED_OPERATIONS = {
   "IS DISTINCT FROM": infix("IS DISTINCT FROM"),
   "IS NOT DISTINCT FROM": infix("IS NOT DISTINCT FROM"),
   IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
-  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`)),
+  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`, true)),
   CASE: { write: caseOf },
   array: choice("list_value"),
   coalesce: choice("coalesce"),
@@ -386,7 +411,7 @@ export const TYPED_OPERATIONS = {
 
   ...FUNCTION_OPERATIONS,
   element: { write: element },
-  field: { write: field, mayNotBind: true },
+  field: { write: field, needsType: "after a failure" },
 } satisfies Record<string, TypedOperation>;
 
 export type OperationName = keyof typeof TYPED_OPERATIONS;

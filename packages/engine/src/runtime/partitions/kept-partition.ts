@@ -162,7 +162,7 @@ export class KeptPartition {
 
   get #isCostly(): boolean {
     return (
-      this.#kept.hasCalls || this.#workMs >= Math.max(ROW_MS_MIN * this.#rows, WORK_PER_ENCODING * this.#encodingMs)
+      this.#kept.keepsAll || this.#workMs >= Math.max(ROW_MS_MIN * this.#rows, WORK_PER_ENCODING * this.#encodingMs)
     );
   }
 

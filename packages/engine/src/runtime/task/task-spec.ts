@@ -122,5 +122,5 @@ export interface KeptInput {
   readonly state: "filling" | "filled" | "released";
   readonly randomStream?: number | undefined;
   readonly isObserved: boolean;
-  readonly hasCalls: boolean;
+  readonly keepsAll: boolean;
 }
