@@ -8,7 +8,9 @@ import { EventLog } from "./event-log.js";
 import { EventLogFile, type Rotation } from "./event-log-file.js";
 import { JobLog, type JobLogOptions } from "./job-log.js";
 import { ListenerBus } from "./listener-bus.js";
+import { ProgressLine } from "./progress-line.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
+import { statusLine } from "./status-line.js";
 import { StatusTracker } from "./status-tracker.js";
 import { StreamingQueries } from "./streaming-queries.js";
 import { Warnings, type WarningsOption } from "./warnings.js";
@@ -91,7 +93,7 @@ export class Observers {
       if (event.kind === "log") this.#print(event.level, event.message, this.#prints("info"), event.code);
       else this.jobLog.add(event);
     });
-    if (options.progress) void this.#startProgress();
+    if (options.progress) this.#startProgress();
   }
 
   #prints(level: LogLevel): boolean {
@@ -132,19 +134,20 @@ export class Observers {
   /** Flushes buffered output. Call this after the last event. */
   async close(): Promise<void> {
     this.#progress?.close();
+    this.#progress = undefined;
     await Promise.all([this.#file?.close(), this.#uploader?.close()]);
   }
 
-  /** Loaded lazily, because most runs have no terminal. */
-  async #startProgress(): Promise<void> {
-    const { ProgressLine } = await import("./progress-line.js");
-    const line = new ProgressLine({
-      write: (text) => writeStderr(text),
-      get columns() {
-        return process.stderr.columns;
+  #startProgress(): void {
+    statusLine.acquire();
+    const line = new ProgressLine(statusLine);
+    const unsubscribe = this.log.subscribe((event) => line.add(event));
+    this.#progress = {
+      close() {
+        unsubscribe();
+        line.close();
+        statusLine.release();
       },
-    });
-    this.log.subscribe((event) => line.add(event));
-    this.#progress = line;
+    };
   }
 }

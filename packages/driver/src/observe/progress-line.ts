@@ -7,6 +7,7 @@
 import type { VolleyEvent } from "./events.js";
 import { formatRows } from "./row-progress.js";
 import { StageProgress } from "./stage-progress.js";
+import { CLEAR } from "./status-line.js";
 
 /** Stages that finish sooner are never shown. */
 const SHOW_AFTER_MS = 500;
@@ -17,7 +18,8 @@ const WIDTH_DEFAULT = 80;
 const ESTIMATE_WIDTH_MIN = 56;
 /** The room for the number of a stage and for its bar. */
 const HEAD_WIDTH_MIN = 18;
-const CLEAR = "\r\x1b[K";
+/** Stages share the line only if each gets this many columns. */
+const SHARED_WIDTH_MIN = 38;
 
 export interface ProgressTerminal {
   write(text: string): unknown;
@@ -52,11 +54,12 @@ export class ProgressLine {
 
   draw(): void {
     const now = this.#now();
+    const columns = (this.#terminal.columns || WIDTH_DEFAULT) - 1;
     const visible = [...this.#stages.values()]
       .filter((stage) => now - stage.startedMs >= SHOW_AFTER_MS)
-      .slice(0, STAGES_SHOWN_MAX);
+      .slice(0, columns < STAGES_SHOWN_MAX * SHARED_WIDTH_MIN ? 1 : STAGES_SHOWN_MAX);
     if (visible.length === 0) return;
-    const width = Math.floor(((this.#terminal.columns || WIDTH_DEFAULT) - 1) / visible.length);
+    const width = Math.floor(columns / visible.length);
     this.#terminal.write(`${CLEAR}${visible.map((stage) => formatStage(stage, width, now)).join("")}`);
     this.#shown = true;
   }
@@ -82,6 +85,7 @@ function formatStage(stage: StageProgress, width: number, now: number): string {
   const tail = `${rows === undefined ? `(${done} + ${Math.max(0, active)}) / ${tasks}${estimate}` : formatRows(rows, width - HEAD_WIDTH_MIN)}]`;
   // Names come from user code, so replace control characters before writing to the terminal.
   const head = `[Stage ${stageId}: ${name.replaceAll(/\p{Cc}/gu, "?").slice(0, Math.max(0, width - tail.length - HEAD_WIDTH_MIN))} `;
+  if (head.length + tail.length >= width) return `[${tail}`.slice(0, width);
   const bar = Math.max(0, width - head.length - tail.length - 1);
   const filled = tasks === 0 ? bar : Math.floor(bar * (rows?.share ?? done / tasks));
   return `${head}${"=".repeat(Math.max(0, filled - 1))}${filled > 0 ? ">" : ""}${" ".repeat(bar - filled)} ${tail}`.slice(

@@ -14,7 +14,8 @@ const FORWARDED_BURST = 256 << 10;
  * would print nothing, buffer everything in memory, and lose it if the slot were terminated.
  */
 export function writeThrough(): void {
-  replaceWrite(process.stdout, 1);
+  // Two pipes to the same terminal would not keep the order of the lines.
+  replaceWrite(process.stdout, process.env["VOLLEY_RELAYED_OUTPUT"] === undefined ? 1 : 2);
   replaceWrite(process.stderr, 2);
 }
 
@@ -41,7 +42,7 @@ function replaceWrite(stream: NodeJS.WriteStream, descriptor: number): void {
       } catch (error) {
         const code = (error as NodeJS.ErrnoException).code;
         // The reader has exited or the terminal was closed. Printing must not fail a task.
-        if (code === "EPIPE" || code === "EIO" || code === "EBADF") return;
+        if (code === "EPIPE" || code === "ECONNRESET" || code === "EIO" || code === "EBADF") return;
         if (code !== "EAGAIN") throw error;
         wait(sleep, 0, 0, RETRY_AFTER_MS);
       }

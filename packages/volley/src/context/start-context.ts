@@ -90,7 +90,9 @@ export async function startContext(given: VolleyOptions, site: CallSite): Promis
 function optionsForDebugging(options: ResolvedOptions): ResolvedOptions {
   const { optimize } = options;
   const disable = [...REWRITING_OPTIMIZATIONS, ...(typeof optimize === "object" ? optimize.disable : [])];
-  return { ...options, debug: true, speculation: false, optimize: optimize !== false && { disable } };
+  // Threads print straight to the terminal, where they would collide with the progress line.
+  const progress = options.progress ?? false;
+  return { ...options, debug: true, speculation: false, progress, optimize: optimize !== false && { disable } };
 }
 
 function defaultParallelism(options: ResolvedOptions, master: Master, slots: number): number {

@@ -7,6 +7,8 @@
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { Socket } from "node:net";
+import { writeStderr } from "@volley/driver/observe/write-stderr.js";
 import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExecutorSize, sharedPools } from "@volley/engine/lib/memory/executor-size.js";
@@ -43,14 +45,26 @@ function allocatorSettings({ slots, memoryMiB }: ExecutorSize): Readonly<Record<
 function startNode(args: readonly string[], size: ExecutorSize, variables: NodeJS.ProcessEnv): ChildProcess {
   const { v8Threads, ioThreads } = sharedPools(size.slots);
   const defaults = { ...allocatorSettings(size), UV_THREADPOOL_SIZE: String(ioThreads) };
+  // On a terminal, output passes through this process, which first clears its progress line.
+  const isRelayed = process.stderr.isTTY === true;
+  const output = isRelayed ? "pipe" : 2;
   try {
-    return spawn(nodeProgram(), [`--v8-pool-size=${v8Threads}`, ...executorNodeFlags(), ...args], {
+    const child = spawn(nodeProgram(), [`--v8-pool-size=${v8Threads}`, ...executorNodeFlags(), ...args], {
       detached: HAS_PROCESS_GROUPS,
       // Anything that user code prints goes to stderr, to keep it out of the script's own output.
-      stdio: ["ignore", 2, 2, "ipc"],
+      stdio: ["ignore", output, output, "ipc"],
       serialization: "json",
-      env: { ...defaults, ...executorEnvironment(process.env), ...variables },
+      env: {
+        ...defaults,
+        ...executorEnvironment(process.env),
+        ...variables,
+        ...(isRelayed && { VOLLEY_RELAYED_OUTPUT: "1" }),
+      },
     });
+    for (const pipe of [child.stdout, child.stderr]) {
+      if (pipe instanceof Socket) pipe.on("data", (bytes) => writeStderr(bytes)).unref();
+    }
+    return child;
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "ERR_ACCESS_DENIED") throw cause;
     throw new VolleyError(
