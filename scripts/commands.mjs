@@ -89,6 +89,7 @@ export const COMMANDS = {
     }),
     ui: withParts({
       pages: command("the cost of the web UI", "run bench/ui.ts"),
+      "time-left": command("the error of the estimated time left", "run bench/time-left.ts"),
       profiler: command("the cost of the option profile", "run bench/profiler.ts"),
     }),
     peers: command("installs the other engines", "node bench/peers/setup.mjs"),
