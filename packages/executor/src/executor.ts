@@ -26,6 +26,7 @@ import { DiskStore } from "./blocks/disk-store.js";
 import { MemoryStore } from "./blocks/memory-store.js";
 import { SeqWindow } from "./core/seq-window.js";
 import { Decommissioner } from "./decommission.js";
+import { inspectTask } from "./inspect/inspect-task.js";
 import { removeMapOutput } from "./io/map-output-file.js";
 import { BlockClient } from "./net/block-client.js";
 import { CacheAccess } from "./net/cache-access.js";
@@ -283,6 +284,10 @@ export class Executor {
       kill: ({ epoch, taskIds, reason }) => {
         this.#checkEpoch(epoch);
         for (const taskId of taskIds) this.#dependencies.pool.kill(taskId, reason);
+      },
+      inspect: async (request) => {
+        this.#checkEpoch(request.epoch);
+        return inspectTask(this.#dependencies.pool, request);
       },
       remove: (request) => this.#remove(request),
       stop: async ({ epoch, decommission, timeoutMs }) => {

@@ -27,6 +27,7 @@ beforeEach(async () => {
       return Promise.resolve({ reply: { executorId: "1", accepted: true }, frames: [] });
     },
     kill: note("kill"),
+    inspect: async () => ({ stacks: [], profiles: [] }),
     remove: () => {
       throw new Error("a defect with a secret path /etc/x");
     },
@@ -101,6 +102,7 @@ describe("request validation", () => {
   const ROUTES = [
     "POST /v1/launch",
     "POST /v1/kill",
+    "POST /v1/inspect",
     "POST /v1/remove",
     "POST /v1/stop",
     "POST /v1/segments",

@@ -18,6 +18,9 @@ import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CONTROL_BYTES_MAX, CRC_HEADER, LAUNCH_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
 import {
+  type InspectReply,
+  type InspectRequest,
+  InspectRequestSchema,
   type KillRequest,
   KillRequestSchema,
   type LaunchReply,
@@ -52,6 +55,7 @@ export interface ExecutorServices {
     frames: readonly Uint8Array[],
   ): Promise<{ readonly reply: LaunchReply; readonly frames: readonly Uint8Array[] }>;
   kill(request: KillRequest): void;
+  inspect(request: InspectRequest): Promise<InspectReply>;
   remove(request: RemoveRequest): void;
   stop(request: StopRequest): Promise<{ readonly reply: StopReply; readonly afterReply: () => void }>;
   block(id: BlockId): BlockLocation | undefined;
@@ -210,6 +214,7 @@ function addControlRoutes(app: FastifyInstance, services: ExecutorServices): voi
     services.kill(parse(KillRequestSchema, request.body as string));
     sendJson(reply, {});
   });
+  app.post("/v1/inspect", json, (request) => services.inspect(parse(InspectRequestSchema, request.body as string)));
   app.post("/v1/remove", json, (request, reply) => {
     services.remove(parse(RemoveRequestSchema, request.body as string));
     sendJson(reply, {});

@@ -1,5 +1,6 @@
 /** Loads the pages' data from the server or, in a report, from the document itself. */
 
+import type { TaskStack } from "@volley/driver/ui/page-data.js";
 import { useEffect, useRef, useState } from "preact/hooks";
 
 export const MODE = document.body.dataset["mode"] as "live" | "history" | "report";
@@ -56,9 +57,18 @@ export function useChanges(): { readonly version: number; readonly isConnected: 
 }
 
 export async function cancelJob(jobId: number): Promise<void> {
+  await post(`jobs/${jobId}/cancel`);
+}
+
+export async function loadStack(taskId: number): Promise<TaskStack> {
+  return (await post(`tasks/${taskId}/stack`)).json();
+}
+
+async function post(path: string): Promise<Response> {
   const headers = { "content-type": "application/json" };
   // With the page's own "no-referrer" policy, a browser may send "Origin: null", which the server rejects.
   const request = { method: "POST", headers, body: "{}", referrerPolicy: "same-origin" } as const;
-  const response = await fetch(`jobs/${jobId}/cancel`, request);
+  const response = await fetch(path, request);
   if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
+  return response;
 }

@@ -176,6 +176,7 @@ describe("an executor", () => {
   it("rejects commands from another epoch", async () => {
     const epoch = theExecutor().epoch + 1;
     for (const [path, body] of [
+      ["/v1/inspect", { epoch, taskId: 1, wants: "stack" }],
       ["/v1/kill", { epoch, taskIds: [1], reason: "r" }],
       ["/v1/stop", { epoch, reason: "r" }],
     ] as const) {

@@ -167,6 +167,8 @@ export class World implements ProcessWorld {
           this.network.send(DRIVER, process.node, () => process.deliver(() => process.decommission(RELEASE_TICKS)));
         return;
       }
+      case "inspectTask":
+        throw new Error("the simulation sets no task timeout");
       case "startExecutors":
         for (let index = 0; index < instruction.count; index++) this.#startAnother();
         return;

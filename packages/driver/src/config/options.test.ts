@@ -8,7 +8,7 @@ describe("options", () => {
     expect(resolveOptions({}, {})).toMatchObject({
       master: "local[*]",
       appName: "volley",
-      maxTaskAttempts: 4,
+      maxTaskAttempts: undefined,
       secret: undefined,
     });
   });

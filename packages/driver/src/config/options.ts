@@ -159,10 +159,10 @@ export const OPTIONS = {
     "Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory.",
   ),
   maxTaskAttempts: row(
-    count(100),
-    4,
+    count(100).optional(),
+    undefined,
     "VOLLEY_MAX_TASK_ATTEMPTS",
-    "How many times a task is attempted before its job fails.",
+    "How many times a task is attempted before its job fails. The default is 4, but a local master then does not retry a programming error or a SyntaxError from a synchronous function.",
   ),
   maxStageAttempts: row(
     count(100).optional(),

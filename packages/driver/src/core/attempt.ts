@@ -29,6 +29,8 @@ export interface Attempt {
   state: AttemptState;
   /** Whether the attempt runs in isolation, with no other task on its executor. */
   readonly isIsolated: boolean;
+  /** Whether the attempt has run for too long, and its stack has been requested. */
+  isOverdue: boolean;
   /** Set if the attempt was killed for running too long, which is reported as its failure. */
   timeout: Failure | undefined;
   /** During speculation, the other running attempt of the same partition. */

@@ -47,6 +47,7 @@ export function launch(
     seenAt: state.now,
     killRequestedAt: -1,
     state: "new",
+    isOverdue: false,
     timeout: undefined,
     otherAttempt: original,
     isIsolated: alone,

@@ -249,6 +249,9 @@ export class DriverCore {
         this.#recordContact(event);
         this.#ends.killed(event);
         break;
+      case "taskInspected":
+        this.#ends.timedOut(event);
+        break;
       case "launchFailed":
         this.#launchFailed(event);
         break;
@@ -393,7 +396,7 @@ export class DriverCore {
     }
     for (const executor of overdue(this.#state))
       this.#declareLost(executor, "decommissioned", "it did not shut down in time");
-    this.#ends.cancelOverdue();
+    this.#ends.inspectOverdue();
     readmit(this.#state);
     this.#allocate();
     this.#replacements.tick();
@@ -417,12 +420,26 @@ export class DriverCore {
     this.#replacements.setTarget(target, graceMs);
   }
 
+  /** Returns the most slots that the application can get by waiting. */
+  #slotCapacity(): number {
+    const { limits, executors } = this.#state;
+    const [executor] = executors.all;
+    if (limits.hasKnownCapacity !== true || executor === undefined) return Number.POSITIVE_INFINITY;
+    return executor.slots * Math.max(this.#replacements.target, limits.allocation?.maxExecutors ?? 0);
+  }
+
   #failStarvedBarriers(): void {
     const { pools, limits, now } = this.#state;
     for (const stage of pools.barriers) {
-      if (stage.starvedSince < 0 || now - stage.starvedSince < limits.noExecutorsMs) continue;
+      if (stage.starvedSince < 0) continue;
       assert(stage.tasks !== undefined, "a queued stage has tasks");
-      const message = `a barrier stage needs ${stage.tasks.size} slots at once, but fewer have been available for ${limits.noExecutorsMs / 1000} s`;
+      const capacity = this.#slotCapacity();
+      const canFit = stage.tasks.size <= capacity;
+      if (canFit && now - stage.starvedSince < limits.noExecutorsMs) continue;
+      const reason = canFit
+        ? `fewer have been available for ${limits.noExecutorsMs / 1000} s`
+        : `the master has only ${capacity}; use fewer partitions, or a master with more slots`;
+      const message = `a barrier stage needs ${stage.tasks.size} slots at once, but ${reason}`;
       this.#graph.failStage(stage, { code: "NO_EXECUTORS", message, details: { stageId: stage.stageId } });
     }
   }

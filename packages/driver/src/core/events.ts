@@ -147,6 +147,14 @@ export type CoreEvent =
       readonly taskId: number;
       readonly now: number;
     }
+  /** The answer to `inspectTask`. `position` is undefined if the executor could not tell where the task is. */
+  | {
+      readonly type: "taskInspected";
+      readonly executorId: string;
+      readonly incarnation: string;
+      readonly taskId: number;
+      readonly position: Omit<Failure, "code"> | undefined;
+    }
   | {
       readonly type: "blockChanged";
       readonly executorId: string;
@@ -219,6 +227,8 @@ export type Instruction =
       readonly taskIds: readonly number[];
       readonly reason: string;
     }
+  /** Asks where an overdue task is, before it is killed. The runtime must answer with `taskInspected`. */
+  | { readonly type: "inspectTask"; readonly executorId: string; readonly incarnation: string; readonly taskId: number }
   /**
    * Accepts an attempt: its result is delivered to the job, its accumulator updates are applied, and its output file
    * may be committed. Emitted once per (stage, partition, run); `run` is incremented when accepted results are

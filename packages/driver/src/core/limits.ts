@@ -18,6 +18,10 @@ export interface CoreLimits {
    * attempts, while a bug quickly uses all four.
    */
   readonly taskFailuresMax: number;
+  /** Whether an error that will most likely repeat fails its job without a retry. */
+  readonly failsOnRepeatableError?: boolean;
+  /** Whether all executors have the same size and are started by the driver, so that no others can join. */
+  readonly hasKnownCapacity?: boolean;
   /**
    * Executor losses per partition that do not count as task failures. Such losses are rare, so a partition that reaches
    * this limit is probably killing executors itself, hidden by a supervisor that restarts them immediately.

@@ -29,13 +29,14 @@ const DEPENDS_ON_HOST: ReadonlySet<ErrorCode> = new Set([
   "UNAUTHORIZED",
 ]);
 
-export function classifyFailure(failure: Failure): Verdict {
+export function classifyFailure(failure: Failure, failsOnRepeatableError = false): Verdict {
   if (failure.fetch !== undefined) return "fetchFailed";
   // Kills requested by the driver never get here, so the executor is shutting down. Count the failure to avoid endless
   // retries.
   if (failure.code === "CANCELLED") return "retry";
   if (failure.details.isHostFault === true) return "retry";
   if (failure.details.isPermanent === true) return "failJob";
+  if (failsOnRepeatableError && failure.details.isRepeatable === true) return "failJob";
   if (errorDefinition(failure.code).retry) return "retry";
   return DEPENDS_ON_HOST.has(failure.code) ? "retryElsewhere" : "failJob";
 }

@@ -178,18 +178,29 @@ export class TaskEnds {
       readmitForRetry(state, retryHosts.untried(state, index));
   }
 
-  /** Cancels the attempts that have run for longer than `taskTimeoutMs`, and counts a failure for each. */
-  cancelOverdue(): void {
+  /** Asks for the stacks of the attempts that have run for longer than `taskTimeoutMs`. */
+  inspectOverdue(): void {
     const { limits, now, attempts } = this.#state;
     if (limits.taskTimeoutMs === undefined) return;
     for (const attempt of attempts.values()) {
-      if (attempt.state !== "launched" || attempt.startedAt < 0) continue;
+      if (attempt.state !== "launched" || attempt.startedAt < 0 || attempt.isOverdue) continue;
       if (now - attempt.startedAt < limits.taskTimeoutMs) continue;
-      const { order, executor } = attempt;
-      const message = `the task of partition ${order.partition} did not finish within ${limits.taskTimeoutMs} ms (taskTimeoutMs)`;
-      attempt.timeout = withTaskDetails({ code: "TASK_TIMEOUT", message, details: {} }, order, executor);
-      this.rerun(attempt, kill(this.#state, attempt, message), attempt.timeout);
+      attempt.isOverdue = true;
+      const { executorId, incarnation } = attempt.executor;
+      this.#state.emit({ type: "inspectTask", executorId, incarnation, taskId: attempt.order.taskId });
     }
+  }
+
+  /** Cancels an overdue attempt, unless it has ended meanwhile, and counts a failure. */
+  timedOut(event: EventOf<"taskInspected">): void {
+    const attempt = this.#find(event);
+    if (attempt?.state !== "launched") return;
+    const { order, executor } = attempt;
+    const { position } = event;
+    const reason = `the task of partition ${order.partition} did not finish within ${this.#state.limits.taskTimeoutMs} ms (taskTimeoutMs)`;
+    const message = position === undefined ? reason : `${reason}; ${position.message}`;
+    attempt.timeout = withTaskDetails({ code: "TASK_TIMEOUT", details: {}, ...position, message }, order, executor);
+    this.rerun(attempt, kill(this.#state, attempt, reason), attempt.timeout);
   }
 
   /** An error in a stage that has worked may come from a service that needs time. One in every task is a bug. */
@@ -251,7 +262,7 @@ export class TaskEnds {
       this.rerun(attempt, otherAttempt, undefined);
       return;
     }
-    switch (classifyFailure(failure)) {
+    switch (classifyFailure(failure, this.#state.limits.failsOnRepeatableError)) {
       case "failJob":
         this.rerun(attempt, otherAttempt, undefined);
         this.#graph.failStage(attempt.stage, detailed);

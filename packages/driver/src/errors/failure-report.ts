@@ -83,8 +83,8 @@ function locationOf(
   // Call sites come from driver stacks, which may already be source-mapped. Executor stacks never are.
   const mapSite = stacksAreMapped() ? (at: UserPlace) => at : mapLocation;
   if (failure.details.place !== undefined) return mapSite(failure.details.place);
-  // Outside user functions the stack is Volley's own, unless user code terminated the thread.
-  const isUsers = failure.details.site !== undefined || failure.code === "SLOT_LOST";
+  // Outside user functions the stack is Volley's own, unless user code terminated or blocked the thread.
+  const isUsers = failure.details.site !== undefined || failure.code === "SLOT_LOST" || failure.code === "TASK_TIMEOUT";
   for (const line of isUsers ? framesOf(failure.cause) : []) {
     const place = locationOfFrame(line);
     if (place !== undefined && isFilePath(place.file) && !isPackageFile(place.file) && !isOwnFile(place.file))
@@ -96,8 +96,8 @@ function locationOf(
 /** A thread or process that was killed or ran out of memory cannot report what it was running. */
 function diedSilently({ code, details, cause }: Failure): boolean {
   if (details.site !== undefined || details.place !== undefined) return false;
-  if (code === "SLOT_LOST") return cause?.stack === undefined;
-  return code === "OUT_OF_MEMORY" || code === "EXECUTOR_LOST" || code === "TASK_TIMEOUT";
+  if (code === "SLOT_LOST" || code === "TASK_TIMEOUT") return cause?.stack === undefined;
+  return code === "OUT_OF_MEMORY" || code === "EXECUTOR_LOST";
 }
 
 function messageOf(
@@ -153,7 +153,7 @@ function truncateLines(text: string): readonly string[] {
 }
 
 /** Source-maps each frame, and drops the frames of the generated stage program, of Volley and of its Node callers. */
-function mapStack(stack: string, mapLocation: (place: UserPlace) => UserPlace): string {
+export function mapStack(stack: string, mapLocation: (place: UserPlace) => UserPlace): string {
   const lines = stack.split("\n").flatMap((line) => (isFrame(line) ? mapFrame(line, mapLocation) : line));
   while (/^\s+at .*node:internal\//.test(lines.at(-1) ?? "")) lines.pop();
   return lines.join("\n");

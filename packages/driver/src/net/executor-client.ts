@@ -10,6 +10,9 @@ import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER, REPORT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import {
   type ExecutorAddress,
+  type InspectReply,
+  InspectReplySchema,
+  type InspectRequest,
   type KillRequest,
   type LaunchReply,
   LaunchReplySchema,
@@ -76,6 +79,13 @@ export class ExecutorClient {
 
   async kill(request: KillRequest): Promise<void> {
     await this.#post("/v1/kill", JSON.stringify(request), "application/json");
+  }
+
+  async inspect(request: InspectRequest): Promise<InspectReply> {
+    const body = await this.#post("/v1/inspect", JSON.stringify(request), "application/json");
+    const reply = InspectReplySchema.safeParse(parseBoundedJson(Buffer.from(body).toString()));
+    if (!reply.success) throw this.#error("PROTOCOL", "sent an invalid stack or profile");
+    return reply.data;
   }
 
   async remove(request: RemoveRequest): Promise<void> {

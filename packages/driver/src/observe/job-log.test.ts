@@ -16,7 +16,7 @@ function startStage() {
   post("executorAdded", { host: "node-4", slots: 1 });
   post("stageSubmitted", { name: "join at main.ts:10", tasks: 4 });
   lines.length = 0;
-  return { lines, post };
+  return { lines, post, log };
 }
 
 it("reports progress every minute, and a slow task once, but not the one that is queued after it", () => {
@@ -29,6 +29,25 @@ it("reports progress every minute, and a slow task once, but not the one that is
   expect(lines.filter((line) => line.startsWith("warn"))).toEqual([
     expect.stringContaining("partition 1 has run for 5 min"),
   ]);
+});
+
+it.each([
+  { rowsDone: 1_000, warnsAfterS: 60 },
+  { rowsDone: 10, warnsAfterS: 100 },
+])("warns once about a slow row, after $rowsDone rows in ten seconds", async ({ rowsDone, warnsAfterS }) => {
+  const { lines, post, log } = startStage();
+  log.describeTask = async (taskId) => `the stack of ${taskId}`;
+  post("taskStart", { taskId: 9, partition: 1 });
+  post("taskProgress", { taskId: 9, rowsDone: 0, stalledMs: 0 });
+  vi.advanceTimersByTime(10_000);
+  for (let seconds = 0; seconds < 120; seconds++) {
+    post("taskProgress", { taskId: 9, rowsDone, rowsFailed: 0, rowsReused: 0, stalledMs: seconds * 1_000 });
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(lines.filter((line) => /on one row.*the stack of 9/s.test(line))).toHaveLength(
+      seconds < warnsAfterS ? 0 : 1,
+    );
+  }
+  expect(lines.at(-1)).toContain("no row for 1 min");
 });
 
 it("logs five failed attempts of a stage, and counts the others", () => {

@@ -4,9 +4,11 @@
  */
 
 import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
+import { DEFAULT_LIMITS } from "../core/limits.js";
 import { Runtimes } from "../core/speculation.js";
 import type { EventOf, VolleyEvent } from "./events.js";
 import { formatRows } from "./row-progress.js";
+import { RowTimes } from "./row-times.js";
 import { StageProgress } from "./stage-progress.js";
 import { formatDuration } from "./units.js";
 
@@ -19,6 +21,10 @@ const SHORT_STAGE_MS = 1_000;
 const LINES_PER_STAGE_MAX = 5;
 const SLOW_TASK_MS = 300_000;
 const SLOW_TASK_MEDIANS = 10;
+const SLOW_ROW_MS = 60_000;
+const SLOW_ROW_MEANS = 100;
+/** The lines of a warning that show the row and the stack of its task. */
+const POSITION_LINES_MAX = 11;
 const MESSAGE_LENGTH_MAX = 400;
 /** The reasons for which Volley or the cluster removes an executor on purpose. */
 const PLANNED_REMOVALS = ["stopped", "decommissioned"];
@@ -26,7 +32,7 @@ const PLANNED_REMOVALS = ["stopped", "decommissioned"];
 export interface JobLogOptions {
   /** With a local master, failed attempts are no warnings, so that a plain bug prints only its error. */
   readonly isLocal: boolean;
-  readonly maxTaskAttempts: number;
+  readonly maxTaskAttempts: number | undefined;
   readonly eventLogDir?: string | undefined;
 }
 
@@ -40,6 +46,9 @@ interface LoggedStage {
   reportedMs: number;
   failures: number;
   slowTasks: number;
+  readonly rowTimes: RowTimes;
+  /** A retry meets the same row again. */
+  readonly partitionsWithSlowRow: Set<number>;
 }
 
 interface LoggedExecutor {
@@ -50,6 +59,8 @@ interface LoggedExecutor {
 }
 
 export class JobLog {
+  /** Returns the row and the stack of a running task. The driver sets it. */
+  describeTask: ((taskId: number) => Promise<string | undefined>) | undefined;
   readonly #options: JobLogOptions;
   readonly #write: WriteLine;
   readonly #stages = new Map<number, LoggedStage>();
@@ -85,6 +96,7 @@ export class JobLog {
       case "taskEnd":
         return this.#onTask(event);
       case "taskProgress":
+        this.#stages.get(event.stageId)?.rowTimes.add(event);
         return this.#stages.get(event.stageId)?.progress.add(event);
     }
   }
@@ -131,6 +143,8 @@ export class JobLog {
       reportedMs: event.timeMs,
       failures: 0,
       slowTasks: 0,
+      rowTimes: new RowTimes(),
+      partitionsWithSlowRow: new Set(),
     };
     this.#stages.set(event.stageId, stage);
     this.#stageCount++;
@@ -165,6 +179,7 @@ export class JobLog {
       return;
     }
     tasks?.delete(event.taskId);
+    stage?.rowTimes.add(event);
     if (event.outcome === "lost" && this.#loss !== undefined) this.#loss.tasks++;
     if (event.outcome === "succeeded") stage?.runtimes.add(event.runMs);
     if (event.outcome === "failed" && stage !== undefined) this.#onFailure(stage, event);
@@ -180,7 +195,8 @@ export class JobLog {
       const failures = (stage.partitionToFailures.get(partition) ?? 0) + 1;
       stage.partitionToFailures.set(partition, failures);
       // The faults of a host's own disk do not use up attempts either, while another host remains.
-      const limit = failures > this.#options.maxTaskAttempts ? "" : ` of ${this.#options.maxTaskAttempts}`;
+      const { maxTaskAttempts = DEFAULT_LIMITS.taskFailuresMax } = this.#options;
+      const limit = failures > maxTaskAttempts ? "" : ` of ${maxTaskAttempts}`;
       what = `attempt ${failures}${limit} failed${place === undefined ? "" : ` at ${place}`}`;
     }
     const where = `executor ${executorId} on ${this.#executors.get(executorId)?.host}`;
@@ -208,11 +224,31 @@ export class JobLog {
     for (const executor of this.#executors.values()) this.#findSlowTasks(executor, now);
   }
 
+  /** Returns whether it has warned. */
+  #reportSlowRow(stage: LoggedStage, { taskId, partition }: EventOf<"taskStart">): boolean {
+    const { rowTimes, partitionsWithSlowRow: reported } = stage;
+    const rowMs = rowTimes.currentRowMs(taskId);
+    if (rowMs < SLOW_ROW_MS || reported.has(partition) || reported.size >= LINES_PER_STAGE_MAX) return false;
+    const meanMs = rowTimes.meanMs();
+    if (meanMs === undefined || rowMs < SLOW_ROW_MEANS * meanMs) return false;
+    reported.add(partition);
+    const mean = meanMs < 1 ? "below 1 ms" : formatDuration(meanMs);
+    const message = `${nameOf(stage)}, partition ${partition} has spent ${formatDuration(rowMs)} on one row, but the mean is ${mean}`;
+    void this.#warnAbout(taskId, "SLOW_ROW", message);
+    return true;
+  }
+
+  async #warnAbout(taskId: number, code: WarningCode, message: string): Promise<void> {
+    const position = this.describeTask && (await this.describeTask(taskId));
+    this.#write(code, [message, ...(position?.split("\n", POSITION_LINES_MAX) ?? [])].join("\n  "));
+  }
+
   #findSlowTasks({ tasks, slots }: LoggedExecutor, now: number): void {
     for (const task of [...tasks.values()].slice(0, slots)) {
       task.runningSinceMs ??= now;
       const { stageId, partition, executorId } = task.start;
       const stage = this.#stages.get(stageId);
+      if (stage !== undefined && this.#reportSlowRow(stage, task.start)) task.isReported = true;
       if (stage === undefined || task.isReported || stage.runtimes.count === 0) continue;
       const runMs = now - task.runningSinceMs;
       const medianMs = stage.runtimes.medianMs();
@@ -220,7 +256,8 @@ export class JobLog {
       task.isReported = true;
       stage.slowTasks++;
       if (stage.slowTasks > LINES_PER_STAGE_MAX) continue;
-      this.#write(
+      void this.#warnAbout(
+        task.start.taskId,
         "WAITING",
         `stage ${stageId}, partition ${partition} has run for ${formatDuration(runMs)} on executor ${executorId}, but the median is about ${formatDuration(medianMs)}`,
       );

@@ -7,6 +7,9 @@ import { formatCount, formatDuration } from "./units.js";
 const SAMPLES_MAX = 30;
 const SAMPLE_INTERVAL_MS = 750;
 const REPORT_GAP_MS = 5;
+/** A stage that stands still for this long, and for this many of its usual gaps between rows, gets no estimate. */
+const STALL_MS = 10_000;
+const STALL_GAPS = 10;
 const COUNTS = ["rowsDone", "rowsFailed", "rowsReused"] as const;
 
 type Counts = Record<(typeof COUNTS)[number], number>;
@@ -16,6 +19,8 @@ export interface RowSummary extends Counts {
   /** From 0 to 1. This and `leftMs` are undefined until the size of some partition is known. */
   readonly share: number | undefined;
   readonly leftMs: number | undefined;
+  /** Set if no task has moved for unusually long. */
+  readonly stalledMs?: number | undefined;
 }
 
 interface Sample {
@@ -29,6 +34,7 @@ export class RowProgress {
   readonly #running = new Map<number, EventOf<"taskProgress">>();
   readonly #finished: Counts = { rowsDone: 0, rowsFailed: 0, rowsReused: 0 };
   #finishedTasks = 0;
+  #lastEndMs = 0;
   #samples: Sample[] = [];
   #latestMs: number | undefined;
 
@@ -44,6 +50,7 @@ export class RowProgress {
       this.#running.delete(event.taskId);
       if (event.outcome !== "succeeded") return;
       this.#finishedTasks++;
+      this.#lastEndMs = event.timeMs;
       if (!COUNTS.some((name) => name in event.metrics)) return;
       for (const name of COUNTS) this.#finished[name] += event.metrics[name] ?? 0;
     }
@@ -62,10 +69,25 @@ export class RowProgress {
     const perMs = Math.max(0, rows - oldest.rows) / Math.max(1, this.#latestMs - oldest.timeMs);
     const share = this.#share(rows);
     if (rows === 0 && share === undefined) return undefined;
+    const stalledMs = this.#stalledMs(rows, this.#latestMs);
+    if (stalledMs !== undefined) return { ...counts, perSecond: 1_000 * perMs, share, leftMs: undefined, stalledMs };
     // A query has no rows to show while it runs.
     const msSoFar = rows > 0 ? rows / perMs : this.#latestMs - this.#start.timeMs;
     const leftMs = share === undefined ? 0 : (msSoFar * (1 - share)) / share;
     return { ...counts, perSecond: 1_000 * perMs, share, leftMs: leftMs > 0 && leftMs < Infinity ? leftMs : undefined };
+  }
+
+  /** Returns the latest report of a running task. */
+  reportOf(taskId: number): EventOf<"taskProgress"> | undefined {
+    return this.#running.get(taskId);
+  }
+
+  #stalledMs(rows: number, nowMs: number): number | undefined {
+    const times = Array.from(this.#running.values(), (task) => (task.share === 1 ? 0 : task.stalledMs));
+    if (rows === 0 || times.length === 0) return undefined;
+    const stalledMs = Math.min(nowMs - this.#lastEndMs, ...times);
+    const gapMs = ((nowMs - stalledMs - this.#start.timeMs) * times.length) / rows;
+    return stalledMs >= Math.max(STALL_MS, STALL_GAPS * gapMs) ? stalledMs : undefined;
   }
 
   /** Tasks weigh by their rows. One whose size is not known counts as an average one. */
@@ -109,16 +131,17 @@ function sum({ rowsDone, rowsFailed, rowsReused }: Counts): number {
 }
 
 /** `37%, 1,200 done, 3 failed, 800 reused, 95 rows/s, 2 min 5 s left`, without what is zero or not known. */
-export function formatRows({ share, perSecond, leftMs, ...counts }: RowSummary, width = Infinity): string {
+export function formatRows({ share, perSecond, leftMs, stalledMs, ...counts }: RowSummary, width = Infinity): string {
   const percent = share === undefined ? [] : [`${Math.floor(100 * share)}%`];
   const left = leftMs === undefined ? [] : [formatTimeLeft(leftMs)];
   const rate = `${perSecond < 10 ? perSecond.toPrecision(2) : formatCount(Math.round(perSecond))} rows/s`;
+  const pace = stalledMs === undefined ? rate : `no row for ${formatDuration(stalledMs)}`;
   const done = [
     `${formatCount(counts.rowsDone)} done`,
     ...(counts.rowsFailed > 0 ? [`${formatCount(counts.rowsFailed)} failed`] : []),
     ...(counts.rowsReused > 0 ? [`${formatCount(counts.rowsReused)} reused`] : []),
   ];
-  const details = sum(counts) === 0 ? [] : [[...done, rate], [rate]];
+  const details = sum(counts) === 0 ? [] : [[...done, pace], [pace]];
   const texts = details.map((middle) => [...percent, ...middle, ...left].join(", "));
   return texts.find(({ length }) => length <= width) ?? [...percent, ...left].join(", ");
 }

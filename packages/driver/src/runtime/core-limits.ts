@@ -25,7 +25,9 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
   const executors = initialExecutors(options, master);
   return {
     queueTargetMs: QUEUE_TARGET_MS,
-    taskFailuresMax: options.maxTaskAttempts,
+    taskFailuresMax: options.maxTaskAttempts ?? DEFAULT_LIMITS.taskFailuresMax,
+    failsOnRepeatableError: isLocal && options.maxTaskAttempts === undefined,
+    hasKnownCapacity: isLocal,
     // A run reveals the losses of one executor, and a deleted temporary directory affects all local executors.
     stageFetchFailuresMax:
       options.maxStageAttempts ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, isLocal ? executors + 1 : 0),

@@ -42,6 +42,7 @@ import type { ExecutorLink, LinkIdentity } from "./executors/executor-link.js";
 import { ExecutorRegistry } from "./executors/executor-registry.js";
 import { createLinkHost } from "./executors/link-host.js";
 import { pendingWorkWarning } from "./executors/stop-executors.js";
+import { TaskInspector } from "./executors/task-inspector.js";
 import { InstructionExecutor } from "./instruction-executor.js";
 import { type JobLabel, JobTable } from "./job-table.js";
 import { LagFreeClock } from "./lag-free-clock.js";
@@ -119,6 +120,7 @@ export class Driver {
   /** The event log and its subscribers. */
   readonly observers: Observers;
   readonly events: EventLog;
+  readonly inspector: TaskInspector;
   readonly #core: SchedulerCore;
   readonly #loop: CoreLoop;
   readonly #jobs: JobTable;
@@ -207,7 +209,10 @@ export class Driver {
       post: (events) => loop.postBatch(events),
       mayHaveBlocks: (rddId) => this.owner?.mayHaveBlocks(rddId) ?? true,
     });
+    this.inspector = new TaskInspector(this.#registry, this.events, config);
+    this.observers.jobLog.describeTask = (taskId) => this.inspector.describe(taskId);
     const performer = new InstructionExecutor({
+      inspector: this.inspector,
       loop,
       jobs: this.#jobs,
       warn: this.warn,
@@ -496,6 +501,7 @@ export class Driver {
     for (const path of this.#commitToPath.values())
       this.warn("WAITING", `waiting for the commit to ${path} before stopping`);
     const commits = Promise.allSettled(this.#commitToPath.keys());
+    if (this.config.profile === true) await this.inspector.profilesSaved();
     const warnings = await this.#registry.stopAll(reason, this.config.cluster?.stopTimeoutMs);
     if (warnings.length > 0) {
       const message = pendingWorkWarning(warnings, this.config.cluster?.stopTimeoutMs);

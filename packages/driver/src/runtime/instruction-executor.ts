@@ -13,6 +13,7 @@ import type { EventLog } from "../observe/event-log.js";
 import type { CoreLoop } from "./core-loop.js";
 import type { ExecutorLink } from "./executors/executor-link.js";
 import type { ExecutorRegistry } from "./executors/executor-registry.js";
+import type { TaskInspector } from "./executors/task-inspector.js";
 import type { JobTable } from "./job-table.js";
 import { eventOfNotification, type NotificationContext } from "./notification-events.js";
 
@@ -20,6 +21,7 @@ export interface InstructionExecutorDependencies {
   readonly loop: CoreLoop;
   readonly jobs: JobTable;
   readonly registry: ExecutorRegistry;
+  readonly inspector: TaskInspector;
   readonly events: EventLog;
   readonly warn: Warn;
   readonly now: () => number;
@@ -50,6 +52,8 @@ export class InstructionExecutor {
         return this.#launch(instruction);
       case "kill":
         return this.#kill(instruction);
+      case "inspectTask":
+        return void this.#inspect(instruction);
       case "accept":
         return this.#accept(instruction);
       case "discard":
@@ -109,8 +113,14 @@ export class InstructionExecutor {
       });
   }
 
+  async #inspect({ executorId, incarnation, taskId }: InstructionOf<"inspectTask">): Promise<void> {
+    const position = await this.#dependencies.inspector.positionOf(taskId);
+    this.#dependencies.loop.post({ type: "taskInspected", executorId, incarnation, taskId, position });
+  }
+
   #kill({ executorId, incarnation, taskIds, reason }: InstructionOf<"kill">): void {
     const unsent = this.#dependencies.registry.get(executorId, incarnation)?.kill(taskIds, reason) ?? [];
+    for (const taskId of taskIds) void this.#dependencies.inspector.saveProfile(taskId);
     const now = this.#dependencies.now();
     this.#dependencies.loop.postAll(
       unsent.map((taskId) => ({ event: { type: "taskKilled", executorId, incarnation, taskId, now } })),

@@ -48,7 +48,7 @@ export interface Stage {
   readonly attempts: Record<"running" | "succeeded" | "failed" | "killed", number>;
   /** Totals over the successful attempts. */
   readonly totals: Metrics;
-  /** The progress of asynchronous calls, including those of running tasks. */
+  /** The finished rows, including those of running tasks. */
   rows?: RowSummary | undefined;
 }
 
@@ -180,11 +180,24 @@ export interface Task extends Metrics {
   readonly error: string | undefined;
 }
 
+export interface RunningTask extends Pick<Task, "partition" | "attempt" | "executorId" | "runMs"> {
+  readonly taskId: number;
+  /** Undefined until the task has reported. */
+  readonly progress: EventOf<"taskProgress"> | undefined;
+}
+
+/** The row and the stack of a task. There is no text if the task has ended or cannot be inspected. */
+export interface TaskStack {
+  readonly text: string | undefined;
+}
+
 /** The tasks of a job or a stage. Only stages have the fields other than `bars`. */
 export interface TaskDetails {
   readonly bars: readonly Bar[];
   /** The minimum, quartiles and maximum over the successful attempts. */
   readonly quartiles?: Record<keyof Metrics | "runMs", readonly number[]> | undefined;
+  /** Only a live application has running tasks. */
+  readonly running?: readonly RunningTask[];
   readonly slowest?: readonly Task[];
   readonly failures?: readonly Task[];
   readonly profile?: readonly CallNode[];

@@ -17,12 +17,18 @@ export interface LiveApplication {
   readonly view: ApplicationView;
   readonly events: EventLog;
   readonly cancelJob: (jobId: number, reason: string) => void;
+  readonly describeTask: (taskId: number) => Promise<string | undefined>;
 }
 
 export function addLiveRoutes(app: FastifyInstance, access: UiAccess, live: LiveApplication): void {
   addPageRoutes(app, access, "live");
   addDataRoutes(app, async () => live.view);
   app.get("/changes", (_, reply) => sendChanges(reply, live.events));
+  // It pauses the task and reveals a row, so it is a POST, which the view-only secret may not send.
+  app.post("/tasks/:id/stack", async (request, reply) => {
+    const id = idOf(request);
+    return id === undefined ? reply.code(400).send() : { text: await live.describeTask(id) };
+  });
   app.post("/jobs/:id/cancel", async (request, reply) => {
     const id = idOf(request);
     if (id === undefined) return reply.code(400).send();
@@ -40,7 +46,9 @@ export function addHistoryRoutes(app: FastifyInstance, access: UiAccess, logs: L
 
 function addPageRoutes(app: FastifyInstance, access: UiAccess, mode: "live" | "history"): void {
   app.setNotFoundHandler((request, reply) =>
-    reply.code(request.method === "GET" && !/^\/jobs\/[^/]*\/cancel$/.test(request.url) ? 404 : 405).send(),
+    reply
+      .code(request.method === "GET" && !/^\/(jobs\/[^/]*\/cancel|tasks\/[^/]*\/stack)$/.test(request.url) ? 404 : 405)
+      .send(),
   );
   // The default handler would send the message, which can contain a path.
   app.setErrorHandler((error: { statusCode?: number; code?: string }, _, reply) =>
@@ -100,12 +108,19 @@ function sendChanges(reply: FastifyReply, events: EventLog): void {
   const headers = reply.getHeaders() as Record<string, string>;
   reply.hijack();
   reply.raw.writeHead(200, { ...headers, "content-type": "text/event-stream" });
-  let notifiedSeq = events.nextSeq;
-  reply.raw.write(`data: ${notifiedSeq}\n\n`);
+  // Progress does not advance the sequence number.
+  let hasChanged = false;
+  const unsubscribe = events.subscribe(() => {
+    hasChanged = true;
+  });
+  reply.raw.write(`data: ${events.nextSeq}\n\n`);
   const timer = setInterval(() => {
-    if (events.nextSeq === notifiedSeq || reply.raw.writableNeedDrain) return;
-    notifiedSeq = events.nextSeq;
-    reply.raw.write(`data: ${notifiedSeq}\n\n`);
+    if (!hasChanged || reply.raw.writableNeedDrain) return;
+    hasChanged = false;
+    reply.raw.write(`data: ${events.nextSeq}\n\n`);
   }, CHANGES_MS).unref();
-  reply.raw.on("close", () => clearInterval(timer));
+  reply.raw.on("close", () => {
+    clearInterval(timer);
+    unsubscribe();
+  });
 }

@@ -11,6 +11,7 @@ const cancelled: number[] = [];
 const options = {
   ...{ host: "127.0.0.1", port: 0, secrets, insecure: false, applicationId: "app", events },
   cancelJob: (jobId: number) => cancelled.push(jobId),
+  describeTask: async (taskId: number) => `the stack of ${taskId}`,
 };
 let ui: UiServer;
 let origin: string;
@@ -103,6 +104,13 @@ describe("the web UI", () => {
     expect(cancelled).toEqual([5, 5]);
   });
 
+  it("shows a task's stack only to those who may cancel it", async () => {
+    const ask = (id: string, secret: string) => fetchPath("POST", `/tasks/${id}/stack`, bearer(secret));
+    expect((await ask("5", secrets.view)).status).toBe(403);
+    expect((await ask("1e3", secrets.submit)).status).toBe(400);
+    expect(await (await ask("5", secrets.submit)).json()).toEqual({ text: "the stack of 5" });
+  });
+
   it.each(["<script>", "1e309", "-1", "%00", "5.0", "../5"])("rejects the job and stage id %s", async (id) => {
     for (const kind of ["jobs", "stages"]) {
       const { status } = await fetchPath("GET", `/${kind}/${id}`, bearer(secrets.view));
@@ -116,6 +124,16 @@ describe("the web UI", () => {
     const next = async () => Buffer.from((await reader.read()).value ?? []).toString();
     expect(await next()).toBe(`data: ${events.nextSeq}\n\n`);
     events.append({ kind: "jobEnd", jobId: 5, outcome: "succeeded" });
+    expect(await next()).toBe(`data: ${events.nextSeq}\n\n`);
+    events.append({
+      kind: "taskProgress",
+      taskId: 0,
+      stageId: 0,
+      rowsDone: 1,
+      rowsFailed: 0,
+      rowsReused: 0,
+      stalledMs: 0,
+    });
     expect(await next()).toBe(`data: ${events.nextSeq}\n\n`);
     await reader.cancel();
   });

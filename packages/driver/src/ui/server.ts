@@ -37,6 +37,7 @@ export interface UiOptions extends ServerOptions {
   /** The source of `/metrics`. */
   readonly observers?: Observers | undefined;
   readonly cancelJob: (jobId: number, reason: string) => void;
+  readonly describeTask: (taskId: number) => Promise<string | undefined>;
 }
 
 export interface UiServer {
@@ -56,13 +57,13 @@ export interface UiServer {
  * `insecure` is set.
  */
 export async function startUi(options: UiOptions): Promise<UiServer> {
-  const { events, cancelJob } = options;
+  const { events, cancelJob, describeTask } = options;
   const view = new ApplicationView(() => Date.now());
   for (const event of events.since(0)) view.add(event);
   const unsubscribe = events.subscribe((event) => view.add(event));
   try {
     const server = await serve(options, (app, access) => {
-      addLiveRoutes(app, access, { view, events, cancelJob });
+      addLiveRoutes(app, access, { view, events, cancelJob, describeTask });
       if (options.observers !== undefined) addMetricsRoute(app, options.observers);
     });
     return { ...server, close: () => server.close().finally(unsubscribe) };

@@ -327,6 +327,8 @@ export interface ErrorDetails {
   readonly operation?: string | undefined;
   /** @internal True if a retry cannot succeed, although errors with this code are normally retried. */
   readonly isPermanent?: boolean | undefined;
+  /** @internal True if a synchronous function threw an error that the same row will most likely cause again. */
+  readonly isRepeatable?: boolean | undefined;
   /** @internal True if a native addon was built for another platform than the executor's, so that another executor may succeed. */
   readonly isOtherPlatform?: boolean | undefined;
 }

@@ -177,6 +177,7 @@ function prepareTask(
     return compiledOf(pipeline)(runtime, bindings.valuesOf(pipeline.bindings), {
       inputs,
       firstSite: pipeline.firstSite,
+      isAsync: compiledOf(pipeline).constructor.name.startsWith("Async"),
     });
   };
   // Packages that the functions import are loaded before the random numbers are seeded, and outside any user function.

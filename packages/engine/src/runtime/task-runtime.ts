@@ -10,6 +10,7 @@ import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import type { RewrittenSources } from "../lib/memory/pooled-arrays.js";
 import { builtinsAreUnmodified } from "../lib/values/builtins.js";
+import { isRepeatableError } from "./calls/repeatable-error.js";
 import { TaskBatches } from "./modules/batches.js";
 import { TaskBlocks } from "./modules/blocks.js";
 import { RowChecks } from "./modules/checks.js";
@@ -31,6 +32,7 @@ import { userFailure } from "./task/user-failure.js";
 export interface RunningPipeline {
   readonly inputs: readonly TaskInput[];
   readonly firstSite: number;
+  readonly isAsync: boolean;
 }
 
 export class TaskRuntime {
@@ -85,7 +87,9 @@ export class TaskRuntime {
   failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown): unknown {
     const at = site === 0 ? undefined : pipeline.firstSite + site - 1;
     return RowFailure.is(error)
-      ? userFailure(error.error, this.io, at, error.row, error.isPermanent)
-      : userFailure(error, this.io, at, record);
+      ? userFailure(error.error, this.io, at, error.row, { isPermanent: error.isPermanent })
+      : userFailure(error, this.io, at, record, {
+          isRepeatable: isRepeatableError(error, pipeline.isAsync, record !== undefined),
+        });
   }
 }

@@ -24,3 +24,5 @@ export const READ_AHEAD_MAX = 15;
 export const PERMITS_MAX = 2_000;
 /** The files of memoized results that one request can remove. */
 export const MEMO_FILES_MAX = 256;
+/** The frames of a running task's stack that are reported, enough to reach the user's code below a library's. */
+export const STACK_FRAMES_MAX = 100;

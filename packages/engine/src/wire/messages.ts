@@ -8,6 +8,7 @@
  * - POST /v1/launch: LaunchRequest + frames -> LaunchReply + frames. The reply includes the results of tasks that
  *   finish immediately; other results are sent to /v1/report.
  * - POST /v1/kill: KillRequest
+ * - POST /v1/inspect: InspectRequest -> InspectReply (the stack or the profile of a running task)
  * - POST /v1/remove: RemoveRequest (blocks of RDDs, shuffles and broadcasts)
  * - GET /v1/blocks/:name[?range=from-until]: raw bytes (called by executors and the driver)
  * - PUT /v1/blocks/:name: a cached partition from another executor (body: bytes, header: their crc32, query: level)
@@ -33,9 +34,9 @@ import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/keys/key-types.js";
 import { TASK_FINDINGS_MAX, TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";
 import { WARNING_CODES } from "../lib/warning-codes.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
-import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX } from "./limits.js";
+import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX, STACK_FRAMES_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 42;
+export const WIRE_VERSION = 43;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -69,6 +70,7 @@ const DetailsSchema = z.strictObject({
   record: shortString.optional(),
   inputFile: shortString.optional(),
   isPermanent: z.boolean().optional(),
+  isRepeatable: z.boolean().optional(),
   isOtherPlatform: z.boolean().optional(),
   isHostFault: z.boolean().optional(),
   host: shortString.optional(),
@@ -251,6 +253,24 @@ export const LaunchRequestSchema = z.strictObject({
   forgetEnvelopes: z.array(count),
 });
 export const KillRequestSchema = z.strictObject({ epoch: count, taskIds: z.array(count), reason: shortString });
+export const InspectRequestSchema = z.strictObject({
+  epoch: count,
+  taskId: count,
+  wants: z.enum(["stack", "profile"]),
+});
+const ThreadStackSchema = z.strictObject({
+  state: z.enum(["running", "waiting", "native"]),
+  /** Innermost first, in the format of an error's stack. */
+  frames: z.array(shortString).max(STACK_FRAMES_MAX),
+  record: shortString.optional(),
+  inputFile: shortString.optional(),
+  rowsDone: count,
+});
+/** Has an entry for each thread that works for the task. A profile covers the time since the previous one. */
+export const InspectReplySchema = z.strictObject({
+  stacks: z.array(ThreadStackSchema).max(4096),
+  profiles: z.array(CallNodesSchema).max(4096),
+});
 export const RemoveRequestSchema = z.strictObject({
   epoch: count,
   rddIds: z.array(count),
@@ -556,6 +576,9 @@ export type MapOutputIndex = z.infer<typeof MapOutputIndexSchema>;
 export type SegmentsRequest = z.infer<typeof SegmentsRequestSchema>;
 export type LaunchRequest = z.infer<typeof LaunchRequestSchema>;
 export type LaunchReply = z.infer<typeof LaunchReplySchema>;
+export type InspectRequest = z.infer<typeof InspectRequestSchema>;
+export type InspectReply = z.infer<typeof InspectReplySchema>;
+export type ThreadStack = z.infer<typeof ThreadStackSchema>;
 export type KillRequest = z.infer<typeof KillRequestSchema>;
 export type RemoveRequest = z.infer<typeof RemoveRequestSchema>;
 export type StopRequest = z.infer<typeof StopRequestSchema>;

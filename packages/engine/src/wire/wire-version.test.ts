@@ -53,6 +53,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   40: "67d826eb55e5341f",
   41: "c8ee9ccdf8847c12",
   42: "2e6c6ce65b61cbd3",
+  43: "40e5b4c203c3e846",
 };
 
 /**

@@ -187,6 +187,11 @@ export class SlotPool {
     return this.#tasks.ids();
   }
 
+  /** Returns the threads that work for a task. */
+  threadsOf(taskId: number): SlotThread[] {
+    return [...this.#slots.values()].filter(({ task }) => task?.taskId === taskId).map(({ thread }) => thread);
+  }
+
   /** Returns the latest heap samples of the busy slots. */
   samples(): CrashReport["slots"] {
     return [...this.#slots.values()].flatMap((slot) => sampleOf(slot) ?? []);

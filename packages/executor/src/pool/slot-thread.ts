@@ -169,6 +169,15 @@ export class SlotThread {
     if (known.stages.length + known.envelopes.length > 0) this.#post({ type: "forget", ...known });
   }
 
+  get threadId(): number {
+    return this.#worker.threadId;
+  }
+
+  /** Makes an idle thread run some JavaScript, with a message that changes nothing. */
+  wake(): void {
+    this.#post({ type: "forget", stages: [], envelopes: [] });
+  }
+
   forgetOutputs(): void {
     this.#post({ type: "forgetOutputs" });
   }

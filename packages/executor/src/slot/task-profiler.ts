@@ -13,7 +13,9 @@ const STOP_AFTER_MS = 1_000;
 /** In the bundle, this is the `dist` directory of the package. */
 const OWN_DIRECTORY = fileURLToPath(new URL("../", import.meta.url));
 /** The file name of a stage's generated code. */
-const STAGE_FILE = "volley:stage";
+export const STAGE_FILE = "volley:stage";
+/** The global function through which the inspector takes the profile of a task that does not end. */
+export const TAKE_PROFILE = Symbol.for("volley.takeProfile");
 const KINDS_OF_V8: Readonly<Record<string, FrameKind>> = {
   "(garbage collector)": "gc",
   "(idle)": "waiting",
@@ -34,6 +36,7 @@ export class TaskProfiler {
   #stopTimer: NodeJS.Timeout | undefined;
   #current: string | undefined;
   #count = 0;
+  #isInTask = false;
 
   constructor() {
     // V8 charges the samples of an inlined function to its caller, which would turn the user's loops into Volley's time.
@@ -46,15 +49,20 @@ export class TaskProfiler {
     });
     this.#session.post("Profiler.enable");
     this.#session.post("Profiler.setSamplingInterval", { interval: SAMPLING_INTERVAL_MICROSECONDS });
+    Object.defineProperty(globalThis, TAKE_PROFILE, {
+      value: () => (this.#isInTask ? this.#switchTo(`volley ${this.#count++}`) : undefined),
+    });
   }
 
   beginTask(): void {
     this.#clearTimeout(this.#stopTimer);
     this.#switchTo(`volley ${this.#count++}`);
+    this.#isInTask = true;
   }
 
   /** Returns the profile since `beginTask`. */
   endTask(): CallNode[] {
+    this.#isInTask = false;
     const profile = this.#switchTo(`volley ${this.#count++}`);
     this.#stopTimer = this.#setTimeout(() => this.#switchTo(undefined), STOP_AFTER_MS).unref();
     return profile === undefined ? [] : callNodesOf(profile);
@@ -71,7 +79,7 @@ export class TaskProfiler {
   }
 }
 
-function callNodesOf({ nodes, samples = [], timeDeltas = [] }: Inspector.Profiler.Profile): CallNode[] {
+export function callNodesOf({ nodes, samples = [], timeDeltas = [] }: Inspector.Profiler.Profile): CallNode[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const selfMs = new Map<number, number>();
   for (const [at, id] of samples.entries()) selfMs.set(id, (selfMs.get(id) ?? 0) + Math.max(0, timeDeltas[at]!) / 1000);

@@ -251,7 +251,12 @@ class KafkaReader implements SourceReader<unknown> {
     const { cluster, topics } = this.#settings;
     // The driver may reach brokers that the executors cannot.
     if (outageMs >= cluster.retryTimeoutMs)
-      throw kafkaFailure(cluster, "read a batch", failure.cause, `. It retried for ${cluster.retryTimeoutMs} ms (retryTimeout)`);
+      throw kafkaFailure(
+        cluster,
+        "read a batch",
+        failure.cause,
+        `. It retried for ${cluster.retryTimeoutMs} ms (retryTimeout)`,
+      );
     await this.#listOffsets(topics, "latest").catch((error: unknown) => {
       // The tasks report the records of a deleted topic.
       if (unknownTopicOf(error) === undefined) throw error;

@@ -3,6 +3,7 @@ import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe
 import type { Overview, Stage, Task, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { AdviceList, adviceAbout } from "../components/advice.js";
 import { Profile } from "../components/flame-graph.js";
+import { RunningTasks } from "../components/running-tasks.js";
 import { Badge, durationOf, ProgressBar } from "../components/status.js";
 import { type Column, numeric, Table } from "../components/table.js";
 import { Timeline } from "../components/timeline.js";
@@ -70,7 +71,10 @@ function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Sta
       {others.map((name) => `, ${attempts[name]} ${name === "running" && state === "unfinished" ? state : name}`)}
       {rows && (
         <div class="muted">
-          Rows: {formatRows(state === "running" ? rows : { ...rows, share: undefined, leftMs: undefined })}
+          Rows:{" "}
+          {formatRows(
+            state === "running" ? rows : { ...rows, share: undefined, leftMs: undefined, stalledMs: undefined },
+          )}
         </div>
       )}
     </>
@@ -88,6 +92,7 @@ export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
       </h1>
       <AdviceList advice={adviceAbout([stage], app.advice)} />
       <StageTable stages={[stage]} nowMs={app.nowMs} />
+      <RunningTasks tasks={tasks?.running ?? []} />
       <h2>Operators</h2>
       <pre>{sites.join("\n")}</pre>
       {tasks?.profile?.[0] && <h2>Profile</h2>}

@@ -142,7 +142,13 @@ async function openUi(driver: Driver, options: ResolvedOptions, port: number): P
   const secrets = { ...driver.secrets, view };
   if (uiHost !== undefined) requireAllowedHosts(uiHost, allowedHosts, "uiHost", "allowedHosts");
   const server = { host, port, allowedHosts, secrets, tls, insecure, applicationId };
-  const ui = await startUi({ ...server, events, observers, cancelJob });
+  const ui = await startUi({
+    ...server,
+    events,
+    observers,
+    cancelJob,
+    describeTask: (taskId) => driver.inspector.describe(taskId),
+  });
   if (driver.observers.logLevel !== "silent") writeStderr(`volley: web UI: ${ui.link()}\n`);
   return ui;
 }

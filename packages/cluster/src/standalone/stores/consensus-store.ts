@@ -149,8 +149,8 @@ const STATE_MACHINE: StateMachine<Replicated, Entry, Outcome> = {
 };
 
 function applyEntry({ epoch, cluster }: Replicated, entry: Entry): { state: Replicated; result: Outcome } {
-    if (entry.type === "takeOver") return { state: { epoch: epoch + 1, cluster }, result: { epoch: epoch + 1 } };
-    if (entry.epoch !== epoch) return { state: { epoch, cluster }, result: { epoch } };
-    const { state, orders } = reduce(cluster, entry.command);
-    return { state: { epoch, cluster: state }, result: { epoch, orders } };
+  if (entry.type === "takeOver") return { state: { epoch: epoch + 1, cluster }, result: { epoch: epoch + 1 } };
+  if (entry.epoch !== epoch) return { state: { epoch, cluster }, result: { epoch } };
+  const { state, orders } = reduce(cluster, entry.command);
+  return { state: { epoch, cluster: state }, result: { epoch, orders } };
 }

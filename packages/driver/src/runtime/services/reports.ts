@@ -138,7 +138,7 @@ export class Reports {
 }
 
 /** Executors run compiled code, and only the driver has its source maps. */
-function inOriginalSource(node: CallNode): CallNode {
+export function inOriginalSource(node: CallNode): CallNode {
   if (node.line === 0 || !isAbsolute(node.file)) return node;
   const { file, line, column } = mapPosition(node.file, node.line, node.column);
   return { ...node, file: file.slice(-FRAME_TEXT_MAX), line, column };

@@ -16,6 +16,7 @@ import type {
   ExecutorDetails,
   Message,
   Overview,
+  RunningTask,
   Stage,
   State,
   TaskDetails,
@@ -167,7 +168,11 @@ export class ApplicationView {
   /** Returns the timeline and statistics of a stage, or undefined if the stage is unknown. */
   stageTasks(stageId: number, barsTarget = BARS_TARGET): TaskDetails | undefined {
     if (this.#jobs.stage(stageId) === undefined) return undefined;
-    return { bars: this.#bars([stageId], barsTarget), ...this.#jobs.tasksOf(stageId)?.statistics() };
+    return {
+      bars: this.#bars([stageId], barsTarget),
+      running: this.#runningTasks(stageId),
+      ...this.#jobs.tasksOf(stageId)?.statistics(),
+    };
   }
 
   computation(computationId: number): ComputationDetails | undefined {
@@ -206,6 +211,15 @@ export class ApplicationView {
 
   get #runningState(): State {
     return this.#clock === undefined ? "unfinished" : "running";
+  }
+
+  #runningTasks(stageId: number): RunningTask[] {
+    if (this.#clock === undefined) return [];
+    const tasks = this.#lanes.running().filter((task) => task.stageId === stageId);
+    return tasks.map(({ taskId, partition, attempt, executorId, timeMs }) => {
+      const progress = this.#jobs.progressOf(stageId, taskId);
+      return { taskId, partition, attempt, executorId, runMs: this.#nowMs - timeMs, progress };
+    });
   }
 
   #bars(stageIds: readonly number[], target: number) {

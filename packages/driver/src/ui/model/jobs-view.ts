@@ -120,6 +120,11 @@ export class JobsView {
     return this.#stages.get(stageId);
   }
 
+  progressOf(stageId: number, taskId: number): EventOf<"taskProgress"> | undefined {
+    const stage = this.#stages.get(stageId);
+    return stage && this.#rows.get(stage)?.reportOf(taskId);
+  }
+
   tasksOf(stageId: number): StageTasks | undefined {
     return this.#tasks.get(stageId);
   }

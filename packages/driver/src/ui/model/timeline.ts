@@ -67,6 +67,11 @@ export class Lanes {
     return [...this.#executors.values()].flatMap(({ queued }) => [...queued.values()]).filter(matches).length;
   }
 
+  /** Returns the attempts that occupy a slot. */
+  running(): Launch[] {
+    return [...this.#executors.values()].flatMap(({ running }) => running.filter((task) => task !== undefined));
+  }
+
   /** Returns a bar that ends at `nowMs` for each attempt that occupies a slot. */
   runningBars(nowMs: number, state: State): Bar[] {
     return [...this.#executors.values()].flatMap(({ running }) =>

@@ -39,7 +39,7 @@ export function userFailure(
   io: TaskIo,
   site: number | undefined,
   record: unknown,
-  isPermanent = false,
+  { isPermanent = false, isRepeatable = false } = {},
 ): unknown {
   const permanence = isPermanent ? { isPermanent } : {};
   if (VolleyError.is(error)) {
@@ -62,7 +62,12 @@ export function userFailure(
   }
   return new VolleyError("USER_FUNCTION_FAILED", describeThrown(error), {
     cause: error,
-    details: { ...failureDetails(io, site, record), ...permanence, inputFile: io.inputFile },
+    details: {
+      ...failureDetails(io, site, record),
+      ...permanence,
+      ...(isRepeatable && { isRepeatable }),
+      inputFile: io.inputFile,
+    },
   });
 }
 

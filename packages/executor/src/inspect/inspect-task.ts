@@ -1,0 +1,75 @@
+/** Reads the stack or the profile of a running task, without the help of its threads, which may be in an endless loop. */
+
+import type { Debugger, Profiler } from "node:inspector";
+import type { CallNode } from "@volley/engine/lib/call-tree.js";
+import { RUNNING_TASK_IO } from "@volley/engine/lib/task-warnings.js";
+import { readProgress } from "@volley/engine/runtime/task/task-progress.js";
+import { STACK_FRAMES_MAX } from "@volley/engine/wire/limits.js";
+import type { InspectReply, InspectRequest, ThreadStack } from "@volley/engine/wire/messages.js";
+import type { SlotPool } from "../pool/slot-pool.js";
+import type { SlotThread } from "../pool/slot-thread.js";
+import { isDebugged } from "../shared/debugging.js";
+import { callNodesOf, STAGE_FILE, TAKE_PROFILE } from "../slot/task-profiler.js";
+import { pausedRow } from "./paused-row.js";
+import { ThreadSession } from "./thread-session.js";
+
+/** Below the limit of the wire schema. */
+const TEXT_LENGTH_MAX = 1_000;
+
+export async function inspectTask(pool: SlotPool, { taskId, wants }: InspectRequest): Promise<InspectReply> {
+  // The user's own debugger has control of the threads.
+  const threads = isDebugged() ? [] : pool.threadsOf(taskId);
+  if (wants === "profile") return { stacks: [], profiles: await Promise.all(threads.map(profileOf)) };
+  const stacks = await Promise.all(
+    threads.map(async (thread) => {
+      const stack = await stackOf(thread);
+      // The thread may have gone on to another task.
+      return pool.threadsOf(taskId).includes(thread) ? [stack] : [];
+    }),
+  );
+  return { stacks: stacks.flat(), profiles: [] };
+}
+
+async function profileOf({ threadId }: SlotThread): Promise<CallNode[]> {
+  const profile = await ThreadSession.with(threadId, (session) => session.evaluate(`${globalOf(TAKE_PROFILE)}?.()`));
+  return profile === undefined ? [] : callNodesOf(profile as Profiler.Profile);
+}
+
+async function stackOf(thread: SlotThread): Promise<ThreadStack> {
+  const stack = await ThreadSession.with(thread.threadId, (session) => pauseAndRead(session, thread));
+  return stack ?? { state: "native", frames: [], rowsDone: readProgress(thread.progress.cells).rowsDone };
+}
+
+async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise<ThreadStack> {
+  const scriptIdToUrl = new Map<string, string>();
+  const urlOf = (frame: Debugger.CallFrame) => scriptIdToUrl.get(frame.location.scriptId) || "<anonymous>";
+  session.messages.on("Debugger.scriptParsed", ({ scriptId, url }: Debugger.ScriptParsedEventDataType) => {
+    scriptIdToUrl.set(scriptId, url);
+  });
+  const [{ callFrames }] = await Promise.all([
+    session.next<Debugger.PausedEventDataType>("Debugger.paused"),
+    session.call("Debugger.enable"),
+    // An idle thread pauses only when it next runs JavaScript.
+    session.call("Debugger.pause").then(() => thread.wake()),
+  ]);
+  const inputFile = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.inputFile`);
+  const position = {
+    rowsDone: readProgress(thread.progress.cells).rowsDone,
+    inputFile: typeof inputFile === "string" ? inputFile.slice(-TEXT_LENGTH_MAX) : undefined,
+  };
+  if (callFrames.every((frame) => urlOf(frame).startsWith("node:")))
+    return { ...position, state: thread.isInNativeCall ? "native" : "waiting", frames: [] };
+  const stage = callFrames.find((frame) => urlOf(frame) === STAGE_FILE);
+  const record = stage && (await pausedRow(session, stage));
+  const frames = callFrames.slice(0, STACK_FRAMES_MAX).map((frame) => formatFrame(frame, urlOf(frame)));
+  return { ...position, state: "running", frames, record: record?.slice(0, TEXT_LENGTH_MAX) };
+}
+
+function formatFrame({ functionName, location }: Debugger.CallFrame, url: string): string {
+  const place = `${url}:${location.lineNumber + 1}:${(location.columnNumber ?? 0) + 1}`;
+  return `    at ${functionName === "" ? place : `${functionName} (${place})`}`.slice(0, TEXT_LENGTH_MAX);
+}
+
+function globalOf({ description }: symbol): string {
+  return `globalThis[Symbol.for(${JSON.stringify(description)})]`;
+}
