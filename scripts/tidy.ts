@@ -17,7 +17,7 @@ const LAYERS: Readonly<Record<string, string>> = {
   engine: "lib wire columnar kernels closure lineage analysis runtime compiler operators plan rdd",
   driver:
     "config core observe capture errors net ui runtime shared sources stored job fingerprint durable cluster context",
-  executor: "core shared io blocks net shuffle calls slot pool",
+  executor: "core shared io blocks net shuffle calls slot pool inspect",
   formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
   sql: "base types logical planner task analysis spark sources execution api",

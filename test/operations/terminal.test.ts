@@ -1,12 +1,13 @@
 import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { expect, it } from "vitest";
 
 // The pseudo-terminal comes from the `script` of util-linux.
 it.runIf(process.platform === "linux")("printed lines stay whole beside the progress line of a narrow terminal", () => {
-  const command = `stty cols 24; "${process.execPath}" printing-script.mjs`;
+  const script = fileURLToPath(new URL("./printing-script.mjs", import.meta.url));
+  const command = `stty cols 24; "${process.execPath}" "${script}"`;
   const raw = execFileSync("script", ["-qec", command, "/dev/null"], {
-    cwd: import.meta.dirname,
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   });

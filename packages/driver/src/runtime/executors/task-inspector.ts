@@ -39,11 +39,11 @@ export class TaskInspector {
   /** Returns a task's row and stack as text without secrets, or undefined if it is not running or does not answer. */
   async describe(taskId: number): Promise<string | undefined> {
     const { mapLocation = (place) => place } = this.#options;
-    const texts = (await this.#stacksOf(taskId)).map((stack) => {
+    const parts = (await this.#stacksOf(taskId)).map((stack) => {
       const head = withDetails([`The task ${activityOf(stack)}.`], stack);
       return `${head}\n${mapStack(stack.frames.join("\n"), mapLocation)}`.trimEnd();
     });
-    return texts.length === 0 ? undefined : this.#events.redactor.redact(texts.join("\n"), "message");
+    return parts.length === 0 ? undefined : this.#events.redactor.redact(parts.join("\n"), "message");
   }
 
   /** Returns what the error of a timeout says about its task. */
