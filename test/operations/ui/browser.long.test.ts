@@ -310,12 +310,16 @@ it("shows only the tasks that run, the rows that are known, and the tabs that a 
   await visit(page, "jobs/0", "Job 0");
   await expect
     .poll(async () => (await rowsOf(page, "Stages"))[0]?.["Tasks"], WAIT)
-    .toMatch(/, 2 runningRows: 100 done/);
+    .toMatch(/, 2 runningRows: 12%, 100 done/);
   expect(await page.locator("main").textContent()).toContain("8 tasks · 100 rows");
   expect(await page.locator("header .title").textContent()).not.toMatch(/volley\s*volley/i);
   expect(await page.locator("nav a").allTextContents()).toEqual(
     TABS.filter((tab) => !/SQL|Streaming|Algorithms/.test(tab)),
   );
+  await visit(page, "stages/0", "Stage 0");
+  await page.getByText("Show stack").first().click();
+  await page.getByText("waiting for a promise after 50 of its rows").waitFor();
+  expect((await rowsOf(page, "Running tasks")).map((row) => row["Rows done"])).toEqual(["50", "50"]);
   cancel.abort();
   expect(await job).toMatchObject({ code: "CANCELLED" });
 });
