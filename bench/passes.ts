@@ -120,6 +120,15 @@ const JOBS: Record<Name, Job> = {
         .map(([key, total]) => ({ key, total }));
     return () => totals().saveAsParquetFile(join(OUTPUT, "totals"), { mode: "overwrite" });
   },
+  workStealing: async (vc) => {
+    const slow = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    return () =>
+      vc
+        .range(0, 2_000)
+        .filter((id) => id < 200)
+        .map(slow)
+        .collect();
+  },
   zodCompiler: async (vc) => {
     await generateData("events.json", 1);
     const schema = EVENT.extend({

@@ -36,6 +36,7 @@ export const COMMANDS = {
     compare: command("all RDD workloads next to the other engines", "run bench/compare.ts"),
     loop: withParts({
       programs: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop.ts"),
+      "slow-rows": command("a slow function over 13 inputs, next to a pool of 16 threads", "run bench/slow-rows.ts"),
       cursor: command("a cursor of 1 GB, and a streamed result next to collect", "run bench/cursor.ts"),
       "first-request": command("the stall of a server's event loop in its first job", "run bench/first-request.ts"),
     }),

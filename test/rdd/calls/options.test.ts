@@ -145,11 +145,10 @@ onEveryMaster("the options of asynchronous functions", (context) => {
       .collect();
     await ids.mapAsync(async (id) => id).take(25);
     expect(warnings).toEqual([]);
-    for (const _ of [1, 2])
-      await ids
-        .mapAsync(async (id) => -id)
-        .sortBy((id) => id)
-        .collect();
+    const negated = ids.mapAsync(async (id) => -id);
+    await negated.sortBy((id) => id).collect();
+    expect(warnings).toEqual([]);
+    for (const _ of [1, 2]) await negated.collect();
     expect(warnings).toEqual([
       expect.stringMatching(/mapAsync at options.test.ts:\d+ is called twice.*cache\(\).*memoize/),
     ]);

@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { StorageLevel, type VolleyContext } from "volley";
+import { StorageLevel, type VolleyContext, VolleyError } from "volley";
 
 export interface Workload {
   /** The approximate number of task starts and ends in a run without failures. Faults are scheduled on this scale. */
@@ -190,6 +190,30 @@ const iterator: Workload = {
   expected: () => [(ROWS * (ROWS - 1)) / 2, new Set(indices().map((index) => slowly(index) % 997)).size],
 };
 
+const SLOW_ROWS = 150;
+
+/** All slow rows are in the first partition, so idle slots hold some of them while the others' tasks end. */
+const stolenRows: Workload = {
+  ticks: 16,
+  async run(vc) {
+    const calls = vc.longAccumulator();
+    const rows = vc.range(0, ROWS).filter((index) => index < SLOW_ROWS);
+    const cancelled = rows.foreach((index) => void slowly(1_000 * index), { signal: AbortSignal.timeout(400) });
+    await cancelled.catch((error: unknown) => {
+      if (!VolleyError.is(error, "CANCELLED")) throw error;
+    });
+    const values = rows.map((index) => {
+      calls.add(1);
+      return slowly(1_000 * index);
+    });
+    return [await values.sortBy((value) => value).collect(), calls.value];
+  },
+  expected: () => [
+    Array.from({ length: SLOW_ROWS }, (_, index) => slowly(1_000 * index)).sort((a, b) => a - b),
+    SLOW_ROWS,
+  ],
+};
+
 /** The lines of a directory of saved text, read without Volley. */
 export function linesOfSaved(target: string): string[] {
   const parts = readdirSync(target).filter((name) => name.startsWith("part-"));
@@ -207,5 +231,6 @@ export const WORKLOADS = {
   randomPlaces,
   clockPlaces,
   iterator,
+  stolenRows,
 } as const satisfies Record<string, Workload>;
 export type WorkloadName = keyof typeof WORKLOADS;

@@ -53,7 +53,10 @@ export class Observers {
   /** Whether to post the events that only the web UI needs: the configuration, stage plans and closure contents. */
   readonly recordsDetails: boolean;
   readonly #summary = new SummaryBuilder();
-  readonly stageAdvisor = new StageAdvisor((advice) => this.advise(advice));
+  readonly stageAdvisor = new StageAdvisor(
+    (advice) => this.advise(advice),
+    (message, site) => queueMicrotask(() => this.warnings.once("TOO_FEW_PARTITIONS", message, `partitions of ${site}`)),
+  );
   readonly #advised = new Set<string>();
   readonly #file: EventLogFile | undefined;
   readonly #uploader: ObserverOptions["uploader"];

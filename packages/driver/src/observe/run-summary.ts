@@ -37,6 +37,10 @@ export class RunSummary {
   shuffleRowsWritten = 0;
   /** Bytes that tasks spilled to disk. */
   spilledBytes = 0;
+  /** Rows that idle slots computed for the tasks of other slots. */
+  stolenRows = 0;
+  /** The time of those rows, in milliseconds. It is not part of `taskSeconds`. */
+  stolenMs = 0;
   /** Partitions found in the cache. */
   cacheHits = 0;
   /** Persisted partitions that were not in the cache and had to be computed. */
@@ -60,6 +64,8 @@ export class RunSummary {
       `${this.jobs} jobs, ${this.stages} stages (${this.stagesSkipped} skipped), ${this.tasks} tasks in ${this.wallSeconds.toFixed(1)} s (${this.taskSeconds.toFixed(1)} s of task time)`,
       `read ${formatBytes(this.bytesRead)}, shuffled ${formatBytes(this.shuffleBytesWritten)}, cached ${formatBytes(this.cachedBytes)} in ${this.cachedBlocks} blocks (${this.cacheHits} hits, ${this.cacheMisses} misses), spilled ${formatBytes(this.spilledBytes)}`,
     ];
+    if (this.stolenRows > 0)
+      lines.push(`idle slots stole ${this.stolenRows} rows (${(this.stolenMs / 1000).toFixed(1)} s of work)`);
     if (this.tasksFailed + this.executorsLost > 0)
       lines.push(`${this.tasksFailed} task attempts failed, ${this.executorsLost} executors lost`);
     for (const { rule, site, message } of this.advice)
@@ -76,6 +82,8 @@ const SUMMED = [
   "shuffleBytesWritten",
   "shuffleRowsWritten",
   "spilledBytes",
+  "stolenRows",
+  "stolenMs",
   "cacheHits",
   "cacheMisses",
   "resultBytes",

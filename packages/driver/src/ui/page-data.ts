@@ -170,6 +170,8 @@ export interface Bar {
   endMs: number;
   count: number;
   state: State;
+  /** The time for which other slots computed rows of these attempts. */
+  stolenMs?: number | undefined;
 }
 
 export interface Task extends Metrics {

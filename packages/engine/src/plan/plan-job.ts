@@ -121,6 +121,7 @@ function planStage(
     partitions,
     passes,
     allocatingSite,
+    hasCalls: nodes.some(({ kind }) => kind === "mapAsync" || kind === "memoize.call"),
     barrier: barriers.length > 0,
     task: (partition: number) => planner.task(partition),
     rddIds: nodes.map((node) => node.id),

@@ -3,7 +3,6 @@
 import type { Debugger, Profiler } from "node:inspector";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import { RUNNING_TASK_IO } from "@volley/engine/lib/task-warnings.js";
-import { readProgress } from "@volley/engine/runtime/task/task-progress.js";
 import { STACK_FRAMES_MAX } from "@volley/engine/wire/limits.js";
 import type { InspectReply, InspectRequest, ThreadStack } from "@volley/engine/wire/messages.js";
 import type { SlotPool } from "../pool/slot-pool.js";
@@ -24,7 +23,7 @@ export async function inspectTask(pool: SlotPool, { taskId, wants }: InspectRequ
     threads.map(async (thread) => {
       const stack = await stackOf(thread);
       // The thread may have gone on to another task.
-      return pool.threadsOf(taskId).includes(thread) ? [stack] : [];
+      return pool.threadsOf(taskId).includes(thread) ? [{ ...stack, rowsDone: pool.rowsDoneBy(taskId) }] : [];
     }),
   );
   return { stacks: stacks.flat(), profiles: [] };
@@ -35,12 +34,12 @@ async function profileOf({ threadId }: SlotThread): Promise<CallNode[]> {
   return profile === undefined ? [] : callNodesOf(profile as Profiler.Profile);
 }
 
-async function stackOf(thread: SlotThread): Promise<ThreadStack> {
+async function stackOf(thread: SlotThread): Promise<Omit<ThreadStack, "rowsDone">> {
   const stack = await ThreadSession.with(thread.threadId, (session) => pauseAndRead(session, thread));
-  return stack ?? { state: "native", frames: [], rowsDone: readProgress(thread.progress.cells).rowsDone };
+  return stack ?? { state: "native", frames: [] };
 }
 
-async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise<ThreadStack> {
+async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise<Omit<ThreadStack, "rowsDone">> {
   const scriptIdToUrl = new Map<string, string>();
   const urlOf = (frame: Debugger.CallFrame) => scriptIdToUrl.get(frame.location.scriptId) || "<anonymous>";
   session.messages.on("Debugger.scriptParsed", ({ scriptId, url }: Debugger.ScriptParsedEventDataType) => {
@@ -54,7 +53,6 @@ async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise
   ]);
   const inputFile = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.inputFile`);
   const position = {
-    rowsDone: readProgress(thread.progress.cells).rowsDone,
     inputFile: typeof inputFile === "string" ? inputFile.slice(-TEXT_LENGTH_MAX) : undefined,
   };
   if (callFrames.every((frame) => urlOf(frame).startsWith("node:")))

@@ -10,6 +10,7 @@ import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import { readProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
@@ -210,9 +211,20 @@ export class SlotPool {
     return this.#tasks.ids();
   }
 
-  /** Returns the threads that work for a task. */
+  /** Returns the threads that work for a task. While its rows are shared, the one with the oldest chunk comes first. */
   threadsOf(taskId: number): SlotThread[] {
-    return [...this.#slots.values()].filter(({ task }) => task?.taskId === taskId).map(({ thread }) => thread);
+    const computing = this.#stealing.statusOf(taskId).slotIds.flatMap((slotId) => this.#slots.get(slotId) ?? []);
+    const owners = [...this.#slots.values()].filter(
+      ({ task, theft }) => task?.taskId === taskId && theft === undefined,
+    );
+    return (computing.length > 0 ? computing : owners).map(({ thread }) => thread);
+  }
+
+  /** Returns the rows that all threads of a task have finished. */
+  rowsDoneBy(taskId: number): number {
+    const owner = [...this.#slots.values()].find(({ task, theft }) => task?.taskId === taskId && theft === undefined);
+    const { unfinishedRows } = this.#stealing.statusOf(taskId);
+    return owner === undefined ? 0 : readProgress(owner.thread.progress.cells, unfinishedRows).rowsDone;
   }
 
   /** Returns the latest heap samples of the busy slots. */

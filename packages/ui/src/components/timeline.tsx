@@ -10,17 +10,22 @@ const LABELS_WIDTH = 170;
 const AXIS_HEIGHT = 26;
 const LANE_HEIGHT = 24;
 const STAGE_COLORS = 6;
+/** Events do not say which slots have stolen rows, so each executor has one more lane for that work. */
+const STOLEN_LANE = Number.MAX_SAFE_INTEGER;
 
-const laneOf = ({ executorId, slot }: Bar) => `executor ${truncate(executorId, 10)}, slot ${slot}`;
+const laneOf = ({ executorId, slot }: Bar) =>
+  `executor ${truncate(executorId, 10)}, ${slot === STOLEN_LANE ? "stolen" : `slot ${slot}`}`;
 const keyOf = ({ executorId, slot }: Bar) => `${executorId} ${slot}`;
 
-function describe({ stageId, partition, count, state, startMs, endMs }: Bar): string {
+function describe({ slot, stageId, partition, count, state, startMs, endMs, stolenMs }: Bar): string {
   const tasks = count === 1 ? `partition ${partition}` : `${formatCount(count)} tasks`;
+  if (slot === STOLEN_LANE) return `Stage ${stageId}, ${tasks}: idle slots worked for ${formatDuration(stolenMs ?? 0)}`;
   return `Stage ${stageId}, ${tasks}: ${state}, ${formatDuration(endMs - startMs)}`;
 }
 
-export function Timeline({ bars, startMs }: { bars: readonly Bar[] | undefined; startMs: number }) {
-  if (bars === undefined) return <p class="empty">Loading…</p>;
+export function Timeline({ bars: tasks, startMs }: { bars: readonly Bar[] | undefined; startMs: number }) {
+  if (tasks === undefined) return <p class="empty">Loading…</p>;
+  const bars = tasks.flatMap((bar) => (bar.stolenMs ? [bar, { ...bar, slot: STOLEN_LANE }] : [bar]));
   if (bars.length === 0) return <p class="empty">No tasks. Task details are kept for the last 100 stages.</p>;
   const lanes = [...new Map(bars.map((bar) => [keyOf(bar), laneOf(bar)]))];
   lanes.sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));

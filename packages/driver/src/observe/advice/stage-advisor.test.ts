@@ -3,7 +3,7 @@ import type { Advice } from "./advice.js";
 import { StageAdvisor } from "./stage-advisor.js";
 
 /** Returns the advice for a stage of equal tasks on 8 slots. */
-function adviceFor(tasks: number, runMs: number, name = "collect at a.ts:3", encodingMs = 0): Advice[] {
+function adviceFor(tasks: number, runMs: number, name = "collect at a.ts:3", encodingMs = 0, metrics = {}): Advice[] {
   const advice: Advice[] = [];
   const advisor = new StageAdvisor((one) => advice.push(one));
   const base = { seq: 0, timeMs: 0, stageId: 5, executorId: "0" };
@@ -13,7 +13,7 @@ function adviceFor(tasks: number, runMs: number, name = "collect at a.ts:3", enc
   advisor.add({ ...base, kind: "stageSubmitted", run: 1, name, tasks, jobIds: [0] });
   for (let taskId = 0; taskId < tasks; taskId++) {
     const task = { ...base, taskId, jobId: 0, partition: taskId, attempt: 0, speculative: false };
-    advisor.add({ ...task, kind: "taskEnd", outcome: "succeeded", runMs, metrics: {} });
+    advisor.add({ ...task, kind: "taskEnd", outcome: "succeeded", runMs, metrics });
   }
   advisor.add({ ...base, kind: "stageCompleted", run: 1, outcome: "succeeded" });
   return advice;
@@ -44,4 +44,31 @@ it("accepts short stages, full slots, many long tasks, and take", () => {
 it("reports an array that took longer to copy than to process", () => {
   expect(adviceFor(8, 10, undefined, 300)).toMatchObject([{ rule: "cheap-rows", site: "parallelize at a.ts:2" }]);
   expect([adviceFor(8, 100, undefined, 300), adviceFor(8, 10, undefined, 150)].flat()).toEqual([]);
+});
+
+it.each([
+  { name: "slow rows in one slot", slots: 1, rowsPerSecond: 10, hasCalls: false, warnings: 1 },
+  { name: "stolen rows", slots: 8, rowsPerSecond: 10, hasCalls: false, warnings: 0 },
+  { name: "quick rows", slots: 1, rowsPerSecond: 100_000, hasCalls: false, warnings: 0 },
+  { name: "calls that wait", slots: 1, rowsPerSecond: 10, hasCalls: true, warnings: 0 },
+])("warns $warnings times while a stage runs $name", ({ slots, rowsPerSecond, hasCalls, warnings }) => {
+  const printed: string[] = [];
+  const advisor = new StageAdvisor(
+    () => {},
+    (message) => printed.push(message),
+  );
+  const base = { seq: 0, timeMs: 0, stageId: 5, executorId: "0" };
+  advisor.planned({ stageId: 5, rddIds: [], hasCalls });
+  advisor.add({ ...base, kind: "executorAdded", host: "", slots: 8, memoryBytes: 0 });
+  advisor.add({ ...base, kind: "stageSubmitted", run: 1, name: "count at a.ts:3", tasks: 1, jobIds: [0] });
+  for (let second = 0; second < 9; second++) {
+    const rows = { rowsDone: second * rowsPerSecond, rowsFailed: 0, rowsReused: 0 };
+    advisor.add({ ...base, ...rows, kind: "taskProgress", taskId: 0, timeMs: 1_000 * second, stalledMs: 0, slots });
+  }
+  expect(printed).toEqual(new Array(warnings).fill(expect.stringMatching(/1 of 8 slots.*repartition\(24\)/)));
+});
+
+it("reports a stage that mostly copies repeated values", () => {
+  expect(adviceFor(8, 2_000, undefined, 0, { copyMs: 1_500 })).toMatchObject([{ rule: "row-copies" }]);
+  expect(adviceFor(8, 2_000, undefined, 0, { copyMs: 500 })).toEqual([]);
 });

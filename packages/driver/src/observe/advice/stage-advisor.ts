@@ -10,6 +10,9 @@ const SKEW_ROWS_MIN = 10_000;
 const SKEW_FACTOR = 3;
 const SKEW_SHARE = 0.6;
 const LONG_TASK_MS = 5_000;
+/** A running stage is reported only if its rows take this long, and it is not yet this far. */
+const SLOW_ROW_MS = 1;
+const NEARLY_DONE = 0.8;
 const MANY_TASKS = 1_000;
 const MANY_TASKS_PER_SLOT = 20;
 const SHORT_TASK_MS = 10;
@@ -33,6 +36,12 @@ class StageTotals {
   runMs = 0;
   longestMs = 0;
   copyMs = 0;
+  /** The slots beyond their own that the finished tasks had on average, and the most that each task has had. */
+  stealingSlots = 0;
+  readonly taskIdToSlots = new Map<number, number>();
+  firstReportMs: number | undefined;
+  isReported = false;
+  readonly plannedTasks: number;
   rowsRead = 0;
   rowsWritten = 0;
   bytesWritten = 0;
@@ -41,7 +50,8 @@ class StageTotals {
   reducePartitions = 0;
   readonly rowsByKey = new Map<string, number>();
 
-  constructor(site: string, shuffleId: number | undefined) {
+  constructor(site: string, shuffleId: number | undefined, plannedTasks: number) {
+    this.plannedTasks = plannedTasks;
     this.site = site;
     this.shuffleId = shuffleId;
   }
@@ -50,6 +60,7 @@ class StageTotals {
     const spilledBytes = metrics["spilledBytes"] ?? 0;
     this.tasks++;
     this.runMs += runMs;
+    this.stealingSlots += Math.ceil((metrics["stolenMs"] ?? 0) / Math.max(1, runMs));
     this.copyMs += metrics["copyMs"] ?? 0;
     this.longestMs = Math.max(this.longestMs, runMs);
     this.rowsRead += (metrics["rowsRead"] ?? 0) + (metrics["shuffleRowsRead"] ?? 0);
@@ -79,9 +90,10 @@ const RULES: Readonly<Record<string, (stage: StageTotals, slots: number) => stri
     if (copyMs < SLOW_COPIES_MS || copyMs * 2 < runMs) return undefined;
     return `About ${Math.min(99, Math.round((100 * copyMs) / runMs))}% of the stage's time went into copying the values that a join, cartesian, sliding or a sample repeats, because a later function may modify them. If it only reads them, broadcast the large values and look them up or loop over them in flatMap, or use cogroup. Otherwise map them to the fields that you need first.`;
   },
-  "too-few-partitions": ({ site, tasks, longestMs }, slots) => {
-    if (tasks * 2 > slots || longestMs < LONG_TASK_MS || PARTIAL_ACTION.test(site)) return undefined;
-    return `The stage used only ${tasks} of ${slots} slots, for ${formatDuration(longestMs)}. Ask for about ${slots * SUGGESTED_TASKS_PER_SLOT} partitions where its input is read or shuffled, or call repartition.`;
+  "too-few-partitions": ({ site, tasks, stealingSlots, longestMs }, slots) => {
+    const used = tasks + stealingSlots;
+    if (used * 2 > slots || longestMs < LONG_TASK_MS || PARTIAL_ACTION.test(site)) return undefined;
+    return `The stage used only ${used} of ${slots} slots, for ${formatDuration(longestMs)}. Ask for about ${slots * SUGGESTED_TASKS_PER_SLOT} partitions where its input is read or shuffled, or call repartition.`;
   },
   "too-many-partitions": ({ tasks, runMs }, slots) => {
     if (tasks < Math.max(MANY_TASKS, slots * MANY_TASKS_PER_SLOT) || runMs / tasks >= SHORT_TASK_MS) return undefined;
@@ -102,8 +114,12 @@ export class StageAdvisor {
   readonly #stageIdToAllocatingSite = new Map<number, string>();
   readonly #rddIdToSlowSource = new Map<number, SlowSource>();
   readonly #stageIdToSlowSource = new Map<number, SlowSource>();
+  readonly #stagesWithCalls = new Map<number, true>();
+  readonly #warn: (message: string, site: string) => void;
 
-  constructor(advise: Advise) {
+  /** `warn` prints the advice that cannot wait for the end of its stage. */
+  constructor(advise: Advise, warn: (message: string, site: string) => void = () => {}) {
+    this.#warn = warn;
     this.#advise = advise;
   }
 
@@ -118,7 +134,13 @@ export class StageAdvisor {
   }
 
   /** Notes what the plan tells about a stage. That is reported only if the stage's totals show that it matters. */
-  planned({ stageId, allocatingSite, rddIds }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds">): void {
+  planned({
+    stageId,
+    allocatingSite,
+    rddIds,
+    hasCalls,
+  }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds" | "hasCalls">): void {
+    if (hasCalls === true) remember(this.#stagesWithCalls, stageId, true);
     if (allocatingSite !== undefined) remember(this.#stageIdToAllocatingSite, stageId, allocatingSite);
     for (const rddId of rddIds) {
       const source = this.#rddIdToSlowSource.get(rddId);
@@ -137,7 +159,11 @@ export class StageAdvisor {
         break;
       case "stageSubmitted":
         // Later runs compute only lost partitions, so their totals would mislead.
-        if (event.run === 1) this.#running.set(event.stageId, new StageTotals(event.name, event.shuffleId));
+        if (event.run === 1)
+          this.#running.set(event.stageId, new StageTotals(event.name, event.shuffleId, event.tasks));
+        break;
+      case "taskProgress":
+        this.#reviewRunning(event);
         break;
       case "taskEnd":
         if (event.outcome === "succeeded") this.#running.get(event.stageId)?.add(event);
@@ -147,6 +173,37 @@ export class StageAdvisor {
         this.#running.delete(event.stageId);
         break;
     }
+  }
+
+  get #slots(): number {
+    return [...this.#slotsByExecutor.values()].reduce((sum, slots) => sum + slots, 0);
+  }
+
+  /** Calls that wait need a higher `concurrency` rather than more slots, and concurrent stages may be using the others. */
+  #reviewRunning({
+    stageId,
+    taskId,
+    timeMs,
+    rowsDone,
+    share = 0,
+    slots = 1,
+    stalledMs,
+  }: EventOf<"taskProgress">): void {
+    const stage = this.#running.get(stageId);
+    if (stage === undefined || stage.isReported || stage.plannedTasks * 2 > this.#slots) return;
+    const { site, taskIdToSlots } = stage;
+    stage.firstReportMs ??= timeMs;
+    taskIdToSlots.set(taskId, Math.max(slots, taskIdToSlots.get(taskId) ?? 1));
+    if (this.#running.size > 1 || this.#stagesWithCalls.has(stageId) || PARTIAL_ACTION.test(site)) return;
+    const elapsedMs = timeMs - stalledMs - stage.firstReportMs;
+    const used = [...taskIdToSlots.values()].reduce((sum, most) => sum + most - 1, stage.plannedTasks);
+    // A task offers no row before its first has finished, which may have loaded a model.
+    const hasSlowRows = rowsDone > 2 * used && (elapsedMs * used) / rowsDone >= SLOW_ROW_MS;
+    if (elapsedMs < LONG_TASK_MS || !hasSlowRows || share > NEARLY_DONE || used * 2 > this.#slots) return;
+    stage.isReported = true;
+    const message = `The stage uses only ${used} of ${this.#slots} slots, and the others cannot take its rows. Add .repartition(${this.#slots * SUGGESTED_TASKS_PER_SLOT}) before its slow function, or ask for that many partitions where its input is read.`;
+    this.#advise({ rule: "too-few-partitions", message, site, stageId });
+    this.#warn(`too-few-partitions for ${site}: ${message}`, site);
   }
 
   #review(stageId: number): void {
@@ -169,10 +226,8 @@ export class StageAdvisor {
       const message = `Copying the array took ${formatDuration(source.encodingMs)} on the driver, but the tasks that read it ran for only ${formatDuration(stage.runMs)}. If the rows come from a file, let Volley read the file. If the work per row is this small, a plain loop is faster.`;
       this.#advise({ rule: "cheap-rows", message, site: source.site, stageId });
     }
-    let slots = 0;
-    for (const count of this.#slotsByExecutor.values()) slots += count;
     for (const [rule, check] of Object.entries(RULES)) {
-      const message = check(stage, slots);
+      const message = check(stage, this.#slots);
       if (message !== undefined) this.#advise({ rule, message, site: stage.site, stageId });
     }
   }

@@ -47,8 +47,18 @@ export class Lanes {
     else lanes.queued.set(task.taskId, task);
   }
 
-  taskEnded({ executorId, taskId, stageId, partition, timeMs, runMs }: EventOf<"taskEnd">, state: State): Bar {
-    const bar = { executorId, slot: 0, stageId, partition, startMs: timeMs - runMs, endMs: timeMs, count: 1, state };
+  taskEnded({ executorId, taskId, stageId, partition, timeMs, runMs, metrics }: EventOf<"taskEnd">, state: State): Bar {
+    const bar: Bar & { slot: number; startMs: number } = {
+      executorId,
+      slot: 0,
+      stageId,
+      partition,
+      startMs: timeMs - runMs,
+      endMs: timeMs,
+      count: 1,
+      state,
+    };
+    if (metrics["stolenMs"] !== undefined) bar.stolenMs = metrics["stolenMs"];
     const removed = this.#lastRemoved?.executorId === executorId ? this.#lastRemoved.lanes : undefined;
     const lanes = this.#executors.get(executorId) ?? removed;
     if (lanes === undefined || lanes.queued.delete(taskId)) return bar;
@@ -99,6 +109,7 @@ export function mergeBars(bars: readonly Bar[], target: number): Bar[] {
     if (last !== undefined && last.count + bar.count <= attemptsPerBar) {
       last.count += bar.count;
       last.endMs = bar.endMs;
+      if (bar.stolenMs !== undefined) last.stolenMs = (last.stolenMs ?? 0) + bar.stolenMs;
       if (bar.state === "failed") last.state = "failed";
     } else {
       const copy = { ...bar };
