@@ -54,6 +54,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   41: "c8ee9ccdf8847c12",
   42: "2e6c6ce65b61cbd3",
   43: "40e5b4c203c3e846",
+  44: "30adbf3f23c6f71c",
 };
 
 /**
