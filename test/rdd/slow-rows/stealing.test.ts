@@ -143,8 +143,9 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
     const { shared } = callLog();
     const rows = ids().map((id) => {
       if (shared(id) >= 140) throw new Error(`bad row ${id}`);
+      return id;
     });
-    await expect(rows.count()).rejects.toThrow(/bad row 140.*\n  at stealing\.test\.ts:\d+/s);
+    await expect(rows.count()).rejects.toThrow(/bad row 140.*\n +at stealing\.test\.ts:\d+/s);
   });
 
   it("holds maxCalls for the task as a whole", async () => {

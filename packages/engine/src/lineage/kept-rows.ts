@@ -4,9 +4,6 @@
  * docs/internals/work-stealing.md.
  */
 
-import type { Sink } from "../compiler/operator.js";
-import type { RddNode } from "./node.js";
-
 export interface KeptRows {
   /** Names the blocks. No RDD has this id. */
   readonly rddId: number;
@@ -20,11 +17,11 @@ export interface KeptRows {
 }
 
 /** The kept input of a node, or of the sink of its extra job. */
-export const consumerToKeptRows = new WeakMap<RddNode | Sink, KeptRows>();
+export const consumerToKeptRows = new WeakMap<object, KeptRows>();
 
 export interface RowKeeping {
   /** Runs the extra jobs. Only their tasks store rows. `sink` is given if they read the consumer's input without the consumer. */
-  fill<T>(run: () => Promise<T>, sink?: Sink): Promise<T>;
+  fill<T>(run: () => Promise<T>, sink?: object): Promise<T>;
   /** Frees the rows. */
   release(): void;
 }
