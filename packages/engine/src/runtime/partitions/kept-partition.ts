@@ -47,6 +47,8 @@ export class KeptPartition {
   #workMs = 0;
   #encodingMs = 0;
   #isComplete = false;
+  /** A read that has thrown stays open. Its generator then reports its end, although rows are missing. */
+  #openReads = 0;
 
   constructor(task: OwningTask, { block }: CachedInput, kept: KeptInput) {
     this.#task = task;
@@ -72,7 +74,8 @@ export class KeptPartition {
   /** Call it when the task has succeeded. An extra job runs none of the user's functions after the kept rows, so all updates are theirs. */
   commit(): void {
     const { io, classes, accumulators, hasModifiedState } = this.#task;
-    if (!this.#isComplete || this.#transfer === undefined || (this.#kept.isObserved && hasModifiedState())) return;
+    if (!this.#isComplete || this.#openReads > 0 || this.#transfer === undefined) return;
+    if (this.#kept.isObserved && hasModifiedState()) return;
     // A function that returns early because its signal was aborted has produced only part of the partition.
     io.checkCancelled();
     const updates = accumulators.updates().filter(([, , block]) => block === undefined);
@@ -118,6 +121,7 @@ export class KeptPartition {
     const next = () => {
       if (this.#transfer === undefined) return rows.next();
       const startMs = now();
+      this.#openReads++;
       const result = rows.next();
       this.#workMs += now() - startMs;
       return this.#add(result);
@@ -133,6 +137,7 @@ export class KeptPartition {
     const { now } = this.#task.io;
     const next = async () => {
       const startMs = now();
+      this.#openReads++;
       const result = await rows.next();
       this.#workMs += now() - startMs;
       return this.#add(result);
@@ -146,6 +151,7 @@ export class KeptPartition {
 
   #add(result: IteratorResult<unknown>): IteratorResult<unknown> {
     const transfer = this.#transfer;
+    this.#openReads--;
     this.#isComplete = result.done === true;
     if (transfer === undefined || this.#isComplete) return result;
     const { io } = this.#task;
