@@ -1,5 +1,6 @@
 /** Idle slots of real executors share the rows of one gzip file, which is one partition. */
 
+import { EventEmitter } from "node:events";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -92,6 +93,17 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
           .collect(),
       IDS,
     ],
+    [
+      "a DataFrame with a schema",
+      async (slow) =>
+        (await SqlSession.create(vc))
+          .createDataFrame(
+            ids().map((id) => ({ id: slow(id) })),
+            { id: "integer" },
+          )
+          .count(),
+      150,
+    ],
     ["a function in SQL", query, IDS],
   ])("shares the rows of %s, and computes each once", async (_, run, expected) => {
     const log = callLog();
@@ -112,6 +124,27 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
         ids()
           .mapAsync(async (id) => slow(id), { concurrency: 1 })
           .count(),
+    ],
+    [
+      "a function whose state changes late, and changes back",
+      (slow) => {
+        let isInside = false;
+        return ids()
+          .filter((id) => {
+            if (slow(id) === 100 || id === 140) isInside = !isInside;
+            return isInside;
+          })
+          .count();
+      },
+    ],
+    [
+      "a function that fills a table in a package's object",
+      (slow) => {
+        const emitter = new EventEmitter();
+        return ids()
+          .map((id) => emitter.on(`row ${slow(id)}`, String).eventNames().length)
+          .collect();
+      },
     ],
     [
       "a function with state",

@@ -141,6 +141,8 @@ export interface WatchedVariable {
   readonly packageNodes: readonly number[];
   /** The program calls a method such as `add` on it, so any change in a package's object is meant to last. */
   readonly isWritten: boolean;
+  /** The program both writes and reads it, so a row may depend on the rows before it. */
+  readonly linksRows?: true;
   /** It is assigned on first use. That does not count as a change, but what then happens inside its value may. */
   readonly isLazy?: true;
   /** The assigned value is made of the arguments of a call. If it is plain data, it may be a row, and then does count. */

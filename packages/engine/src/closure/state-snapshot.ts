@@ -72,6 +72,16 @@ export class StateSnapshot {
     return seen.has(target);
   }
 
+  /** Whether a table in a package's object has grown. It may be a cache, or the names that have been given out. */
+  hasNewEntries(): boolean {
+    const sizeOf = ({ size, members }: Contents) => size ?? members.size;
+    const isTable = (object: object) =>
+      isPlainObject(object) || Object.getPrototypeOf(object) === null || types.isMap(object) || types.isSet(object);
+    return this.#entries.some(
+      ({ object, before }) => isTable(object) && sizeOf(contentsOf(object, true) ?? before) > sizeOf(before),
+    );
+  }
+
   /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
   findChange(isWritten: boolean): "program" | "package" | undefined {
     if (this.#data.hasChange((object, kind) => kind === "modified" || !mayFillLazily(object))) return "program";

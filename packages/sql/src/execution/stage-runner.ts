@@ -275,7 +275,11 @@ export class StageRunner {
       const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.macro.name));
       return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions, reports) as never, {
         name,
-        stealing: { hasChosenCount, rowFunctions: hasChosenCount ? [] : functions.map(({ f }) => f) },
+        stealing: {
+          serializesInput: true,
+          hasChosenCount,
+          rowFunctions: hasChosenCount ? [] : functions.map(({ f }) => f),
+        },
       }) as RDD<T>;
     });
     return rdds.length === 1 ? rdds[0]! : context.union(rdds);

@@ -3,10 +3,11 @@
  * variable. Only the source tells its name and line, what it is for, and whether it is mere scratch space.
  */
 
+import { types } from "node:util";
 import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js";
-import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
+import { isPlainObject, isReference } from "@volley/engine/lib/values/plain-object.js";
 import { PLACEHOLDER } from "../factories/factory-source.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { Binding, FunctionCapture } from "../graph/function-capture.js";
@@ -83,6 +84,7 @@ export function watchedVariables(
       node: isStateless ? undefined : graph.numberOf(value as object),
       packageNodes,
       isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
+      ...(linksRows(uses, content) && { linksRows: true }),
       ...(isOnlyAssignedBy(isLazilyInitialized, uses) && { isLazy: true }),
       ...(isOnlyAssignedBy(isAssignedFromCall, uses) && { isFromCall: true }),
     });
@@ -152,6 +154,19 @@ function writes(use: NameUse): boolean {
 
 function isWriter(use: Use): boolean {
   return nameUsesOf(use).some(writes);
+}
+
+/** A method such as `add` or `set` is taken for a write only on plain data, because clients and accumulators have them too. */
+function linksRows(uses: readonly Use[], content: unknown): boolean {
+  if (isOnlyAssignedBy(isLazilyInitialized, uses)) return false;
+  const isRecord =
+    isReference(content) &&
+    !types.isProxy(content) &&
+    isPlainObject(content) &&
+    Object.values(Object.getOwnPropertyDescriptors(content)).every(({ value }) => typeof value !== "function");
+  const isData = isRecord || Array.isArray(content) || types.isMap(content) || types.isSet(content);
+  const all = uses.flatMap(nameUsesOf);
+  return all.some((use) => use.access !== "read" || (isData && isMutation(use))) && !all.every(writes);
 }
 
 function isOnlyAssignedBy(isOfKind: typeof isScratch, uses: readonly Use[]): boolean {

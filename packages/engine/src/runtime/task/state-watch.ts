@@ -58,7 +58,7 @@ export class StateWatch {
   /** The places of all variables, which tell the code of this task from other code. */
   #places = "";
   #connectionCount = 0;
-  #hasKeptFirstValue = false;
+  #linksRows = false;
 
   constructor(now: () => number, host: Pick<CodeHost, "closureOf">) {
     this.#host = host;
@@ -68,6 +68,7 @@ export class StateWatch {
   /** Call it before any user code has run on the value. */
   readonly onVariable: OnVariable = (variable, valueOf) => {
     this.#places += variable.place;
+    this.#linksRows ||= variable.linksRows === true;
     const budget = this.#budgetOf({ variable, subject: "captured" });
     if (budget.allowsCheck) budget.spend(() => this.#watchVariable(variable, valueOf));
   };
@@ -133,7 +134,7 @@ export class StateWatch {
       set: (created: unknown) => {
         Object.defineProperty(value, "v", { value: created, writable: true });
         if (variable.isFromCall !== true || !isData(created)) return this.#watchCreated(variable, created);
-        this.#hasKeptFirstValue = true;
+        this.#linksRows = true;
         warnOnce("CAPTURE_MODIFIED", warningOf({ variable, subject: "captured" }, "first"));
       },
     });
@@ -159,13 +160,15 @@ export class StateWatch {
     this.#watches.push(watch);
   }
 
-  /** Whether the task has changed its own copy of a variable so far. */
+  /** Whether the task has changed its own copy of a variable so far, or has code that will. A doubt counts as a change. */
   hasChanges(): boolean {
     return (
-      this.#hasKeptFirstValue ||
-      this.#watches.some(({ refresh, snapshot, variable }) => {
+      this.#linksRows ||
+      this.#watches.some(({ refresh, snapshot, variable, subject }) => {
         refresh?.();
-        return snapshot.findChange(variable.isWritten) !== undefined;
+        return (
+          snapshot.findChange(variable.isWritten) !== undefined || (subject === "captured" && snapshot.hasNewEntries())
+        );
       })
     );
   }
