@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RDD, TaskContext, VolleyContext } from "volley";
-import { SqlSession, udf } from "volley/sql";
+import { rand, SqlSession, udf } from "volley/sql";
 import { block, callLog, newDirectory, upTo } from "./call-log.ts";
 
 const IDS = upTo(150);
@@ -159,6 +159,22 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
     const { slow, threads } = callLog();
     await run((id) => slow(id, 3));
     expect(threads()).toHaveLength(1);
+  });
+
+  it("leaves the positions of seeded draws with their task, beside a slow function", async () => {
+    const session = await SqlSession.create(vc);
+    const stall = udf(
+      (id) => {
+        if (id % 2_048 === 0) block(150);
+        return id;
+      },
+      { args: ["bigint"], returns: "bigint" },
+    );
+    const rows = await session
+      .range(30_000)
+      .select((c) => ({ id: stall(c.id), draw: rand(1) }))
+      .collect();
+    expect(new Set(rows.map(({ draw }) => draw)).size).toBe(30_000);
   });
 
   it("counts accumulators once, in order, and shows the owner's TaskContext", async () => {

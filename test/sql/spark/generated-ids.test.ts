@@ -31,6 +31,10 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     groupBy: [rows.groupBy("k").count(), ascending],
     "a join": [keys.join(rows, "k"), ascending],
     "a window": [rows.withColumn("n", () => F.count().over(window)), evenFirst],
+    "an exploded set": [
+      keys.agg(() => ({ all: F.collectSet(F.col("k")) })).select((c) => ({ k: F.explode(c.all) })),
+      ascending,
+    ],
     intersect: [keys.intersect(keys), ascending],
     "a union": [keys.union(keys.distinct()), [...inFiles, ...ascending]],
     "a limit": [keys.distinct().limit(10), ascending.slice(0, 10)],

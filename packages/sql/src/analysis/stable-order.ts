@@ -110,12 +110,23 @@ async function reorderingQueries(roots: readonly QueryTree[], definitions: Defin
   const reached = new Set(roots);
   for (const query of reached) {
     const table = tableOf(query);
-    if (reorders(query) || (table !== undefined && (await context.isUnordered(table)))) found.push(query);
+    if (
+      reorders(query) ||
+      explodesCollectedList(query, definitions) ||
+      (table !== undefined && (await context.isUnordered(table)))
+    )
+      found.push(query);
     else {
       for (const input of inputsOf(query, definitions)) reached.add(input);
     }
   }
   return found;
+}
+
+/** The order of a list that an aggregate has collected depends on the threads, even if the order of its rows does not. */
+function explodesCollectedList(query: QueryTree, definitions: Definitions): boolean {
+  if (!isSelect(query) || !ownExpressions(query).some((node) => node.function_name === "unnest")) return false;
+  return findAll([query, ...definitions.values()], isExpression).some((node) => node.function_name === "list");
 }
 
 function tableOf(query: QueryTree): number | undefined {

@@ -96,7 +96,7 @@ const MAP_AS_LIST = /UNNEST\(\) can only .* not MAP|'len\(MAP/;
 const EXPLODE_HINT =
   "\nTo explode a map, write explode(mapEntries(map)), or map_entries in SQL text. Each entry has the fields key and value.";
 
-const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false);
+const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false, { isSerial: true });
 
 export class QueryBuilder {
   readonly action: Action;

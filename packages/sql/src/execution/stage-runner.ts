@@ -273,12 +273,13 @@ export class StageRunner {
         all ? replicate(rdd, tasks) : start === undefined ? rdd : slicePartitions(rdd, start, start + tasks),
       );
       const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.macro.name));
+      const shared = functions.filter(({ isSerial }) => !isSerial && !hasChosenCount);
       return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions, reports) as never, {
         name,
         stealing: {
           serializesInput: true,
           hasChosenCount,
-          rowFunctions: hasChosenCount ? [] : functions.map(({ f }) => f),
+          rowFunctions: shared.map(({ f }) => f),
         },
       }) as RDD<T>;
     });

@@ -17,9 +17,17 @@ export class FunctionDefinition {
   readonly f: (...args: unknown[]) => unknown;
   readonly typeNames: readonly string[];
   readonly passNulls: boolean;
+  readonly #isSerial: boolean;
   #declared: Promise<UserFunction> | undefined;
 
-  constructor(f: (...args: unknown[]) => unknown, args: readonly string[], returns: string, passNulls: boolean) {
+  constructor(
+    f: (...args: unknown[]) => unknown,
+    args: readonly string[],
+    returns: string,
+    passNulls: boolean,
+    { isSerial = false } = {},
+  ) {
+    this.#isSerial = isSerial;
     this.passNulls = passNulls;
     this.f = f;
     this.typeNames = [returns, ...args];
@@ -53,6 +61,7 @@ export class FunctionDefinition {
       ...signature,
       f: callUserFunction.bind(undefined, this.f),
       passNulls: this.passNulls,
+      isSerial: this.#isSerial,
       macro: { name: this.macro, definition },
     };
   }

@@ -21,6 +21,8 @@ export interface UserFunction extends FunctionSignature {
   readonly f: (values: readonly unknown[]) => unknown;
   /** Whether `f` is also called if an argument is null. */
   readonly passNulls: boolean;
+  /** Set if `f` counts its calls in a task, so that no other slot may make some of them. */
+  readonly isSerial: boolean;
   /** The macro around the function. A query still calls it if DuckDB could not export its plan. */
   readonly macro: { readonly name: string; readonly definition: string };
 }

@@ -62,3 +62,9 @@ it("copies only the parts that escape", () => {
   expect(copy?.large).toBe(rows[0]?.large);
   expect(same).toBe(rows[1]);
 });
+
+it("copies an instance that has its class as a property", () => {
+  const row = { price: Object.assign(new Item(), { constructor: Item }) };
+  expect(copyRow(row).price).not.toBe(row.price);
+  expect(copyRow(row)).toStrictEqual(row);
+});

@@ -225,7 +225,10 @@ export class RowCopier {
     } else if (copy instanceof WithProperties) {
       for (const key of Reflect.ownKeys(copy.object)) {
         const part: unknown = Object.getOwnPropertyDescriptor(copy.object, key)?.value;
-        if (isReference(part)) copy.object[key] = this.#copyOf(part);
+        // The instances of decimal.js and big.js have their class as a property.
+        const isOwnClass =
+          key === "constructor" && typeof part === "function" && part.prototype === Object.getPrototypeOf(copy.object);
+        if (isReference(part) && !isOwnClass) copy.object[key] = this.#copyOf(part);
       }
     } else {
       const fields = copy as Fields;
