@@ -21,17 +21,21 @@ export { columnNames, warnOfRepeatedName } from "./csv/column-names.js";
 /** @internal */
 export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
 /** @internal */
+export { addDeltaColumns, addDeltaConstraint, dropDeltaConstraint } from "./delta/alter-table.js";
+/** @internal */
 export type { ChangedFiles } from "./delta/changed-files.js";
 /** @internal */
 export { commitDelta, type ReplacedFiles, writeDelta } from "./delta/commit.js";
 /** @internal */
 export { readsOfTable } from "./delta/conflicts.js";
 /** @internal */
+export { dropDelta } from "./delta/drop-table.js";
+/** @internal */
 export { deltaHistory } from "./delta/history.js";
 /** @internal */
 export { hasJson } from "./delta/new-columns.js";
 /** @internal */
-export { currentVersion, type DeltaTarget, openDelta } from "./delta/open-delta.js";
+export { currentVersion, type DeltaTarget, existingState, openDelta } from "./delta/open-delta.js";
 /** @internal */
 export { partitionOfStrings } from "./delta/partition-values.js";
 /** @internal */
@@ -56,12 +60,17 @@ export { readDeltaSnapshot } from "./delta/snapshot.js";
 /** @internal */
 export { continuesOffset, type DeltaOffset, deltaOffsetAt, latestDeltaOffset } from "./delta/stream-batch.js";
 /** @internal */
+export { constraintsOf } from "./delta/table-properties.js";
+/** @internal */
+export { isDeltaTable } from "./delta/target-directory.js";
+/** @internal */
 export type {
   DeltaBatch,
   DeltaCall,
   DeltaFileLayout,
   DeltaOperation,
   FieldStatistics,
+  TableDeclaration,
   WrittenDeltaFile,
 } from "./delta/transaction-types.js";
 /** @internal */

@@ -11,7 +11,7 @@ export const ERROR_CODES = {
   SQL_UNSUPPORTED: {
     blame: "user",
     retry: false,
-    doc: "SQL text is not exactly one query, is outside the subset of sparkSql, or names a file. Read files with session.read and create a view.",
+    doc: "SQL text is not exactly one query, is outside the subset of sparkSql or execute, or names a file. Read files with session.read and create a view.",
   },
   SQL_EXECUTION: {
     blame: "data",

@@ -52,6 +52,7 @@ export {
   transformValues,
   zipWith,
 } from "./api/callback-functions.js";
+export { Catalog } from "./api/catalog.js";
 export {
   Column,
   type Comparable,
@@ -149,6 +150,14 @@ export {
   when,
 } from "./api/functions.js";
 export { Identifier, identifier } from "./api/identifier.js";
+export {
+  type Assignments,
+  type ClauseOptions,
+  DeltaMergeBuilder,
+  type InsertOptions,
+  type UpdateOptions,
+  type WithoutAlias,
+} from "./api/merge-builder.js";
 export type { DropnaOptions, FillValue, SubsetOptions } from "./api/missing-values.js";
 export {
   array,
@@ -258,6 +267,7 @@ export type {
   WithBigints,
 } from "./api/row-types.js";
 export { type SqlOptions, SqlSession } from "./api/session.js";
+export type { StatementResult } from "./api/statements/run-statement.js";
 export {
   ascii,
   base64,
@@ -317,11 +327,13 @@ export {
 } from "./api/window-functions.js";
 export {
   DataFrameWriter,
+  type InsertIntoOptions,
   type WriteCsvOptions,
   type WriteDeltaOptions,
   type WriteOptions,
   type WriteParquetOptions,
 } from "./api/writer.js";
+export type { MergeResult } from "./execution/delta/merge.js";
 export type { RefreshReason, RefreshResult } from "./execution/delta/refresh.js";
 
 defineErrors(ERROR_CODES);

@@ -1,3 +1,4 @@
+import { readFile } from "node:fs/promises";
 import { Command, InvalidArgumentError } from "commander";
 import { VolleyContext, VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
@@ -11,6 +12,7 @@ interface Table {
 
 interface Flags extends CsvOptions {
   readonly table?: readonly Table[];
+  readonly warehouse?: string;
   readonly limit: number;
   readonly master?: string;
 }
@@ -18,7 +20,8 @@ interface Flags extends CsvOptions {
 export function sqlCommand(): Command {
   return new Command("sql")
     .description("run a SQL query over CSV, JSON or Parquet files, and print a table")
-    .argument("<query>", "one query in DuckDB's dialect")
+    .argument("<query>", "one query in DuckDB's dialect or, with --warehouse, a file of statements in Spark's")
+    .option("--warehouse <directory>", "the directory of the named Delta tables that the statements use")
     .option("--table <name=path>", "a file, directory or glob to query under that name; may be repeated", addTable)
     .option("--limit <rows>", "the number of rows to print", positiveInteger, 100)
     .option("--sep <text>", "CSV: the separator, or \\t for a tab (default: a comma, or a tab in .tsv files)")
@@ -38,19 +41,38 @@ function addTable(text: string, tables: readonly Table[] = []): Table[] {
   return [...tables, { name, path }];
 }
 
-async function runQuery(query: string, { table: tables = [], limit, master, ...csv }: Flags): Promise<void> {
+async function runQuery(query: string, { table: tables = [], limit, master, warehouse, ...csv }: Flags): Promise<void> {
+  const script = warehouse === undefined ? undefined : await readScript(query);
   const { SqlSession } = await import("volley/sql");
   const vc = await VolleyContext.create({ master, appName: "volley sql" });
   try {
-    const session = await SqlSession.create(vc);
+    const session = await SqlSession.create(vc, { warehouse });
     for (const { name, path } of tables) (await readTable(vc, session, path, csv)).createOrReplaceTempView(name);
-    await session.sql(query).show(limit);
+    if (script === undefined) return await session.sql(query).show(limit);
+    for (const { text, line, isQuery } of SqlSession.statementsOf(script)) {
+      try {
+        await (isQuery() ? session.sparkSql(text).show(limit) : session.execute(text));
+      } catch (cause) {
+        if (!VolleyError.is(cause)) throw cause;
+        throw new VolleyError(cause.code, `${query}, line ${line}: ${cause.message}`, { cause });
+      }
+    }
   } catch (error) {
     const mayNeedTable = VolleyError.is(error, "SQL_ANALYSIS") || VolleyError.is(error, "SQL_UNSUPPORTED");
-    if (tables.length === 0 && mayNeedTable) error.message += "\nTo query a file, name it with --table NAME=PATH.";
+    if (script === undefined && tables.length === 0 && mayNeedTable)
+      error.message += "\nTo query a file, name it with --table NAME=PATH.";
     throw error;
   } finally {
     await vc.stop();
+  }
+}
+
+async function readScript(path: string): Promise<string> {
+  try {
+    return await readFile(path, "utf8");
+  } catch (cause) {
+    const message = `with --warehouse, the argument must be a file of statements: ${(cause as Error).message}`;
+    throw new VolleyError("FILE_UNREADABLE", message, { cause });
   }
 }
 

@@ -37,6 +37,7 @@ export const WARNINGS = {
   VALUE_STORED_DIFFERENTLY: { kind: "answer", doc: "A value will be read back as text or as null. Convert it, or declare its column in a schema." },
   UNDEFINED_IN_UPSERT: { kind: "answer", doc: "An undefined field leaves the old value of its column. Set it to null, or leave it out." },
   PARTITIONS_KEPT: { kind: "answer", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
+  PARTITIONS_EMPTIED: { kind: "answer", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. Choose with the mode `overwrite` or `overwritePartitions` of `saveAsTable`." },
   TABLE_METADATA_DAMAGED: { kind: "answer", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
   SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice, or for other rows. Make its result a column first." },
   SQL_UNSTABLE_DRAWS: { kind: "answer", doc: "Seeded draws follow a join or a grouping in one SELECT, and may differ between actions. Draw in a SELECT of its own." },

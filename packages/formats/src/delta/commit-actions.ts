@@ -66,12 +66,17 @@ export function commitActions(plan: DeltaPlan, changes: FileChanges, attempt: At
   };
   return [
     { commitInfo },
-    ...(current === undefined ? [{ protocol: definition.protocol }] : []),
+    ...(current === undefined || hasOtherProtocol(plan) ? [{ protocol: definition.protocol }] : []),
     ...(hasOtherMetadata(plan, current) ? [{ metaData: definition.metadata }] : []),
     ...txnsOf(operation).map((txn) => ({ txn })),
     ...removed.map((add) => ({ remove: removeAction(add, timestamp, dataChange) })),
     ...adds.map((add) => ({ add: { ...add, dataChange } })),
   ];
+}
+
+/** Whether the operation changes the protocol of an existing table. */
+export function hasOtherProtocol({ target: { state }, definition }: DeltaPlan): boolean {
+  return state !== undefined && !isDeepStrictEqual(state.protocol, definition.protocol);
 }
 
 /** Whether the commit must have the planned metadata, if it follows `current`. */
@@ -102,6 +107,11 @@ export function replacedPartitions(plan: DeltaPlan, files: readonly NewFile[]): 
   if (options.overwriteSchema === true) return () => true;
   const { partitionColumns: columns, allowed } = plan.layout;
   if (options.mode === "overwrite") return (file) => selectsLogged(table.path, columns, allowed, valuesOf(plan, file));
+  return writtenPartitions(plan, files);
+}
+
+/** Returns the test of whether the partition of a file in the log gets one of the new files. */
+export function writtenPartitions(plan: DeltaPlan, files: readonly NewFile[]): Footprint["replaces"] {
   const written = new Set(files.map(({ partitionValues }) => JSON.stringify(partitionValues)));
   return (file) => written.has(partitionKey(plan, file));
 }

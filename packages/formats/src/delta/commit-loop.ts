@@ -14,7 +14,7 @@ import { type DeltaTarget, tableExists } from "./open-delta.js";
 import type { DeltaPlan } from "./plan-table.js";
 import { requireReadable } from "./protocol.js";
 import { defineTable, logName, readCommit, type TableAccess, type TableDefinition } from "./table-log.js";
-import { isEnabled } from "./table-properties.js";
+import { isEnabled, newConstraint } from "./table-properties.js";
 import { findLogFile, isUnchanged } from "./table-state.js";
 import { requireWritable } from "./writer-features.js";
 
@@ -108,6 +108,7 @@ function definitionAfter(
   const next = defineTable(path, newProtocol, metadata);
   if (!hasSameLayout(next, definition))
     throw conflict(current === undefined ? "created the table with other columns" : "changed the table's schema");
+  if (newConstraint(next, definition) !== undefined) throw conflict("added a constraint");
   requireWritable(path, next, target.change);
   return next;
 }

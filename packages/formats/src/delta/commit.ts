@@ -10,13 +10,21 @@ import {
   saveFiles,
   type TaskOutput,
 } from "volley/extend";
-import type { DataFile } from "../table/table-snapshot.js";
+import type { DataFile, TableField } from "../table/table-snapshot.js";
 import { checkpointIfDue } from "./checkpoint.js";
-import { addActions, hasOtherMetadata, type NewFile, removedFiles, replacedPartitions } from "./commit-actions.js";
+import {
+  addActions,
+  hasOtherMetadata,
+  hasOtherProtocol,
+  type NewFile,
+  removedFiles,
+  replacedPartitions,
+  writtenPartitions,
+} from "./commit-actions.js";
 import { checkEarlierCommits, createCommit } from "./commit-loop.js";
 import { type Footprint, readsOfTable, recordOwnCommit } from "./conflicts.js";
 import type { FileAction } from "./log-actions.js";
-import { currentVersion, type DeltaTarget, openDelta, tableExists } from "./open-delta.js";
+import { currentVersion, type DeltaTarget, OF_ALL_ROWS, openDelta, tableExists } from "./open-delta.js";
 import { loggedValues } from "./partition-values.js";
 import { type DeltaPlan, planOf } from "./plan-table.js";
 import { accessOf, resolveUri, type TableDefinition } from "./table-log.js";
@@ -114,11 +122,11 @@ export async function redefineDelta(
   removed: readonly FileAction[] = [],
 ): Promise<DeltaCommit> {
   const { path } = target.table;
-  requireWritable(path, definition, target.change);
+  if (target.operation.name !== "DROP TABLE") requireWritable(path, definition, target.change);
   const plan = planOf(target, definition);
-  if (adds.length === 0 && removed.length === 0 && !hasOtherMetadata(plan, target.state)) return currentVersion(target);
-  // A restore decides all rows, so it cannot follow any change of them.
-  const replacesAll = target.change === "overwrite";
+  const isSame = !hasOtherMetadata(plan, target.state) && !hasOtherProtocol(plan);
+  if (adds.length === 0 && removed.length === 0 && isSame) return currentVersion(target);
+  const replacesAll = OF_ALL_ROWS.includes(target.operation.name);
   const footprint: Footprint = {
     path,
     partitionColumns: definition.partitionColumns,
@@ -168,10 +176,12 @@ async function commitFiles(planned: DeltaPlan, files: readonly NewFile[], replac
   if (target.operation.name === "OPTIMIZE") requireSameRowCount(target, replaced.files, files);
 
   const removed = [...pathToRemoved.values()];
+  if (target.operation.name === "WRITE" && target.operation.warnsOfEmptied)
+    warnOfEmptiedPartitions(plan, files, removed);
   const adds = addActions(plan, files, removed, Date.now());
   const version = await createCommit(plan, footprint, { adds, removed, rowCount, hasReadTable: reads.length > 0 });
   recordOwnCommit(reads, version, adds);
-  target.call.onCommit?.(adds);
+  target.call.onCommit?.(adds, rowCount);
   return version;
 }
 
@@ -187,17 +197,34 @@ function withoutKeyOfAppend(plan: DeltaPlan): DeltaPlan {
 function warnOfKeptPartitions({ state, table }: DeltaTarget, files: readonly NewFile[], footprint: Footprint): void {
   const { path, partitionColumns, reads, replaces } = footprint;
   const wasRead = (add: FileAction) => reads.some((read) => read.scanned.has(resolveUri(read.path, add.path)));
-  const nameOf = (add: FileAction) =>
-    loggedValues(partitionColumns, add)
-      .map((text, index) => `${partitionColumns[index]!.name}=${text}`)
-      .join("/");
   const current = [...(state?.files.all().values() ?? [])];
-  const kept = [...new Set(current.filter((add) => wasRead(add) && !replaces(add)).map(nameOf))].sort();
+  const kept = current.filter((add) => wasRead(add) && !replaces(add));
   if (kept.length === 0 && files.length > 0) return;
-  const more = kept.length > NAMED_PARTITIONS_MAX ? ` and ${kept.length - NAMED_PARTITIONS_MAX} more` : "";
-  const what = kept.length === 0 ? "all partitions" : kept.slice(0, NAMED_PARTITIONS_MAX).join(", ") + more;
+  const what = kept.length === 0 ? "all partitions" : describePartitions(partitionColumns, kept);
   const message = `overwritePartitions kept the old rows of ${what} in ${path}, because it saved no rows to them. To empty a partition, use replaceWhere`;
   postEvent(table.context, { kind: "warning", code: "PARTITIONS_KEPT", message });
+}
+
+/** A job that comes from Spark may rely on the setting there that keeps these partitions. */
+function warnOfEmptiedPartitions(plan: DeltaPlan, files: readonly NewFile[], removed: readonly FileAction[]): void {
+  const { partitionColumns, allowed } = plan.layout;
+  if (allowed.every((values) => values !== undefined)) return;
+  const isWritten = writtenPartitions(plan, files);
+  const emptied = removed.filter((add) => !isWritten(add));
+  if (emptied.length === 0) return;
+  const { context, path } = plan.target.table;
+  const message = `the overwrite empties ${describePartitions(partitionColumns, emptied)} in ${path}. To replace only the partitions that get rows, use saveAsTable with the mode "overwritePartitions"`;
+  postEvent(context, { kind: "warning", code: "PARTITIONS_EMPTIED", message });
+}
+
+function describePartitions(columns: readonly TableField[], files: readonly FileAction[]): string {
+  const nameOf = (add: FileAction) =>
+    loggedValues(columns, add)
+      .map((text, index) => `${columns[index]!.name}=${text}`)
+      .join("/");
+  const names = [...new Set(files.map(nameOf))].sort();
+  const more = names.length > NAMED_PARTITIONS_MAX ? ` and ${names.length - NAMED_PARTITIONS_MAX} more` : "";
+  return names.slice(0, NAMED_PARTITIONS_MAX).join(", ") + more;
 }
 
 function requireSameRowCount(

@@ -41,6 +41,7 @@ export interface FileAction {
 
 export interface Metadata {
   readonly id?: string;
+  readonly description?: string | undefined;
   readonly format?: { readonly provider: string; readonly options?: StringMap };
   readonly schemaString: string;
   readonly partitionColumns: readonly string[];

@@ -87,13 +87,13 @@ export function fieldsJson(method: string, fields: readonly TableField[], path =
     );
   };
   const names = new Set<string>();
-  return fields.map(({ name, type }): FieldJson => {
+  return fields.map(({ name, type, declaration }): FieldJson => {
     const at = childPath(path, name);
     if (name === "" || names.has(name.toLowerCase()))
       throw invalid(at, "because its name is empty or differs from another only in case");
     names.add(name.toLowerCase());
-    const metadata = { ...annotate(), ...(holdsJson(type) && { [JSON_MARK]: "true" }) };
-    return { name, type: typeJson(type, at), nullable: true, metadata };
+    const metadata = { ...annotate(), comment: declaration?.comment, ...(holdsJson(type) && { [JSON_MARK]: "true" }) };
+    return { name, type: typeJson(type, at), nullable: declaration?.isNotNull !== true, metadata };
   });
 }
 

@@ -10,16 +10,27 @@ import { isSameName } from "./table-schema.js";
 import { readLatestState, type TableState } from "./table-state.js";
 import { listLogOfTarget } from "./target-directory.js";
 import type { DeltaBatch, DeltaCall, DeltaOperation } from "./transaction-types.js";
-import { type Change, requireWritable } from "./writer-features.js";
+import { type Change, refuseClustered, requireWritable } from "./writer-features.js";
 
 const CHANGES: Readonly<Record<Exclude<DeltaOperation["name"], "WRITE">, Change>> = {
   MERGE: "rewrite",
+  UPDATE: "rewrite",
   DELETE: "rewrite",
   OPTIMIZE: "keep",
   RESTORE: "overwrite",
   REFRESH: "overwrite",
   "SET TBLPROPERTIES": "keep",
+  "ADD COLUMNS": "keep",
+  "ADD CONSTRAINT": "keep",
+  "DROP CONSTRAINT": "keep",
+  // As in Spark, a table that only accepts appends can be dropped.
+  "DROP TABLE": "keep",
 };
+
+/** The operations that change only the metadata, whatever the rows are. */
+const OF_METADATA: readonly DeltaOperation["name"][] = ["SET TBLPROPERTIES", "ADD COLUMNS", "DROP CONSTRAINT"];
+/** The operations that set the metadata, and decide or check all rows. They cannot follow a commit that adds any. */
+export const OF_ALL_ROWS: readonly DeltaOperation["name"][] = ["RESTORE", "ADD CONSTRAINT", "DROP TABLE"];
 
 /** A table as one operation has found it. */
 export interface DeltaTarget {
@@ -50,14 +61,15 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
       'overwriteSchema needs the mode "overwrite" without replaceWhere, because it replaces all rows',
     );
   const ofSave = mode === "overwrite" || mode === "overwritePartitions" ? "overwrite" : "keep";
-  const change = name === "WRITE" ? ofSave : CHANGES[name];
-  const setsMetadata = overwriteSchema || name === "RESTORE" || name === "SET TBLPROPERTIES";
+  let change = name === "WRITE" ? ofSave : CHANGES[name];
+  if (operation.name === "MERGE" && operation.onlyInserts) change = "insert";
+  const setsMetadata = overwriteSchema || OF_ALL_ROWS.includes(name) || OF_METADATA.includes(name);
   const mustBeNew = name === "WRITE" && (mode === "errorIfExists" || mode === "ignore");
   const table = accessOf(call);
   const target = { call, table, operation, options, change, setsMetadata, mustBeNew };
 
   const detailOfSave = change === "keep" ? "metadata" : "files";
-  const detail = name === "WRITE" || name === "SET TBLPROPERTIES" ? detailOfSave : "statistics";
+  const detail = name === "WRITE" || OF_METADATA.includes(name) ? detailOfSave : "statistics";
   const listed = await listLogOfTarget(table, detail, ["WRITE", "MERGE", "REFRESH"].includes(name));
   if (listed === undefined) batch?.checkLastBatch?.(-1);
   if (listed === undefined) return { ...target, state: undefined, isDone: false };
@@ -72,6 +84,8 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
   if (mustBeNew && mode !== "ignore") throw tableExists(table.path);
   if (mustBeNew) return { ...target, state, isDone: true };
   requireWritable(table.path, state, change);
+  if (name === "OPTIMIZE") refuseClustered(table.path, state, "compact its files");
+  if (overwriteSchema) refuseClustered(table.path, state, "replace its columns");
   batch?.checkLastBatch?.(Number(state.txns.get(batch.queryId)?.version ?? -1));
   const names = state.partitionColumns.map(({ name }) => name);
   const isSame = partitionBy.length === names.length && partitionBy.every((name, at) => isSameName(name, names[at]!));
@@ -83,6 +97,12 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
         "Leave out partitionBy to keep the table's partitioning",
     );
   return { ...target, state, isDone: batch !== undefined && hasBatch(table.path, state, batch) };
+}
+
+/** Returns the state for an operation that creates no table. Throws FILE_NOT_FOUND if there is none. */
+export function existingState({ state, table: { path } }: DeltaTarget): TableState {
+  if (state !== undefined) return state;
+  throw new VolleyError("FILE_NOT_FOUND", `there is no Delta table at ${path}. Create it first`, { details: { path } });
 }
 
 /** The result of an operation that makes no commit. */

@@ -10,6 +10,7 @@ import { type DeltaTarget, invalidOperation } from "./open-delta.js";
 import { parseSelection } from "./partition-values.js";
 import { snapshotOf } from "./snapshot.js";
 import type { TableDefinition } from "./table-log.js";
+import { withDeclaration } from "./table-properties.js";
 import type { DeltaFileLayout } from "./transaction-types.js";
 
 export interface DeltaPlan {
@@ -24,11 +25,17 @@ export interface DeltaPlan {
  * which an error then shows.
  */
 export function planTable(target: DeltaTarget, fields: readonly TableField[]): DeltaPlan {
+  const definition = definitionFor(target, fields);
+  const declaration = target.operation.name === "WRITE" ? target.operation.declaration : undefined;
+  return planOf(target, declaration === undefined ? definition : withDeclaration(definition, declaration));
+}
+
+function definitionFor(target: DeltaTarget, fields: readonly TableField[]): TableDefinition {
   const { call, table, state } = target;
   const { partitionBy, mergeSchema = false, overwriteSchema = false } = target.options;
   const method = call.site.operator;
-  if (state === undefined) return planOf(target, createTable(method, table.path, fields, partitionBy));
-  if (!overwriteSchema) return planOf(target, withNewFields(method, table.path, state, fields, mergeSchema));
+  if (state === undefined) return createTable(method, table.path, fields, partitionBy);
+  if (!overwriteSchema) return withNewFields(method, table.path, state, fields, mergeSchema);
   const definition = withOtherColumns(method, table.path, state, fields, partitionBy);
   for (const { name, type } of definition.columns) {
     const old = state.columns.find((column) => column.name === name)?.type;
@@ -36,7 +43,7 @@ export function planTable(target: DeltaTarget, fields: readonly TableField[]): D
     const message = `overwriteSchema makes the JSON in the column "${name}" of ${table.path} plain text. To keep it, cast it to JSON in SQL, or declare it as z.json()`;
     postEvent(call.context, { kind: "warning", code: "VALUE_STORED_DIFFERENTLY", message });
   }
-  return planOf(target, definition);
+  return definition;
 }
 
 export function planOf(target: DeltaTarget, definition: TableDefinition): DeltaPlan {

@@ -8,9 +8,10 @@ import type { FileAction } from "./log-actions.js";
 import { openDelta } from "./open-delta.js";
 import { readStateAsOf, snapshotOf } from "./snapshot.js";
 import { accessOf, defineTable, mappingMode, vectorId } from "./table-log.js";
-import { withProperties } from "./table-properties.js";
+import { newConstraint, withProperties } from "./table-properties.js";
 import type { TableState } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
+import { cannotChange, refuseClustered } from "./writer-features.js";
 
 /** Implements `DeltaTable.restore`. The table keeps its protocol, its properties and its record of streaming batches. */
 export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Promise<DeltaCommit> {
@@ -25,6 +26,14 @@ export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Prom
         "Overwrite the table from a copy of that version",
       { details: { path: table.path } },
     );
+  const constraint = newConstraint(current, old);
+  if (constraint !== undefined)
+    throw cannotChange(
+      table.path,
+      `the rows of version ${old.version} may violate the later constraint ${constraint}. Drop it first`,
+    );
+  if (old.metadata.schemaString !== current.metadata.schemaString)
+    refuseClustered(table.path, current, "replace its columns");
   const added = filesOnlyIn(old, current);
   const { files, open } = snapshotOf(table, { ...old, files: listOfAdds(table.path, added.values()) });
   // This fails if a vacuum has deleted a file. With its size, one in a cloud store would not be looked up.

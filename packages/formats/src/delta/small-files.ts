@@ -6,6 +6,7 @@ import { partitionTexts, snapshotOf } from "./snapshot.js";
 import { accessOf } from "./table-log.js";
 import { readLatestState } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
+import { isClustered } from "./writer-features.js";
 
 /** Larger files are left alone, so that a growing file is not rewritten for every hundred batches. */
 const SMALL_FILE_BYTES = 16 << 20;
@@ -40,6 +41,7 @@ export class SmallFiles {
     for (const [key] of written) this.#partitionToCount.set(key, 1);
     const table = accessOf(call);
     const state = await readLatestState(table, "statistics");
+    if (isClustered(state)) return undefined;
     const valuesOf = (add: FileAction) => JSON.stringify(partitionTexts(table.path, state.partitionColumns, add));
     const valuesToCount = new Map(written.map(([, add]) => [valuesOf(add), 0]));
     const isChosen = (file: DataFile) => isSmall(file) && valuesToCount.has(JSON.stringify(file.partitionValues));

@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { TableDefinition } from "./table-log.js";
+import type { TableDeclaration } from "./transaction-types.js";
 
 const HOUR_MS = 3_600_000;
 const UNIT_MS: Readonly<Record<string, number>> = {
@@ -15,6 +16,9 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 
 export const RETENTION_PROPERTY = "delta.deletedFileRetentionDuration";
 export const LOG_RETENTION_PROPERTY = "delta.logRetentionDuration";
+export const CONSTRAINT_PREFIX = "delta.constraints.";
+/** These describe the files and the log, and so outlast the replacement of a table. */
+const STRUCTURAL = /^delta\.(columnMapping\.|(enable)?inCommitTimestamp|checkpointPolicy)/i;
 
 type Form = readonly [pattern: RegExp, expected: string];
 
@@ -32,6 +36,8 @@ const SETTABLE: Readonly<Record<string, Form>> = {
   "delta.dataSkippingStatsColumns": [/\S/, "column names, separated by commas"],
   "delta.isolationLevel": [/^(Write)?Serializable$/, '"Serializable" or "WriteSerializable"'],
   "delta.appendOnly": FLAG,
+  "delta.autoOptimize.optimizeWrite": FLAG,
+  "delta.autoOptimize.autoCompact": FLAG,
 };
 
 type Table = Pick<TableDefinition, "metadata">;
@@ -90,4 +96,27 @@ export function withProperties(table: TableDefinition, properties: Readonly<Reco
     configuration.set(name, value);
   }
   return { ...table, metadata: { ...table.metadata, configuration: Object.fromEntries(configuration) } };
+}
+
+/** Returns the table with only the declared comment and properties. */
+export function withDeclaration(table: TableDefinition, { comment, properties }: TableDeclaration): TableDefinition {
+  const kept = Object.entries(table.metadata.configuration ?? {}).filter(([key]) => STRUCTURAL.test(key));
+  const metadata = { ...table.metadata, description: comment, configuration: Object.fromEntries(kept) };
+  return withProperties({ ...table, metadata }, properties);
+}
+
+/** Returns the conditions of the CHECK constraints, in Spark's SQL, by name in lower case. */
+export function constraintsOf({ metadata }: Table): Map<string, string> {
+  const nameToCondition = new Map<string, string>();
+  for (const [key, condition] of Object.entries(metadata.configuration ?? {})) {
+    const name = key.toLowerCase();
+    if (name.startsWith(CONSTRAINT_PREFIX)) nameToCondition.set(name.slice(CONSTRAINT_PREFIX.length), condition ?? "");
+  }
+  return nameToCondition;
+}
+
+/** Returns the name of a constraint of `table` that the rows which were written for `earlier` may violate. */
+export function newConstraint(table: Table, earlier: Table): string | undefined {
+  const checked = constraintsOf(earlier);
+  return [...constraintsOf(table)].find(([name, condition]) => checked.get(name) !== condition)?.[0];
 }

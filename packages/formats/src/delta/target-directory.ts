@@ -2,13 +2,20 @@
 
 import { VolleyError } from "volley";
 import { fileSystem } from "volley/extend";
-import { LOG_DIRECTORY, type TableAccess } from "./table-log.js";
+import { accessOf, LOG_DIRECTORY, type TableAccess } from "./table-log.js";
 import { listRecentLog, type StateDetail } from "./table-state.js";
+import type { DeltaCall } from "./transaction-types.js";
 
 /** Files that hold no data. */
 const IGNORED = /^\.(DS_Store|gitignore|gitkeep|keep)$/;
 /** The names that a save gives to the entries of a table's directory. */
 const MAY_BE_OF_SAVE = /^(_temporary$|_delta_log$|part-)|=/;
+
+const isOfVersion = (name: string) => /^\d{20}\./.test(name);
+
+export async function isDeltaTable(call: DeltaCall): Promise<boolean> {
+  return (await listRecentLog(accessOf(call), "metadata")).some(isOfVersion);
+}
 
 /**
  * Returns the recent names in the table's log or, if `mayCreate` is set and there is no table yet, undefined.
@@ -23,7 +30,7 @@ export async function listLogOfTarget(
   // The files may be those of a save that ends at this moment, so they count only if they are found twice.
   for (let other: string | undefined, rounds = 0; ; rounds++) {
     const listed = await listRecentLog(table, detail);
-    if (!mayCreate || listed.some((name) => /^\d{20}\./.test(name))) return listed;
+    if (!mayCreate || listed.some(isOfVersion)) return listed;
     if (rounds === 2)
       throw new VolleyError(
         "OUTPUT_EXISTS",

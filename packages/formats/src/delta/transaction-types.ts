@@ -11,8 +11,8 @@ export interface DeltaCall {
   readonly path: string;
   readonly site: CallSite;
   readonly signal: AbortSignal | undefined;
-  /** Receives the files that a commit has added. */
-  readonly onCommit?: ((adds: readonly FileAction[]) => void) | undefined;
+  /** Receives the files that a commit has added, and the number of their rows. */
+  readonly onCommit?: ((adds: readonly FileAction[], rowCount: number) => void) | undefined;
 }
 
 /** The batch of a streaming query that a save writes. */
@@ -24,12 +24,37 @@ export interface DeltaBatch {
   readonly checkLastBatch?: ((batchId: number) => void) | undefined;
 }
 
+/** What CREATE TABLE states besides the columns. It replaces the comment and the properties of an existing table. */
+export interface TableDeclaration {
+  readonly comment: string | undefined;
+  readonly properties: Readonly<Record<string, string>>;
+}
+
 /** What a transaction does. The names are those that the table's history shows. */
 export type DeltaOperation =
-  | { readonly name: "WRITE"; readonly options: SaveDeltaOptions; readonly batch?: DeltaBatch | undefined }
   | {
-      readonly name: "MERGE" | "DELETE" | "OPTIMIZE" | "RESTORE" | "SET TBLPROPERTIES";
+      readonly name: "WRITE";
+      readonly options: SaveDeltaOptions;
+      readonly batch?: DeltaBatch | undefined;
+      readonly declaration?: TableDeclaration;
+      /** Whether an overwrite warns of the partitions that it leaves without rows. */
+      readonly warnsOfEmptied?: boolean;
+    }
+  | {
+      readonly name:
+        | "MERGE"
+        | "UPDATE"
+        | "DELETE"
+        | "OPTIMIZE"
+        | "RESTORE"
+        | "SET TBLPROPERTIES"
+        | "ADD COLUMNS"
+        | "ADD CONSTRAINT"
+        | "DROP CONSTRAINT"
+        | "DROP TABLE";
       readonly parameters: Readonly<Record<string, string>>;
+      /** Whether a merge has no clause that updates or deletes. */
+      readonly onlyInserts?: boolean;
       /** Only for "MERGE", like `batch`. */
       readonly options?: Pick<SaveDeltaOptions, "mergeSchema" | "partitionBy"> | undefined;
       readonly batch?: DeltaBatch | undefined;

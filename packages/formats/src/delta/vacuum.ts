@@ -36,7 +36,7 @@ const HOUR_MS = 3_600_000;
 /** However short the retention is, a save of Volley's counts as running until it has written nothing for this long. */
 const SAVE_IDLE_MS_MIN = 24 * HOUR_MS;
 /** Cancellation is checked after this many files. */
-const FILES_PER_STEP = 1000;
+export const FILES_PER_STEP = 1000;
 
 const DATA_FILE = /\.parquet$|^deletion_vector_[\da-f-]{36}\.bin$/;
 /** Matches a file that shows that a directory, the first group, holds another table or is becoming one. */
@@ -79,10 +79,7 @@ export async function vacuumDelta(call: DeltaCall, options: VacuumOptions): Prom
       ? Math.floor(modifiedMs) <= cutoffMs && isOwn(name)
       : saveActiveMs <= Math.min(cutoffMs, nowMs - SAVE_IDLE_MS_MIN);
   const names = listed
-    .filter(
-      (file) =>
-        !file.isLink && !/[\\\0]|(^|\/)\.{0,2}(\/|$)/.test(file.name) && isExpired(file) && !isNeeded(file.name),
-    )
+    .filter((file) => isRemovable(file) && isExpired(file) && !isNeeded(file.name))
     .map(({ name }) => name)
     .sort();
   for (let start = 0; start < names.length && !options.dryRun; start += FILES_PER_STEP) {
@@ -90,6 +87,11 @@ export async function vacuumDelta(call: DeltaCall, options: VacuumOptions): Prom
     await files.removeTableFiles(directory, names.slice(start, start + FILES_PER_STEP));
   }
   return names;
+}
+
+/** Whether removing a listed name removes that file and no other. */
+export function isRemovable(file: TableFile): boolean {
+  return !file.isLink && !/[\\\0]|(^|\/)\.{0,2}(\/|$)/.test(file.name);
 }
 
 /** Checks the table and the options, and returns how long removed files are kept. */
@@ -165,7 +167,12 @@ function neededTest(table: string, needed: readonly FileAction[], listed: readon
 }
 
 /** Returns the test of whether a file was written for this table. `mentioned` are the files that its log has. */
-function ownershipTest(table: string, state: TableLog, mentioned: readonly FileAction[], listed: readonly TableFile[]) {
+export function ownershipTest(
+  table: string,
+  state: TableLog,
+  mentioned: readonly FileAction[],
+  listed: readonly TableFile[],
+) {
   const directoryOf = (name: string) => name.slice(0, Math.max(0, name.lastIndexOf("/")));
   const names = new Set(
     mentioned.flatMap((action) => pathsOf(table, action)).flatMap((path) => nameIn(table, path) ?? []),

@@ -9,16 +9,17 @@ import type { TableDefinition } from "./table-log.js";
 import { isEnabled, propertyOf } from "./table-properties.js";
 import type { StructJson, TypeJson } from "./table-schema.js";
 
-const WRITER_VERSION_MAX = 7;
+export const WRITER_VERSION_MAX = 7;
+/** See drop-table.ts. */
+export const DROPPED_FEATURE = "volleyDroppedTable";
+const MANIFEST_PROPERTY = "delta.compatibility.symlinkFormatManifest.enabled";
 
 const HONORED = `appendOnly changeDataFeed columnMapping deletionVectors domainMetadata inCommitTimestamp timestampNtz
-  typeWidening typeWidening-preview v2Checkpoint vacuumProtocolCheck`.split(/\s+/);
+  checkConstraints clustering typeWidening typeWidening-preview v2Checkpoint vacuumProtocolCheck`.split(/\s+/);
 
 /** A protocol may list these although nothing uses them. `requireWritable` looks for their uses instead. */
 const REFUSED_IN_USE =
-  "invariants checkConstraints generatedColumns identityColumns allowColumnDefaults variantType variantType-preview".split(
-    " ",
-  );
+  "invariants generatedColumns identityColumns allowColumnDefaults variantType variantType-preview".split(" ");
 
 /** The beginnings of the keys in a field's metadata, with the feature that each belongs to. */
 const FIELD_FEATURES = Object.entries({
@@ -30,19 +31,37 @@ const FIELD_FEATURES = Object.entries({
   __CHAR_VARCHAR_TYPE_STRING: "CHAR and VARCHAR lengths",
 });
 
-/** What a commit does to the rows that the table has. "overwrite" removes whole files, and "rewrite" parts of them. */
-export type Change = "keep" | "overwrite" | "rewrite";
+/**
+ * What a commit does to the rows that the table has. "overwrite" removes whole files, and "rewrite" parts of them. "insert"
+ * keeps them too, but they decide which rows it adds.
+ */
+export type Change = "keep" | "insert" | "overwrite" | "rewrite";
 
 /** Throws FILE_UNSUPPORTED, naming the feature, unless Volley can make this change. `rewriter` ends the error of a rewrite. */
 export function requireWritable(
   path: string,
   table: TableDefinition,
   change: Change,
-  rewriter = "an upsert or a delete",
+  rewriter = "a merge, an update, an upsert or a delete",
 ): void {
   const problem = featureProblem(table) ?? changeProblem(table, change, rewriter);
-  if (problem === undefined) return;
-  throw new VolleyError("FILE_UNSUPPORTED", `cannot change the Delta table ${path}: ${problem}`, { details: { path } });
+  if (problem !== undefined) throw cannotChange(path, problem);
+}
+
+export function isClustered({ protocol }: TableDefinition): boolean {
+  return protocol.writerFeatures?.includes("clustering") === true;
+}
+
+/** Any writer may add files to a clustered table, but Volley neither clusters them nor changes the clustering columns. */
+export function refuseClustered(path: string, table: TableDefinition, action: string): void {
+  if (isClustered(table))
+    throw cannotChange(path, `it has the feature clustering, so only the engine that created it can ${action}`);
+}
+
+export function cannotChange(path: string, problem: string): VolleyError {
+  return new VolleyError("FILE_UNSUPPORTED", `cannot change the Delta table ${path}: ${problem}`, {
+    details: { path },
+  });
 }
 
 function featureProblem(table: TableDefinition): string | undefined {
@@ -51,10 +70,12 @@ function featureProblem(table: TableDefinition): string | undefined {
     `it uses ${what}, which Volley cannot write. Change it with the engine that created it`;
   if (!((protocol.minWriterVersion ?? Number.NaN) <= WRITER_VERSION_MAX))
     return lacking(`version ${protocol.minWriterVersion} of the writer protocol`);
+  if (protocol.writerFeatures?.includes(DROPPED_FEATURE))
+    return "it is being dropped. If DROP TABLE was interrupted, run it again";
   const unknown = (protocol.writerFeatures ?? []).filter((name) => ![...HONORED, ...REFUSED_IN_USE].includes(name));
   if (unknown.length > 0) return lacking(`the feature ${unknown.join(" and ")}`);
-  const constraint = Object.keys(metadata.configuration ?? {}).find((key) => /^delta\.constraints\./i.test(key));
-  if (constraint !== undefined) return lacking(`the feature checkConstraints (the check constraint ${constraint})`);
+  // The readers of a manifest that is not renewed would keep seeing deleted rows.
+  if (isEnabled(table, MANIFEST_PROPERTY)) return lacking(`an automatic symlink manifest (${MANIFEST_PROPERTY})`);
   if (isEnabled(table, "delta.enableRowTracking")) return lacking("the feature rowTracking");
   if (propertyOf(table, "delta.universalFormat.enabledFormats")) return lacking("delta.universalFormat.enabledFormats");
   const provider = metadata.format?.provider ?? "parquet";
@@ -88,7 +109,7 @@ function unsupportedIn(type: TypeJson, path: string): string | undefined {
 }
 
 function changeProblem(table: TableDefinition, change: Change, rewriter: string): string | undefined {
-  if (change !== "keep" && isEnabled(table, "delta.appendOnly"))
+  if (change !== "keep" && change !== "insert" && isEnabled(table, "delta.appendOnly"))
     return "it has the feature appendOnly (delta.appendOnly), so rows can be added, but not changed or removed";
   // Readers of the feed take a file that is added or removed for inserted or deleted rows, which is right for an overwrite.
   if (change === "rewrite" && isEnabled(table, "delta.enableChangeDataFeed"))

@@ -8,7 +8,9 @@ import type { RowLayout } from "../delta/data-files.js";
 import { deltaTypeOf, schemaAdvice } from "../delta/new-columns.js";
 import type { DeltaTarget } from "../delta/open-delta.js";
 import type { DeltaPlan } from "../delta/plan-table.js";
+import { constraintsOf } from "../delta/table-properties.js";
 import { isSameName } from "../delta/table-schema.js";
+import { cannotChange } from "../delta/writer-features.js";
 import type { TableField } from "../table/table-snapshot.js";
 import { storedTypeOf } from "../table/table-types.js";
 import { type ColumnSettings, columnPlanner, withTableColumns } from "./plan-columns.js";
@@ -81,7 +83,17 @@ export function deltaPlanner(
   };
 }
 
-export function layoutOfRows({ target, layout }: DeltaPlan, { rowType, deferred }: DeltaColumns): PlannedLayout {
+export function layoutOfRows(
+  { target, layout, definition }: DeltaPlan,
+  { rowType, deferred }: DeltaColumns,
+): PlannedLayout {
+  const [constraint] = constraintsOf(definition).keys();
+  // The rows of an upsert are written by a query, which checks them.
+  if (constraint !== undefined && target.operation.name === "WRITE")
+    throw cannotChange(
+      target.table.path,
+      `it has the feature checkConstraints (the constraint ${constraint}), which only SQL can check. Save a DataFrame, as in session.createDataFrame(rdd).write.delta(path, options)`,
+    );
   return { method: target.call.site.operator, layout, rowType, deferred };
 }
 

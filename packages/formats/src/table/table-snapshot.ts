@@ -22,6 +22,8 @@ export type TableValue = string | null | readonly TableValue[];
 
 /** A column of a table, or a field of a struct in it. */
 export interface TableField {
+  /** What a statement says of a field that is yet to be created. */
+  readonly declaration?: { readonly isNotNull: boolean; readonly comment: string | undefined };
   /** The name that users see. */
   readonly name: string;
   /** The name in data files and in the log. It differs from `name` only with column mapping. */

@@ -1182,7 +1182,7 @@ function unknownColumns(): VolleyError {
 }
 
 /** Any name is a column, because the names may not be known until an action runs. `list` returns them if they are. */
-function columnsOf(table = "", list = (): sql.Names => undefined): object {
+export function columnsOf(table = "", list = (): sql.Names => undefined): object {
   const get = (_: object, name: string | symbol) => (typeof name === "string" ? namedColumn(name, table) : undefined);
   const ownKeys = () => {
     const names = list();

@@ -16,20 +16,28 @@ import {
   vacuumDelta,
 } from "volley/formats";
 import { isRecord } from "volley/schema";
-import { type Change, compactFiles, deleteRows, type QueryOf, repeatOnConflict } from "../execution/delta/changes.js";
+import { type Change, compactFiles, deleteRows, ROWS, repeatOnConflict } from "../execution/delta/changes.js";
 import { type RefreshResult, refreshTable } from "../execution/delta/refresh.js";
+import type { Qualifiers } from "../execution/delta/row-expressions.js";
+import { updateRows } from "../execution/delta/update.js";
 import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta/upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
-import { DataFrame, nodeOf } from "./data-frame.js";
-import { fromText, SqlSession, textNode } from "./session.js";
-import type { SessionState } from "./session-state.js";
+import type { Condition } from "./column.js";
+import { type Columns, DataFrame, nodeOf } from "./data-frame.js";
+import { DeltaMergeBuilder, type UpdateOptions, type WithoutAlias } from "./merge-builder.js";
+import type { Row } from "./row-types.js";
+import type { SqlSession } from "./session.js";
+import { type SessionState, stateOf } from "./session-state.js";
+import { clauseOf, expressionOf, rowFilter } from "./table-expressions.js";
+import { nameParts } from "./table-names.js";
+import { fromText } from "./text-query.js";
 
 /** The options of `DeltaTable.upsert`. */
 export interface UpsertOptions extends ActionOptions {
   /** The columns that identify a row. Among the given rows, their values must not be null, nor repeated without `sequenceBy`. */
   readonly key: string | readonly string[];
   /**
-   * A SQL condition on the given rows, such as `"op = 'D'"`. A row that passes it deletes its key from the table. The
+   * A condition in Spark's SQL on the given rows, such as `"op = 'D'"`. A row that passes it deletes its key from the table. The
    * fields that it uses need not be columns of the table, and do not become columns. Each must be declared, or in some given row.
    */
   readonly deleteWhere?: string | undefined;
@@ -85,6 +93,8 @@ export interface VacuumOptions extends ActionOptions {
   readonly force?: boolean | undefined;
 }
 
+type WrittenUpsert = Omit<Upsert, "deleteWhere"> & Pick<UpsertOptions, "deleteWhere">;
+
 const FLAG = [(value: unknown) => typeof value === "boolean", "true or false"] as const;
 const isText = (value: unknown) => typeof value === "string" && value.trim() !== "";
 
@@ -94,22 +104,105 @@ const isText = (value: unknown) => typeof value === "string" && value.trim() !==
  * `FILE_UNSUPPORTED` if it uses a writer feature that Volley does not have, and with `TABLE_CONFLICT` if another writer has
  * meanwhile changed what they read or replace. They can then be repeated, which most upserts and deletes do by themselves.
  *
- * @example await DeltaTable.forPath(session, "warehouse/orders").delete("day < $day", { day: 3 })
+ * @example await DeltaTable.forPath(session, "warehouse/orders").delete("day < :day", { day: 3 })
  * @see docs/guide/delta-lake.md, and the class of the same name in Delta Lake for Spark
  */
-export class DeltaTable {
+export class DeltaTable<Stored = Row> {
   readonly #session: SessionState;
   readonly #path: string;
+  readonly #qualifiers: Qualifiers;
 
-  private constructor(session: SessionState, path: string) {
+  private constructor(session: SessionState, path: string, qualifiers: Qualifiers) {
     this.#session = session;
     this.#path = path;
+    this.#qualifiers = qualifiers;
   }
 
-  /** Returns the table in a directory. Nothing is read until a method is called. */
-  static forPath(session: SqlSession, path: string | URL): DeltaTable {
-    if (!(session instanceof SqlSession)) throw invalidArgument("DeltaTable.forPath", "a SqlSession", session);
-    return new DeltaTable(SqlSession.stateOf(session), tablePath(path, "DeltaTable.forPath"));
+  /** Returns the table in a directory. Nothing is read until a method is called. The type of its rows is not checked. */
+  static forPath<Stored = Row>(session: SqlSession, path: string | URL): DeltaTable<Stored> {
+    const method = "DeltaTable.forPath";
+    return new DeltaTable(stateOf(session, method), tablePath(path, method), []);
+  }
+
+  /**
+   * Like `forPath`, for a table with a name such as "shop.orders".
+   *
+   * @throws SQL_ANALYSIS if neither `warehouse` nor `tables` gives the name a path, or if it is that of a view
+   * @see docs/guide/warehouse.md
+   * @experimental
+   */
+  static forName<Stored = Row>(session: SqlSession, name: string): DeltaTable<Stored> {
+    const method = "DeltaTable.forName";
+    return DeltaTable.named(stateOf(session, method), nameParts(name, method), undefined);
+  }
+
+  /** @internal */
+  static named<Stored = Row>(
+    session: SessionState,
+    parts: readonly string[],
+    alias: string | undefined,
+  ): DeltaTable<Stored> {
+    const { name, path } = session.tableToChange(parts);
+    return new DeltaTable(session, path, qualifiersOf(name.split("."), alias));
+  }
+
+  /**
+   * Returns the same table, with the name by which SQL text qualifies its columns, as in `t.id`.
+   *
+   * @experimental
+   */
+  alias(name: string): DeltaTable<Stored> {
+    requireNames([name], "alias");
+    return new DeltaTable(this.#session, this.#path, [[name]]);
+  }
+
+  /**
+   * Begins a merge of the rows of `source`, which match the rows of the table for which `condition` is true. `parameters` has
+   * the values of `:name` in all of its text. The source is computed once, and only files with a changed row are rewritten.
+   *
+   * @example DeltaTable.forPath(session, "ids").alias("t").merge(session.range(3).alias("s"), "t.id = s.id").whenMatchedDelete()
+   * @see docs/guide/warehouse.md
+   * @experimental
+   */
+  merge<S>(
+    source: DataFrame<S>,
+    condition: string | ((target: Columns<Stored>, source: Columns<WithoutAlias<S>>) => Condition),
+    parameters: Readonly<Record<string, unknown>> = {},
+  ): DeltaMergeBuilder<Stored, WithoutAlias<S>> {
+    const method = "merge";
+    return new DeltaMergeBuilder({
+      session: this.#session,
+      path: this.#path,
+      parameters: fromText("", parameters).parameters,
+      source: nodeOf(source, this.#session, method),
+      targetQualifiers: this.#qualifiers,
+      on: expressionOf(condition, { method, when: "matched", parameters }, "condition"),
+      clauses: [],
+      evolvesSchema: false,
+    });
+  }
+
+  /**
+   * Sets columns of the rows for which the condition is true, or of all rows. Only the files with such a row are rewritten.
+   *
+   * @throws SQL_UNSUPPORTED for a subquery, a condition that may vary, or an assignment to a nested field
+   * @example await table.update({ condition: "day < :day", set: { day: "day + 1" } }, { day: 3 })
+   * @see UPDATE in Delta Lake for Spark
+   * @experimental
+   */
+  async update(
+    update: UpdateOptions<[row: Columns<Stored>]>,
+    parameters: Readonly<Record<string, unknown>> = {},
+    options: ActionOptions = {},
+  ): Promise<DeltaCommit> {
+    const method = "update";
+    checkOptions(options, method, ["signal"]);
+    const clause = clauseOf({ method, when: "notMatchedBySource", parameters }, "set", update);
+    return this.#repeatChange(
+      this.#call(method, options),
+      { name: "UPDATE", parameters: {} },
+      (change, stopRepeating) => updateRows(change, this.#qualifiers, clause, stopRepeating),
+    );
   }
 
   /**
@@ -135,9 +228,14 @@ export class DeltaTable {
       throw invalidArgument(method, "an RDD or a DataFrame", rows);
     const given = rows instanceof DataFrame ? nodeOf(rows, this.#session, method) : (rows as RDD<unknown>);
     const call = this.#call(method, options);
-    const upsert = { key, deleteWhere, sequenceBy, queryOf: this.#queryOf(call, {}) };
+    const upsert = { key, deleteWhere, sequenceBy };
     return this.#perform(call, async (action) =>
-      upsertRows(action, upsert, await openDelta(call, upsertOperation(upsert, { mergeSchema })), given),
+      upsertRows(
+        action,
+        this.#translate(call, upsert),
+        await openDelta(call, upsertOperation(upsert, { mergeSchema })),
+        given,
+      ),
     );
   }
 
@@ -173,11 +271,9 @@ export class DeltaTable {
   }
 
   /** @internal Upserts a batch of a streaming query. */
-  static upsertBatch(table: DeltaTable, upsert: Omit<Upsert, "queryOf">, rows: EncodedUpsert): Promise<DeltaCommit> {
+  static upsertBatch(table: DeltaTable, upsert: WrittenUpsert, rows: EncodedUpsert): Promise<DeltaCommit> {
     const { call } = rows.plan.target;
-    return table.#perform(call, (action) =>
-      upsertEncoded(action, { ...upsert, queryOf: table.#queryOf(call, {}) }, rows),
-    );
+    return table.#perform(call, (action) => upsertEncoded(action, table.#translate(call, upsert), rows));
   }
 
   /** @internal Like `optimize`, for some of the files. */
@@ -187,7 +283,7 @@ export class DeltaTable {
   }
 
   /**
-   * Deletes the rows for which a SQL condition is true. It can have `$name` parameters, and subqueries on the session's
+   * Deletes the rows for which a condition in Spark's SQL is true. It can have `:name` parameters, and subqueries on the session's
    * views. Only the files that have such a row are rewritten. Earlier versions keep the rows until `vacuum` runs.
    * Rows that are appended while it runs are not deleted, unless the table's `delta.isolationLevel` is "Serializable".
    */
@@ -196,18 +292,15 @@ export class DeltaTable {
     parameters: Readonly<Record<string, unknown>> = {},
     options: ActionOptions = {},
   ): Promise<DeltaCommit> {
-    if (!isText(condition)) throw invalidArgument("delete", 'a condition in SQL, such as "id = $id"', condition);
+    if (!isText(condition)) throw invalidArgument("delete", 'a condition in SQL, such as "id = :id"', condition);
     checkOptions(options, "delete", ["signal"]);
     const call = this.#call("delete", options);
-    const queryOf = this.#queryOf(call, fromText(condition, parameters).parameters);
+    const filter = rowFilter(this.#session, condition, parameters, call.site);
     const operation = { name: "DELETE", parameters: { predicate: JSON.stringify([condition]) } } as const;
-    // A condition that may vary can call the user's functions, which must not be called again.
-    let mayVary = false;
-    const onVarying = () => {
-      mayVary = true;
-    };
-    const attempt = () => this.#change(call, operation, (change) => deleteRows(change, condition, queryOf, onVarying));
-    return repeatOnConflict(attempt, () => !mayVary);
+    const alias = this.#qualifiers[0]?.at(-1) ?? ROWS;
+    return this.#repeatChange(call, operation, (change, stopRepeating) =>
+      deleteRows(change, filter, alias, stopRepeating),
+    );
   }
 
   /**
@@ -295,8 +388,26 @@ export class DeltaTable {
     });
   }
 
-  #queryOf({ site }: DeltaCall, parameters: Readonly<Record<string, unknown>>): QueryOf {
-    return (text, name, rows) =>
-      textNode(this.#session, { text, parameters, subqueries: new Map([[name, rows]]) }, site);
+  /** Repeats a change after a conflict. One that may have called the user's functions must not call them again. */
+  #repeatChange(
+    call: DeltaCall,
+    operation: DeltaOperation,
+    body: (change: Change, stopRepeating: () => void) => Promise<DeltaCommit>,
+  ) {
+    let mayRepeat = true;
+    const stopRepeating = () => {
+      mayRepeat = false;
+    };
+    const attempt = () => this.#change(call, operation, (change) => body(change, stopRepeating));
+    return repeatOnConflict(attempt, () => mayRepeat);
   }
+
+  #translate({ site }: DeltaCall, { deleteWhere: text, ...upsert }: WrittenUpsert): Upsert {
+    return { ...upsert, deleteWhere: text === undefined ? undefined : rowFilter(this.#session, text, {}, site) };
+  }
+}
+
+/** @internal An alias hides the name. Otherwise `shop.orders` can be written in full, or as `orders`. */
+export function qualifiersOf(name: readonly string[], alias: string | undefined): Qualifiers {
+  return alias === undefined ? name.map((_, index) => name.slice(index)) : [[alias]];
 }

@@ -107,8 +107,23 @@ export function sparkExpr<T = Row[string]>(strings: TemplateStringsArray, ...ope
   const values = operands.map((value) =>
     value instanceof Column || value instanceof Identifier ? value : copyOfData(value),
   );
+  return sparkColumn(parts, values, {});
+}
+
+/** @internal Returns an expression in Spark's SQL, with the values between its parts and those of its `:name` parameters. */
+export function sparkColumn<T>(
+  parts: readonly string[],
+  values: readonly unknown[],
+  parameters: Readonly<Record<string, unknown>>,
+): Column<T> {
   const translated = (isRegistered: (name: string) => boolean) => {
-    const text = translate({ parts, values, isRegistered, isExpression: (value) => value instanceof Column });
+    const text = translate({
+      parts,
+      values,
+      parameters,
+      isRegistered,
+      isExpression: (value) => value instanceof Column,
+    });
     const kind: ColumnKind = text.generators > 0 ? "generator" : "expression";
     return { kind, text: templateText(text.parts, text.values) };
   };

@@ -7,6 +7,8 @@ import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FunctionDefinition } from "../execution/user-function.js";
 import type { Action, SessionSettings } from "../sources/table.js";
+import { invalidArgument } from "./arguments.js";
+import type { NamedTable, TableNames } from "./table-names.js";
 
 /** Without a limit, the description of nested queries could grow exponentially. */
 const SUBQUERY_LENGTH_MAX = 200;
@@ -16,17 +18,38 @@ interface Call extends ActionOptions {
   readonly isDryRun?: boolean;
 }
 
+/** The state of each `SqlSession`, for the classes that the session itself imports. */
+export const sessionToState = new WeakMap<object, SessionState>();
+
+export function stateOf(session: object, method: string): SessionState {
+  const state = sessionToState.get(session);
+  if (state === undefined) throw invalidArgument(method, "a SqlSession", session);
+  return state;
+}
+
 export class SessionState {
   readonly context: VolleyContext;
   readonly settings: SessionSettings;
+  readonly tables: TableNames;
   /** By name in lower case. */
   readonly views = new Map<string, QueryNode>();
   /** By name in lower case. */
   readonly functions = new Map<string, FunctionDefinition>();
 
-  constructor(context: VolleyContext, settings: SessionSettings) {
+  constructor(context: VolleyContext, settings: SessionSettings, tables: TableNames) {
     this.context = context;
     this.settings = settings;
+    this.tables = tables;
+  }
+
+  /** Resolves the target of a change, which must be the table that a query of the same name reads. */
+  tableToChange(parts: readonly string[]): NamedTable {
+    const name = parts.join(".");
+    if (parts.length > 1 || !this.views.has(name.toLowerCase())) return this.tables.resolve(parts);
+    throw new VolleyError(
+      "SQL_ANALYSIS",
+      `${name} is a view, which cannot be changed. For a table of that name, add its database`,
+    );
   }
 
   /** Binds a query and passes it to `use`. Errors name the user's call of the action, which is `site`. */
@@ -57,7 +80,7 @@ export class SessionState {
   }
 }
 
-function throwIfCancelled({ site, signal }: Call): void {
+export function throwIfCancelled({ site, signal }: Call): void {
   if (signal?.aborted) throw new VolleyError("CANCELLED", `${site.operator} was cancelled`, { cause: signal.reason });
 }
 

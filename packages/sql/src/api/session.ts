@@ -1,27 +1,21 @@
-import { RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, copyOfValue, requireInteger, withArgumentCheck } from "volley/extend";
-import { copyOfData, isRecord, withJsonResults } from "volley/schema";
+import { type ActionOptions, RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
+import { CallSite, checkOptions, copyOfValue, requireInteger, withArgumentCheck, withCallSite } from "volley/extend";
+import { isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
-import type { QueryNode } from "../execution/query-builder.js";
-import { resolveText, viewsIn } from "../execution/sql-text-query.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
-import { translate } from "../spark/translate.js";
-import {
-  givenSchema,
-  invalidArgument,
-  namesInSchema,
-  requireNames,
-  requireUnquotedParameters,
-  requireUnquotedValues,
-  templateParts,
-} from "./arguments.js";
-import { Column } from "./column.js";
-import { DataFrame, nodeOf } from "./data-frame.js";
-import { Identifier, requireInertNames } from "./identifier.js";
+import { splitStatements } from "../spark/tokens.js";
+import { givenSchema, invalidArgument, namesInSchema, requireNames, templateParts } from "./arguments.js";
+import { Catalog } from "./catalog.js";
+import type { Column } from "./column.js";
+import { DataFrame } from "./data-frame.js";
 import { DataFrameReader } from "./reader.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
-import { describeText, SessionState } from "./session-state.js";
+import { SessionState, sessionToState, throwIfCancelled } from "./session-state.js";
+import { parseStatement } from "./statements/parse-statement.js";
+import { runStatement, type StatementResult } from "./statements/run-statement.js";
+import { nameParts, TableNames } from "./table-names.js";
+import { fromSparkText, fromTemplate, fromText, namedTableNode, refuseStatement, textNode } from "./text-query.js";
 import { definitionOf } from "./udf.js";
 
 /** The options of `SqlSession.create`. */
@@ -45,6 +39,19 @@ export interface SqlOptions {
   readonly autoBroadcastJoinThreshold?: number | undefined;
   /** The IANA time zone of TIMESTAMPTZ operations. The default is "UTC". */
   readonly timeZone?: string | undefined;
+  /**
+   * The directory of named Delta tables, on disk or in a cloud store. As in Spark, `db.t` is at `<warehouse>/db.db/t`, and a
+   * table of the database `default` at `<warehouse>/t`.
+   *
+   * @experimental
+   */
+  readonly warehouse?: string | URL | undefined;
+  /**
+   * The paths of Delta tables outside the warehouse, by name, as in `{ "main.shop.orders": "s3://elsewhere/orders" }`.
+   *
+   * @experimental
+   */
+  readonly tables?: Readonly<Record<string, string | URL>> | undefined;
 }
 
 /**
@@ -64,11 +71,8 @@ export class SqlSession {
     /** Names the result of `udf(...)`. It replaces a function of that name in the queries that are created afterwards. */
     register(name: string, udf: (...operands: never[]) => Column<unknown>): void;
   };
-  /** The views that SQL text can read. */
-  readonly catalog: {
-    /** Removes a view, and returns whether it existed. DataFrames that were created from it keep working. */
-    dropTempView(name: string): boolean;
-  };
+  /** The views and tables that SQL text can read. */
+  readonly catalog: Catalog;
   readonly #state: SessionState;
 
   private constructor(state: SessionState) {
@@ -80,19 +84,17 @@ export class SqlSession {
         state.functions.set(name.toLowerCase(), definitionOf(udf));
       },
     };
-    this.catalog = {
-      dropTempView(name) {
-        requireNames([name], "dropTempView");
-        return state.views.delete(name.toLowerCase());
-      },
-    };
+    this.catalog = new Catalog(state);
     withArgumentCheck(this.udf);
-    withArgumentCheck(this.catalog);
+    sessionToState.set(this, state);
   }
 
-  /** @internal */
-  static stateOf(session: SqlSession): SessionState {
-    return session.#state;
+  /** @internal Splits a script for the command `volley sql`. `isQuery` throws for an invalid statement. */
+  static statementsOf(script: string): { text: string; line: number; isQuery(): boolean }[] {
+    return Array.from(splitStatements(script), (each) => ({
+      ...each,
+      isQuery: () => parseStatement(each.text) === undefined,
+    }));
   }
 
   /**
@@ -110,7 +112,9 @@ export class SqlSession {
       if (VolleyError.is(error, "PACKAGE_UNAVAILABLE") || !VolleyError.is(error)) throw error;
       throw new VolleyError("INVALID_ARGUMENT", `timeZone: ${error.message}`);
     }
-    return new SqlSession(new SessionState(context, settings));
+    return new SqlSession(
+      new SessionState(context, settings, new TableNames(context, options.warehouse, options.tables)),
+    );
   }
 
   /**
@@ -136,7 +140,8 @@ export class SqlSession {
     const query =
       typeof source === "string"
         ? fromText(source, values[0])
-        : this.#fromTemplate(templateParts(source, "sql", "a string or a template literal"), values);
+        : fromTemplate(this.#state, templateParts(source, "sql", "a string or a template literal"), values);
+    refuseStatement(query.text, "sql");
     return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
   }
 
@@ -162,18 +167,50 @@ export class SqlSession {
     if (!isRecord(parameters) || others.some((value) => value !== undefined))
       throw invalidArgument("sparkSql", "the text and one object of named parameters", given);
     const written = isText ? [source] : templateParts(source, "sparkSql", "a string or a template literal");
-    const isRegistered = (name: string) => this.#state.functions.has(name);
-    const { parts, values, names } = translate({ parts: written, values: given, parameters, isRegistered });
-    const query = { ...this.#fromTemplate(parts, values, names), sparkText: written.join("?") };
-    const origin = describeText(written.join("?"), query.subqueries);
-    return new DataFrame(this.#state, { ...textNode(this.#state, query, new CallSite("sparkSql")), origin });
+    refuseStatement(written.join("?"), "sparkSql");
+    const query = fromSparkText(this.#state, written, given, parameters);
+    return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sparkSql")));
   }
 
-  /** Returns a view. An action fails with `SQL_ANALYSIS` if there is none of that name. */
+  /**
+   * Runs one statement of Spark's SQL at once, with the values of its `:name` parameters: CREATE, DROP, USE, INSERT, UPDATE,
+   * DELETE, MERGE, TRUNCATE, ALTER TABLE, OPTIMIZE or VACUUM. A change of a table is one commit, with the errors of `DeltaTable`.
+   *
+   * @throws SQL_UNSUPPORTED, before anything changes, with the name of any other statement or clause
+   * @example await session.execute("create or replace temp view limits as select :least as least", { least: 10 })
+   * @see docs/guide/warehouse.md
+   * @experimental
+   */
+  async execute(
+    text: string,
+    parameters: Readonly<Record<string, unknown>> = {},
+    options: ActionOptions = {},
+  ): Promise<StatementResult> {
+    if (typeof text !== "string" || !isRecord(parameters))
+      throw invalidArgument("execute", "the text and one object of named parameters", [text, parameters]);
+    checkOptions(options, "execute", ["signal"]);
+    const execution = { session: this.#state, text, parameters, site: new CallSite("execute"), signal: options.signal };
+    try {
+      throwIfCancelled(execution);
+      const statement = parseStatement(text);
+      if (statement === undefined)
+        throw new VolleyError("SQL_UNSUPPORTED", "execute returns no rows. Run a SELECT with sparkSql");
+      return (await runStatement(execution, statement)) ?? {};
+    } catch (error) {
+      throw withCallSite(error, execution.site);
+    }
+  }
+
+  /**
+   * Returns a view, or else a table such as "shop.orders", whose latest version every action reads. An action fails with
+   * `SQL_ANALYSIS` if there is neither.
+   */
   table<T = Row>(name: string): DataFrame<T> {
-    requireNames([name], "table");
-    const { views } = this.#state;
-    const current = views.get(name.toLowerCase());
+    const parts = nameParts(name, "table");
+    const { views, tables } = this.#state;
+    const current = views.get(name.toLowerCase()) ?? views.get(parts.join(".").toLowerCase());
+    if (current === undefined && (parts.length > 1 || tables.hasPath(parts.join())))
+      return new DataFrame(this.#state, namedTableNode(this.#state, tables.resolve(parts), new CallSite("table")));
     return new DataFrame(this.#state, {
       site: new CallSite("table"),
       names: current?.names,
@@ -182,7 +219,10 @@ export class SqlSession {
       async build(builder) {
         const view = current ?? views.get(name.toLowerCase());
         if (view !== undefined) return builder.resolve(view);
-        throw new VolleyError("SQL_ANALYSIS", `there is no view "${name}". Create it with createOrReplaceTempView`);
+        throw new VolleyError(
+          "SQL_ANALYSIS",
+          `there is no view "${name}". Create it with createOrReplaceTempView, or give the session the option warehouse`,
+        );
       },
     });
   }
@@ -243,33 +283,6 @@ export class SqlSession {
       },
     });
   }
-
-  /** `parts` is the text around the values, and `names` are those of their parameters. */
-  #fromTemplate(parts: readonly string[], values: readonly unknown[], names: readonly string[] = []): QueryText {
-    const parameters: Record<string, unknown> = {};
-    const subqueries = new Map<string, QueryNode>();
-    const placeholders = values.map((value, index) => {
-      if (value instanceof Identifier) return value.sql;
-      if (value instanceof DataFrame) {
-        subqueries.set(`subquery${index + 1}`, nodeOf(value, this.#state, "sql"));
-        return `(FROM subquery${index + 1})`;
-      }
-      const name = names[index] ?? `value${index + 1}`;
-      parameters[name] = copyOfData(requireParameter(value));
-      return `$${name} `;
-    });
-    requireUnquotedValues(parts, "sql");
-    requireInertNames(parts, values, "sql");
-    const text = parts.map((part, index) => part + (placeholders[index] ?? "")).join("");
-    return { text, parameters, subqueries };
-  }
-}
-
-interface QueryText {
-  readonly text: string;
-  readonly parameters: Readonly<Record<string, unknown>>;
-  readonly subqueries: ReadonlyMap<string, QueryNode>;
-  readonly sparkText?: string;
 }
 
 /** The caller may change its rows after the call. A zod schema may ask for the instances that `toJSON` would replace. */
@@ -282,45 +295,6 @@ function namesInRows(rows: readonly object[]): string[] {
   return [...new Set(rows.slice(0, 100).filter(isRecord).flatMap(Object.keys))];
 }
 
-/** @internal */
-export function textNode(state: SessionState, query: QueryText, site: CallSite): QueryNode {
-  const { text, parameters, subqueries, sparkText } = query;
-  // Names mean what they mean now, so that a view can be replaced by a query of itself. Later names are found too.
-  const views = new Map(state.views);
-  const functions = new Map(state.functions);
-  return {
-    site,
-    origin: describeText(text, subqueries),
-    inputs: (builder) => viewsIn(text, new Map([...state.views, ...views, ...subqueries]), builder),
-    build(builder) {
-      const names = {
-        views: new Map([...state.views, ...views, ...subqueries]),
-        functions: new Map([...state.functions, ...functions]),
-      };
-      return resolveText({ text, parameters, sparkText, ...names }, builder);
-    },
-  };
-}
-
-/** @internal */
-export function fromText(text: string, parameters: unknown = {}): QueryText {
-  if (!isRecord(parameters)) throw invalidArgument("sql", "an object of named parameters", parameters);
-  for (const value of Object.values(parameters)) requireParameter(value);
-  requireUnquotedParameters(text, Object.keys(parameters));
-  return { text, parameters: copyOfData({ ...parameters }), subqueries: new Map() };
-}
-
-function requireParameter(value: unknown): unknown {
-  if (value instanceof RDD)
-    throw new VolleyError(
-      "INVALID_ARGUMENT",
-      "sql cannot read an RDD. Convert it with session.createDataFrame(rdd), and put that DataFrame into the query",
-    );
-  const isInvalid = [Column, DataFrame, Identifier, Promise, Function].some((type) => value instanceof type);
-  if (isInvalid || value === undefined) throw invalidArgument("sql", "values as parameters (use null for NULL)", value);
-  return value;
-}
-
 function settingsOf(options: SqlOptions): SessionSettings {
   checkOptions(options, "SqlSession.create", [
     "distribute",
@@ -328,6 +302,8 @@ function settingsOf(options: SqlOptions): SessionSettings {
     "shufflePartitions",
     "autoBroadcastJoinThreshold",
     "timeZone",
+    "warehouse",
+    "tables",
   ]);
   const {
     distribute = "auto",

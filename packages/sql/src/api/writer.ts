@@ -1,12 +1,21 @@
-import type { DeltaCommit, SaveCsvOptions, SaveDeltaOptions, SaveParquetOptions, SaveRecordsOptions } from "volley";
-import { CallSite } from "volley/extend";
+import type {
+  ActionOptions,
+  DeltaCommit,
+  SaveCsvOptions,
+  SaveDeltaOptions,
+  SaveParquetOptions,
+  SaveRecordsOptions,
+} from "volley";
+import { CallSite, checkOptions } from "volley/extend";
 import { checkFormatOptions, openDelta, saveSettings } from "volley/formats";
+import { insertRows } from "../execution/delta/insert.js";
 import { saveToDelta } from "../execution/delta/save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import type { ColumnName } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
+import { nameParts } from "./table-names.js";
 
 /** The options of `write.json`, which the other methods for files also have. They mean the same as in `saveAsJsonFile`. */
 export interface WriteOptions<T, Compression = "gzip">
@@ -25,6 +34,16 @@ export type WriteParquetOptions<T> = WriteOptions<T, NonNullable<SaveParquetOpti
 export interface WriteDeltaOptions<T>
   extends Pick<WriteOptions<T>, "partitionBy">,
     Omit<SaveDeltaOptions, "schema" | "partitionBy"> {}
+
+/**
+ * The options of `write.insertInto`.
+ *
+ * @experimental
+ */
+export interface InsertIntoOptions extends ActionOptions {
+  /** Replaces all rows of the table. The default is false. */
+  readonly overwrite?: boolean | undefined;
+}
 
 /** A DataFrame already has column types. */
 const ROUTE = { without: ["schema"] };
@@ -69,7 +88,45 @@ export class DataFrameWriter<T> {
    * @see docs/guide/delta-lake.md
    */
   async delta(table: string | URL, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit> {
-    const name = "write.delta";
+    return this.#saveDelta("write.delta", table, options);
+  }
+
+  /**
+   * Like `delta`, for a table with a name such as "shop.orders". Columns are matched by name.
+   *
+   * @throws SQL_ANALYSIS if neither `warehouse` nor `tables` gives the name a path
+   * @see docs/guide/warehouse.md
+   * @experimental
+   */
+  async saveAsTable(name: string, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit> {
+    const method = "write.saveAsTable";
+    return this.#saveDelta(method, this.#session.tables.resolve(nameParts(name, method)).path, options);
+  }
+
+  /**
+   * Adds the rows to an existing table, in one commit. As in INSERT, columns are matched by position, whatever their names, and
+   * converted as by Spark's CAST.
+   *
+   * @throws SQL_ANALYSIS if the numbers of columns differ
+   * @throws FILE_NOT_FOUND if there is no such table
+   * @see docs/guide/warehouse.md
+   * @experimental
+   */
+  async insertInto(name: string, options: InsertIntoOptions = {}): Promise<DeltaCommit> {
+    const method = "write.insertInto";
+    checkOptions(options, method, {
+      overwrite: [(value) => typeof value === "boolean", "true or false"],
+      signal: undefined,
+    });
+    const { overwrite = false, signal } = options;
+    const { path } = this.#session.tableToChange(nameParts(name, method));
+    const call = { context: this.#session.context, path, site: new CallSite(method), signal };
+    return this.#session.perform(`${method}(${JSON.stringify(name)})`, call, (action) =>
+      insertRows(action, call, { rows: this.#node, overwrite }),
+    );
+  }
+
+  #saveDelta(name: string, table: string | URL, options: WriteDeltaOptions<T>): Promise<DeltaCommit> {
     checkFormatOptions("save", "delta", options, name, ROUTE);
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);

@@ -102,7 +102,7 @@ export function planningError(error: unknown): VolleyError {
   const code = PLANNING_CODES[kind] ?? "SQL_ANALYSIS";
   // DuckDB suggests its own catalog tables, which are not views of the session.
   const message = /^Table with name .* does not exist/.test(text)
-    ? `${text.split("!")[0]}. Create it with createOrReplaceTempView`
+    ? `${text.split("!")[0]}. Create it with createOrReplaceTempView, or give the session the option warehouse`
     : text;
   return new VolleyError(code, message);
 }

@@ -55,11 +55,23 @@ export class BoundQuery {
   }
 
   static async of(node: QueryNode, action: Action, useCache = true): Promise<BoundQuery> {
+    const builder = BoundQuery.builderFor(action);
+    const query = await builder.resolve(node, useCache);
+    return new BoundQuery(builder, query.sql, await builder.columnsOf(query));
+  }
+
+  static builderFor(action: Action): QueryBuilder {
     const builder: QueryBuilder = new QueryBuilder(action, async ({ sql }) =>
       new BoundQuery(builder, sql, await builder.describe(sql)).#store(),
     );
-    const query = await builder.resolve(node, useCache);
-    return new BoundQuery(builder, query.sql, await builder.columnsOf(query));
+    return builder;
+  }
+
+  /** Returns a query of these rows. `write` receives them as a table with the columns `fragment.c0` and so on. */
+  async derive(write: (fragment: string, builder: QueryBuilder) => Promise<string>): Promise<BoundQuery> {
+    const names = this.columns.map((_, index) => `c${index}`);
+    const sql = await write(`(${this.#sql}) AS fragment(${names.join(", ")})`, this.#builder);
+    return new BoundQuery(this.#builder, sql, await this.#builder.describe(sql));
   }
 
   /** Whether it calls a function of the user. */
@@ -194,8 +206,8 @@ export class BoundQuery {
   }
 
   /** Whether the query may have other rows when it runs again. */
-  mayVary(): Promise<boolean> {
-    return this.#builder.mayVary(this.#builder.withShared(this.#sql));
+  async mayVary(): Promise<boolean> {
+    return this.#builder.mayVary((await this.parts()).sql);
   }
 
   /** See `QueryBuilder.parts`. */

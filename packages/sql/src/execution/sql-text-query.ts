@@ -24,6 +24,7 @@ import { withWrittenText } from "../spark/written-text.js";
 import { refuseConvertedKeys } from "./converted-keys.js";
 import { refuseMapKeys } from "./map-keys.js";
 import { mixedColumnIn } from "./mixed-columns.js";
+import { type FindTable, withNamedTables } from "./named-tables.js";
 import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
 import { partDescriber, queriesIn } from "./query-parts.js";
@@ -35,6 +36,7 @@ export interface TextQuery {
   /** The views and functions that the text can use, by name in lower case. */
   readonly views: ReadonlyMap<string, QueryNode>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
+  readonly findTable?: FindTable;
   /** The user's text, if `text` was translated from Spark's SQL, and so must have Spark's meaning or fail. */
   readonly sparkText?: string | undefined;
 }
@@ -43,8 +45,10 @@ export interface TextQuery {
  * Returns the views that the text reads. A view is repeated if it is read more than once, also through a common table
  * expression, which DuckDB may inline. Text that does not parse fails later, in `resolveText`.
  */
-export async function viewsIn(text: string, views: TextQuery["views"], builder: QueryBuilder): Promise<QueryNode[]> {
-  const tree = await builder.action.analyzer.parse(text).catch(() => undefined);
+export async function viewsIn(query: TextQuery, builder: QueryBuilder): Promise<QueryNode[]> {
+  const parsed = await parseText(query, builder).catch(() => undefined);
+  if (parsed === undefined) return [];
+  const { tree, views } = parsed;
   const namesIn = (part: unknown) => findAll(part, isTable).map(({ table_name = "" }) => table_name.toLowerCase());
   const commonTables = findAll(tree, (node): node is QueryTree => "cte_map" in node).flatMap(
     (node) => node.cte_map.map,
@@ -61,8 +65,7 @@ export async function viewsIn(text: string, views: TextQuery["views"], builder: 
   return [...names, ...repeated].flatMap((name) => views.get(name) ?? []);
 }
 
-/** Views become common table expressions around the query, so that DuckDB applies its own scoping rules to them. */
-export async function resolveText(query: TextQuery, builder: QueryBuilder): Promise<Resolved> {
+async function parseText(query: TextQuery, builder: QueryBuilder) {
   const { analyzer } = builder.action;
   const { sparkText } = query;
   const isSpark = sparkText !== undefined;
@@ -74,11 +77,19 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     views: new Set(query.views.keys()),
     placeholders: isSpark ? [CALL, REPEATED_LIST, TYPED] : [],
   });
+  return withNamedTables(tree, query.views, query.findTable);
+}
+
+/** Views become common table expressions around the query, so that DuckDB applies its own scoping rules to them. */
+export async function resolveText(query: TextQuery, builder: QueryBuilder): Promise<Resolved> {
+  const { analyzer } = builder.action;
+  const isSpark = query.sparkText !== undefined;
+  const { tree, views } = await parseText(query, builder);
 
   const tables: { name: string; sql: string }[] = [];
   const declared = new Map<string, ValueType>();
   for (const name of new Set(findAll(tree, isTable).map(({ table_name = "" }) => table_name.toLowerCase()))) {
-    const view = query.views.get(name);
+    const view = views.get(name);
     if (view === undefined) continue;
     const resolved = await builder.resolve(view);
     tables.push({ name, sql: resolved.sql });

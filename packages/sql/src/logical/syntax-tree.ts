@@ -85,6 +85,7 @@ export interface TableTree {
   readonly column_name_alias?: readonly string[];
   readonly table_name?: string;
   readonly schema_name?: string;
+  readonly qualified_name?: { readonly path: readonly string[] };
   readonly function?: ExpressionTree;
   /** The rows of VALUES. */
   readonly values?: readonly (readonly ExpressionTree[])[];

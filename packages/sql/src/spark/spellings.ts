@@ -2,8 +2,8 @@
 
 import { is, splitAtCommas, type Token, words } from "./tokens.js";
 
-const word = (text: string): Token => ({ kind: "word", text, children: [] });
-const COMMA: Token = { kind: "symbol", text: ",", children: [] };
+const word = (text: string): Token => ({ kind: "word", text, children: [], start: 0, end: 0 });
+const COMMA: Token = { ...word(","), kind: "symbol" };
 
 /** In `GROUP BY a, b GROUPING SETS (...)`, the list only repeats the keys of the sets. */
 export function withoutRepeatedKeys(tokens: readonly Token[]): Token[] {

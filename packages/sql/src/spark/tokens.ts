@@ -10,6 +10,9 @@ export interface Token {
   readonly text: string;
   /** The tokens between the brackets. */
   readonly children: Token[];
+  /** Its place in text that has no interpolated values. A bracket ends after its closing one. */
+  readonly start: number;
+  end: number;
 }
 
 const WORD = String.raw`[\p{L}_][\p{L}\p{N}_]*`;
@@ -46,8 +49,30 @@ export function tokenize(parts: readonly string[]): Token[] {
   const source = parts
     .map((part, index) => (index === 0 ? part : `${VALUE_MARK}${index - 1}${VALUE_MARK}${part}`))
     .join("");
-  const root: Token = { kind: "(", text: "", children: [] };
+  const root: Token = { kind: "(", text: "", children: [], start: 0, end: source.length };
   const open = [root];
+  for (const { kind, text, start, end } of scan(source)) {
+    const parent = open.at(-1) as Token;
+    if (text === ")" || text === "]") {
+      if (parent === root || (parent.kind === "(") !== (text === ")")) throw syntaxError(`an unmatched ${text}`);
+      parent.end = end;
+      open.pop();
+      continue;
+    }
+    const token = { ...decode(kind, text), children: [], start, end };
+    const previous = parent.children.at(-1);
+    // Adjacent strings are one string.
+    if (token.kind === "string" && previous?.kind === "string")
+      parent.children.splice(-1, 1, { ...previous, end, text: previous.text + token.text });
+    else parent.children.push(token);
+    if (token.kind === "(" || token.kind === "[") open.push(token);
+  }
+  if (open.length > 1) throw syntaxError(`an unmatched ${open.at(-1)?.kind}`);
+  return root.children;
+}
+
+/** Yields the undecoded tokens, without spaces and comments. */
+function* scan(source: string) {
   for (let position = 0; position < source.length; ) {
     TOKEN.lastIndex = position;
     const match = TOKEN.exec(source) as RegExpExecArray;
@@ -56,23 +81,31 @@ export function tokenize(parts: readonly string[]): Token[] {
       string,
     ];
     position = text === "/*" ? endOfComment(source, position) : TOKEN.lastIndex;
-    if (kind === "space" || text === "/*") continue;
-    const parent = open.at(-1) as Token;
-    if (text === ")" || text === "]") {
-      if (parent === root || (parent.kind === "(") !== (text === ")")) throw syntaxError(`an unmatched ${text}`);
-      open.pop();
-      continue;
-    }
-    const token = { ...decode(kind, text), children: [] };
-    const previous = parent.children.at(-1);
-    // Adjacent strings are one string.
-    if (token.kind === "string" && previous?.kind === "string")
-      parent.children.splice(-1, 1, { ...token, text: previous.text + token.text });
-    else parent.children.push(token);
-    if (token.kind === "(" || token.kind === "[") open.push(token);
+    if (kind !== "space" && text !== "/*") yield { kind, text, start: match.index, end: position };
   }
-  if (open.length > 1) throw syntaxError(`an unmatched ${open.at(-1)?.kind}`);
-  return root.children;
+}
+
+/** Splits a script at its semicolons. Lines count from 1. */
+export function* splitStatements(script: string): Generator<{ text: string; line: number }> {
+  let first: number | undefined;
+  const upTo = (end?: number) => ({ text: script.slice(first, end), line: lineAt(script, first ?? 0) });
+  for (const { text, start } of scan(script)) {
+    if (text !== ";") first ??= start;
+    else if (first !== undefined) {
+      yield upTo(start);
+      first = undefined;
+    }
+  }
+  if (first !== undefined) yield upTo();
+}
+
+function lineAt(source: string, position: number): number {
+  return source.slice(0, position).split("\n").length;
+}
+
+/** Returns the tokens at every depth. */
+export function allTokens(tokens: readonly Token[]): Token[] {
+  return tokens.flatMap((token) => [token, ...allTokens(token.children)]);
 }
 
 function decode(kind: string, text: string): Pick<Token, "kind" | "text"> {
@@ -106,7 +139,7 @@ function endOfComment(source: string, start: number): number {
     depth += mark === "/*" ? 1 : -1;
     if (depth === 0) return start + index + mark.length;
   }
-  throw syntaxError("an unmatched /*");
+  throw syntaxError(`an unmatched /* in line ${lineAt(source, start)}`);
 }
 
 function syntaxError(problem: string): VolleyError {

@@ -14,8 +14,7 @@ import {
   type TableField,
   unpackFiles,
 } from "volley/formats";
-import { withTables } from "../../base/sql-text.js";
-import { findAll, isExpression } from "../../logical/syntax-tree.js";
+import { quoteName, withTables } from "../../base/sql-text.js";
 import { snapshotTable } from "../../sources/delta-table.js";
 import type { NarrowedSnapshot } from "../../sources/snapshot-table.js";
 import type { Action, Table } from "../../sources/table.js";
@@ -43,16 +42,15 @@ export interface Change {
   readonly snapshot: DeltaSnapshot & NarrowedSnapshot;
 }
 
-/** Returns the definition of SQL text that can read the session's views, and `rows` under the given name. */
-export type QueryOf = (text: string, name: string, rows: QueryNode) => QueryNode;
-
-/** The line break ends a comment at the end of the user's text. */
-export function enclosed(condition: string): string {
-  return `(${condition}\n)`;
+/** A condition of the user's, translated from Spark's SQL. */
+export interface RowFilter {
+  readonly sql: string;
+  /** Returns the definition of a query that contains `sql`. It can read the session's views, and `rows` under the given name. */
+  queryOf(text: string, name: string, rows: QueryNode): QueryNode;
 }
 
 /** Makes further attempts after TABLE_CONFLICT, while `mayRepeat` allows them. */
-export async function repeatOnConflict<R extends DeltaCommit>(
+export async function repeatOnConflict<R>(
   attempt: (lastConflict: VolleyError | undefined) => Promise<R>,
   mayRepeat: () => boolean,
 ): Promise<R> {
@@ -71,52 +69,37 @@ export async function repeatOnConflict<R extends DeltaCommit>(
 /** It calls `onVarying` if the condition may have another result when it is evaluated again. */
 export async function deleteRows(
   change: Change,
-  condition: string,
-  queryOf: QueryOf,
+  filter: RowFilter,
+  alias: string,
   onVarying: () => void,
 ): Promise<DeltaCommit> {
-  const { action, plan, snapshot } = change;
+  const { action, plan } = change;
+  const { sql, queryOf } = filter;
   const numbered = numberedFiles(change);
   const matching = (select: string, rest = "") =>
-    queryOf(`SELECT ${select} FROM ${ROWS} WHERE ${enclosed(condition)} ${rest}`, ROWS, numbered.node);
-  await rejectColumnsExpression(change, condition);
+    queryOf(`SELECT ${select} FROM ${ROWS} AS ${quoteName(alias)} WHERE (${sql}) ${rest}`, ROWS, numbered.node);
   const { matches, listings } = await findFiles(action, numbered, matching(`${FILE}, count(*)`, "GROUP BY 1"));
   if (matches.size > 0 && (await (await BoundQuery.of(matching(FILE), action)).mayVary())) {
     onVarying();
-    return deleteMarkedRows(change, condition, queryOf, { matches, listings });
+    return deleteMarkedRows(change, filter, alias, { matches, listings });
   }
   const replaced = { files: [...matches.keys()], listings };
   // A file whose rows all match, as in a deleted partition, is only removed.
   const files = [...matches].flatMap(([file, count]) => (count === file.rowCount ? [] : file));
   if (files.length === 0) return commitDelta(plan, replaced);
-  const kept = `SELECT * FROM ${ROWS} WHERE CASE WHEN ${enclosed(condition)} THEN FALSE ELSE TRUE END`;
-  return rewrite(
-    change,
-    replaced,
-    queryOf(
-      kept,
-      ROWS,
-      tableNode(action, () => snapshotTable({ ...snapshot, files }, action)),
-    ),
-  );
-}
-
-/** COLUMNS(*) would include FILE. */
-async function rejectColumnsExpression({ action }: Change, condition: string): Promise<void> {
-  const tree = await action.analyzer.parse(`SELECT ${enclosed(condition)}`);
-  if (findAll(tree, isExpression).some((node) => node.class === "STAR" && "columns" in node && node.columns === true))
-    throw new VolleyError("INVALID_ARGUMENT", "delete: the condition cannot use COLUMNS. Name each column instead");
+  const kept = `SELECT * FROM ${ROWS} AS ${quoteName(alias)} WHERE CASE WHEN (${sql}) THEN FALSE ELSE TRUE END`;
+  return rewrite(change, replaced, queryOf(kept, ROWS, filesNode(change, files)));
 }
 
 /**
  * Deletes by a condition whose result may vary, such as one that keeps any one row of each key. Mixing two of its results
  * could delete all rows of a key, so the rows are stored with one result, which decides both the files and the rows.
  */
-async function deleteMarkedRows(change: Change, condition: string, queryOf: QueryOf, search: FoundFiles) {
+async function deleteMarkedRows(change: Change, { sql, queryOf }: RowFilter, alias: string, search: FoundFiles) {
   const { action, plan, snapshot } = change;
   const mark = async (files: DeltaSnapshot["files"]) => {
     const numbered = numberedFiles({ ...change, snapshot: { ...snapshot, files } });
-    const text = `SELECT *, CASE WHEN ${enclosed(condition)} THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS}`;
+    const text = `SELECT *, CASE WHEN (${sql}) THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS} AS ${quoteName(alias)}`;
     const query = await BoundQuery.of(queryOf(text, ROWS, numbered.node), action);
     const table = await query.store(query.columns.map((column, index) => ({ ...column, sql: `fragment.c${index}` })));
     const marked = tableNode(action, async () => table);
@@ -214,12 +197,18 @@ export async function findFiles(action: Action, { files }: NumberedFiles, search
 export async function rewrite(
   { action, plan, snapshot }: Change,
   replaced: ReplacedFiles,
-  node: QueryNode,
+  rows: QueryNode | BoundQuery,
   reason?: string,
 ) {
   const valueOf = ({ name, type }: TableField) =>
     `CAST(fragment.c${snapshot.columns.findIndex((column) => column.name === name)} AS ${tableSqlType(type).sql})`;
-  return writeFiles(await BoundQuery.of(node, action), plan, valueOf, reason, replaced);
+  return writeFiles(
+    rows instanceof BoundQuery ? rows : await BoundQuery.of(rows, action),
+    plan,
+    valueOf,
+    reason,
+    replaced,
+  );
 }
 
 export async function collect(
@@ -231,6 +220,19 @@ export async function collect(
   return { rows: rows.map((row) => query.columns.map(({ name }) => row[name])), listings: query.listings() };
 }
 
+export async function countRows(action: Action, counted: QueryNode): Promise<number> {
+  const { rows } = await collect(
+    action,
+    queryNode(action, { counted }, () => "SELECT count(*) FROM counted"),
+  );
+  return Number(rows[0]?.[0]);
+}
+
+/** Returns the rows in some of the table's files. */
+export function filesNode({ action, snapshot }: Change, files: DeltaSnapshot["files"]): QueryNode {
+  return tableNode(action, () => snapshotTable({ ...snapshot, files }, action));
+}
+
 export function tableNode({ site }: Action, table: () => Promise<Table>): QueryNode {
   return { site, build: async (builder) => builder.table(await table()) };
 }
@@ -238,14 +240,14 @@ export function tableNode({ site }: Action, table: () => Promise<Table>): QueryN
 export function queryNode(
   { site }: Action,
   inputs: Record<string, QueryNode>,
-  text: (builder: QueryBuilder) => string,
+  text: (builder: QueryBuilder) => string | Promise<string>,
 ): QueryNode {
   return {
     site,
     async build(builder) {
       const tables = [];
       for (const [name, node] of Object.entries(inputs)) tables.push({ name, sql: (await builder.resolve(node)).sql });
-      const sql = withTables(tables, text(builder));
+      const sql = withTables(tables, await text(builder));
       return { sql, names: (await builder.describe(sql)).map(({ name }) => name) };
     },
   };

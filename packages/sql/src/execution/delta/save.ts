@@ -15,6 +15,7 @@ import { type DeltaPiece, saveDeltaPieces } from "../../task/delta-output.js";
 import { deltaFieldsOf } from "../../types/delta-types.js";
 import type { BoundQuery } from "../bound-query.js";
 import { isSameName } from "../saved-columns.js";
+import { withConstraints } from "./constraints.js";
 import { fileColumns, nullOf, partitionNames, tableValue } from "./values.js";
 
 /** Implements `DataFrameWriter.delta`. */
@@ -36,7 +37,7 @@ export function convertedColumn({ columns }: BoundQuery, { name, type }: TableFi
 }
 
 /** Writes the rows and commits. `reason` is why the query must be distributed. */
-export function writeFiles(
+export async function writeFiles(
   query: BoundQuery,
   plan: DeltaPlan,
   valueOf: (column: TableField) => string,
@@ -46,7 +47,8 @@ export function writeFiles(
   const { layout } = plan;
   const output = { kind: "delta", layout, partitionBy: partitionNames(layout) } as const;
   const write = saveDeltaPieces.bind(undefined, layout, partitionOfStrings);
-  return query.run(output, fileColumns(layout, valueOf), reason, (rdd: RDD<DeltaPiece>) =>
+  const checked = await withConstraints({ query, valueOf }, plan);
+  return checked.query.run(output, fileColumns(layout, checked.valueOf), reason, (rdd: RDD<DeltaPiece>) =>
     writeDelta(plan, rdd, write, replaced),
   );
 }

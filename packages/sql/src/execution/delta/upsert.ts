@@ -5,7 +5,6 @@ import { postEvent } from "volley/extend";
 import {
   commitDelta,
   currentVersion,
-  type DataFile,
   type DeltaPlan,
   type DeltaTarget,
   type EncodedUpsert,
@@ -18,12 +17,11 @@ import {
 } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
 import { findAll, isExpression } from "../../logical/syntax-tree.js";
-import { snapshotTable } from "../../sources/delta-table.js";
 import { piecesTable } from "../../sources/pieces-table.js";
 import type { Action } from "../../sources/table.js";
 import type { Piece } from "../../task/pieces.js";
 import { deltaFieldsOf, tableSqlType } from "../../types/delta-types.js";
-import { containsType, isFloat, isInteger, isOneOf, type SqlType, scalarType } from "../../types/sql-type.js";
+import { containsType, isFloat, scalarType } from "../../types/sql-type.js";
 import { BoundQuery } from "../bound-query.js";
 import type { QueryBuilder, QueryNode } from "../query-builder.js";
 import { isSameName } from "../saved-columns.js";
@@ -31,17 +29,17 @@ import {
   type Change,
   collect,
   DELETES,
-  enclosed,
   FILE,
+  filesNode,
   numberedFiles,
-  type QueryOf,
   queryNode,
   ROWS,
+  type RowFilter,
   repeatOnConflict,
   rewrite,
   tableNode,
 } from "./changes.js";
-import { filesWithKeys, KEY, rowColumn } from "./files-with-keys.js";
+import { keyFilter, summarizeKeys } from "./given-keys.js";
 import { convertedColumn } from "./save.js";
 import { nullOf } from "./values.js";
 import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./versions.js";
@@ -51,11 +49,10 @@ const ASSUMED_ROWS_PER_PARTITION = 100_000;
 
 export interface Upsert {
   readonly key: readonly string[];
-  readonly deleteWhere: string | undefined;
+  readonly deleteWhere: RowFilter | undefined;
   readonly sequenceBy: string | undefined;
   /** Whether the rows of a key are applied in the order in which they are given, as in a stream. */
   readonly isOrdered?: boolean | undefined;
-  readonly queryOf: QueryOf;
 }
 
 /** The given rows in the table's types, with the columns GIVEN and DELETES, and one row for each key. */
@@ -106,9 +103,13 @@ export async function upsertEncoded(action: Action, upsert: Upsert, rows: Encode
   return upsertQuery(action, upsert, rows.plan, await bindRows(action, upsert, encodedRows(action, rows)));
 }
 
-function bindRows(action: Action, { deleteWhere, queryOf }: Upsert, rows: QueryNode): Promise<BoundQuery> {
-  const deletes = deleteWhere === undefined ? "FALSE" : `CASE WHEN ${enclosed(deleteWhere)} THEN TRUE ELSE FALSE END`;
-  return BoundQuery.of(queryOf(`SELECT *, ${deletes} AS ${DELETES} FROM ${ROWS}`, ROWS, rows), action);
+function bindRows(action: Action, { deleteWhere }: Upsert, rows: QueryNode): Promise<BoundQuery> {
+  const text = `SELECT *, CASE WHEN (${deleteWhere?.sql ?? "FALSE"}) THEN TRUE ELSE FALSE END AS ${DELETES} FROM ${ROWS}`;
+  const marked = deleteWhere?.queryOf(text, ROWS, rows) ?? {
+    ...queryNode(action, { [ROWS]: rows }, () => text),
+    inputs: () => [rows],
+  };
+  return BoundQuery.of(marked, action);
 }
 
 async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, query: BoundQuery): Promise<DeltaCommit> {
@@ -137,7 +138,7 @@ async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, que
 async function findOtherNames({ analyzer }: Action, { state }: DeltaTarget, upsert: Upsert): Promise<string[]> {
   const { deleteWhere, key, sequenceBy = [] } = upsert;
   if (deleteWhere === undefined) return [];
-  const tree = await analyzer.parse(`SELECT ${enclosed(deleteWhere)}`);
+  const tree = await analyzer.parse(`SELECT (${deleteWhere.sql})`);
   const names = findAll(tree, isExpression).flatMap(({ column_names: [name] = [] }) => name?.toLowerCase() ?? []);
   const columns = [...(state?.columns ?? []).map(({ name }) => name), ...key, sequenceBy].flat();
   return [...new Set(names)].filter((name) => !columns.some((column) => isSameName(column, name)));
@@ -185,15 +186,7 @@ async function mergeSource(change: Change, source: Source): Promise<DeltaCommit>
   });
   const changes = `${wins} AND (given.${DELETES} OR ${differences.join(" OR ")})`;
 
-  // One late key widens the range to most files.
-  const narrow = async (inRange: readonly DataFile[]) => {
-    let passing = inRange;
-    for (const { name } of keys) {
-      const values = queryNode(action, { given }, () => `SELECT ${quoteName(name)} AS ${KEY} FROM given`);
-      passing = await filesWithKeys(action, snapshot, passing, rowColumn(name), values);
-    }
-    return passing;
-  };
+  const narrow = keyFilter(action, snapshot, given, keys);
   const { node: existing, files } = numberedFiles({ ...change, snapshot: { ...snapshot, narrow } });
   const search = queryNode(action, { existing, given }, (builder) => {
     const candidates = `(SELECT * FROM existing WHERE ${inRange(builder)}) AS existing`;
@@ -205,16 +198,14 @@ async function mergeSource(change: Change, source: Source): Promise<DeltaCommit>
   const changedFiles = found.flatMap(([index, isChanged]) => (isChanged ? files[index]! : []));
 
   const names = snapshot.columns.map(({ name }) => quoteName(name));
-  const tableOf = (files: typeof matchedFiles) =>
-    tableNode(action, () => snapshotTable({ ...snapshot, files }, action));
   const inputs: Record<string, QueryNode> = { given };
   let text = `SELECT ${names.join(", ")} FROM given WHERE NOT ${DELETES}`;
   if (matchedFiles.length > 0) {
-    inputs["matched"] = tableOf(matchedFiles);
+    inputs["matched"] = filesNode(change, matchedFiles);
     text = `SELECT ${names.join(", ")} FROM (${text}) AS given ANTI JOIN matched AS existing ON ${isMatch}`;
   }
   if (changedFiles.length > 0) {
-    inputs["changed"] = tableOf(changedFiles);
+    inputs["changed"] = filesNode(change, changedFiles);
     const merged = names.map(
       (name, index) =>
         `CASE WHEN ${wins} AND ${isGiven(index)} THEN given.${name} ELSE existing.${name} END AS ${name}`,
@@ -262,12 +253,18 @@ async function storeSource(
   if (stored.estimatedRows === 0) return undefined;
   const all = tableNode(action, async () => stored);
   if (sequence !== undefined) await requireSequence(action, all, sequence);
-  const { repeated, inRange } = await summarizeKeys(action, all, keys);
+  const { hasNull, repeated, inRange } = await summarizeKeys(action, all, keys);
+  const keyNames = keys.map(({ name }) => name).join(", ");
+  if (hasNull)
+    throw new VolleyError(
+      "INVALID_DATA",
+      `upsert: a row has a null key (${keyNames}), which matches no row of the table`,
+    );
   if (repeated === undefined) return { node: all, keys, sequence, hasSince: false, inRange };
   const repetition = (value: string, advice: string) =>
     new VolleyError(
       "INVALID_DATA",
-      `upsert: the key (${keys.map(({ name }) => name).join(", ")}) is repeated: several rows have (${value.slice(0, 200)}). ${advice}`,
+      `upsert: the key (${keyNames}) is repeated: several rows have (${value.slice(0, 200)}). ${advice}`,
     );
   if (sequence === undefined && !isOrdered)
     throw repetition(repeated, "Keep one row for each key, or name a column that orders them with sequenceBy");
@@ -287,54 +284,4 @@ async function requireSequence(action: Action, given: QueryNode, sequence: Table
       "INVALID_DATA",
       `upsert: a row has no value, or NaN, for "${sequence.name}", which sequenceBy names`,
     );
-}
-
-/**
- * Throws INVALID_DATA for a null key. Returns the text of a key that is repeated, if there is one. `inRange` writes a
- * condition which the matching rows of the table pass, and by which files can be skipped.
- */
-async function summarizeKeys(action: Action, given: QueryNode, keys: readonly TableField[]) {
-  const names = keys.map(({ name }) => quoteName(name));
-  const aliases = names.map((_, index) => `k${index}`);
-  const forms = keys.map(({ type }) => boundForm(tableSqlType(type)));
-  const bounds = forms.flatMap((form, index) =>
-    form ? [form.toText(`min(k${index})`), form.toText(`max(k${index})`)] : ["NULL", "NULL"],
-  );
-  const text = `concat_ws(', ', ${aliases.map((alias) => `CAST(${alias} AS VARCHAR)`).join(", ")})`;
-  const summary = `SELECT bool_or(${aliases.map((alias) => `${alias} IS NULL`).join(" OR ")}), min(CASE WHEN n > 1 THEN ${text} END), ${bounds.join(", ")}
-    FROM (SELECT ${names.map((name, index) => `${name} AS k${index}`).join(", ")}, count(*) AS n FROM given GROUP BY ALL)`;
-  const [[hasNull, repeated, ...strings] = []] = (
-    await collect(
-      action,
-      queryNode(action, { given }, () => summary),
-    )
-  ).rows;
-  const key = keys.map(({ name }) => name).join(", ");
-  if (hasNull)
-    throw new VolleyError("INVALID_DATA", `upsert: a row has a null key (${key}), which matches no row of the table`);
-  const inRange = (builder: QueryBuilder) => {
-    const tests = forms.flatMap((form, index) => {
-      const range = strings.slice(2 * index, 2 * index + 2);
-      if (form === undefined || !range.every((bound) => typeof bound === "string" && !bound.includes("\0"))) return [];
-      const [low, high] = range.map((bound) => form.fromText(builder.parameter(bound)));
-      return `${names[index]} >= ${low} AND ${names[index]} <= ${high}`;
-    });
-    return tests.join(" AND ") || "TRUE";
-  };
-  return { repeated: repeated === null ? undefined : String(repeated), inRange };
-}
-
-/** How a bound of a key passes through the driver without changing. Undefined if statistics have no bounds of the type. */
-function boundForm(type: SqlType) {
-  const { id, sql } = type;
-  if (id === "TIMESTAMP_TZ")
-    return {
-      toText: (value: string) => `CAST(timezone('UTC', ${value}) AS VARCHAR) || '+00'`,
-      fromText: (text: string) => `CAST(${text} AS ${sql})`,
-    };
-  if (!isInteger(type) && !isOneOf(type, "DECIMAL", "VARCHAR", "DATE", "TIMESTAMP")) return undefined;
-  return {
-    toText: (value: string) => `CAST(${value} AS VARCHAR)`,
-    fromText: (text: string) => `CAST(${text} AS ${sql})`,
-  };
 }

@@ -86,11 +86,15 @@ export function fileColumns(layout: DeltaFileLayout, valueOf: (column: TableFiel
   const stored = layout.stored.map(
     (column) => `${storedValue(valueOf(column), column, column.name, 0)} AS ${quoteName(column.physicalName)}`,
   );
-  const strings = layout.partitionColumns.map((column, index) => {
-    const isInstant = tableSqlType(column.type).id === "TIMESTAMP_TZ";
-    return `CAST(${isInstant ? `timezone('UTC', ${valueOf(column)})` : valueOf(column)} AS VARCHAR) AS ${partitionNames(layout)[index]}`;
-  });
+  const strings = layout.partitionColumns.map(
+    (column, index) =>
+      `${partitionText(valueOf(column), tableSqlType(column.type))} AS ${partitionNames(layout)[index]}`,
+  );
   return [...stored, ...strings];
+}
+
+export function partitionText(sql: string, type: SqlType): string {
+  return `CAST(${type.id === "TIMESTAMP_TZ" ? `timezone('UTC', ${sql})` : sql} AS VARCHAR)`;
 }
 
 /** Checks NOT NULL at any depth, and gives the fields of structs their physical names. */

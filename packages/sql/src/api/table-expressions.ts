@@ -1,0 +1,97 @@
+/** Reads the conditions and values that are passed to `DeltaTable`. Their text is Spark's SQL. */
+
+import { VolleyError } from "volley";
+import { type CallSite, checkOptions } from "volley/extend";
+import { isRecord } from "volley/schema";
+import type { RowFilter } from "../execution/delta/changes.js";
+import { type MergeClause, VISIBLE } from "../execution/delta/merge-clauses.js";
+import { callbackTable, type RowExpression } from "../execution/delta/row-expressions.js";
+import { isSameName } from "../execution/saved-columns.js";
+import { allTokens, is, tokenize } from "../spark/tokens.js";
+import { invalidArgument } from "./arguments.js";
+import { requireColumn } from "./column.js";
+import { columnsOf } from "./data-frame.js";
+import { sparkColumn } from "./functions.js";
+import { refuseIgnoredDefaults } from "./ignored-defaults.js";
+import type { SessionState } from "./session-state.js";
+import { fromSparkText, fromText, textNode } from "./text-query.js";
+import { trackColumns } from "./unused-columns.js";
+
+type Parameters = Readonly<Record<string, unknown>>;
+
+interface Place {
+  readonly method: string;
+  readonly when: MergeClause["when"];
+  readonly parameters: Parameters;
+}
+
+/** "set" and "values" name the option that has the assignments. */
+export function clauseOf(place: Place, effect: "delete" | "all" | "set" | "values", options: object): MergeClause {
+  const { method, when } = place;
+  const hasValues = effect === "set" || effect === "values";
+  checkOptions(options, method, hasValues ? ["condition", effect] : ["condition"]);
+  const { condition: test, [effect]: values } = options as Record<string, unknown>;
+  const condition = test === undefined ? undefined : expressionOf(test, place, "condition");
+  if (!hasValues) return { when, condition, effect };
+  if (!isRecord(values) || Object.keys(values).length === 0)
+    throw invalidArgument(method, `values by column as ${effect}, such as { n: "n + 1" }`, values);
+  return {
+    when,
+    condition,
+    effect: Object.entries(values).map(([name, value]) => [name, expressionOf(value, place, "columns")]),
+  };
+}
+
+export function expressionOf(
+  given: unknown,
+  { method, when, parameters }: Place,
+  result: "condition" | "columns",
+): RowExpression {
+  if (typeof given === "string" && given.trim() !== "") return textExpression(given, parameters);
+  if (typeof given !== "function")
+    throw invalidArgument(method, "text in Spark's SQL, or a function of the columns", given);
+  refuseIgnoredDefaults(given, method, "rows");
+  const roles = VISIBLE[when];
+  if (given.length > roles.length)
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `a function given to ${method} receives only the ${roles.join(" and the ")}`,
+    );
+  const sides = roles.map((role) => columnsOf(`${callbackTable(role)}.`));
+  const [{ render }, check] = trackColumns(method, result, () => requireColumn(given(...sides), method));
+  return { render, check };
+}
+
+export function textExpression(text: string, parameters: Parameters): RowExpression {
+  return sparkColumn([withColons(text)], [], fromText(text, parameters).parameters);
+}
+
+/** Translates the condition of a delete, which may have subqueries on the session's views and tables. */
+export function rowFilter(session: SessionState, text: string, parameters: Parameters, site: CallSite): RowFilter {
+  const query = fromSparkText(session, [withColons(text)], [], fromText(text, parameters).parameters);
+  const doubleQuoted = allTokens(tokenize([text])).filter(({ start }) => text[start] === '"');
+  return {
+    sql: query.text,
+    queryOf(whole, name, rows) {
+      const node = textNode(session, { ...query, text: whole, subqueries: new Map([[name, rows]]) }, site);
+      return {
+        ...node,
+        async build(builder) {
+          const { names } = await builder.resolve(rows);
+          const column = names.find((each) => doubleQuoted.some((token) => isSameName(token.text, each)));
+          if (column === undefined) return node.build(builder);
+          throw new VolleyError(
+            "INVALID_ARGUMENT",
+            `${site.operator}: in Spark's SQL, "${column}" is a string. Write \`${column}\` for the column, or '${column}' for the string`,
+          );
+        },
+      };
+    },
+  };
+}
+
+/** Writes each parameter `$name` as `:name`. */
+function withColons(text: string): string {
+  const positions = new Set(allTokens(tokenize([text])).flatMap((token) => (is(token, "$") ? token.start : [])));
+  return text.replace(/\$(?=[\p{L}_])/gu, (sign, position: number) => (positions.has(position) ? ":" : sign));
+}

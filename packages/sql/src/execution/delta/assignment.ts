@@ -1,0 +1,47 @@
+/** Converts a value that INSERT, UPDATE or MERGE assigns to a column. Unlike a save, they use Spark's CAST, which may round. */
+
+import { VolleyError } from "volley";
+import { quoteName } from "../../base/sql-text.js";
+import { sparkCast } from "../../spark/casts.js";
+import { eachItem, once } from "../../spark/templates.js";
+import { childType, type Field, isOneOf, type SqlType } from "../../types/sql-type.js";
+import { isSameName } from "../saved-columns.js";
+
+/** The types that `sparkCast` knows by another name. */
+const SPARK_NAMES: Readonly<Record<string, string>> = {
+  TIMESTAMP_TZ: "timestamp",
+  TIMESTAMP: "timestamp_ntz",
+  BLOB: "binary",
+};
+
+/** `matching` is how the fields of structs are paired. */
+export function assignedValue(sql: string, from: SqlType, column: Field, matching: "name" | "position"): string {
+  const { name, type: to } = column;
+  if (from.sql === to.sql) return sql;
+  const cast = (value: string) => `CAST(${value} AS ${to.sql})`;
+  const mismatch = () =>
+    new VolleyError(
+      "SQL_ANALYSIS",
+      `the column "${name}" needs the type ${to.sql}, and cannot be assigned a ${from.sql}`,
+    );
+  const part = (value: string, index: number, fromIndex = index) =>
+    assignedValue(value, childType(from, fromIndex), { name, type: childType(to, index) }, matching);
+
+  if (from.id === "SQLNULL" || (from.id === "VARCHAR" && to.id === "VARCHAR")) return cast(sql);
+  if (to.children.length === 0) return cast(sparkCast(sql, SPARK_NAMES[to.id] ?? to.sql, { instead: "try_cast" }));
+  if (to.id === "LIST" && isOneOf(from, "LIST", "ARRAY")) return cast(eachItem(sql, (item) => part(item, 0)));
+  if (to.id !== from.id || to.children.length !== from.children.length) throw mismatch();
+  if (to.id === "MAP") {
+    const entry = (item: string) =>
+      `struct_pack(k := ${part(`struct_extract(${item}, 'key')`, 0)}, v := ${part(`struct_extract(${item}, 'value')`, 1)})`;
+    return cast(`map_from_entries(${eachItem(`map_entries(${sql})`, entry)})`);
+  }
+  return once([sql], (struct) => {
+    const fields = to.children.map((field, index) => {
+      const at = matching === "name" ? from.children.findIndex((other) => isSameName(other.name, field.name)) : index;
+      if (at < 0) throw mismatch();
+      return `${quoteName(field.name)} := ${part(`struct_extract_at(${struct}, ${at + 1})`, index, at)}`;
+    });
+    return `CASE WHEN ${struct} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+  });
+}

@@ -1,0 +1,129 @@
+/** Writes the SQL that chooses the clause of a merge or an update for each row, and applies it. */
+
+import { VolleyError } from "volley";
+import { quoteName } from "../../base/sql-text.js";
+import { is, tokenize } from "../../spark/tokens.js";
+import type { Field, SqlType } from "../../types/sql-type.js";
+import { hasQualifier } from "../named-tables.js";
+import { isSameName } from "../saved-columns.js";
+import { assignedValue } from "./assignment.js";
+import {
+  conditionSql,
+  type RowExpression,
+  type Scope,
+  type Side,
+  sideColumn,
+  typesOf,
+  valueSql,
+} from "./row-expressions.js";
+
+/** It is true in the rows of the source, and so null in a row of a left join that has no match. */
+export const MATCHED = "_volley_matched";
+/** The index of the clause that applies to a row, or -1. */
+export const CLAUSE = "_volley_clause";
+
+export interface MergeClause {
+  readonly when: "matched" | "notMatched" | "notMatchedBySource";
+  readonly condition: RowExpression | undefined;
+  /** "all" assigns the columns of the source. A list has the columns as the user wrote them, with their values. */
+  readonly effect: "delete" | "all" | readonly (readonly [column: string, value: RowExpression])[];
+}
+
+/** The sides that each kind of clause can read. */
+export const VISIBLE: Readonly<Record<MergeClause["when"], readonly Side["role"][]>> = {
+  matched: ["target", "source"],
+  notMatched: ["source"],
+  notMatchedBySource: ["target"],
+};
+
+function scopeOf({ when }: MergeClause, scope: Scope): Scope {
+  return { ...scope, sides: scope.sides.filter(({ role }) => VISIBLE[when].includes(role)) };
+}
+
+/** Returns the value of CLAUSE. A condition is evaluated only for the rows that reach its clause. */
+export async function chosenClause(clauses: readonly MergeClause[], scope: Scope): Promise<string> {
+  const matched: string[] = [];
+  const unmatched: string[] = [];
+  for (const [index, clause] of clauses.entries()) {
+    const test = clause.condition === undefined ? "TRUE" : await conditionSql(clause.condition, scopeOf(clause, scope));
+    (clause.when === "matched" ? matched : unmatched).push(`WHEN ${test} THEN ${index}`);
+  }
+  return `CASE WHEN ${MATCHED} THEN ${caseOf(matched, "-1")} ELSE ${caseOf(unmatched, "-1")} END`;
+}
+
+/**
+ * Returns the query of the rows to write, with the columns of `target`. `rows` has MATCHED and the columns of the sides.
+ * Either all clauses insert, or none does.
+ */
+export async function applyClauses(
+  clauses: readonly MergeClause[],
+  rows: string,
+  target: Side,
+  scope: Scope,
+): Promise<string> {
+  const inserts = clauses.some(({ when }) => when === "notMatched");
+  const assignments: Map<Field, string>[] = [];
+  for (const clause of clauses) assignments.push(await assignmentsOf(clause, target, scopeOf(clause, scope)));
+  const items = target.columns.map((column) => {
+    const branches = assignments.flatMap((values, index) =>
+      values.has(column) ? `WHEN ${CLAUSE} = ${index} THEN ${values.get(column)}` : [],
+    );
+    const otherwise = inserts ? `NULL::${column.type.sql}` : sideColumn("target", column.name);
+    return `${caseOf(branches, otherwise)} AS ${quoteName(column.name)}`;
+  });
+  const omitted = inserts ? [-1] : clauses.flatMap(({ effect }, index) => (effect === "delete" ? index : []));
+  const filter = omitted.length === 0 ? "" : `WHERE ${CLAUSE} NOT IN (${omitted.join(", ")})`;
+  return `SELECT ${items.join(", ")} FROM (SELECT *, ${await chosenClause(clauses, scope)} AS ${CLAUSE} FROM (${rows})) ${filter}`;
+}
+
+/** The values have the types of their columns. Otherwise a CASE would convert the old values of the other rows. */
+async function assignmentsOf({ effect }: MergeClause, target: Side, scope: Scope): Promise<Map<Field, string>> {
+  const columnToValue = new Map<Field, string>();
+  if (effect === "all") {
+    const given = scope.sides.find(({ role }) => role === "source")?.columns ?? [];
+    for (const column of target.columns) {
+      const from = given.find(({ name }) => isSameName(name, column.name));
+      if (from !== undefined)
+        columnToValue.set(column, assignedValue(sideColumn("source", from.name), from.type, column, "name"));
+    }
+  }
+  if (typeof effect === "string") return columnToValue;
+  for (const [written, value] of effect) {
+    const column = columnNamed(assignedName(written, target), target.columns);
+    if (columnToValue.has(column))
+      throw new VolleyError("SQL_ANALYSIS", `the column "${column.name}" is assigned twice`);
+    columnToValue.set(column, await valueSql(value, scope));
+  }
+  const types = await typesOf([...columnToValue.values()], scope);
+  return new Map(
+    Array.from(columnToValue, ([column, sql], at) => [
+      column,
+      assignedValue(sql, types[at] as SqlType, column, "name"),
+    ]),
+  );
+}
+
+/** Returns the name on the left of an assignment, without its qualifier and its backticks. */
+export function assignedName(written: string, { columns, qualifiers }: Side): string {
+  if (!/[.`]/.test(written) || columns.some(({ name }) => isSameName(name, written))) return written;
+  const path = tokenize([written]).flatMap((token) => (is(token, ".") ? [] : token.text));
+  const [name, field] = path.slice(qualifiers.find((qualifier) => hasQualifier(path, qualifier))?.length);
+  if (name !== undefined && field === undefined) return name;
+  throw new VolleyError(
+    "SQL_UNSUPPORTED",
+    `${written} is not a column of the table, and a nested field cannot be assigned. Assign the whole column, as with named_struct`,
+  );
+}
+
+export function columnNamed(name: string, columns: readonly Field[]): Field {
+  const column = columns.find((each) => isSameName(each.name, name));
+  if (column !== undefined) return column;
+  throw new VolleyError(
+    "SQL_ANALYSIS",
+    `the table has no column "${name}". Its columns are ${columns.map((each) => each.name).join(", ")}`,
+  );
+}
+
+function caseOf(branches: readonly string[], otherwise: string): string {
+  return branches.length === 0 ? otherwise : `CASE ${branches.join(" ")} ELSE ${otherwise} END`;
+}

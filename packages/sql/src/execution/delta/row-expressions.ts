@@ -1,0 +1,161 @@
+/**
+ * Resolves the conditions and values of a merge, an update or a constraint. Each kind of clause sees other tables, although
+ * one query evaluates them all. So every column gets a name that includes its side, such as "target.id".
+ */
+
+import { VolleyError } from "volley";
+import type { TableField } from "volley/formats";
+import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
+import { GENERATED_PREFIX, quoteName } from "../../base/sql-text.js";
+import {
+  type ExpressionTree,
+  findAll,
+  isExpression,
+  readsClock,
+  rewrite,
+  type SelectTree,
+  selectTree,
+} from "../../logical/syntax-tree.js";
+import { withSparkExpressions } from "../../spark/operators.js";
+import { ROW_POSITION } from "../../spark/placeholders.js";
+import { tableSqlType } from "../../types/delta-types.js";
+import type { Field, SqlType } from "../../types/sql-type.js";
+import { hasQualifier } from "../named-tables.js";
+import type { QueryBuilder } from "../query-builder.js";
+import { isSameName } from "../saved-columns.js";
+import { varies } from "../varying-queries.js";
+
+export interface RowExpression {
+  render(builder: QueryBuilder): string;
+  /** Checks a callback against a FROM clause that has the tables of `callbackTable`. */
+  check?(from: string, builder: QueryBuilder): Promise<void>;
+}
+
+/** The paths of names that may precede a column, such as `["t"]` or `["shop", "orders"]`. */
+export type Qualifiers = readonly (readonly string[])[];
+
+export interface Side {
+  readonly role: "target" | "source";
+  readonly qualifiers: Qualifiers;
+  readonly columns: readonly Field[];
+}
+
+export interface Scope {
+  readonly builder: QueryBuilder;
+  readonly sides: readonly Side[];
+  /** The current time, which all queries of one change must agree on. */
+  readonly nowMs: number;
+}
+
+/** The name by which the columns of a callback refer to a side. */
+export function callbackTable(role: Side["role"]): string {
+  return GENERATED_PREFIX + role;
+}
+
+export function targetSide(columns: readonly TableField[], qualifiers: Qualifiers = []): Side {
+  return { role: "target", qualifiers, columns: columns.map(({ name, type }) => ({ name, type: tableSqlType(type) })) };
+}
+
+export function sideColumn(role: Side["role"], name: string): string {
+  return quoteName(`${role}.${name}`);
+}
+
+/** Returns the select list that gives the columns of a table the names of `sideColumn`. */
+export function sideItems({ role, columns }: Side): string {
+  return columns.map(({ name }) => `${quoteName(name)} AS ${sideColumn(role, name)}`).join(", ");
+}
+
+/** Returns the SQL of a value. Throws SQL_UNSUPPORTED if it depends on other rows. */
+export async function valueSql(value: RowExpression, scope: Scope): Promise<string> {
+  return printExpression(await resolveExpression(value, scope), scope);
+}
+
+/** Like `valueSql`. A condition is evaluated more than once, so it must always have the same result. */
+export async function conditionSql(condition: RowExpression, scope: Scope): Promise<string> {
+  const tree = await resolveExpression(condition, scope);
+  const { volatile } = scope.builder.action.analyzer.functions;
+  for (const node of findAll(tree, isExpression)) {
+    const name = node.function_name ?? "";
+    if (varies(node, volatile) || name.startsWith(FUNCTION_PREFIX) || name === ROW_POSITION)
+      throw notPerRow("a condition whose result may vary, as with a random number or a JavaScript function,");
+  }
+  const sql = await printExpression(tree, scope);
+  const [type] = await typesOf([sql], scope);
+  if (type?.id === "BOOLEAN" || type?.id === "SQLNULL") return sql;
+  throw new VolleyError("SQL_ANALYSIS", `a condition must be true or false, but it has the type ${type?.sql}`);
+}
+
+export async function typesOf(values: readonly string[], { builder, sides }: Scope): Promise<SqlType[]> {
+  if (values.length === 0) return [];
+  const from = sides.map((side) => `(SELECT ${sideItems(side)} FROM ${rowOfNulls(side)})`);
+  const items = values.map((sql, index) => `${sql} AS ${GENERATED_PREFIX}value${index}`);
+  return (await builder.describe(`SELECT ${items.join(", ")} FROM ${from.join(", ")}`)).map(({ type }) => type);
+}
+
+export async function printExpression(tree: ExpressionTree, { builder }: Scope): Promise<string> {
+  const [sql = ""] = await builder.action.analyzer.print([selectTree(tree)]);
+  return `(${sql.slice("SELECT ".length)})`;
+}
+
+export async function resolveExpression(
+  expression: RowExpression,
+  { builder, sides, nowMs }: Scope,
+): Promise<ExpressionTree> {
+  const { analyzer } = builder.action;
+  await expression.check?.(sides.map(rowOfNulls).join(", "), builder);
+  const sql = await withSparkExpressions(expression.render(builder), analyzer, new Map());
+  const instant = `make_timestamptz(${nowMs}000)`;
+  const query = (await analyzer.parse(`SELECT ${instant}, CAST(${instant} AS DATE), (${sql})`)) as SelectTree;
+  const [now, today, tree] = query.select_list;
+  return rewrite(tree as ExpressionTree, (node) => {
+    if (!isExpression(node)) return undefined;
+    const called = node.function_name?.toLowerCase() ?? "";
+    if (node.class === "SUBQUERY") throw notPerRow("a subquery");
+    if (
+      node.class === "WINDOW" ||
+      node.class === "STAR" ||
+      called === "unnest" ||
+      analyzer.functions.aggregates.has(called)
+    )
+      throw notPerRow("an aggregate, a window function, a generator or *");
+    const path = node.column_names && resolvePath(node.column_names, sides);
+    if (path !== undefined) return { ...node, column_names: path };
+    if (!readsClock(node)) return undefined;
+    const name = node.column_names?.join() ?? called;
+    if (/^(now|(get_)?current_timestamp)$/i.test(name)) return { ...now, alias: node.alias };
+    return /^(today|current_date)$/i.test(name) ? { ...today, alias: node.alias } : undefined;
+  });
+}
+
+/** Returns undefined for the variable of a lambda, and for an unknown name, which DuckDB reports. */
+function resolvePath(path: readonly string[], sides: readonly Side[]): string[] | undefined {
+  const columnOf = ({ role, columns }: Side, [first = "", ...fields]: readonly string[]) =>
+    columns.filter(({ name }) => isSameName(name, first)).map(({ name }) => [`${role}.${name}`, ...fields]);
+  const qualified = sides.flatMap((side) =>
+    [...side.qualifiers, [callbackTable(side.role)]]
+      .filter((qualifier) => hasQualifier(path, qualifier))
+      .flatMap((qualifier) => columnOf(side, path.slice(qualifier.length))),
+  );
+  const [found, other] = qualified.length > 0 ? qualified : sides.flatMap((side) => columnOf(side, path));
+  const written = path.join(".").replace(GENERATED_PREFIX, "");
+  if (other !== undefined)
+    throw new VolleyError("SQL_ANALYSIS", `both the target and the source have ${written}. Qualify it with an alias`);
+  const mayBeOfSide = sides.some((side) =>
+    [...side.qualifiers, [callbackTable(side.role)]].some((each) => hasQualifier(path, each)),
+  );
+  if (found !== undefined || !mayBeOfSide) return found;
+  const known = sides.map(({ role, columns }) => `The ${role} has ${columns.map(({ name }) => name).join(", ")}`);
+  throw new VolleyError("SQL_ANALYSIS", `there is no column ${written}. ${known.join(". ")}`);
+}
+
+function rowOfNulls({ role, columns }: Side): string {
+  const items = columns.map(({ name, type }) => `NULL::${type.sql} AS ${quoteName(name)}`);
+  return `(SELECT ${items.join(", ")}) AS ${callbackTable(role)}`;
+}
+
+function notPerRow(construct: string): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    `${construct} is not supported in a merge, an update or a constraint. Compute it as a column of a merge's source`,
+  );
+}
