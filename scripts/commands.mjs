@@ -68,6 +68,7 @@ export const COMMANDS = {
     delta: withParts({
       writes: command("appends, upserts and lookups in Delta tables", "run bench/delta.ts"),
       age: command("queries and batches in a Delta table of many commits", "run bench/delta-age.ts"),
+      merge: command("a merge into a Delta table, and the equivalent upsert", "run bench/delta-merge.ts"),
       refresh: command("incremental refreshes of Delta tables, and a rebuild", "run bench/delta-refresh.ts"),
     }),
     ml: withParts({

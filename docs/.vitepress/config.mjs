@@ -24,6 +24,7 @@ const SECTIONS = {
   ],
   Recipes: [
     "daily-table",
+    "nightly-warehouse",
     "nightly-job",
     "log-analysis",
     "calling-an-api",
@@ -42,6 +43,7 @@ const SECTIONS = {
       "formats",
       "tables",
       "delta-lake",
+      "warehouse",
       "delta-pipelines",
       "delta-upkeep",
       "iceberg",

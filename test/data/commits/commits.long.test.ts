@@ -22,6 +22,14 @@ describe("memory", () => testCommits(async (gate) => inCloud(await CLOUD_SERVERS
 
 describe("disk", () => testCommits(onDisk, NAMES.filter(runsOnDisk), { parts }));
 
+// With `SEEDS`, the tests above have these operations at every point.
+if (!IS_FULL) {
+  const names = ["Delta merge", "Delta replace", "Delta drop", "Delta drop, then insert"] as const;
+  describe("statements in memory", () =>
+    testCommits(async (gate) => inCloud(await CLOUD_SERVERS.memory(), gate), names, { points: /^(PUT|POST|DELETE)/ }));
+  describe("statements on disk", () => testCommits(onDisk, names, { points: /^(link|unlink|rm) / }));
+}
+
 // A request that arrives late can do harm only if it changes something.
 describe.each(SERVERS)("%s", (name) =>
   testCommits(

@@ -1,7 +1,7 @@
 /** The operations that the commits test interrupts. To test another one, add an entry to OPERATIONS. */
 
-import type { SaveMode, VolleyContext } from "volley";
-import { DeltaTable, type SqlSession } from "volley/sql";
+import { type SaveMode, type VolleyContext, VolleyError } from "volley";
+import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, fileSink, fileSource, readStream } from "volley/streaming";
 import { z } from "zod";
 
@@ -165,6 +165,30 @@ function copyingQuery(): Operation {
   };
 }
 
+/** Runs statements on the table `target`, with the writer's rows as the view `given`. */
+function statements(...texts: string[]): Operation["run"] {
+  return async ({ vc, rows }, target) => {
+    const session = await SqlSession.create(vc, { warehouse: target.slice(0, target.lastIndexOf("/")) });
+    session.createDataFrame(rows).createOrReplaceTempView("given");
+    for (const text of texts) await session.execute(text);
+  };
+}
+
+/** A table that is dropped, wholly or in part, has no rows or cannot be read. Another drop makes its name free. */
+function deltaDrop(): Operation {
+  const drop = delta(statements("drop table if exists target"), () => []);
+  const read: Operation["read"] = (vc, target) =>
+    drop
+      .read(vc, target)
+      .catch((error) =>
+        VolleyError.is(error, "FILE_NOT_FOUND") && /no commits|is missing from its log/.test(error.message)
+          ? []
+          : Promise.reject(error),
+      );
+  const create = statements("drop table if exists target", "create table target as select * from given");
+  return { ...drop, read, next: delta(create, MODELS.overwrite) };
+}
+
 export const OPERATIONS = {
   errorIfExists: save("errorIfExists"),
   "errorIfExists with partitions": save("errorIfExists", { partitionBy: ["day"] }),
@@ -199,6 +223,20 @@ export const OPERATIONS = {
     (writer, target) => tableOf(writer, target).delete("day = $day", { day: writer.rows.at(-1)!.day }),
     (before, { rows }) => before.filter(({ day }) => day !== rows.at(-1)!.day),
   ),
+  "Delta merge": delta(
+    statements(
+      "merge into target t using given s on t.id = s.id when matched then update set * when not matched then insert *",
+    ),
+    upserted,
+  ),
+  "Delta replace": delta(statements("create or replace table target as select * from given"), MODELS.overwrite),
+  "Delta drop": deltaDrop(),
+  "Delta drop, then insert": {
+    ...deltaDrop(),
+    retry: delta(statements("insert into target select * from given"), (before, { rows }) =>
+      before.length === 0 ? undefined : [...before, ...rows],
+    ),
+  },
   "Delta optimize": delta((writer, target) => tableOf(writer, target).optimize(), unchanged),
   "Delta vacuum": deltaVacuum(),
 } satisfies Record<string, Operation>;

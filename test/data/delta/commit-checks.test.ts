@@ -265,3 +265,26 @@ it("a restore does not bring back an invariant, or another column mapping", asyn
   writeCommit(path, 4, [{ protocol: { minReaderVersion: 2, minWriterVersion: 5 } }, mapped]);
   await expect(tableAt(path).restore({ version: 0 })).rejects.toThrow("column mapping has changed");
 });
+
+it("a merge searches again after a conflict, unless its source reads the table", async () => {
+  const path = await newTable();
+  const named = await SqlSession.create(vc, { tables: { t: path } });
+  const merge = (source: string) =>
+    named.execute(`merge into t using (${source}) s on t.id = s.id when not matched then insert (id) values (id)`);
+  beforeNextCommit(() => append(path, 4));
+  expect(await merge("select id from range(4, 6)")).toMatchObject({ inserted: 1 });
+  beforeNextCommit(() => append(path, 9));
+  await expectConflict(merge("select max(id) + 1 as id from t"), "would have read");
+  expect(await idsIn(path)).toEqual([1, 2, 3, 4, 5, 9]);
+});
+
+it("a new constraint and a row that violates it are not both committed", async () => {
+  const path = await newTable();
+  const named = await SqlSession.create(vc, { tables: { t: path } });
+  const limit = (id: number) => named.execute(`alter table t add constraint below_${id} check (id < ${id})`);
+  beforeNextCommit(() => append(path, 4));
+  await expect(limit(4)).rejects.toThrow("cannot add the constraint");
+  await limit(9);
+  beforeNextCommit(() => limit(5));
+  await expectConflict(named.execute("insert into t values (5, 0)"), "added a constraint");
+});

@@ -45,11 +45,36 @@ export async function askOracle(
   scratch: string,
   env = {},
 ) {
+  return ((await runPython(engine, "query-tables.py", queries, scratch, env)) as unknown[][]).map(plainRows);
+}
+
+export interface SparkStep {
+  readonly text: string;
+  readonly parameters?: Readonly<Record<string, string>>;
+  /** The table to which `saveAsTable` appends the rows of a query. */
+  readonly appendTo?: string;
+  readonly partitionBy?: string;
+  /** The directory that gets a copy of the warehouse after the step. */
+  readonly copyTo?: string;
+}
+
+/** Runs the steps in one session, whose warehouse is `<directory>/spark-warehouse`. Returns the error of each, or null. */
+export async function runInSpark(directory: string, steps: readonly SparkStep[]) {
+  return (await runPython("spark", "run-statements.py", steps, join(directory, "steps.json"))) as (string | null)[];
+}
+
+async function runPython(
+  engine: "deltalake" | "spark",
+  script: string,
+  input: unknown,
+  scratch: string,
+  env = {},
+): Promise<unknown> {
   const { python, jars } = engine === "spark" ? installDeltaSpark() : { python: installDeltalake(), jars: [] };
-  writeFileSync(scratch, JSON.stringify(queries));
-  const args = ["-B", join(import.meta.dirname, "query-tables.py"), scratch, jars].flat();
+  writeFileSync(scratch, JSON.stringify(input));
+  const args = ["-B", join(import.meta.dirname, script), scratch, jars].flat();
   const cwd = dirname(scratch);
   const temporary = { TMPDIR: cwd, JAVA_TOOL_OPTIONS: `-Djava.io.tmpdir=${cwd}` };
   await promisify(execFile)(python, args, { cwd, env: { ...process.env, ...temporary, ...env }, maxBuffer: 1 << 26 });
-  return (JSON.parse(readFileSync(`${scratch}.out`, "utf8")) as unknown[][]).map(plainRows);
+  return JSON.parse(readFileSync(`${scratch}.out`, "utf8"));
 }

@@ -313,12 +313,12 @@ describe("DeltaTable", () => {
       return ids.map((id) => ({ id }));
     });
     session.createDataFrame(chosen, { id: "integer" }).createOrReplaceTempView("chosen");
-    await tableAt(path).delete("id not in (from chosen)");
+    await tableAt(path).delete("id not in (select id from chosen)");
     expect(await read(path)).toEqual(plainRows([row(1, "a"), row(3, "b"), row(5, "c"), row(6, "d")]));
     expect(actionsOf(path, 4).filter(({ remove }) => remove)).toHaveLength(2);
-    await tableAt(path).delete("id in (from chosen) and day > 'c'");
+    await tableAt(path).delete("id in (select id from chosen) and day > 'c'");
     expect(await read(path)).toEqual(plainRows([row(1, "a"), row(3, "b"), row(5, "c")]));
-    await expectRejected(path, "INVALID_ARGUMENT", /COLUMNS/, () => tableAt(path).delete("columns(*) is null"));
+    await expectRejected(path, "SQL_UNSUPPORTED", /columns/, () => tableAt(path).delete("columns(*) is null"));
   });
 
   it("refuses plain saves that would put files into a table or its log", async () => {
@@ -341,7 +341,10 @@ describe("DeltaTable", () => {
     const path = await newTable();
     const changes = {
       rowTracking: features("rowTracking"),
-      checkConstraints: { ...features("checkConstraints"), configuration: { "delta.constraints.n": "n > 0" } },
+      symlinkFormatManifest: {
+        ...features(),
+        configuration: { "delta.compatibility.symlinkFormatManifest.enabled": "true" },
+      },
       generatedColumns: { field: { metadata: { "delta.generationExpression": "id" } } },
       variantType: { field: { type: "variant" } },
       appendOnly: { configuration: { "delta.appendOnly": "true" } },

@@ -123,6 +123,19 @@ describe("volley sql", () => {
     expect(stdout).toMatch(/name.*total.*Ada, Countess\W+12\b.*Alan\W+1\b/s);
   });
 
+  it("runs a file of statements in a warehouse, up to the first error", async () => {
+    const script =
+      "create table t as select 'a;b' as x; -- one;\nselect * from t;\n\ninsert into t\nvalues (1, 2);\nselect 'later'";
+    const args = ["sql", "--warehouse", "lake", "night.sql", "--master", "local[1]"];
+    const { status, stdout, stderr } = await runVolley(args, { cwd: project({ "night.sql": script }) });
+    expect([status, stderr]).toEqual([
+      1,
+      expect.stringContaining("night.sql, line 4: the inserted rows have 2 columns"),
+    ]);
+    expect(stdout).toContain("a;b");
+    expect(stdout).not.toContain("later");
+  });
+
   it("takes the options of CSV", async () => {
     const cwd = project({ "a.csv": "'x;y';NA\nz;4\n" });
     const options = ["--sep", ";", "--no-header", "--quote", "'", "--null-value", "NA", "--master", "local[1]"];

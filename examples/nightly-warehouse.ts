@@ -1,0 +1,73 @@
+/**
+ * Loads three nights of real flights and airports into a warehouse of named Delta tables.
+ *
+ * Each night saves the raw flights, merges the served airports into a table that keeps their history (a slowly changing
+ * dimension of type 2), and replaces the totals of its day. The statements run unchanged on Delta Lake for Spark.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { VolleyContext } from "volley";
+import { SqlSession } from "volley/sql";
+import { datasetFile } from "./data/vega.ts";
+
+export const DAYS = ["2001-01-01", "2001-01-02", "2001-01-03"];
+
+export const SETUP = [
+  "create database if not exists air",
+  `create table if not exists air.airports (iata string not null, name string, status string, since date, until date)
+    using delta`,
+  `create table if not exists air.daily (status string, flights int, delay bigint, day date)
+    using delta partitioned by (day)`,
+];
+
+export const FLIGHTS_OF_DAY = `select origin, destination, delay, cast(:day as date) as day from delivered_flights
+  where replace(substring(date, 1, 10), '/', '-') = :day`;
+
+export const MERGE_AIRPORTS = `merge into air.airports t
+  using (
+    with served as (
+      select iata, name, case when count(*) >= 5 then 'hub' else 'spoke' end as status
+      from air.flights join delivered_airports on origin = iata where day = :day group by iata, name)
+    select iata as merge_key, * from served
+    union all
+    select null, served.* from served join air.airports old using (iata)
+    where old.until is null and old.status <> served.status
+  ) s
+  on t.iata = s.merge_key and t.until is null
+  when matched and t.status <> s.status then update set until = :day
+  when not matched then insert (iata, name, status, since) values (s.iata, s.name, s.status, :day)
+  when not matched by source and t.until is null then update set until = :day`;
+
+export const REPLACE_TOTALS = `insert overwrite air.daily partition (day = :day)
+  select status, count(*), sum(delay) from air.flights join air.airports on origin = iata
+  where day = :day and until is null group by status`;
+
+export async function openWarehouse(vc: VolleyContext, warehouse: string): Promise<SqlSession> {
+  const session = await SqlSession.create(vc, { warehouse });
+  for (const statement of SETUP) await session.execute(statement);
+  const schema = { date: "varchar", origin: "varchar", destination: "varchar", delay: "bigint" };
+  session.read.json(datasetFile("flights-20k.json"), { schema }).createOrReplaceTempView("delivered_flights");
+  session.read.csv(datasetFile("airports.csv")).createOrReplaceTempView("delivered_airports");
+  return session;
+}
+
+/** Running the last night again changes no row. */
+export async function runNight(session: SqlSession, day: string) {
+  const flights = session.sparkSql(FLIGHTS_OF_DAY, { day });
+  await flights.write.saveAsTable("air.flights", { mode: "overwritePartitions", partitionBy: "day" });
+  const merged = await session.execute(MERGE_AIRPORTS, { day });
+  await session.execute(REPLACE_TOTALS, { day });
+  return merged;
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const vc = await VolleyContext.create({ appName: "Nightly warehouse" });
+  const warehouse = mkdtempSync(join(tmpdir(), "warehouse-"));
+  const session = await openWarehouse(vc, warehouse);
+  for (const day of DAYS) console.log(day, await runNight(session, day));
+  await session.table("air.daily").orderBy("day", "status").show();
+  await vc.stop();
+  rmSync(warehouse, { recursive: true });
+}

@@ -1,0 +1,25 @@
+"""Runs the steps in the JSON file argv[1] with Spark, whose warehouse is `spark-warehouse` in the working directory.
+
+See `SparkStep` in oracles.ts. The error of each step, or null, goes to argv[1].out.
+"""
+
+import json, os, shutil, sys
+from spark_session import start_spark
+
+spark = start_spark(sys.argv[2])
+# Compiling each query takes longer than interpreting it on a few rows.
+spark.conf.set("spark.sql.codegen.wholeStage", False)
+errors = []
+for step in json.load(open(sys.argv[1])):
+    try:
+        rows = spark.sql(step["text"], step.get("parameters"))
+        if "appendTo" in step:
+            rows.write.saveAsTable(step["appendTo"], format="delta", mode="append", partitionBy=step["partitionBy"])
+        errors.append(None)
+    except Exception as error:
+        errors.append(str(error)[:300])
+    if "copyTo" in step:
+        shutil.copytree("spark-warehouse", step["copyTo"], copy_function=os.link)
+with open(sys.argv[1] + ".out", "w") as file:
+    json.dump(errors, file)
+spark.stop()

@@ -1,0 +1,79 @@
+/** What both Volley and Delta for Spark run. */
+
+import { datasetFile } from "../../../examples/data/vega.ts";
+import { DAYS, FLIGHTS_OF_DAY, MERGE_AIRPORTS, REPLACE_TOTALS, SETUP } from "../../../examples/nightly-warehouse.ts";
+import { chooseSeeds } from "../../kit/seeds.ts";
+import type { SparkStep } from "../delta/oracles.ts";
+import { COLUMNS, Generator } from "./generate.ts";
+
+const STATEMENTS_PER_SEED = 20;
+
+/** These have each kind of statement. They all work on the table `shop.t`. */
+const WRITTEN = `create database shop
+create schema shop
+use shop
+create table t (id int not null comment 'key', m decimal(5, 2), at timestamp, s struct<a:int, b:bigint>, l map<string, array<int>>) using delta
+create table t (id int) using delta
+insert into t values (1.9, 1.005, '2026-01-05 10:00:00', named_struct('b', 1, 'a', 2.5), map('k', array(1.5, 2.5)))
+insert into t (s, id) select named_struct('b', 1, 'a', 2), '2'
+insert into t by name select named_struct('b', 1, 'a', 2) as s, 3 as id, null as l
+insert into t values (4, 1)
+insert into t (m) values (1)
+insert into t (id, m) values (5, 1000)
+update t set s = named_struct('b', 7.9, 'a', id), at = date '2026-02-01', l = null where shop.t.id = 1
+create or replace table t using delta partitioned by (part) as select 1 as part, 1 as id, sum(1) as n, 1.5 as m, 1 / 2 as d
+alter table t add columns (label string, f float)
+alter table t add columns (label string)
+alter table t add constraint named check (label <> '')
+alter table t add constraint positive check (n > 0)
+insert into t (id) values (2)
+update t set n = -1
+alter table t drop constraint positive
+with x as (select 2 as id union all select 3) insert into t (id, n) select id, 9007199254740993 from x
+update t x set x.n = 2.5D, label = 1e10, f = 0.1 where id = 2
+create temp view a as select 9 as id, 'old' as extra, 5 as unused
+create temp view b as select * from a
+create or replace temp view a as select * from values (1, 'x', 5), (4, 'y', 6) as v(id, extra, unused)
+merge into t using b on t.id = b.id when matched then update set *
+merge into t using b on t.id = b.id when matched then update set n = id
+merge with schema evolution into t using b on t.id = b.id when not matched then insert (id, extra) values (id, extra) when not matched by source and id = 2 then delete
+merge with schema evolution into t using b on t.id = b.id when matched then update set *
+merge into t using (select 1 as id union all select 1) s on t.id = s.id when not matched by source then delete
+create temp view t as select 1
+drop table t
+alter table t set tblproperties ('team' = 'a')
+optimize t
+truncate table t
+drop table t
+drop table t
+drop table if exists t`.split("\n");
+
+function generated(seed: number): string[] {
+  const generator = new Generator(seed);
+  return [
+    `create or replace table t ${COLUMNS} using delta partitioned by (part)`,
+    `insert into t ${generator.rows(8)}`,
+    ...Array.from({ length: STATEMENTS_PER_SEED }, () => generator.statement("shop.t")),
+  ];
+}
+
+export const SCRIPT = [...WRITTEN, ...chooseSeeds("1").flatMap(generated)];
+
+const PREPARATION = [
+  "create table default.clustered (id int, n int) using delta cluster by (id) tblproperties ('delta.checkpointInterval' = 2)",
+  "alter table default.clustered add constraint small check (n between -1 and 100)",
+  `create temp view delivered_flights using json options (path '${datasetFile("flights-20k.json")}', multiLine true)`,
+  `create temp view delivered_airports using csv options (path '${datasetFile("airports.csv")}', header true, escape '"')`,
+  ...SETUP,
+];
+
+/** The script comes first, and then the job of the recipe. */
+export const SPARK_STEPS: readonly SparkStep[] = [
+  ...SCRIPT.map((text, index) => ({ text, copyTo: `after-${index}` })),
+  ...PREPARATION.map((text) => ({ text })),
+  ...DAYS.flatMap((day) => [
+    { text: FLIGHTS_OF_DAY, parameters: { day }, appendTo: "air.flights", partitionBy: "day" },
+    { text: MERGE_AIRPORTS, parameters: { day } },
+    { text: REPLACE_TOTALS, parameters: { day }, copyTo: `after-${day}` },
+  ]),
+];

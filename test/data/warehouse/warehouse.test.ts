@@ -1,0 +1,236 @@
+/** Names, the typed API of merges, and what statements refuse. The long tests compare the rows with Spark's and DuckDB's. */
+
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { type DataFrame, DeltaTable, lit, type SqlOptions, SqlSession } from "volley/sql";
+import { warningsOf } from "../../kit/warnings.ts";
+import { errorOf, startFixture } from "../../sql/fixture.ts";
+import { actionsOf } from "../delta/kit.ts";
+
+const { vc, directory } = await startFixture();
+const linesOf = async (rows: DataFrame) => (await rows.collect()).map((row) => Object.values(row).join(":")).sort();
+const entries = (path: string) => readdirSync(path, { recursive: true }).sort();
+
+/** The table `shop.t` has the ids 1 and 2, each in a file of its own. */
+async function newWarehouse(options: SqlOptions = {}) {
+  const warehouse = mkdtempSync(join(directory, "warehouse-"));
+  const session = await SqlSession.create(vc, { warehouse, ...options });
+  await session
+    .sql("from (values (1, 10, 'a'), (2, 20, 'b')) v(id, n, day)")
+    .write.saveAsTable("Shop.T", { partitionBy: "day" });
+  const table = DeltaTable.forName<{ id: number; n: number; day: string }>(session, "shop.t");
+  return {
+    session,
+    table,
+    warehouse,
+    path: join(warehouse, "shop.db/t"),
+    rows: () => linesOf(session.table("shop.t")),
+  };
+}
+
+it("resolves a name to a common table, then a view, and then a table", async () => {
+  const { session } = await newWarehouse();
+  const query = (text: string) => linesOf(session.sparkSql(text));
+  await session.execute("create table t as select 2 as id, 7 as n");
+  expect(
+    await query("select shop.t.n, default.t.n as m from shop.t join default.t on shop.t.id = default.t.id"),
+  ).toEqual(["20:7"]);
+  expect(await query("with t as (select n + 1 as n from t) select t.n from t")).toEqual(["8"]);
+  session.sql("select n * 2 as n from t").createOrReplaceTempView("t");
+  expect(await query("select n from t union all select t.n from SHOP.t")).toEqual(["10", "14", "20"]);
+  await expect(session.execute("delete from t")).rejects.toThrow("is a view");
+  await session.execute("drop view t");
+  const earlier = session.sql("select n from t");
+  await session.execute("use shop");
+  expect([await linesOf(earlier), await session.table("t").count()]).toEqual([["7"], 2]);
+  const { catalog } = session;
+  expect([await catalog.listDatabases(), await catalog.listTables("default")]).toEqual([["default", "shop"], ["t"]]);
+  expect([await catalog.tableExists("shop.t"), await catalog.tableExists("u")]).toEqual([true, false]);
+  await expect(session.table("u").count()).rejects.toThrow("no view or table shop.u");
+  await expect((await SqlSession.create(vc)).sql("from shop.t").count()).rejects.toThrow("option warehouse");
+});
+
+it("skips files and refreshes by name, and inserts by position", async () => {
+  const { session, rows } = await newWarehouse();
+  expect(await session.sql("from shop.t where id = 2").explain()).toContain("files: 1 of 2");
+  const refresh = () =>
+    DeltaTable.forName(session, "totals").refresh(session.sql("select day, max(n) as n from shop.t group by day"), {
+      by: "day",
+    });
+  await refresh();
+  await session.sql("select 3.9 as n, '30' as id, 'b' as x").write.insertInto("shop.t");
+  expect(await rows()).toEqual(["1:10:a", "2:20:b", "3:30:b"]);
+  expect(await refresh()).not.toHaveProperty("reason");
+  expect(await linesOf(session.table("totals"))).toEqual(["a:10", "b:30"]);
+  const warnings = warningsOf(vc);
+  await session.execute("insert overwrite shop.t partition (day = :day) values (4, 40)", { day: "b" });
+  expect([await rows(), warnings]).toEqual([["1:10:a", "4:40:b"], []]);
+  await session.execute("insert overwrite shop.t partition (day) values (5, 50, 'b')");
+  expect([await rows(), warnings]).toEqual([["5:50:b"], [expect.stringMatching(/day=a.*overwritePartitions/)]]);
+});
+
+it("merges with callbacks, computes the source once, and opens only the files with its keys", async () => {
+  const { session, table, path, rows } = await newWarehouse();
+  const calls = join(directory, "calls");
+  const given = vc.parallelize([1, 3], 1).map((id) => {
+    appendFileSync(calls, "x");
+    return { id, n: 1 };
+  });
+  const skipped = join(path, "day=b", readdirSync(join(path, "day=b")).join());
+  const bytes = readFileSync(skipped);
+  writeFileSync(skipped, "");
+  const result = await table
+    .alias("t")
+    .merge(session.createDataFrame(given, { id: "bigint", n: "integer" }).alias("s"), (t, s) => t.id.eq(s.id), {
+      day: "c",
+    })
+    .whenMatchedDelete({ condition: "s.n > 5 and current_date() > date '2000-01-01'" })
+    .whenMatchedUpdate({ set: { n: (t, s) => t.n.plus(s.n) } })
+    .whenNotMatchedInsert({ condition: (s) => s.id.gt(0), values: { id: "id", "t.day": ":day" } })
+    .execute();
+  writeFileSync(skipped, bytes);
+  expect([result, readFileSync(calls, "utf8")]).toEqual([{ version: 1, inserted: 1, updated: 1, deleted: 0 }, "xx"]);
+  await table.update(
+    { condition: "id = $id and current_timestamp() > '2000-01-01'", set: { n: () => lit(3.5) } },
+    { id: 3 },
+  );
+  expect(await rows()).toEqual(["1:11:a", "2:20:b", "3:3:c"]);
+  expect(actionsOf(path, 2).filter(({ remove }) => remove)).toHaveLength(1);
+  expect(await table.update({ condition: "id = 9", set: { n: "0" } })).toEqual({ version: 2 });
+  await expect(table.delete(`"day" <> 'a'`)).rejects.toThrow("is a string");
+  await session.execute(
+    'delete from shop.t x where day = "c" or exists (select 1 from shop.t y where y.id > x.id + 1)',
+  );
+  expect(await rows()).toEqual(["2:20:b"]);
+});
+
+it("enforces a constraint on every route, or refuses the table", async () => {
+  const { session, table, path, rows } = await newWarehouse();
+  await expect(session.execute("alter table shop.t add constraint big check (n > 10)")).rejects.toThrow("for 1 of");
+  await session.execute("alter table shop.t add constraint positive check (n > 0 and day <> 'z')");
+  const bad = session.sql("select 1 as id, -1 as n, 'a' as day");
+  const rdd = vc.parallelize([{ id: 1, n: -1, day: "a" }], 1);
+  for (const write of [
+    () => bad.write.delta(path, { mode: "append" }),
+    () => session.execute("insert into shop.t (id, day) values (3, 'a')"),
+    () => table.update({ set: { day: "'z'" } }),
+    () =>
+      table
+        .merge(bad, (t, s) => t.id.eq(s.id))
+        .whenMatchedUpdateAll()
+        .execute(),
+    () => table.upsert(rdd, { key: "id" }),
+    () => table.refresh(bad, { full: true }),
+    () => table.restore({ version: 0 }),
+    () => rdd.saveAsDeltaTable(path, { mode: "append" }),
+  ])
+    await expect(write(), String(write)).rejects.toThrow("constraint positive");
+  await session.execute("insert into shop.t select 3, n, 'a' from values (-1), (5) as v(n) where n > 0");
+  expect(await rows()).toEqual(["1:10:a", "2:20:b", "3:5:a"]);
+});
+
+it("refuses other statements and clauses by name, and changes nothing", async () => {
+  const { session, warehouse } = await newWarehouse();
+  const before = entries(warehouse);
+  const refused = {
+    "USING PARQUET": "create table u (id int) using parquet",
+    "CLUSTERED BY": "create table u (id int) clustered by (id) into 4 buckets",
+    DEFAULT: "create table u (id int default 1)",
+    GENERATED: "create table u (id int, n int generated always as (id))",
+    VARCHAR: "create table u (id varchar(3))",
+    "CREATE VIEW": "create view v as select 1",
+    RENAME: "alter table shop.t rename to u",
+    FIRST: "alter table shop.t add columns (x int first)",
+    GRANT: "grant select on shop.t to all",
+    SET: "set spark.sql.ansi.enabled = false",
+    DIRECTORY: "insert overwrite directory 'out' select 1",
+    "REPLACE WHERE": "insert into shop.t replace where id = 1 select 1, 1, 'a'",
+    PARTITION: "truncate table shop.t partition (day = 'a')",
+    ZORDER: "optimize shop.t zorder by (id)",
+    "More than one": "delete from shop.t; select 1",
+    subquery: "update shop.t set n = (select 1)",
+    window: "update shop.t set n = row_number() over (order by id)",
+    "may vary": "update shop.t set n = 0 where rand() < 0.5",
+    nested: "update shop.t set n.x = 0",
+  };
+  for (const [name, text] of Object.entries(refused)) {
+    const { code, message } = await errorOf(session.execute(text));
+    expect([code, message], text).toEqual(["SQL_UNSUPPORTED", expect.stringContaining(name)]);
+  }
+  for (const text of [
+    "delete from shop.t where id = 1 limit 1",
+    "update shop.t set n = 1 from u",
+    "delete from shop.t limit 1",
+  ])
+    expect((await errorOf(session.execute(text))).code, text).toMatch(/^SQL_/);
+  expect(() => session.sql("-- nightly\nDELETE from shop.t")).toThrow("execute");
+  expect(() => session.sparkSql("with x as (select 1) insert into shop.t select * from x")).toThrow("execute");
+  expect(entries(warehouse)).toEqual(before);
+});
+
+it("lets no name and no LOCATION reach outside the configured paths", async () => {
+  const { path: secret } = await newWarehouse();
+  const { path: listed } = await newWarehouse();
+  const { session } = await newWarehouse({ tables: { "main.shop.t": listed } });
+  const before = entries(directory);
+  const paths = [
+    secret,
+    `..${secret.slice(directory.length)}`,
+    `file://${secret}`,
+    "..",
+    "a/b",
+    "a\\b",
+    "%2e%2e",
+    "*",
+    "",
+    "t\n",
+    "_delta_log",
+  ];
+  for (const name of paths.flatMap((path) => [`\`${path}\``, `delta.\`${path}\``, `\`${path}\`.t`, `'${path}'`])) {
+    for (const attempt of [
+      async () => session.table(name).count(),
+      async () => session.sparkSql(`select * from ${name}`).count(),
+      async () => DeltaTable.forName(session, name).delete("true"),
+      () => session.catalog.listTables(name),
+      () => session.range(1).write.saveAsTable(name),
+      ...[
+        `create table ${name} (id int)`,
+        `create database ${name}`,
+        `drop table if exists ${name}`,
+        `vacuum ${name}`,
+      ].map((text) => () => session.execute(text)),
+    ])
+      expect((await errorOf(attempt())).code, name).toMatch(/^(INVALID_ARGUMENT|SQL_)/);
+  }
+  for (const start of ["create table u", "create or replace table main.shop.t (id int)", "create database d"]) {
+    for (const location of [secret, `${listed}/..`, "dbfs:/t"])
+      await expect(session.execute(`${start} location '${location}'`)).rejects.toThrow("option tables");
+  }
+  await session.execute(`create table main.shop.t using delta location '${listed}/'`);
+  await expect(session.execute("drop table main.shop.t")).rejects.toThrow("cannot be dropped");
+  expect(await linesOf(session.sql("select main.shop.t.id from main.shop.t"))).toEqual(["1", "2"]);
+  expect(entries(directory)).toEqual(before);
+});
+
+it("drops only the files of the table", async () => {
+  const other = await newWarehouse();
+  const { session, path } = await newWarehouse();
+  writeFileSync(join(path, "notes.txt"), "");
+  symlinkSync(join(other.path, "day=a"), join(path, "day=z"));
+  await session.execute("drop table shop.t");
+  expect([readdirSync(path).sort(), await other.rows()]).toEqual([
+    ["day=z", "notes.txt"],
+    ["1:10:a", "2:20:b"],
+  ]);
+  await other.session.execute("drop table shop.t");
+  expect(existsSync(other.path)).toBe(false);
+});
