@@ -15,8 +15,8 @@ use shop
 create table t (id int not null comment 'key', m decimal(5, 2), at timestamp, s struct<a:int, b:bigint>, l map<string, array<int>>) using delta
 create table t (id int) using delta
 insert into t values (1.9, 1.005, '2026-01-05 10:00:00', named_struct('b', 1, 'a', 2.5), map('k', array(1.5, 2.5)))
-insert into t (s, id) select named_struct('b', 1, 'a', 2), '2'
-insert into t by name select named_struct('b', 1, 'a', 2) as s, 3 as id, null as l
+insert into t (s, id) select named_struct('a', 1, 'b', 2), '2'
+insert into t by name select named_struct('a', 1, 'b', 2) as s, 3 as id, null as l
 insert into t values (4, 1)
 insert into t (m) values (1)
 insert into t (id, m) values (5, 1000)

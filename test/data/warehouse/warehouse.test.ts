@@ -78,7 +78,7 @@ it("skips files and refreshes by name, and inserts by position", async () => {
   expect([await rows(), warnings]).toEqual([["5:50:b"], [expect.stringMatching(/day=a.*overwritePartitions/)]]);
 });
 
-it("merges with callbacks, computes the source once, and opens only the files with its keys", async () => {
+it("merges with callbacks, computes the source once, and scans only the files with its keys", async () => {
   const { session, table, path, rows } = await newWarehouse();
   const calls = join(directory, "calls");
   const given = vc.parallelize([1, 3], 1).map((id) => {
@@ -110,6 +110,7 @@ it("merges with callbacks, computes the source once, and opens only the files wi
   await session.execute(
     'delete from shop.t x where day = "c" or exists (select 1 from shop.t y where y.id > x.id + 1)',
   );
+  await session.execute("delete from shop.t where shop.t.n < 0 or t.n < 0");
   expect(await rows()).toEqual(["2:20:b"]);
 });
 
@@ -233,4 +234,12 @@ it("drops only the files of the table", async () => {
   ]);
   await other.session.execute("drop table shop.t");
   expect(existsSync(other.path)).toBe(false);
+});
+
+it("refuses a struct whose fields Spark may pair by position in an INSERT by name", async () => {
+  const { session } = await newWarehouse();
+  await session.execute("create table u (s struct<a: int, b: int>)");
+  await expect(session.execute("insert into u (s) select named_struct('b', 1, 'a', 2)")).rejects.toThrow(
+    "needs the type",
+  );
 });

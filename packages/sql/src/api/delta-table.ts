@@ -28,7 +28,7 @@ import { DeltaMergeBuilder, type UpdateOptions, type WithoutAlias } from "./merg
 import type { Row } from "./row-types.js";
 import type { SqlSession } from "./session.js";
 import { type SessionState, stateOf } from "./session-state.js";
-import { clauseOf, expressionOf, rowFilter } from "./table-expressions.js";
+import { clauseOf, expressionOf, rowFilter, withoutDatabase } from "./table-expressions.js";
 import { nameParts } from "./table-names.js";
 import { fromText } from "./text-query.js";
 
@@ -295,9 +295,10 @@ export class DeltaTable<Stored = Row> {
     if (!isText(condition)) throw invalidArgument("delete", 'a condition in SQL, such as "id = :id"', condition);
     checkOptions(options, "delete", ["signal"]);
     const call = this.#call("delete", options);
-    const filter = rowFilter(this.#session, condition, parameters, call.site);
+    const [name = []] = this.#qualifiers;
+    const filter = rowFilter(this.#session, withoutDatabase(condition, name), parameters, call.site);
     const operation = { name: "DELETE", parameters: { predicate: JSON.stringify([condition]) } } as const;
-    const alias = this.#qualifiers[0]?.at(-1) ?? ROWS;
+    const alias = name.at(-1) ?? ROWS;
     return this.#repeatChange(call, operation, (change, stopRepeating) =>
       deleteRows(change, filter, alias, stopRepeating),
     );

@@ -6,6 +6,7 @@ import { isRecord } from "volley/schema";
 import type { RowFilter } from "../execution/delta/changes.js";
 import { type MergeClause, VISIBLE } from "../execution/delta/merge-clauses.js";
 import { callbackTable, type RowExpression } from "../execution/delta/row-expressions.js";
+import { hasQualifier } from "../execution/named-tables.js";
 import { isSameName } from "../execution/saved-columns.js";
 import { allTokens, is, tokenize } from "../spark/tokens.js";
 import { invalidArgument } from "./arguments.js";
@@ -88,6 +89,18 @@ export function rowFilter(session: SessionState, text: string, parameters: Param
       };
     },
   };
+}
+
+/** Shortens `shop.orders.id` to `orders.id`, for the table `name`. In a subquery, the short form could mean another table. */
+export function withoutDatabase(text: string, name: readonly string[]): string {
+  const tokens = allTokens(tokenize([text]));
+  if (name.length < 2 || tokens.some((token) => is(token, "from"))) return text;
+  const qualifier = name.flatMap((part) => [part, "."]);
+  const words = tokens.map((token) => (token.kind === "string" ? "" : token.text));
+  return tokens.reduceRight((shortened, { start }, at) => {
+    if (words[at - 1] === "." || !hasQualifier(words.slice(at, at + qualifier.length + 1), qualifier)) return shortened;
+    return shortened.slice(0, start) + shortened.slice(tokens[at + qualifier.length - 2]?.start);
+  }, text);
 }
 
 /** Writes each parameter `$name` as `:name`. */

@@ -14,8 +14,13 @@ const SPARK_NAMES: Readonly<Record<string, string>> = {
   BLOB: "binary",
 };
 
-/** `matching` is how the fields of structs are paired. */
-export function assignedValue(sql: string, from: SqlType, column: Field, matching: "name" | "position"): string {
+/**
+ * How the fields of structs are paired. In an INSERT that names its columns, Delta for Spark may still pair fields by position,
+ * so "both" requires the names and the positions to agree.
+ */
+type Matching = "name" | "position" | "both";
+
+export function assignedValue(sql: string, from: SqlType, column: Field, matching: Matching): string {
   const { name, type: to } = column;
   if (from.sql === to.sql) return sql;
   const cast = (value: string) => `CAST(${value} AS ${to.sql})`;
@@ -38,8 +43,9 @@ export function assignedValue(sql: string, from: SqlType, column: Field, matchin
   }
   return once([sql], (struct) => {
     const fields = to.children.map((field, index) => {
-      const at = matching === "name" ? from.children.findIndex((other) => isSameName(other.name, field.name)) : index;
-      if (at < 0) throw mismatch();
+      const at =
+        matching !== "position" ? from.children.findIndex((other) => isSameName(other.name, field.name)) : index;
+      if (at < 0 || (matching === "both" && at !== index)) throw mismatch();
       return `${quoteName(field.name)} := ${part(`struct_extract_at(${struct}, ${at + 1})`, index, at)}`;
     });
     return `CASE WHEN ${struct} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;

@@ -44,7 +44,7 @@ export async function insertRows(action: Action, call: DeltaCall, insert: Insert
     columns,
     constants.map(({ column }) => column),
   );
-  const matching = insert.columns === undefined ? "position" : "name";
+  const matching = insert.columns === undefined ? "position" : "both";
   const query = await given.derive(async (fragment, builder) => {
     const items = given.columns.map(({ type }, index) => {
       const column = filled[index] as Field;
