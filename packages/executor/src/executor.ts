@@ -26,6 +26,7 @@ import { DiskStore } from "./blocks/disk-store.js";
 import { MemoryStore } from "./blocks/memory-store.js";
 import { SeqWindow } from "./core/seq-window.js";
 import { Decommissioner } from "./decommission.js";
+import { inspectTask } from "./inspect/inspect-task.js";
 import { removeMapOutput } from "./io/map-output-file.js";
 import { BlockClient } from "./net/block-client.js";
 import { CacheAccess } from "./net/cache-access.js";
@@ -284,6 +285,10 @@ export class Executor {
         this.#checkEpoch(epoch);
         for (const taskId of taskIds) this.#dependencies.pool.kill(taskId, reason);
       },
+      inspect: async (request) => {
+        this.#checkEpoch(request.epoch);
+        return inspectTask(this.#dependencies.pool, request);
+      },
       remove: (request) => this.#remove(request),
       stop: async ({ epoch, decommission, timeoutMs }) => {
         // The request can overtake the reply to the registration.
@@ -405,6 +410,7 @@ export class Executor {
       localInputBlocks: (task) => this.#service.localInputBlocks(task),
       closeStream: (slotId, stream) => this.#service.closeStream(slotId, stream),
       profiled: (stageId, nodes) => this.#reporter.profile(stageId, nodes),
+      progressed: (reports) => this.#reporter.progress(reports),
       printed: (text) => this.#reporter.output(text),
       lostBlock: (name) => this.#blocks.markLost(name),
       release: (slotId) => this.#service.release(slotId),

@@ -3,18 +3,17 @@
  * in docs/guide/formats.md, and Spark's CoalesceShufflePartitions.
  */
 
-import { isQuick } from "@volley/engine/analysis/is-quick.js";
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
 import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { hasDefaultCount } from "@volley/engine/lineage/default-count.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { count } from "@volley/engine/operators/actions/count.js";
-import { hasDefaultCount } from "@volley/engine/rdd/default-partitioner.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
 import type { LineageServices, RddServices } from "@volley/engine/rdd/rdd-context.js";
@@ -58,7 +57,8 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
 /**
  * Returns an RDD with the same rows in the same order. If they come from shuffles whose number of partitions the user has not
  * chosen, its action first runs their map stages, and then merges partitions by their measured size. A small result becomes
- * one partition on any machine. If a function after the shuffle may be slow, every slot keeps a task instead.
+ * one partition on any machine. The functions after the shuffle still run in a task for each partition, which keeps its rows for
+ * the merged task. After an asynchronous operator, whose `concurrency` holds for each task, every slot keeps a task instead.
  *
  * @example await saveFiles(mergeSmallPartitions(totals, "save"), "out", write)
  */
@@ -68,7 +68,8 @@ export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
   const exchanges = stage.filter(isExchange);
   if (exchanges.length === 0) return rdd;
   const slots = services.defaultParallelism;
-  const tasksMin = stage.some(mayBeSlow) ? slots : 1;
+  const hasCalls = stage.some(({ kind }) => kind === "mapAsync");
+  const tasksMin = hasCalls ? slots : 1;
   if ((services.lineage.knownPartitions(root) ?? Number.POSITIVE_INFINITY) <= tasksMin) return rdd;
 
   const site = new CallSite(method);
@@ -77,7 +78,11 @@ export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
     const unmerged = Array.from({ length: partitions + 1 }, (_, partition) => partition);
     if (partitions <= tasksMin || !haveCount(exchanges, partitions, tools.metadata)) return unmerged;
     const sizes = await measureShuffle(services, root, exchanges, tools, site);
-    return sizes === undefined ? unmerged : boundsOf(sizes, tasksMin, slots);
+    if (sizes === undefined) return unmerged;
+    const bounds = boundsOf(sizes, tasksMin, slots);
+    const filled = [...sizes.keys()].filter((partition) => sizes[partition] !== 0);
+    if (!hasCalls && bounds.length - 1 < Math.min(slots, filled.length)) await tools.precompute?.(filled);
+    return bounds;
   };
   return derive(rdd, site, (make, parent) => make(mergeOperator.kind, [parent], { findBounds }));
 }
@@ -138,13 +143,6 @@ function lastStage(lineage: LineageServices, root: RddNode): RddNode[] {
     } else return [];
   }
   return [...nodes];
-}
-
-/** The functions of a shuffle itself are not considered, because most of their calls are in its map stage. */
-function mayBeSlow(node: RddNode): boolean {
-  if (isExchange(node)) return false;
-  const values = operatorOf(node).bindings?.(node.params) ?? [];
-  return node.kind === "mapAsync" || values.some((value) => typeof value === "function" && !isQuick(String(value)));
 }
 
 function haveCount(nodes: readonly RddNode[], partitions: number, metadata: PlanMetadata): boolean {

@@ -118,7 +118,12 @@ onEveryMaster("the options of asynchronous functions", (context) => {
     const controller = new AbortController();
     context().addListener({
       onEvent(event) {
-        if (event.kind === "taskProgress" && event.rowsDone === 4 && event.rowsFailed === 1 && event.rows === 900)
+        if (
+          event.kind === "taskProgress" &&
+          event.rowsDone === 4 &&
+          event.rowsFailed === 1 &&
+          Math.round(5 / (event.share ?? 0)) === 900
+        )
           controller.abort();
       },
     });
@@ -140,11 +145,10 @@ onEveryMaster("the options of asynchronous functions", (context) => {
       .collect();
     await ids.mapAsync(async (id) => id).take(25);
     expect(warnings).toEqual([]);
-    for (const _ of [1, 2])
-      await ids
-        .mapAsync(async (id) => -id)
-        .sortBy((id) => id)
-        .collect();
+    const negated = ids.mapAsync(async (id) => -id);
+    await negated.sortBy((id) => id).collect();
+    expect(warnings).toEqual([]);
+    for (const _ of [1, 2]) await negated.collect();
     expect(warnings).toEqual([
       expect.stringMatching(/mapAsync at options.test.ts:\d+ is called twice.*cache\(\).*memoize/),
     ]);

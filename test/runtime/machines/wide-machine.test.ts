@@ -106,3 +106,17 @@ it("slots that do not fit in the memory are refused at the start", async () => {
     message: expect.stringContaining("Lower its slots (in the master, or executorCores) to 2"),
   });
 });
+
+it("a small query has few tasks, and its partitioned save one file for each directory", async () => {
+  await using vc = await VolleyContext.create({ master: "local[16]", executorMemoryMiB: 8_192 });
+  const directory = newDirectory();
+  const lines = Array.from({ length: 300_000 }, (_, id) => JSON.stringify({ id, shop: id % 5 }));
+  writeFileSync(join(directory, "sales.jsonl"), lines.join("\n"));
+  const tasks: number[] = [];
+  vc.addListener({ onStageSubmitted: (stage) => void tasks.push(stage.tasks) });
+  const sales = (await SqlSession.create(vc)).read.json(join(directory, "sales.jsonl"));
+  await sales.write.parquet(join(directory, "out"), { partitionBy: ["shop"] });
+  const names = readdirSync(join(directory, "out"), { recursive: true, encoding: "utf8" });
+  expect(names.filter((name) => name.endsWith(".parquet"))).toHaveLength(5);
+  expect(Math.max(...tasks)).toBeLessThanOrEqual(4);
+});

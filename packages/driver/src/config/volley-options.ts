@@ -32,7 +32,7 @@ export interface VolleyOptions {
   readonly maxResultSizeMiB?: number | undefined;
   /** Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory. */
   readonly localDir?: string | undefined;
-  /** How many times a task is attempted before its job fails. Default: `4`. */
+  /** How many times a task is attempted before its job fails. The default is 4, but a local master then does not retry a programming error or a SyntaxError from a synchronous function. */
   readonly maxTaskAttempts?: number | undefined;
   /** How many attempts of a stage may fail because of lost inputs, without any progress in between, before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher. */
   readonly maxStageAttempts?: number | undefined;
@@ -58,8 +58,8 @@ export interface VolleyOptions {
   readonly speculation?: boolean | undefined;
   /** Makes `Math.random` in tasks, and sampling without an explicit seed, reproducible across runs. By default each application has a random seed. */
   readonly seed?: number | undefined;
-  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: copyElision, byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, arrayPooling, spreadRewrite, stringDictionaries, inlineDecoding, sharedSortKeys, sqlChecks, skewJoin, mergeSmallPartitions, zodCompiler. Results are the same either way. The names are experimental. Default: `true`. @experimental */
-  readonly optimize?: boolean | { disable: readonly ("copyElision" | "byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "arrayPooling" | "spreadRewrite" | "stringDictionaries" | "inlineDecoding" | "sharedSortKeys" | "sqlChecks" | "skewJoin" | "mergeSmallPartitions" | "zodCompiler")[] } | undefined;
+  /** Set to `false` to switch off every optimization, or to `{ disable: [names] }` to switch off some: copyElision, byteScan, lateMaterialization, columnPruning, bufferReuse, scalarReplacement, arrayPooling, spreadRewrite, stringDictionaries, inlineDecoding, sharedSortKeys, sqlChecks, skewJoin, mergeSmallPartitions, zodCompiler, workStealing. Results are the same either way. The names are experimental. Default: `true`. @experimental */
+  readonly optimize?: boolean | { disable: readonly ("copyElision" | "byteScan" | "lateMaterialization" | "columnPruning" | "bufferReuse" | "scalarReplacement" | "arrayPooling" | "spreadRewrite" | "stringDictionaries" | "inlineDecoding" | "sharedSortKeys" | "sqlChecks" | "skewJoin" | "mergeSmallPartitions" | "zodCompiler" | "workStealing")[] } | undefined;
   /** How concurrent jobs share free slots: FIFO gives priority to the earliest job, and FAIR gives each job a share. Default: `"FIFO"`. */
   readonly schedulingMode?: "FIFO" | "FAIR" | undefined;
   /** The address at which executors reach the driver. Defaults to this host's name for `external`, to the address that leads to the cluster manager on other clusters, and to 127.0.0.1 for local masters, where a non-loopback address requires `tls` or `insecure: true`. */

@@ -17,6 +17,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
+import { areQuick, recomputedFunctions } from "@volley/engine/plan/keeping-rules.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
@@ -166,7 +167,7 @@ export class JobRunner {
 
   /** Returns what an operator's `prepare` may do. Its extra jobs belong to the same call. */
   #prepareTools({ site, options }: JobRequest, call: ActionCall): ToolsFor {
-    const { metadata, fileSystem, sources } = this.#parts;
+    const { metadata, fileSystem, sources, stored } = this.#parts;
     const toolsFor: ToolsFor = (prepared) => ({
       metadata,
       signal: call.signal,
@@ -176,10 +177,31 @@ export class JobRunner {
         await metadata.prepareAll(node, toolsFor);
         return metadata.numPartitions(node);
       },
+      precompute: async (partitions) => {
+        const [node] = prepared.inputs;
+        if (
+          node === undefined ||
+          areQuick(
+            recomputedFunctions(node, () => false),
+            call.capture,
+          )
+        )
+          return;
+        const sink = { ...count(), isUncounted: true };
+        const keeping = stored.keepInputOf(prepared, { keepsAll: true });
+        call.keepings.push(keeping);
+        const request = { node, sink, partitions, purpose: "computing the rows", site, options };
+        await keeping.fill(() => this.#runExtraJob(prepared, request, call), sink);
+      },
       run: (node, sink, partitions, purpose) => {
         // A library names the RDDs that it creates for such a job by what they do.
         const stageName = node.id > prepared.id ? `${node.site.operator} for ${prepared.site}` : purpose;
-        return this.#runExtraJob(prepared, { node, sink, partitions, purpose, stageName, site, options }, call);
+        const run = () =>
+          this.#runExtraJob(prepared, { node, sink, partitions, purpose, stageName, site, options }, call);
+        if (sink.keepsRows !== true || node !== prepared.inputs[0]) return run();
+        const keeping = stored.keepInputOf(prepared);
+        call.keepings.push(keeping);
+        return keeping.fill(run, sink);
       },
     });
     return toolsFor;

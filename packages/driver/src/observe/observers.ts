@@ -8,7 +8,9 @@ import { EventLog } from "./event-log.js";
 import { EventLogFile, type Rotation } from "./event-log-file.js";
 import { JobLog, type JobLogOptions } from "./job-log.js";
 import { ListenerBus } from "./listener-bus.js";
+import { ProgressLine } from "./progress-line.js";
 import { type RunSummary, SummaryBuilder } from "./run-summary.js";
+import { statusLine } from "./status-line.js";
 import { StatusTracker } from "./status-tracker.js";
 import { StreamingQueries } from "./streaming-queries.js";
 import { Warnings, type WarningsOption } from "./warnings.js";
@@ -51,7 +53,10 @@ export class Observers {
   /** Whether to post the events that only the web UI needs: the configuration, stage plans and closure contents. */
   readonly recordsDetails: boolean;
   readonly #summary = new SummaryBuilder();
-  readonly stageAdvisor = new StageAdvisor((advice) => this.advise(advice));
+  readonly stageAdvisor = new StageAdvisor(
+    (advice) => this.advise(advice),
+    (message, site) => queueMicrotask(() => this.warnings.once("TOO_FEW_PARTITIONS", message, `partitions of ${site}`)),
+  );
   readonly #advised = new Set<string>();
   readonly #file: EventLogFile | undefined;
   readonly #uploader: ObserverOptions["uploader"];
@@ -76,7 +81,7 @@ export class Observers {
         options.eventLogRotation,
       );
       this.#file = file;
-      this.log.subscribe((event) => file.add(event));
+      this.log.subscribeStore(file);
     }
     this.#uploader = options.uploader;
     this.logLevel = options.logLevel;
@@ -91,7 +96,7 @@ export class Observers {
       if (event.kind === "log") this.#print(event.level, event.message, this.#prints("info"), event.code);
       else this.jobLog.add(event);
     });
-    if (options.progress) void this.#startProgress();
+    if (options.progress) this.#startProgress();
   }
 
   #prints(level: LogLevel): boolean {
@@ -132,19 +137,20 @@ export class Observers {
   /** Flushes buffered output. Call this after the last event. */
   async close(): Promise<void> {
     this.#progress?.close();
+    this.#progress = undefined;
     await Promise.all([this.#file?.close(), this.#uploader?.close()]);
   }
 
-  /** Loaded lazily, because most runs have no terminal. */
-  async #startProgress(): Promise<void> {
-    const { ProgressLine } = await import("./progress-line.js");
-    const line = new ProgressLine({
-      write: (text) => writeStderr(text),
-      get columns() {
-        return process.stderr.columns;
+  #startProgress(): void {
+    statusLine.acquire();
+    const line = new ProgressLine(statusLine);
+    const unsubscribe = this.log.subscribe((event) => line.add(event));
+    this.#progress = {
+      close() {
+        unsubscribe();
+        line.close();
+        statusLine.release();
       },
-    });
-    this.log.subscribe((event) => line.add(event));
-    this.#progress = line;
+    };
   }
 }

@@ -54,6 +54,11 @@ export interface PrepareTools {
     partitions?: readonly number[],
     purpose?: string,
   ): Promise<readonly (readonly unknown[])[]>;
+  /**
+   * Computes partitions of the node's input now, each in a task of its own, and keeps their rows for the node until the
+   * action ends. It does nothing if their functions provably take no time. The node must only serialize its rows.
+   */
+  precompute?(partitions: readonly number[]): Promise<void>;
   /** Registers rows held by the driver as the node's source blocks, one block per partition. */
   putSource(node: RddNode, slices: readonly (readonly unknown[])[]): void;
 }

@@ -10,6 +10,7 @@ import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import type { RewrittenSources } from "../lib/memory/pooled-arrays.js";
 import { builtinsAreUnmodified } from "../lib/values/builtins.js";
+import { isRepeatableError } from "./calls/repeatable-error.js";
 import { TaskBatches } from "./modules/batches.js";
 import { TaskBlocks } from "./modules/blocks.js";
 import { RowChecks } from "./modules/checks.js";
@@ -17,20 +18,27 @@ import { TaskFiles } from "./modules/files.js";
 import { type EnterPartition, type OpenPipeline, TaskInputs } from "./modules/inputs.js";
 import { TaskOrder } from "./modules/order.js";
 import { TaskRows } from "./modules/rows.js";
+import type { TaskRuns } from "./modules/runs.js";
 import { TaskSampling } from "./modules/sampling.js";
 import { TaskShuffle } from "./modules/shuffle.js";
 import { TaskTables } from "./modules/tables.js";
 import { BATCH_FUNCTIONS } from "./partitions/batch-functions.js";
 import { ArrayPool } from "./rows/array-pool.js";
+import type { Rows } from "./stealing/chunk-worker.js";
+import type { RowRun } from "./stealing/row-run.js";
 import { RowFailure } from "./task/row-failure.js";
 import type { TaskIo } from "./task/task-io.js";
-import type { TaskInput } from "./task/task-spec.js";
+import type { StealingSpec, TaskInput } from "./task/task-spec.js";
 import { userFailure } from "./task/user-failure.js";
 
 /** A running pipeline of the task's stage: its inputs and the index of its first site. */
 export interface RunningPipeline {
   readonly inputs: readonly TaskInput[];
   readonly firstSite: number;
+  readonly stealing?: StealingSpec | undefined;
+  /** The input of a pipeline that computes offered rows. */
+  readonly chunk?: { readonly rows: Rows; readonly run: RowRun } | undefined;
+  readonly isAsync: boolean;
 }
 
 export class TaskRuntime {
@@ -44,6 +52,7 @@ export class TaskRuntime {
   readonly tables: TaskTables;
   readonly batches: TaskBatches;
   readonly rows: TaskRows;
+  readonly runs: TaskRuns;
   readonly order: TaskOrder;
   readonly sampling: TaskSampling;
   readonly files: TaskFiles;
@@ -57,11 +66,13 @@ export class TaskRuntime {
     openPipeline: OpenPipeline,
     host: DeserializeHost,
     enterPartition: EnterPartition,
+    runs: TaskRuns,
   ) {
+    this.runs = runs;
     this.#host = host;
     this.io = io;
     this.classes = classes;
-    this.inputs = new TaskInputs(table, openPipeline, enterPartition);
+    this.inputs = new TaskInputs(table, openPipeline, enterPartition, runs.task);
     this.blocks = new TaskBlocks(io, classes, this.inputs, openPipeline);
     this.shuffle = new TaskShuffle(io, classes);
     this.tables = new TaskTables(io, classes);
@@ -85,7 +96,9 @@ export class TaskRuntime {
   failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown): unknown {
     const at = site === 0 ? undefined : pipeline.firstSite + site - 1;
     return RowFailure.is(error)
-      ? userFailure(error.error, this.io, at, error.row, error.isPermanent)
-      : userFailure(error, this.io, at, record);
+      ? userFailure(error.error, this.io, at, error.row, { isPermanent: error.isPermanent })
+      : userFailure(error, this.io, at, record, {
+          isRepeatable: isRepeatableError(error, pipeline.isAsync, record !== undefined),
+        });
   }
 }

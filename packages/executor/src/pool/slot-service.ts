@@ -18,6 +18,7 @@ import type { DriverClient } from "../net/driver-client.js";
 import type {
   BlockLocation,
   LocalInputBlocks,
+  ServiceRequest,
   ShuffleOutputs,
   SlotReplies,
   SlotReply,
@@ -84,7 +85,7 @@ export class SlotService {
     });
   }
 
-  serve(slotId: number, task: TaskSpec, request: SlotRequest): SlotReply | Promise<SlotReply> {
+  serve(slotId: number, task: TaskSpec, request: ServiceRequest): SlotReply | Promise<SlotReply> {
     switch (request.op) {
       case "block":
         return this.#block(request.name);
@@ -155,13 +156,9 @@ export class SlotService {
     for (const [stream, { slotId }] of this.#streams) this.closeStream(slotId, stream);
   }
 
-  #calls({ taskId }: TaskSpec, request: CallsRequest["request"]): CallsReply | Promise<CallsReply> {
+  #calls({ taskId }: TaskSpec, request: CallsRequest["request"]): Promise<CallsReply> {
     const { driver, executorId, epoch } = this.#dependencies;
-    const reply = driver.calls({ executorId, epoch: epoch(), taskId, request });
-    if (request.op !== "progress") return reply;
-    // The task does not wait for a report of progress, and the next one replaces a lost one.
-    reply.catch(() => undefined);
-    return {};
+    return driver.calls({ executorId, epoch: epoch(), taskId, request });
   }
 
   #block(name: string): BlockLocation | Promise<BlockLocation> {

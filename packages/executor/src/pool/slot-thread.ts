@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { isDebugged } from "../shared/debugging.js";
 import { failureOf } from "../shared/failure.js";
@@ -21,6 +22,7 @@ import {
 } from "../shared/slot-messages.js";
 import { ensureWorkingDirectory } from "../shared/working-directory.js";
 import { releaseExecutionMemory } from "../slot/slot-memory.js";
+import { ProgressReader } from "./progress-reader.js";
 
 export interface SlotOptions {
   /** The bundled entry point of a slot. */
@@ -62,6 +64,7 @@ let slots = 0;
 
 export class SlotThread {
   readonly id = ++slots;
+  readonly progress = new ProgressReader();
   readonly #worker: Worker;
   readonly #replyPort: MessagePort;
   readonly #control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
@@ -91,6 +94,7 @@ export class SlotThread {
       answers: port2,
       control: this.#control,
       memory: options.memory,
+      progress: this.progress.cells,
     };
     this.#replyPort = port1;
     this.#memory = options.memory;
@@ -127,6 +131,7 @@ export class SlotThread {
     envelopeOf: (id: number) => Uint8Array,
     blocks: LocalInputBlocks,
     ahead = false,
+    theft?: Theft,
   ): number {
     const run = ++this.#run;
     if (ahead) Atomics.store(this.#control, CONTROL.aheadRun, run);
@@ -140,7 +145,7 @@ export class SlotThread {
         envelopes.push([id, envelopeOf(id)]);
       }
     }
-    this.#post({ type: "task", run, task, stage: stageIsNew ? stage : undefined, envelopes, blocks, ahead });
+    this.#post({ type: "task", run, task, stage: stageIsNew ? stage : undefined, envelopes, blocks, ahead, theft });
     return run;
   }
 
@@ -164,6 +169,15 @@ export class SlotThread {
       envelopes: envelopes.filter((id) => this.#envelopesSent.delete(id)),
     };
     if (known.stages.length + known.envelopes.length > 0) this.#post({ type: "forget", ...known });
+  }
+
+  get threadId(): number {
+    return this.#worker.threadId;
+  }
+
+  /** Makes an idle thread run some JavaScript, with a message that changes nothing. */
+  wake(): void {
+    this.#post({ type: "forget", stages: [], envelopes: [] });
   }
 
   forgetOutputs(): void {

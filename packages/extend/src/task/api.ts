@@ -22,6 +22,7 @@ export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/t
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
+export { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";
@@ -34,7 +35,7 @@ export { requirePeer } from "@volley/storage/peers/require-peer.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
-export { addTaskMetrics, deferTermination, replaceThread } from "./native-code.js";
+export { addTaskMetrics, deferTermination, replaceThread, rowMapper } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
 export { discardAccumulatorUpdates } from "./preview.js";
 export { retryOutages } from "./retry-outages.js";

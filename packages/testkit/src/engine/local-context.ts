@@ -17,6 +17,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
+import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { binaryFiles, binaryRecords, objectFile, wholeTextFiles } from "@volley/engine/operators/sources/files.js";
@@ -40,8 +41,9 @@ import {
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
-import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
-import type { MapOutput } from "@volley/engine/runtime/task/task-io.js";
+import type { CodeHost, StageRunner } from "@volley/engine/runtime/stage-runner.js";
+import type { MapOutput, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { describeDirect, directEnvelope } from "./direct-envelope.js";
 import { LocalStore, localTaskIo } from "./local-task-io.js";
 
@@ -87,6 +89,10 @@ export class LocalContext implements RddServices {
   readonly optimizations: Optimizations;
   readonly store = new LocalStore();
   checkpointDir: string | undefined;
+  /** Replaces the way in which tasks run, so that a test can steal their rows. */
+  runWithThieves:
+    | ((runner: StageRunner, task: TaskSpec, newIo: () => TaskIo) => ReturnType<StageRunner["run"]>)
+    | undefined;
 
   /** Nothing is checkpointed here: files and cached blocks belong to executors. */
   onCheckpointRequested(): void {}
@@ -187,6 +193,10 @@ export class LocalContext implements RddServices {
   }
 
   // --- methods that RDDs call -----------------------------------------------------------------------------------------------------
+
+  keepInputOf(): RowKeeping {
+    return { fill: (run) => run(), release() {} };
+  }
 
   nodeFactoryAt(site: CallSite): NodeFactory {
     return (kind, inputs, params, options) =>
@@ -417,7 +427,11 @@ export class LocalContext implements RddServices {
       partitions: [...new Set(partitions)],
       site: request.site,
       metadata: this.#metadata,
-      compiler: { optimizations: this.optimizations, capture: find },
+      compiler: {
+        optimizations: this.optimizations,
+        stealing: this.runWithThieves === undefined ? "allowed" : "always",
+        capture: find,
+      },
       plannedStage: () => undefined,
       nextStageId: () => this.#ids++,
       nextStageKey: () => this.#ids++,
@@ -446,10 +460,8 @@ export class LocalContext implements RddServices {
       const { pipeline, roots, inputs } = stage.task(partition);
       const ids = { taskId: this.#ids++, jobId: 0, stageId: stage.stageId, partition, attempt: 0 };
       const task = { ...ids, stageKey: stage.spec.stageKey, pipeline, roots, inputs, seed: partition };
-      const outcome = await runner.run(
-        task,
-        localTaskIo(this.store, ids, (shuffleId) => this.#mapOutputs.get(shuffleId) ?? []),
-      );
+      const newIo = () => localTaskIo(this.store, ids, (shuffleId) => this.#mapOutputs.get(shuffleId) ?? []);
+      const outcome = await (this.runWithThieves?.(runner, task, newIo) ?? runner.run(task, newIo()));
       if (outcome.mapOutput !== undefined) outputs[partition] = outcome.mapOutput;
       else onResult(partition, outcome.result as Uint8Array);
     }

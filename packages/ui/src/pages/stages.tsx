@@ -3,6 +3,7 @@ import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe
 import type { Overview, Stage, Task, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { AdviceList, adviceAbout } from "../components/advice.js";
 import { Profile } from "../components/flame-graph.js";
+import { RunningTasks } from "../components/running-tasks.js";
 import { Badge, durationOf, ProgressBar } from "../components/status.js";
 import { type Column, numeric, Table } from "../components/table.js";
 import { Timeline } from "../components/timeline.js";
@@ -66,9 +67,16 @@ function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Sta
   const others = (["running", "failed", "killed"] as const).filter((name) => attempts[name] > 0);
   return (
     <>
-      <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} />
+      <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} share={rows?.share} />
       {others.map((name) => `, ${attempts[name]} ${name === "running" && state === "unfinished" ? state : name}`)}
-      {rows && <div class="muted">Rows: {formatRows(state === "running" ? rows : { ...rows, leftMs: undefined })}</div>}
+      {rows && (
+        <div class="muted">
+          Rows:{" "}
+          {formatRows(
+            state === "running" ? rows : { ...rows, share: undefined, leftMs: undefined, stalledMs: undefined },
+          )}
+        </div>
+      )}
     </>
   );
 }
@@ -84,6 +92,7 @@ export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
       </h1>
       <AdviceList advice={adviceAbout([stage], app.advice)} />
       <StageTable stages={[stage]} nowMs={app.nowMs} />
+      <RunningTasks tasks={tasks?.running ?? []} />
       <h2>Operators</h2>
       <pre>{sites.join("\n")}</pre>
       {tasks?.profile?.[0] && <h2>Profile</h2>}

@@ -118,7 +118,7 @@ async function createObservers(options: ResolvedOptions, applicationId: string):
   if (isUploaded(eventLogDir)) {
     const objects = new EventLogObjects(eventLogDir, applicationId, uploader!, rotation);
     await objects.create();
-    observers.log.subscribe((event) => objects.add(event));
+    observers.log.subscribeStore(objects);
   }
   if ((reportFile ?? profileFile) !== undefined) {
     const { writeFilesAtEnd } = await import("@volley/driver/ui/report-file.js");
@@ -142,7 +142,13 @@ async function openUi(driver: Driver, options: ResolvedOptions, port: number): P
   const secrets = { ...driver.secrets, view };
   if (uiHost !== undefined) requireAllowedHosts(uiHost, allowedHosts, "uiHost", "allowedHosts");
   const server = { host, port, allowedHosts, secrets, tls, insecure, applicationId };
-  const ui = await startUi({ ...server, events, observers, cancelJob });
+  const ui = await startUi({
+    ...server,
+    events,
+    observers,
+    cancelJob,
+    describeTask: (taskId) => driver.inspector.describe(taskId),
+  });
   if (driver.observers.logLevel !== "silent") writeStderr(`volley: web UI: ${ui.link()}\n`);
   return ui;
 }

@@ -14,10 +14,12 @@ import type { Findings } from "../../lib/task-warnings.js";
 import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
-import type { CallSession, CountInput } from "../calls/call-host.js";
+import type { CallSession } from "../calls/call-host.js";
 import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";
+import type { RowMapper, StealingHost } from "../stealing/stealing-host.js";
+import type { TaskProgress } from "./task-progress.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
 export interface FileSplit {
@@ -150,7 +152,10 @@ export interface TaskMetrics {
   resultBytes: number;
   /** The estimated time for copying the values that joins and similar operators repeat. */
   copyMs?: number;
-  /** The rows of asynchronous operators whose calls succeeded, whose calls failed, and that had a stored result. */
+  /** The rows that other slots have computed for the task, and their time. */
+  stolenRows?: number;
+  stolenMs?: number;
+  /** The rows that the task has processed, apart from those whose asynchronous calls failed or had a stored result. */
   rowsDone?: number;
   rowsFailed?: number;
   rowsReused?: number;
@@ -180,11 +185,16 @@ export interface TaskIo {
   readonly memory: TaskMemory;
   readonly spills: SpillHistory;
   readonly metrics: TaskMetrics;
+  readonly progress: TaskProgress;
   readonly cancellation?: TaskCancellation;
+  /** Undefined if no other slot may steal from this task. */
+  readonly stealing?: StealingHost | undefined;
+  /** Set by the task. Idle slots share the calls of `f` if it is one of the `rowFunctions` of a `mapBatchesAsync`. */
+  rowMapper?: ((f: (row: never) => unknown) => RowMapper) | undefined;
   /** Reads a monotonic clock, in milliseconds. */
   readonly now: () => number;
   /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
-  readonly inputFile?: string | undefined;
+  inputFile?: string | undefined;
   /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
   countForBlock?: ((block: string) => () => void) | undefined;
   /** Set by a task that reports only the accumulator updates of the partitions that it has cached. */
@@ -235,7 +245,7 @@ export interface TaskIo {
   /** Creates or replaces an object, atomically and durably. */
   writeObject?(directory: DirectoryHandle, name: string, bytes: Uint8Array): void;
   /** Called by each asynchronous operator. A host without timers supports no option but `concurrency` and `onError`. */
-  startCalls?(countInput: CountInput | undefined): CallSession;
+  startCalls?(): CallSession;
   createSpill(): SpillFile;
   /** Creates the private directory of the task or of its slot, if necessary, and returns its path. */
   scratchDirectory?(scope: "task" | "slot"): string;

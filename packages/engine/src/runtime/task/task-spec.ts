@@ -31,11 +31,28 @@ export type TaskInput =
   /** A reduce partition of a shuffle. */
   | { readonly kind: "shuffle"; readonly shuffleId: number; readonly partition: number }
   /** A persisted partition. If the block is not cached anywhere, entry `compute` is run and cached at `level`. */
-  | { readonly kind: "cached"; readonly block: BlockId; readonly level: string; readonly compute: number }
+  | {
+      readonly kind: "cached";
+      readonly block: BlockId;
+      readonly level: string;
+      readonly compute: number;
+      readonly kept?: KeptInput | undefined;
+    }
   /** A concatenation of entries (coalesce). */
   | { readonly kind: "list"; readonly items: readonly number[] };
 
+/** How other slots may steal rows from a pipeline. */
+export interface StealingSpec {
+  /** The pipeline that computes a chunk of them. */
+  readonly pipeline: number;
+  /** Which rows may be offered. Objects may not if two rows could share one. */
+  readonly inputs: "any" | "primitives";
+  /** Whether the user's code receives the outputs. */
+  readonly isObserved: boolean;
+}
+
 export interface PipelineSpec {
+  readonly stealing?: StealingSpec | undefined;
   /** The index of the source code in `StageSpec.sources`. */
   readonly source: number;
   /** Indices into the stage's `bindings` for the source's `b[0]`, `b[1]`, ... */
@@ -75,6 +92,8 @@ export interface StageSpec {
   readonly pipelines: readonly PipelineSpec[];
   /** [envelopeId, index of the root in that envelope]. */
   readonly bindings: readonly (readonly [number, number])[];
+  /** Whether other slots may call the `rowFunctions` of a library. */
+  readonly sharesRowFunctions?: boolean | undefined;
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
   readonly environment?: StageEnvironment | undefined;
@@ -96,4 +115,12 @@ export interface TaskSpec {
   readonly seed: number;
   /** When recomputing a lost map output, the points at which the original attempt spilled (see SpillHistory). */
   readonly spills?: readonly number[] | undefined;
+}
+
+/** Marks a cached input as the rows that an extra job keeps. Its `compute` yields rows. See `KeptRows` and `PlannedKeeping`. */
+export interface KeptInput {
+  readonly state: "filling" | "filled" | "released";
+  readonly randomStream?: number | undefined;
+  readonly isObserved: boolean;
+  readonly keepsAll: boolean;
 }

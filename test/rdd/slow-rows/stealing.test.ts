@@ -1,0 +1,211 @@
+/** Idle slots of real executors share the rows of one gzip file, which is one partition. */
+
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type RDD, TaskContext, VolleyContext } from "volley";
+import { SqlSession, udf } from "volley/sql";
+import { block, callLog, newDirectory, upTo } from "./call-log.ts";
+
+const IDS = upTo(150);
+const SUM = IDS.reduce((a, b) => a + b);
+type Slow = (id: number) => number;
+
+describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
+  let vc: VolleyContext;
+  beforeAll(async () => {
+    vc = await VolleyContext.create({ master, logLevel: "silent", maxTaskAttempts: 2 });
+  });
+  afterAll(() => vc.stop());
+
+  function ids(): RDD<number> {
+    const path = join(newDirectory(), "ids.gz");
+    writeFileSync(path, gzipSync(IDS.join("\n")));
+    return vc.textFile(path).map(Number);
+  }
+
+  async function saved(rows: RDD<number>): Promise<number[]> {
+    const path = join(newDirectory(), "out");
+    await rows.map((id) => ({ id })).saveAsCsvFile(path);
+    const [name = ""] = readdirSync(path).filter((file) => file.startsWith("part-"));
+    return readFileSync(join(path, name), "utf8").trim().split("\n").slice(1).map(Number);
+  }
+
+  async function query(slow: Slow): Promise<unknown[]> {
+    const session = await SqlSession.create(vc);
+    session.udf.register(
+      "slow",
+      udf((id) => slow(id), { args: ["integer"], returns: "integer" }),
+    );
+    const rows = await session.sql("SELECT slow(range::INTEGER) AS id FROM range(150)").collect();
+    return rows.map((row) => row["id"]);
+  }
+
+  it.each<[string, (slow: Slow) => Promise<unknown>, unknown]>([
+    ["collect", (slow) => ids().map(slow).collect(), IDS],
+    [
+      "a count",
+      (slow) =>
+        ids()
+          .filter((id) => slow(id) % 2 === 0)
+          .count(),
+      75,
+    ],
+    [
+      "a reduction",
+      (slow) =>
+        ids()
+          .flatMap((id) => [slow(id), id])
+          .reduce((a, b) => a + b),
+      2 * SUM,
+    ],
+    ["foreach", (slow) => ids().foreach((id) => void slow(id)), undefined],
+    ["a cache", (slow) => ids().map(slow).cache().collect(), IDS],
+    [
+      "a shuffle",
+      (slow) =>
+        ids()
+          .keyBy(() => 0)
+          .mapValues(slow)
+          .groupByKey()
+          .collect(),
+      [[0, IDS]],
+    ],
+    ["a save", (slow) => saved(ids().map(slow)), IDS],
+    [
+      "a save after a shuffle",
+      (slow) =>
+        saved(
+          ids()
+            .sortBy((id) => id)
+            .map(slow),
+        ),
+      IDS,
+    ],
+    ["an extra job", async (slow) => (await ids().map(slow).histogram(2))[1], [75, 75]],
+    [
+      "a busy mapAsync",
+      (slow) =>
+        ids()
+          .mapAsync(async (id) => slow(id))
+          .collect(),
+      IDS,
+    ],
+    ["a function in SQL", query, IDS],
+  ])("shares the rows of %s, and computes each once", async (_, run, expected) => {
+    const log = callLog();
+    expect(await run(log.shared)).toEqual(expected);
+    expect(log.ids()).toEqual(IDS);
+    expect(log.threads().length).toBeGreaterThan(1);
+  });
+
+  if (master !== "local[3]") return;
+
+  it.each<[string, (slow: Slow) => Promise<unknown>]>([
+    ["parallelize(rows, 1)", (slow) => vc.parallelize(IDS, 1).map(slow).count()],
+    ["coalesce(1)", (slow) => vc.parallelize(IDS).map(slow).coalesce(1).count()],
+    ["take", (slow) => ids().map(slow).take(150)],
+    [
+      "a concurrency of 1",
+      (slow) =>
+        ids()
+          .mapAsync(async (id) => slow(id), { concurrency: 1 })
+          .count(),
+    ],
+    [
+      "a function with state",
+      (slow) => {
+        const seen: number[] = [];
+        return ids()
+          .map((id) => seen.push(slow(id)))
+          .collect();
+      },
+    ],
+  ])("keeps %s serial", async (_, run) => {
+    const { slow, threads } = callLog();
+    await run((id) => slow(id, 3));
+    expect(threads()).toHaveLength(1);
+  });
+
+  it("counts accumulators once, in order, and shows the owner's TaskContext", async () => {
+    const { shared } = callLog();
+    const seen = vc.collectionAccumulator<number>();
+    const contexts = ids().map((id) => {
+      seen.add(shared(id));
+      return `${TaskContext.get()?.stageId} ${TaskContext.get()?.partitionId}`;
+    });
+    expect(new Set(await contexts.collect()).size).toBe(1);
+    expect(seen.value).toEqual(IDS);
+  });
+
+  it("reports the first failing row", async () => {
+    const { shared } = callLog();
+    const rows = ids().map((id) => {
+      if (shared(id) >= 140) throw new Error(`bad row ${id}`);
+      return id;
+    });
+    await expect(rows.count()).rejects.toThrow(/bad row 140.*\n +at stealing\.test\.ts:\d+/s);
+  });
+
+  it("holds maxCalls for the task as a whole", async () => {
+    const { shared, ids: called } = callLog();
+    const rows = ids().mapAsync(async (id) => shared(id), { maxCalls: 120 });
+    await expect(rows.count()).rejects.toMatchObject({ code: "CALL_BUDGET_EXCEEDED" });
+    expect(called().length).toBeLessThanOrEqual(120);
+  });
+
+  it("retries without stealing when a slot with stolen rows has crashed", async () => {
+    const { shared, isOwner } = callLog();
+    const total = vc.longAccumulator();
+    const rows = ids().map((id) => {
+      total.add(shared(id));
+      const attempt = TaskContext.get()?.attemptNumber;
+      if (attempt === 0 && !isOwner()) process.exit(1);
+      return [id, attempt];
+    });
+    expect(await rows.collect()).toEqual(IDS.map((id) => [id, 1]));
+    expect(total.value).toBe(SUM);
+  });
+
+  it("frees every slot when the job is cancelled inside stolen rows", async () => {
+    const { shared, threads } = callLog();
+    const controller = new AbortController();
+    const job = ids().foreach(
+      (id) => {
+        shared(id);
+        if (threads().length > 1) block(600_000);
+      },
+      { signal: controller.signal },
+    );
+    await expect.poll(() => threads().length, { timeout: 20_000 }).toBeGreaterThan(1);
+    controller.abort();
+    await expect(job).rejects.toMatchObject({ code: "CANCELLED" });
+    const after = callLog();
+    await vc.range(0, 3, 1, 3).foreach((id) => {
+      after.slow(id);
+      while (after.threads().length < 3) block(10);
+    });
+  });
+
+  it("computes only a bounded amount behind one very slow row", async () => {
+    await using small = await VolleyContext.create({
+      master: "local[2]",
+      executorMemoryMiB: 512,
+      maxTaskAttempts: 1,
+      logLevel: "silent",
+    });
+    const path = join(newDirectory(), "ids.gz");
+    writeFileSync(path, gzipSync(IDS.join("\n")));
+    const { slow, ids: called } = callLog();
+    const rows = small.textFile(path).map((line) => {
+      // The row lasts until the other slot has worked, and has then made no call for half a second.
+      if (slow(Number(line), 40) === 5) {
+        for (let before = 0; before <= 6 || before !== called().length; block(500)) before = called().length;
+        throw new Error(`${called().length} calls`);
+      }
+      return new Uint8Array(2 << 20);
+    });
+    await expect(rows.collect()).rejects.toThrow(/\b\d\d? calls/);
+  });
+});
