@@ -2,7 +2,7 @@
  * Loads three nights of real flights and airports into a warehouse of named Delta tables.
  *
  * Each night saves the raw flights, merges the served airports into a table that keeps their history (a slowly changing
- * dimension of type 2), and replaces the totals of its day. The statements run unchanged on Delta Lake for Spark.
+ * dimension of type 2), and replaces the totals of its day. The same statements run on Delta Lake for Spark.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

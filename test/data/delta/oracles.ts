@@ -50,7 +50,6 @@ export async function askOracle(
 
 export interface SparkStep {
   readonly text: string;
-  readonly parameters?: Readonly<Record<string, string>>;
   /** The table to which `saveAsTable` appends the rows of a query. */
   readonly appendTo?: string;
   readonly partitionBy?: string;

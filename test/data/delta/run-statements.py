@@ -12,7 +12,7 @@ spark.conf.set("spark.sql.codegen.wholeStage", False)
 errors = []
 for step in json.load(open(sys.argv[1])):
     try:
-        rows = spark.sql(step["text"], step.get("parameters"))
+        rows = spark.sql(step["text"])
         if "appendTo" in step:
             rows.write.saveAsTable(step["appendTo"], format="delta", mode="append", partitionBy=step["partitionBy"])
         errors.append(None)

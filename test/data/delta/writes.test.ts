@@ -182,7 +182,8 @@ it("rejects a name in deleteWhere that no given row has, unless there are no row
   const changes = [{ ...row(1), op: "gone" }];
   for (const rows of [vc.parallelize(changes), session.createDataFrame(changes)])
     for (const [deleteWhere, name] of [
-      ['op = "gone"', /gone/],
+      ["op = `gone`", /gone/],
+      ['op = "day"', /is a string/],
       ["op = 'gone' or kind is null", /kind/],
     ] as const) {
       await expect(tableAt(path).upsert(rows, { key: "id", deleteWhere })).rejects.toThrow(name);

@@ -67,13 +67,16 @@ const PREPARATION = [
   ...SETUP,
 ];
 
+/** Delta for Spark takes no parameter in PARTITION. */
+const onDay = (text: string, day: string) => text.replaceAll(":day", `'${day}'`);
+
 /** The script comes first, and then the job of the recipe. */
 export const SPARK_STEPS: readonly SparkStep[] = [
   ...SCRIPT.map((text, index) => ({ text, copyTo: `after-${index}` })),
   ...PREPARATION.map((text) => ({ text })),
   ...DAYS.flatMap((day) => [
-    { text: FLIGHTS_OF_DAY, parameters: { day }, appendTo: "air.flights", partitionBy: "day" },
-    { text: MERGE_AIRPORTS, parameters: { day } },
-    { text: REPLACE_TOTALS, parameters: { day }, copyTo: `after-${day}` },
+    { text: onDay(FLIGHTS_OF_DAY, day), appendTo: "air.flights", partitionBy: "day" },
+    { text: onDay(MERGE_AIRPORTS, day) },
+    { text: onDay(REPLACE_TOTALS, day), copyTo: `after-${day}` },
   ]),
 ];

@@ -191,8 +191,12 @@ function refuseAmbiguousOutputs(select: SelectTree): void {
   }
 }
 
+/** The name of a generated column that stores the result of a WHERE clause, in which Spark follows the standard. */
+export const FILTER_RESULT = "_volley_filter_result";
+
 /** Where the standard has null, Spark has false. As the condition of a CASE, the two are the same. */
 function refuseSubqueryValue(item: ExpressionTree): void {
+  if (item.alias === FILTER_RESULT) return;
   const isIn = (node: ExpressionTree) => node.class === "SUBQUERY" && node.subquery_type === "ANY";
   const visit = (node: object): object | undefined => {
     if ("when_expr" in node && isIn(node.when_expr as ExpressionTree) && "then_expr" in node)

@@ -18,6 +18,7 @@ import { quoteName, withTables } from "../../base/sql-text.js";
 import { snapshotTable } from "../../sources/delta-table.js";
 import type { NarrowedSnapshot } from "../../sources/snapshot-table.js";
 import type { Action, Table } from "../../sources/table.js";
+import { FILTER_RESULT } from "../../spark/clauses.js";
 import { tableSqlType } from "../../types/delta-types.js";
 import { BoundQuery } from "../bound-query.js";
 import type { QueryBuilder, QueryNode } from "../query-builder.js";
@@ -26,7 +27,7 @@ import { writeFiles } from "./save.js";
 /** The index of a row's file in `NumberedFiles.files`. */
 export const FILE = "_volley_file";
 /** Whether a row of an upsert deletes its key, or whether a row of the table is deleted. */
-export const DELETES = "_volley_deletes";
+export const DELETES = FILTER_RESULT;
 /** The name by which conditions read their rows. */
 export const ROWS = "_volley_rows";
 
