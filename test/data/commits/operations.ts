@@ -166,11 +166,11 @@ function copyingQuery(): Operation {
 }
 
 /** Runs statements on the table `target`, with the writer's rows as the view `given`. */
-function statements(...texts: string[]): Operation["run"] {
+function statements(...script: string[]): Operation["run"] {
   return async ({ vc, rows }, target) => {
     const session = await SqlSession.create(vc, { warehouse: target.slice(0, target.lastIndexOf("/")) });
     session.createDataFrame(rows).createOrReplaceTempView("given");
-    for (const text of texts) await session.execute(text);
+    for (const text of script) await session.execute(text);
   };
 }
 

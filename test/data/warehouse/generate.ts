@@ -55,7 +55,8 @@ export class Generator {
       on,
       source,
       allowsTwoMatches: matched.length + bySource.length === 0 || matched[0] === "when matched then delete",
-      into: (table: string, using = `(${source})`) => `merge into ${table} as t using ${using} as s on ${on} ${clauses}`,
+      into: (table: string, using = `(${source})`) =>
+        `merge into ${table} as t using ${using} as s on ${on} ${clauses}`,
     };
   }
 
