@@ -61,13 +61,15 @@ export async function createCommit(plan: DeltaPlan, footprint: Footprint, change
     // After an attempt whose outcome is not known yet, the files must stay.
     if (signal?.aborted && failures === 1)
       throw new VolleyError("CANCELLED", `${site.operator} was cancelled`, { cause: signal.reason });
+    // The writer may have been paused just before its request. A failed lookup says nothing against the commit.
+    const follows = async () => anchor === undefined || isUnchanged(table, anchor).catch(() => true);
     const isCreated = await directory
       .create(logName(version), Buffer.from(lines.join("")))
-      .catch((cause: unknown) => Promise.reject(unknownOutcome(path, version, (cause as Error).message, cause)));
+      .catch(async (cause: unknown) => {
+        throw unknownOutcome(path, version, (await follows()) ? (cause as Error).message : LOG_IS_GONE, cause);
+      });
     if (!isCreated) continue;
-    // The writer may have been paused just before its request. A failed lookup says nothing against the commit.
-    const follows = anchor === undefined || (await isUnchanged(table, anchor).catch(() => true));
-    if (!follows) throw unknownOutcome(path, version, LOG_IS_GONE);
+    if (!(await follows())) throw unknownOutcome(path, version, LOG_IS_GONE);
     return version;
   }
   throw new VolleyError("OUTPUT_FAILED", `cannot create ${path}/${logName(version)}, although it does not exist`);
