@@ -48,7 +48,9 @@ export async function openWarehouse(vc: VolleyContext, warehouse: string): Promi
   const session = await SqlSession.create(vc, { warehouse });
   for (const statement of SETUP) await session.execute(statement);
   const schema = { date: "varchar", origin: "varchar", destination: "varchar", delay: "bigint" };
-  session.read.json(datasetFile("flights-20k.json"), { schema }).createOrReplaceTempView("delivered_flights");
+  session.read
+    .json(datasetFile("flights-20k.json"), { schema, multiLine: true })
+    .createOrReplaceTempView("delivered_flights");
   session.read.csv(datasetFile("airports.csv")).createOrReplaceTempView("delivered_airports");
   return session;
 }

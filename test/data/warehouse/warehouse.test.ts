@@ -118,7 +118,7 @@ it("enforces a constraint on every route, or refuses the table", async () => {
   const { session, table, path, rows } = await newWarehouse();
   await expect(session.execute("alter table shop.t add constraint big check (n > 10)")).rejects.toThrow("for 1 of");
   await session.execute("alter table shop.t add constraint positive check (n > 0 and day <> 'z')");
-  const bad = session.sql("select 1 as id, -1 as n, 'a' as day");
+  const bad = session.sql<{ id: number }>("select 1 as id, -1 as n, 'a' as day");
   const rdd = vc.parallelize([{ id: 1, n: -1, day: "a" }], 1);
   for (const write of [
     () => bad.write.delta(path, { mode: "append" }),

@@ -20,7 +20,7 @@ import {
 /** It is true in the rows of the source, and so null in a row of a left join that has no match. */
 export const MATCHED = "_volley_matched";
 /** The index of the clause that applies to a row, or -1. */
-export const CLAUSE = "_volley_clause";
+const CLAUSE = "_volley_clause";
 
 export interface MergeClause {
   readonly when: "matched" | "notMatched" | "notMatchedBySource";
