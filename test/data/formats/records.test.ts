@@ -207,14 +207,14 @@ describe("a small result of a shuffle", () => {
     expect(await query(`from '${path}/*.parquet'`)).toEqual(await rows.collect());
   });
 
-  it("otherwise becomes one file per slot, in order, and each partition keeps its id and its variables", async () => {
+  it("becomes one file after any function, in order, and each partition keeps its id and its variables", async () => {
     const path = newPath();
     let count = 0;
     const rows = pairs()
       .reduceByKey(add)
       .map(([key, sum]) => ({ id: `${TaskContext.get()?.partitionId}-${count++}`, key, sum }));
     await rows.saveAsParquetFile(path);
-    expect(partsOf(path)).toHaveLength(2);
+    expect(partsOf(path)).toHaveLength(1);
     expect(await query(`from '${path}/*.parquet'`)).toEqual(await rows.collect());
   });
 
