@@ -112,7 +112,9 @@ function compact(value: unknown): unknown {
 function membersOf(object: object, records: RecordTest): readonly unknown[] {
   if (Array.isArray(object)) {
     const isVector = object.length > 1 && Array.prototype.every.call(object, (item) => typeof item === "number");
-    return isVector ? [checksumOf(object)] : object;
+    if (isVector) return [checksumOf(object)];
+    // An array may have another prototype, or none.
+    return Object.getPrototypeOf(object) === Array.prototype ? object : Object.values(object);
   }
   if (records.has(object)) return Object.values(object);
   if (ArrayBuffer.isView(object)) {
