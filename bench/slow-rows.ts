@@ -83,7 +83,11 @@ const INPUTS: [name: string, costs: readonly number[], run: () => Promise<unknow
   ["a list of 300 lines", usual, slowly(vc.textFile(file("list.txt", usual.join("\n"))).map(Number))],
   ["CSV of 2 MB", even(2_000), slowly(vc.csvFile(csv).map(costOf))],
   ["one gzip file", usual, slowly(vc.textFile(file("list.gz", gzipSync(usual.join("\n")))).map(Number))],
-  ["one JSON array", usual, slowly(vc.jsonFile(file("rows.json", JSON.stringify(records))).map(costOf))],
+  [
+    "one JSON array",
+    usual,
+    slowly(vc.jsonFile(file("rows.json", JSON.stringify(records)), { multiLine: true }).map(costOf)),
+  ],
   ["one Parquet row group", usual, slowly(vc.parquetFile(parquet).map(costOf))],
   ["500 small files", even(500), slowly(vc.wholeTextFiles(join(directory, "small")).values().map(Number))],
   ["the last tenth of a cache", usual, slowly(cached.filter((id) => id >= 2_700).map(() => 160))],
