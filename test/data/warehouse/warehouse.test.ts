@@ -243,3 +243,26 @@ it("refuses a struct whose fields Spark may pair by position in an INSERT by nam
     "needs the type",
   );
 });
+
+it("takes no number for a condition", async () => {
+  const { session, rows } = await newWarehouse();
+  for (const text of [
+    "delete from shop.t where id = 7 or 8",
+    "delete from shop.t where id",
+    "update shop.t set n = 1 and id = 2",
+  ])
+    await expect(session.execute(text)).rejects.toThrow("must be true or false");
+  expect(await rows()).toEqual(["1:10:a", "2:20:b"]);
+  const flags =
+    "select f, count(*) from (select id = 1 as f from shop.t) where f or not f and true or null group by f having not f";
+  expect(await linesOf(session.sparkSql(flags))).toEqual(["false:1"]);
+});
+
+it("drops neither a table behind a link, nor a Parquet file of the user's", async () => {
+  const { session, warehouse, path } = await newWarehouse();
+  symlinkSync(path, join(warehouse, "linked"));
+  await expect(session.execute("drop table linked")).rejects.toThrow("symbolic link");
+  writeFileSync(join(path, "export.parquet"), "");
+  await session.execute("drop table shop.t");
+  expect(entries(path)).toEqual(["export.parquet"]);
+});

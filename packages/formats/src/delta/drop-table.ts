@@ -6,6 +6,7 @@
  * 3. The log is deleted, and that commit last. While it exists, another drop can continue the work.
  */
 
+import { lstatSync } from "node:fs";
 import { readdir, rmdir } from "node:fs/promises";
 import { VolleyError } from "volley";
 import { fileSystem, isRemote, type TableFile } from "volley/extend";
@@ -16,10 +17,15 @@ import { accessOf, LOG_DIRECTORY, listLog, logName, readCommit, readTableLog, ty
 import { findLogFile, isUnchanged } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 import { FILES_PER_STEP, isRemovable, ownershipTest } from "./vacuum.js";
-import { DROPPED_FEATURE, WRITER_VERSION_MAX } from "./writer-features.js";
+import { cannotChange, DROPPED_FEATURE, WRITER_VERSION_MAX } from "./writer-features.js";
+
+/** A drop has no period of retention, so a file that the log lacks is deleted only if an engine has named it. */
+const WRITTEN_FILE = /^(part-.*\.parquet|deletion_vector_.*\.bin)$/;
 
 export async function dropDelta(call: DeltaCall): Promise<void> {
   const table = accessOf(call);
+  if (!isRemote(table.path) && lstatSync(table.path, { throwIfNoEntry: false })?.isSymbolicLink())
+    throw cannotChange(table.path, "it is a symbolic link, so its files are elsewhere. Remove the link instead");
   const latest = Number.parseInt((await listLog(table)).findLast((name) => COMMIT.test(name)) ?? "0", 10);
   const version = (await isDrop(table, latest)) ? latest : await commitDrop(call);
   const last = logName(version);
@@ -60,7 +66,7 @@ async function dataFiles(table: TableAccess, listed: readonly TableFile[]): Prom
   try {
     const log = await readTableLog(table, await listLog(table), "tombstones");
     const mentioned = log.actions.flatMap(({ add, remove }) => add ?? remove ?? []);
-    const isOwn = ownershipTest(table.path, log, mentioned, listed);
+    const isOwn = ownershipTest(table.path, log, mentioned, listed, WRITTEN_FILE);
     const names = listed.map(({ name }) => name);
     return names.filter(
       (name) => name.startsWith("_change_data/") || isOwn(name.replace(/(^|\/)\.([^/]+)\.crc$/, "$1$2")),

@@ -172,6 +172,7 @@ export function ownershipTest(
   state: TableLog,
   mentioned: readonly FileAction[],
   listed: readonly TableFile[],
+  dataFile = DATA_FILE,
 ) {
   const directoryOf = (name: string) => name.slice(0, Math.max(0, name.lastIndexOf("/")));
   const names = new Set(
@@ -194,6 +195,6 @@ export function ownershipTest(
     if (/^[_.]/.test(base) || segments.some((segment, index) => /^[_.]/.test(segment) && !isKey(segment, index)))
       return false;
     const isPartition = segments.length === state.partitionColumns.length && segments.every(isKey);
-    return DATA_FILE.test(base) ? isPartition || directories.has(segments.join("/")) : names.has(name);
+    return dataFile.test(base) ? isPartition || directories.has(segments.join("/")) : names.has(name);
   };
 }

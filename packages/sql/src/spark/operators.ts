@@ -176,6 +176,8 @@ function asTypedOperation(node: object): object | undefined {
   if (node.subquery_type === "ANY") return withSearchedValue(rewriteChildren(node, asTypedOperation));
   const { function_name: name, alias } = node;
   if (name === INTERPOLATED) return node;
+  if (node.class === "CONJUNCTION" || node.type === "OPERATOR_NOT")
+    return { ...node, children: node.children?.map(asCondition) };
   if (name === "sum" || name === "avg") return typedCall(name, [{ ...withTypedParts(node), alias: "" }], alias);
   if (name === "min" || name === "max") return typedCall("min_or_max", [{ ...withTypedParts(node), alias: "" }], alias);
   if (node.class === "WINDOW" || node.order_bys?.orders.length) return withTypedParts(node);
@@ -185,6 +187,12 @@ function asTypedOperation(node: object): object | undefined {
   if (hasRow && !/^([<>]=?|BETWEEN)$/.test(operation))
     return node.type in COMPARISONS ? withSearchedRows(rewriteChildren(node, asTypedOperation)) : undefined;
   return typedCall(operation, rewrite(operands, asTypedOperation), alias);
+}
+
+function asCondition(operand: ExpressionTree): ExpressionTree {
+  const value = rewrite(operand, asTypedOperation);
+  const isArithmetic = OPERATORS.some((name) => name === operand.function_name);
+  return isArithmetic || /^(COLUMN_REF|CONSTANT)$/.test(operand.class) ? typedCall("condition", [value]) : value;
 }
 
 /** Rewrites the operands of a call, and the sort keys of its window or of WITHIN GROUP. */

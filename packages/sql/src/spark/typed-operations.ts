@@ -15,6 +15,7 @@ import {
   INSTANT,
   isFloat,
   isInteger,
+  isNumeric,
   isOneOf,
   isZoned,
   listType,
@@ -246,6 +247,12 @@ function comparison(write: (...sql: string[]) => string, isOrdered = false): Typ
   return { write: (...operands) => `(${write(...comparable(operands, isOrdered))})`, isComparison: true };
 }
 
+/** DuckDB would take any number but 0 for true, so that `id = 7 OR 8` selected every row. */
+function condition({ sql, type }: Operand): string {
+  if (!isNumeric(type)) return sql;
+  throw new VolleyError("SQL_ANALYSIS", `a condition must be true or false, but it has the type ${type.sql}`);
+}
+
 const infix = (operator: string) =>
   comparison((left, right) => `${left} ${operator} ${right}`, /^[<>]=?$/.test(operator));
 
@@ -386,6 +393,7 @@ export const TYPED_OPERATIONS = {
   IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
   BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`, true)),
   CASE: { write: caseOf },
+  condition: { write: condition },
   array: choice("list_value"),
   coalesce: choice("coalesce"),
   greatest: extreme("greatest"),

@@ -77,8 +77,13 @@ export async function deleteRows(
   const { action, plan } = change;
   const { sql, queryOf } = filter;
   const numbered = numberedFiles(change);
+  // As an operand of AND, the condition is refused if it is a number.
   const matching = (select: string, rest = "") =>
-    queryOf(`SELECT ${select} FROM ${ROWS} AS ${quoteName(alias)} WHERE (${sql}) ${rest}`, ROWS, numbered.node);
+    queryOf(
+      `SELECT ${select} FROM ${ROWS} AS ${quoteName(alias)} WHERE (${sql}) AND TRUE ${rest}`,
+      ROWS,
+      numbered.node,
+    );
   const { matches, listings } = await findFiles(action, numbered, matching(`${FILE}, count(*)`, "GROUP BY 1"));
   if (matches.size > 0 && (await (await BoundQuery.of(matching(FILE), action)).mayVary())) {
     onVarying();
