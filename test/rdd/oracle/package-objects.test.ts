@@ -18,7 +18,7 @@ function textsOf(pattern: string): string[] {
 
 interface Task<T = unknown> {
   readonly name: string;
-  readonly texts: string[];
+  readonly strings: string[];
   first(text: string): T;
   second(parsed: T): unknown;
 }
@@ -29,7 +29,7 @@ const TASKS = [
   task({
     name: "cheerio",
     // The README of a package often starts with HTML.
-    texts: textsOf("node_modules/{cheerio,fastify,zod}/{README,Readme}.md"),
+    strings: textsOf("node_modules/{cheerio,fastify,zod}/{README,Readme}.md"),
     first(html) {
       const $ = load(html);
       return { page: { $ }, links: $("a").toArray() };
@@ -41,7 +41,7 @@ const TASKS = [
   }),
   task({
     name: "postcss",
-    texts: textsOf("node_modules/istanbul-reports/lib/**/*.css"),
+    strings: textsOf("node_modules/istanbul-reports/lib/**/*.css"),
     first(css) {
       const root = postcss.parse(css);
       return [() => root.toString(), root.nodes] as const;
@@ -55,7 +55,7 @@ const TASKS = [
   }),
   task({
     name: "eslint-scope",
-    texts: textsOf("node_modules/postcss/lib/{container,input,node}.js"),
+    strings: textsOf("node_modules/postcss/lib/{container,input,node}.js"),
     first(source) {
       const tree = parse(source, { ecmaVersion: 2022, ranges: true });
       return { tree, scopes: analyze(tree as never, { ecmaVersion: 2022 }) };
@@ -65,48 +65,48 @@ const TASKS = [
   }),
 ];
 
-const ROUTES: Record<string, (texts: RDD<string>, f: (text: string) => unknown) => RDD<unknown>> = {
-  map: (texts, f) => texts.map(f),
-  flatMap: (texts, f) => texts.flatMap((text) => [f(text)]),
-  flatMapValues: (texts, f) =>
-    texts
+const ROUTES: Record<string, (strings: RDD<string>, f: (text: string) => unknown) => RDD<unknown>> = {
+  map: (strings, f) => strings.map(f),
+  flatMap: (strings, f) => strings.flatMap((text) => [f(text)]),
+  flatMapValues: (strings, f) =>
+    strings
       .keyBy(() => [0])
       .flatMapValues((text) => [f(text)])
       .values(),
-  mapAsync: (texts, f) => texts.mapAsync(async (text) => f(text)),
-  flatMapAsync: (texts, f) => texts.flatMapAsync(async (text) => [f(text)]),
-  filterAsync: (texts, f) => texts.map(f).filterAsync(async () => true),
-  mapPartitions: (texts, f) => texts.mapPartitions((rows) => Array.from(rows, f)),
-  mapPartitionsWithIndex: (texts, f) => texts.mapPartitionsWithIndex((_, rows) => Array.from(rows, f)),
-  mapPartitionsAsync: (texts, f) => texts.mapPartitionsAsync(async (rows) => Array.from(rows, f)),
-  zipPartitions: (texts, f) => texts.zipPartitions(texts, (rows) => Array.from(rows, f)),
-  barrier: (texts, f) => texts.barrier().mapPartitions((rows) => Array.from(rows, f)),
+  mapAsync: (strings, f) => strings.mapAsync(async (text) => f(text)),
+  flatMapAsync: (strings, f) => strings.flatMapAsync(async (text) => [f(text)]),
+  filterAsync: (strings, f) => strings.map(f).filterAsync(async () => true),
+  mapPartitions: (strings, f) => strings.mapPartitions((rows) => Array.from(rows, f)),
+  mapPartitionsWithIndex: (strings, f) => strings.mapPartitionsWithIndex((_, rows) => Array.from(rows, f)),
+  mapPartitionsAsync: (strings, f) => strings.mapPartitionsAsync(async (rows) => Array.from(rows, f)),
+  zipPartitions: (strings, f) => strings.zipPartitions(strings, (rows) => Array.from(rows, f)),
+  barrier: (strings, f) => strings.barrier().mapPartitions((rows) => Array.from(rows, f)),
   // These repeat values, but cannot copy these ones as a whole.
-  cartesian: (texts, f) =>
-    texts
+  cartesian: (strings, f) =>
+    strings
       .map(f)
-      .cartesian(texts.context.range(0, 1, 1, 1))
+      .cartesian(strings.context.range(0, 1, 1, 1))
       .keys(),
-  sliding: (texts, f) =>
-    texts
+  sliding: (strings, f) =>
+    strings
       .map(f)
       .sliding(1)
       .map(([row]) => row),
-  broadcastJoin: (texts, f) =>
-    texts
+  broadcastJoin: (strings, f) =>
+    strings
       .map(f)
       .keyBy(() => 0)
-      .broadcastJoin(texts.context.parallelize<[number, number]>([[0, 0]]))
+      .broadcastJoin(strings.context.parallelize<[number, number]>([[0, 0]]))
       .values()
       .keys(),
 };
 
 onEveryMaster("a function that is split into two steps", (context) => {
-  describe.each(TASKS)("with $name", ({ texts, first, second }) => {
+  describe.each(TASKS)("with $name", ({ strings, first, second }) => {
     it.each(Object.entries(ROUTES))("keeps its answer after %s", async (_, route) => {
-      expect(texts).toHaveLength(3);
-      const parsed = route(context().parallelize(texts, 1), first);
-      expect(await parsed.map(second).collect()).toEqual(texts.map(first).map(second));
+      expect(strings).toHaveLength(3);
+      const parsed = route(context().parallelize(strings, 1), first);
+      expect(await parsed.map(second).collect()).toEqual(strings.map(first).map(second));
     });
   });
 });

@@ -142,8 +142,8 @@ export function formatRows({ share, perSecond, leftMs, stalledMs, ...counts }: R
     ...(counts.rowsReused > 0 ? [`${formatCount(counts.rowsReused)} reused`] : []),
   ];
   const details = sum(counts) === 0 ? [] : [[...done, pace], [pace]];
-  const texts = details.map((middle) => [...percent, ...middle, ...left].join(", "));
-  return texts.find(({ length }) => length <= width) ?? [...percent, ...left].join(", ");
+  const strings = details.map((middle) => [...percent, ...middle, ...left].join(", "));
+  return strings.find(({ length }) => length <= width) ?? [...percent, ...left].join(", ");
 }
 
 export function formatTimeLeft(leftMs: number): string {
