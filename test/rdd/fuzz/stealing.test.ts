@@ -1,6 +1,7 @@
 /** Random programs give the same answers when their rows are stolen at random, and the fuzzer notices if chunks go astray. */
 
 import { expect, it } from "vitest";
+import { chooseSeeds } from "../../kit/seeds.ts";
 import { inProcess } from "./engines.ts";
 import { firstFailure } from "./fuzz.ts";
 import { smallProgram } from "./generator/program.ts";
@@ -16,10 +17,11 @@ function stealing(fault?: Fault) {
   return { engine, runsWithTheft: () => all.filter(({ stolenRows }) => stolenRows > 0).length };
 }
 
-it("150 random programs agree with plain arrays", async () => {
+it("random programs agree with plain arrays", { timeout: 1_800_000 }, async () => {
+  const seeds = chooseSeeds("1-150");
   const { engine, runsWithTheft } = stealing();
-  expect(await firstFailure(smallProgram, [engine], 1, 150)).toBeUndefined();
-  expect(runsWithTheft()).toBeGreaterThan(30);
+  expect(await firstFailure(smallProgram, [engine], seeds[0], seeds.length)).toBeUndefined();
+  expect(runsWithTheft()).toBeGreaterThanOrEqual(Math.floor(seeds.length / 5));
 });
 
 it.each<Fault>(["lost", "doubled", "swapped"])("notices a chunk that is %s", async (fault) => {

@@ -9,6 +9,8 @@ interface Task {
   readonly desiredState: DesiredState;
   /** The task is dropped unless its request is repeated, so that an abandoned change does not happen much later. */
   ticksLeft: number;
+  /** Why the learner is being removed again. The request fails only when that is committed, or a new leader might keep it. */
+  refusal: string | undefined;
 }
 
 /** What the leader knows of the code that its peers run. */
@@ -31,12 +33,13 @@ export class Administrator {
   }
 
   add(from: NodeId, requestId: string, desiredState: DesiredState): void {
+    const earlier = [...this.#tasks].find((task) => task.from === from && task.requestId === requestId);
     for (const task of this.#tasks) {
-      if (task.from === from && task.requestId === requestId) this.#tasks.delete(task);
+      if (task === earlier) this.#tasks.delete(task);
       else if (conflicts(task.desiredState, desiredState))
         this.#reject(task, "a later request conflicts with this one");
     }
-    this.#tasks.add({ from, requestId, desiredState, ticksLeft: 2 * RETRY_TICKS });
+    this.#tasks.add({ from, requestId, desiredState, ticksLeft: 2 * RETRY_TICKS, refusal: earlier?.refusal });
   }
 
   tick(): void {
@@ -52,6 +55,8 @@ export class Administrator {
       const problem = problemWith(desiredState, this.#node.status.membership);
       if (problem !== undefined) {
         this.#reject(task, problem);
+      } else if (task.refusal !== undefined) {
+        if (this.#isReached({ type: "remove", id: desiredState.id })) this.#reject(task, task.refusal);
       } else if (this.#isReached(desiredState)) {
         this.#tasks.delete(task);
         // A removed member receives no more entries, so it cannot wait for them.
@@ -94,7 +99,7 @@ export class Administrator {
       return;
     }
     const isRemoved = this.#node.changeMembership([{ id, to: "removed" }]);
-    if (isRemoved) this.#reject(task, problem);
+    if (isRemoved) task.refusal = problem;
   }
 
   #reject(task: Task, reason: string): void {
