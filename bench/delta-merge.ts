@@ -1,5 +1,5 @@
 /**
- * `npm run bench merge`: the time of a merge next to that of the equivalent upsert. Both update a hundredth of the rows, in all
+ * `npm run bench delta merge`: the time of a merge next to that of the equivalent upsert. Both update a hundredth of the rows, in all
  * files, and insert a few. Options: `--rows 5000000 --runs 5`.
  */
 
