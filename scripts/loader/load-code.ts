@@ -72,7 +72,9 @@ export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shar
   const tag = cachedDataVersionTag();
   const enabled = process.env["VOLLEY_CODE_CACHE"] !== "off" && zlib.crc32 !== undefined;
   // Cached code remembers its file name, so stack traces would show the old path after an installation has moved.
-  const cacheFile = join(cacheDirectory, `${name}-${hash}-${tag}-${enabled ? zlib.crc32(file) : 0}.bin`);
+  // Node 20.19 and 20.20 have the same tag, but each crashes on the other's cache.
+  const owner = enabled ? zlib.crc32(`${file} ${process.version}`) : 0;
+  const cacheFile = join(cacheDirectory, `${name}-${hash}-${tag}-${owner}.bin`);
   const cachedData = enabled ? readCache(cacheFile) : undefined;
   const script = new Script(source, {
     filename: file,
