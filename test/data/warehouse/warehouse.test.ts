@@ -107,6 +107,12 @@ it("merges with callbacks, computes the source once, and scans only the files wi
   expect(actionsOf(path, 2).filter(({ remove }) => remove)).toHaveLength(1);
   expect(await table.update({ condition: "id = 9", set: { n: "0" } })).toEqual({ version: 2 });
   await expect(table.delete(`"day" <> 'a'`)).rejects.toThrow("is a string");
+  for (const statement of [
+    `update shop.t set n = 0 where "day" <> 'a'`,
+    `update shop.t set day = upper("day")`,
+    `merge into shop.t using (select 1 as one) s on id = one when matched and "day" <> 'a' then delete`,
+  ])
+    await expect(session.execute(statement)).rejects.toThrow("is a string");
   await session.execute(
     'delete from shop.t x where day = "c" or exists (select 1 from shop.t y where y.id > x.id + 1)',
   );

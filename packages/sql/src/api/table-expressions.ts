@@ -5,9 +5,8 @@ import { type CallSite, checkOptions } from "volley/extend";
 import { isRecord } from "volley/schema";
 import type { RowFilter } from "../execution/delta/changes.js";
 import { type MergeClause, VISIBLE } from "../execution/delta/merge-clauses.js";
-import { callbackTable, type RowExpression } from "../execution/delta/row-expressions.js";
+import { callbackTable, type RowExpression, refuseQuotedColumns } from "../execution/delta/row-expressions.js";
 import { hasQualifier } from "../execution/named-tables.js";
-import { isSameName } from "../execution/saved-columns.js";
 import { allTokens, is, tokenize } from "../spark/tokens.js";
 import { invalidArgument } from "./arguments.js";
 import { requireColumn } from "./column.js";
@@ -64,13 +63,17 @@ export function expressionOf(
 }
 
 export function textExpression(text: string, parameters: Parameters): RowExpression {
-  return sparkColumn([withColons(text)], [], fromText(text, parameters).parameters);
+  const { render } = sparkColumn([withColons(text)], [], fromText(text, parameters).parameters);
+  return { render, doubleQuoted: doubleQuotedIn(text) };
+}
+
+function doubleQuotedIn(text: string): string[] {
+  return allTokens(tokenize([text])).flatMap((token) => (text[token.start] === '"' ? token.text : []));
 }
 
 /** Translates the condition of a delete, which may have subqueries on the session's views and tables. */
 export function rowFilter(session: SessionState, text: string, parameters: Parameters, site: CallSite): RowFilter {
   const query = fromSparkText(session, [withColons(text)], [], fromText(text, parameters).parameters);
-  const doubleQuoted = allTokens(tokenize([text])).filter(({ start }) => text[start] === '"');
   return {
     sql: query.text,
     queryOf(whole, name, rows) {
@@ -79,12 +82,8 @@ export function rowFilter(session: SessionState, text: string, parameters: Param
         ...node,
         async build(builder) {
           const { names } = await builder.resolve(rows);
-          const column = names.find((each) => doubleQuoted.some((token) => isSameName(token.text, each)));
-          if (column === undefined) return node.build(builder);
-          throw new VolleyError(
-            "INVALID_ARGUMENT",
-            `${site.operator}: in Spark's SQL, "${column}" is a string. Write \`${column}\` for the column, or '${column}' for the string`,
-          );
+          refuseQuotedColumns(doubleQuotedIn(text), names);
+          return node.build(builder);
         },
       };
     },

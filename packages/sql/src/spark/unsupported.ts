@@ -4,6 +4,6 @@ import { VolleyError } from "volley";
 export function unsupported(construct: string): VolleyError {
   return new VolleyError(
     "SQL_UNSUPPORTED",
-    `${construct} is not in the supported subset of Spark's SQL. Write it in DuckDB's SQL, with session.sql or expr`,
+    `${construct} is not in the supported subset of Spark's SQL. Write it in DuckDB's SQL, with session.sql or expr. To change a table, make such a query the source of a merge`,
   );
 }

@@ -29,6 +29,8 @@ export interface RowExpression {
   render(builder: QueryBuilder): string;
   /** Checks a callback against a FROM clause that has the tables of `callbackTable`. */
   check?(from: string, builder: QueryBuilder): Promise<void>;
+  /** The strings that the user has written in double quotes. */
+  readonly doubleQuoted?: readonly string[];
 }
 
 /** The paths of names that may precede a column, such as `["t"]` or `["shop", "orders"]`. */
@@ -102,6 +104,8 @@ export async function resolveExpression(
   { builder, sides, nowMs }: Scope,
 ): Promise<ExpressionTree> {
   const { analyzer } = builder.action;
+  const names = sides.flatMap(({ columns }) => columns.map(({ name }) => name));
+  refuseQuotedColumns(expression.doubleQuoted ?? [], names);
   await expression.check?.(sides.map(rowOfNulls).join(", "), builder);
   const sql = await withSparkExpressions(expression.render(builder), analyzer, new Map());
   const instant = `make_timestamptz(${nowMs}000)`;
@@ -125,6 +129,16 @@ export async function resolveExpression(
     if (/^(now|(get_)?current_timestamp)$/i.test(name)) return { ...now, alias: node.alias };
     return /^(today|current_date)$/i.test(name) ? { ...today, alias: node.alias } : undefined;
   });
+}
+
+/** In most other dialects, `"day" <> 'a'` tests a column. In Spark's, it is true for every row. */
+export function refuseQuotedColumns(doubleQuoted: readonly string[], names: readonly string[]): void {
+  const column = names.find((name) => doubleQuoted.some((text) => isSameName(text, name)));
+  if (column === undefined) return;
+  throw new VolleyError(
+    "INVALID_ARGUMENT",
+    `in Spark's SQL, "${column}" is a string. Write \`${column}\` for the column, or '${column}' for the string`,
+  );
 }
 
 /** Returns undefined for the variable of a lambda, and for an unknown name, which DuckDB reports. */
