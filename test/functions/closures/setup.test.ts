@@ -16,6 +16,15 @@ const HELD = `${PLAIN} const ready = Promise.resolve(); exports.read = () => rea
 const OBSCURE = `${PLAIN} const table = [exports.setWord]; exports.choose = (next) => table.at(0)(next);`;
 const GLOBAL = `const key = Symbol.for("word"); exports.setWord = (next) => { globalThis[key] = next; };
   exports.read = () => globalThis[key] ?? "fresh";`;
+/** `visit` writes only through another function. */
+const DEEP = `${PLAIN} exports.visit = (next, options) => { exports.setWord(next, options); };`;
+/** An instance holds private values, which its class compares by identity. `current` is compared too, but is no constant. */
+const SENTINELS = `const NONE = {}; let current; function rule() {}
+  exports.Parser = class Parser {
+    rules = [{ rule }]; last = NONE; own = (current = {});
+    read() { return [this.rules[0].rule === rule, this.last === NONE, this.own !== undefined]; }
+    isCurrent() { return this.own === current; }
+  };`;
 const settings = (name: string) => ({
   [`node_modules/${name}-settings/package.json`]: JSON.stringify({ dependencies: { [name]: "1" } }),
   [`node_modules/${name}-settings/index.js`]: `require("./word.js"); exports.owner = "us";`,
@@ -24,8 +33,8 @@ const settings = (name: string) => ({
 const refused = (quote: string) =>
   expect.stringMatching(new RegExp(`^\`${quote}.* at .*:\\d+ configures .*vc\\.setup`));
 
-/** The package, what the program does with it as `lib`, and what `lib.read()` then returns in a task. */
-const PROGRAMS: Record<string, [source: string, statements: string, expected: unknown]> = {
+/** The package, what the program does with it as `lib`, and what `lib.read()` or `read` then returns in a task. */
+const PROGRAMS: Record<string, [source: string, statements: string, expected: unknown, read?: string]> = {
   obscure: [OBSCURE, `lib.choose("set");`, "set"],
   global: [GLOBAL, `lib.setWord("set");`, refused("lib.setWord")],
   alias: [HELD, `const start = (mine: typeof lib) => mine.setWord("set"); start(lib);`, refused("mine.setWord")],
@@ -47,6 +56,15 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
     `import maker from "maker"; const client = maker.create(); lib(client);`,
     "fresh",
   ],
+  mapped: [DEEP, `export const words = ["set"].map((word) => { lib.visit(word, {}); return word; });`, "set"],
+  // A copy of the package would have the driver's thread.
+  visited: [
+    `${DEEP} const { isMainThread: loadedOnDriver } = { ...require("node:worker_threads") }; exports.read = () => loadedOnDriver;`,
+    `const edit = (tree) => { lib.visit(tree, {}); return lib.read(); }; export const job = (rows) => rows.map(edit);`,
+    false,
+    "edit({})",
+  ],
+  sentinels: [SENTINELS, "const parser = new lib.Parser();", [true, true, true], "parser.read()"],
   // These come last, because lost configuration of a package that vc.setup uses fails every later action.
   member: [
     HELD,
@@ -84,9 +102,10 @@ it("copies, refuses or repeats the configuration of packages", { timeout: 120_00
       await vc.stop();
       console.log(JSON.stringify(results));`,
   };
-  for (const [name, [source, statements]] of Object.entries(PROGRAMS)) {
+  for (const [name, [source, statements, , read = "lib.read()"]] of Object.entries(PROGRAMS)) {
     files[`node_modules/${name}/index.js`] = source;
-    files[`${name}.mts`] = `import lib from "${name}";\n${statements}\nexport const read = () => lib.read();`;
+    files[`${name}.mts`] =
+      `import lib from "${name}";\n${statements}\nexport const read = () => ${read};\nexport const all = (rows) => rows.map(read);`;
   }
   const cwd = temporaryDirectory();
   for (const [name, text] of Object.entries(files)) {

@@ -37,6 +37,8 @@ export interface PackageChange {
   readonly isGuess: boolean;
   /** False if the state is in native code, or under a symbol of the global object. */
   readonly isCopyable: boolean;
+  /** The call may be in a task, and looks like `traverse(tree, visitor)`, which only fills a cache deep in its package. */
+  readonly mayWorkOnRow?: boolean;
 }
 
 /** Names that announce configuration, even if the call is awaited or its result is used. */
@@ -98,7 +100,14 @@ function changeByCall(access: PackageAccess, root: string, members: readonly Mem
   const changes = analyze(result === "used" ? 1 : DEPTH_MAX);
   if (changes !== undefined) {
     const isDeliberate = isStatement || isAnnounced || (isDropped(result) && analyze(1) !== undefined);
-    return { roots: changes.roots.add(root), isDeliberate, isGuess: false, isCopyable: !changes.isGlobal };
+    const mayWorkOnRow = access.runs === "either" && hasTarget && !isAnnounced && analyze(1) === undefined;
+    return {
+      roots: changes.roots.add(root),
+      isDeliberate,
+      isGuess: false,
+      isCopyable: !changes.isGlobal,
+      mayWorkOnRow,
+    };
   }
   if (!isStatement) return undefined;
   if (hasAddon(root)) return { roots: new Set([root]), isDeliberate: true, isGuess: false, isCopyable: false };

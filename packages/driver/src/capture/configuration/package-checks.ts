@@ -21,15 +21,19 @@ import {
   unseenConfigurationWarning,
 } from "./lost-configurations.js";
 import type { PackageAccess } from "./package-accesses.js";
-import { isMainImport, programConfiguration } from "./package-configuration.js";
+import { type Configuration, isMainImport, programConfiguration } from "./package-configuration.js";
 
 export const PROGRAM_CONFIGURATION: PackageConfiguration = {
   recordEntryFiles: () => void programConfiguration(),
   isConfigured: (root) =>
     programConfiguration()
       .of(root)
-      .some(({ isCopyable, isGuess, author }) => isCopyable && !isGuess && author === undefined),
+      .some((one) => isKeptByCopy(one) && one.mayWorkOnRow !== true),
 };
+
+function isKeptByCopy({ isCopyable, isGuess, author }: Configuration): boolean {
+  return isCopyable && !isGuess && author === undefined;
+}
 
 /** Records the packages of a module such as the one in `vc.setup(() => import("./clients.js"))`. Call it before a capture. */
 export function addImportsOfSetups({ setups }: CaptureOptions): void {
@@ -74,6 +78,10 @@ function checkStatements(
   const loads = functions.some(loadsModules);
   if (!hasPackages && !mayFetch && !loads) return;
   const program = programConfiguration();
+  for (const root of named) {
+    if (!packages.canCopy(root) || packages.needsNoConfiguration(root)) continue;
+    if (isChangedInArrayMethod(program.of(root), sources)) packages.restartWith([root]);
+  }
   const sent = { sources: [...sources, ...(setups?.sources ?? [])], named: all, copied, mayFetch };
   for (const lost of lostConfigurations(program, sent)) {
     const { target, loader, isCopyable, roots, access } = lost;
@@ -93,6 +101,13 @@ function checkStatements(
         "and Volley cannot see configuration through a bundler, a table of modules or a computed import()",
       );
   }
+}
+
+/** Only the finished graph shows whether a function is one that tasks call for their rows. */
+function isChangedInArrayMethod(configurations: readonly Configuration[], sources: readonly string[]): boolean {
+  const calls = configurations.filter((one) => isKeptByCopy(one) && one.mayWorkOnRow).map(({ access }) => access);
+  const inTasks = calls.filter(({ text }) => sources.some((source) => source.includes(text)));
+  return calls.some(({ path }) => !inTasks.some((other) => other.path.join() === path.join()));
 }
 
 function loadsModules({ analysis: { free } }: FunctionCapture): boolean {

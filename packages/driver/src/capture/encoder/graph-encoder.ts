@@ -170,7 +170,10 @@ export class GraphEncoder {
   }
 
   #expandObject(node: GraphNode, value: object): void {
-    const exported = prototypeOwner(value) === undefined ? exportUsedBySetup(value, this.#run.options) : undefined;
+    const exported =
+      prototypeOwner(value) === undefined
+        ? (exportUsedBySetup(value, this.#run.options) ?? this.#run.packages.sentinelOf(value))
+        : undefined;
     if (exported !== undefined) {
       this.#run.describeAsModule(node, exported);
       return;

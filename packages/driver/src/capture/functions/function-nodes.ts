@@ -20,6 +20,7 @@ import { isNative } from "../inspector/reflection.js";
 import { foreignPath, globalPath, globalRoot, isGlobalName } from "../modules/globals.js";
 import { builtinRef } from "../modules/module-refs.js";
 import { symbolRefs } from "../modules/package-classes.js";
+import { searchForSentinels } from "../modules/sentinels.js";
 import { integrityLevel, ownProperties } from "../values/data-nodes.js";
 import { unserializableFunction, unserializableInstance, unserializableNative } from "../values/unserializable.js";
 import { expandUtilFunction } from "../values/util-functions.js";
@@ -116,7 +117,10 @@ export class FunctionCapturer {
       this.#run.describeAsModule(node, ref);
       return true;
     }
-    if (!url.startsWith("node:")) return false;
+    if (!url.startsWith("node:")) {
+      searchForSentinels(fn, url, this.#run.inspector);
+      return false;
+    }
     if (expandUtilFunction(this.#run, node, fn, url)) return true;
     // `emitter.once` wraps its listener in a function that can be copied. On Node 24 and later, it is a closure over the
     // emitter and the listener. Before that, it is bound to them and uses only globals.
@@ -317,12 +321,13 @@ export class FunctionCapturer {
     });
   }
 
-  /** Serializes the class's symbols by reference, because the executor's copy of the class only recognizes its own. */
+  /** Serializes the class's symbols and sentinels by reference, because the executor's copy of the class only recognizes its own. */
   #referToSymbols(node: GraphNode, constructor: Function): void {
     const url = this.urlOf(constructor);
     const ref =
       isPackageFile(url) && this.isByReference(constructor) ? this.#run.packages.exportOf(constructor, url) : undefined;
     if (ref === undefined) return;
+    searchForSentinels(constructor, url, this.#run.inspector);
     for (const [symbol, found] of symbolRefs(node.value as object, constructor, ref))
       this.#run.addModuleReference(symbol, found, node, { kind: "silent" });
   }

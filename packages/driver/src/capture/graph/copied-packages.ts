@@ -38,6 +38,7 @@ import {
 } from "../modules/module-refs.js";
 import { innerClassRef } from "../modules/package-classes.js";
 import { nameOfPackage } from "../modules/package-dependencies.js";
+import { sentinelRef } from "../modules/sentinels.js";
 import type { ModuleLoad } from "../source/import-table.js";
 
 /** All that the encoders know about the analysis of the program, which `configuration/` implements. */
@@ -137,9 +138,15 @@ export class CopiedPackages {
 
   /** Returns a reference to a package's function, unless its package or class is copied. */
   exportOf(fn: Function, url: string): ModuleRef | undefined {
-    const ref = packageRef(fn, url) ?? entryRef(fn) ?? innerClassRef(fn, url);
+    const ref = packageRef(fn, url) ?? entryRef(fn) ?? innerClassRef(fn, url) ?? this.sentinelOf(fn);
     if (ref !== undefined && this.#copies(packageRoot(ref.file))) return undefined;
     return ref?.owner !== undefined && this.#copies(ref.owner) ? undefined : ref;
+  }
+
+  /** Returns a reference to a private value that a package compares by identity, unless the package is copied. */
+  sentinelOf(value: object): ModuleRef | undefined {
+    const ref = sentinelRef(value);
+    return ref === undefined || this.#copies(packageRoot(ref.specifier)) ? undefined : ref;
   }
 
   /** Returns a reference to a package class that matches a freshly loaded one, except for additions made on first use. */

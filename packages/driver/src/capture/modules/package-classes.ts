@@ -70,7 +70,12 @@ function searchNeighbours(value: Function, url: string, inspector: Inspector): v
   }
 }
 
-function* neighbours(value: Function, url: string, inspector: Inspector): Iterable<readonly [Function, ModuleRef]> {
+/** Yields exported functions that may share a scope with a function of a package. */
+export function* neighbours(
+  value: Function,
+  url: string,
+  inspector: Inspector,
+): Iterable<readonly [Function, ModuleRef]> {
   const exported = exportsOfFile(url);
   for (const { description, object } of inspector.functionSnapshot(value).scopes) {
     for (const name of description === "Global" ? [] : Object.keys(object)) {
