@@ -258,6 +258,13 @@ it("gives its own rows to each of the many uses of an input", async () => {
   expect(await rdd.values().collect()).toEqual([{ n: 9 }]);
 });
 
+it("counts an RDD that an action uses twice once, also for an accumulator inside a broadcast", async () => {
+  const calls = vc.longAccumulator();
+  const shared = vc.broadcast({ calls });
+  const rows = vc.range(0, 5).map(() => shared.value.calls.add(1));
+  expect([await rows.union(rows).count(), calls.value]).toEqual([10, 5]);
+});
+
 it("counts a cache again after unpersist, and what follows a cache in every action", async () => {
   const [before, after] = [vc.longAccumulator(), vc.longAccumulator()];
   const cached = vc.range(0, 10, 1, 2).filter(() => before.add(1) === undefined);

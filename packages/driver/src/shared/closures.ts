@@ -54,6 +54,7 @@ export class Closures {
   readonly #largeValues: LargeValues;
   /** Broadcasts used by classes or by other broadcasts, which must never be garbage-collected. */
   readonly #pinnedBroadcasts: object[] = [];
+  #hasBroadcastAccumulator = false;
 
   constructor(parts: ClosureParts) {
     const { driver, broadcasts } = parts;
@@ -167,6 +168,8 @@ export class Closures {
       handle: (value) => {
         const handle = this.#handle(value, broadcasts);
         hasAccumulator ||= handle?.type === "accumulator";
+        // The value of a broadcast is captured by itself, so any broadcast may be the one that has it.
+        hasAccumulator ||= handle?.type === "broadcast" && this.#hasBroadcastAccumulator;
         return handle;
       },
       classId: (constructor) => this.classes.idOfCaptured(constructor),
@@ -181,6 +184,7 @@ export class Closures {
       const at = `${place.file}:${place.line}`;
       warnings.once(code, `${message} (${at})`, `${at} ${variable}`);
     }
+    this.#hasBroadcastAccumulator ||= hasAccumulator && siteOf(0).operator === "broadcast";
     return { ...captured, hasAccumulator };
   }
 
