@@ -86,6 +86,14 @@ describe.each(["local[2]", "local-cluster[2,1,1024]"])("%s", (master) => {
     expect(threads()).toHaveLength(2);
   });
 
+  it.each([5, 19_000])("saves nothing if row %i fails while the columns are inferred", async (bad) => {
+    const rows = vc.range(0, 20_000, 1, 1).mapAsync(async (id) => {
+      if (id === bad) throw new Error("a bad row");
+      return id;
+    });
+    await expect(saved(rows, "saveAsCsvFile")).rejects.toThrow("a bad row");
+  });
+
   it("puts large rows on disk", async () => {
     const { slow, ids } = callLog();
     const rows = vc.parallelize(IDS, 2).mapAsync(async (id) => new Uint8Array(500_000).fill(slow(id)));

@@ -19,6 +19,7 @@ import { withoutExceptionPauses } from "./inspector/exception-pauses.js";
 import { implicitChanges, warnOfUnsentChanges } from "./warnings/builtin-changes.js";
 import { costWarnings } from "./warnings/capture-cost.js";
 import { type CaptureWarning, captureWarnings } from "./warnings/capture-warnings.js";
+import { repeatedSequences } from "./warnings/repeated-sequences.js";
 import { watchedVariables } from "./warnings/watched-variables.js";
 
 export interface CapturedEnvelope {
@@ -100,6 +101,10 @@ function encodeAndCheck(roots: readonly unknown[], run: CaptureRun, beganAt: num
     rootCount: roots.length,
     describeRoots: () => describeValues(roots, graph),
     describeClosures: () => closureContents(roots, graph, nodeBytes),
-    warnings: [...captureWarnings(order, options), ...costWarnings(order, options, performance.now() - beganAt)],
+    warnings: [
+      ...captureWarnings(order, options),
+      ...repeatedSequences(run, order),
+      ...costWarnings(order, options, performance.now() - beganAt),
+    ],
   };
 }

@@ -117,6 +117,8 @@ export const EventSchema = z.discriminatedUnion("kind", [
     share: z.number().min(0).max(1).optional(),
     /** The time since the task last began or finished a row. */
     stalledMs: count,
+    /** Whether the task's thread has been idle for much of its time, as it is while calls wait for a server. */
+    isWaiting: z.boolean().optional(),
     /** The slots that are computing rows of the task. There are several if idle ones have stolen some. */
     slots: count.optional(),
   }),

@@ -11,6 +11,7 @@ import { types } from "node:util";
 import { isPlainObject, isReference } from "../lib/values/plain-object.js";
 import { DataSnapshot } from "./data-snapshot.js";
 import { Cell } from "./deserialize.js";
+import { NameCounts } from "./name-counts.js";
 import { type Change, type Contents, changesOf, contentsOf } from "./object-contents.js";
 import { originOf } from "./value-origins.js";
 
@@ -28,6 +29,7 @@ export class StateSnapshot {
   readonly shared: object[] = [];
   readonly #data: DataSnapshot;
   readonly #entries: Entry[] = [];
+  readonly #names: NameCounts;
 
   /** Objects in `seen` belong to another snapshot, and this one adds its own. */
   constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
@@ -42,6 +44,7 @@ export class StateSnapshot {
       includesWithFunctions: (object, members) => !(isPlainObject(object) && members.some(isForeign)) || sample(object),
     });
     this.#data.add(value, seen);
+    this.#names = new NameCounts([...sampled].filter((object) => !packageValues.includes(object)));
     let valueCount = 0;
     for (const object of sampled) {
       if (valueCount >= VALUES_MAX) break;
@@ -83,7 +86,7 @@ export class StateSnapshot {
   }
 
   /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
-  findChange(isWritten: boolean): "program" | "package" | undefined {
+  findChange(isWritten: boolean): "program" | "package" | "names" | undefined {
     if (this.#data.hasChange((object, kind) => kind === "modified" || !mayFillLazily(object))) return "program";
     const ofPackages = new Set<Change>();
     for (const { object, before, isOfPackage } of this.#entries) {
@@ -92,6 +95,7 @@ export class StateSnapshot {
         else if (change !== "fill" || !mayFillLazily(object)) return "program";
       }
     }
+    if (this.#names.haveGrown()) return "names";
     return ofPackages.has("number") && !ofPackages.has("other") ? "package" : undefined;
   }
 }

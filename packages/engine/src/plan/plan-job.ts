@@ -14,6 +14,7 @@ import type { RddNode } from "../lineage/node.js";
 import type { BindingLocation, BindingScope } from "./binding-scope.js";
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
 import { type StageBinding, type StageCompiler, StagePlanner } from "./stage-planner.js";
+import { fanOutOf } from "./stealing-rules.js";
 
 export interface PlanRequest {
   readonly node: RddNode;
@@ -121,7 +122,7 @@ function planStage(
     partitions,
     passes,
     allocatingSite,
-    hasCalls: nodes.some(({ kind }) => kind === "mapAsync" || kind === "memoize.call"),
+    fanOutSite: fanOutOf(nodes, end.kind === "sink" ? site : undefined)?.site.toString(),
     barrier: barriers.length > 0,
     task: (partition: number) => planner.task(partition),
     rddIds: nodes.map((node) => node.id),

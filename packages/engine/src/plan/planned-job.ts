@@ -33,8 +33,8 @@ export interface PlannedStage {
   readonly passes?: readonly (readonly string[])[] | undefined;
   /** The call whose function constructs a typed array for each row, or an empty string for the stage's action. */
   readonly allocatingSite?: string | undefined;
-  /** Whether the stage calls an asynchronous function for its rows. */
-  readonly hasCalls?: boolean;
+  /** The call of a `flatMap` whose outputs go to another function. No slot can steal a part of those of one row. */
+  readonly fanOutSite?: string | undefined;
   /** Maps a failed task's `details.site` to the operator and source location of the user function. */
   readonly site: (index: number) => { readonly operator: string; readonly place: SourceLocation };
   /**

@@ -5,6 +5,7 @@
 
 import { isExchange, parentsFirst } from "../compiler/lineage-traversal.js";
 import { operatorOf } from "../compiler/operator-registry.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
 import { hasDefaultCount } from "../lineage/default-count.js";
 import type { RddNode } from "../lineage/node.js";
 import type { Partitioner } from "../lineage/partitioner.js";
@@ -79,4 +80,11 @@ function isChosen(node: RddNode): boolean {
   if (isExchange(node) && params.partitioner !== undefined && !hasDefaultCount(params.partitioner)) return true;
   const ofInputs = inputs.map((input) => nodeToIsChosen.get(input) === true);
   return kind === "broadcastJoin" ? ofInputs[0] === true : ofInputs.includes(true);
+}
+
+/** Returns the user's first `flatMap` in a stage, if one of the user's functions follows it there. */
+export function fanOutOf(nodes: readonly RddNode[], action: CallSite | undefined): RddNode | undefined {
+  const at = nodes.findIndex(({ site }) => site.operator.startsWith("flatMap"));
+  const later = [...nodes.slice(at + 1).map(({ site }) => site), action].filter((site) => site !== nodes[at]?.site);
+  return later.some((site) => /^(map|filter|flatMap|foreach)/.test(site?.operator ?? "")) ? nodes[at] : undefined;
 }

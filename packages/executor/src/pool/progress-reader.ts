@@ -1,24 +1,39 @@
+import { IDLE_SHARE_MAX } from "@volley/engine/runtime/stealing/offer-policy.js";
 import { PROGRESS, PROGRESS_CELLS, readProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
 
 /** The main thread's end of the cells in which a slot counts its rows. */
 export class ProgressReader {
   readonly cells = new Float64Array(new SharedArrayBuffer(PROGRESS_CELLS * Float64Array.BYTES_PER_ELEMENT));
-  #last = { taskId: -1, firstSeenMs: 0, position: "", movedMs: 0 };
+  #last = { taskId: -1, firstSeenMs: 0, firstIdleMs: 0, position: "", movedMs: 0 };
+  readonly #idleMs: () => number;
+
+  /** `idleMs` returns the time for which the slot's event loop has had nothing to do. */
+  constructor(idleMs: () => number) {
+    this.#idleMs = idleMs;
+  }
 
   /** Lets the running task renew its estimate, and notes whether it has moved. */
   tick(taskId: number, nowMs: number, freeSlots: number, offeredRows: number): void {
     this.cells[PROGRESS.freeSlots] = freeSlots;
     this.cells[PROGRESS.tick] = nowMs;
     const position = `${this.cells[PROGRESS.rows]} ${offeredRows} ${readProgress(this.cells).share}`;
-    if (this.#last.taskId !== taskId) this.#last = { taskId, firstSeenMs: nowMs, position, movedMs: nowMs };
+    if (this.#last.taskId !== taskId)
+      this.#last = { taskId, firstSeenMs: nowMs, firstIdleMs: this.#idleMs(), position, movedMs: nowMs };
     else if (this.#last.position !== position) this.#last = { ...this.#last, position, movedMs: nowMs };
   }
 
   /** Returns undefined for a task that has only just started, whose cells may still be those of the one before it. */
   report(nowMs: number, offeredRows: number, slots: number): TaskProgressReport | undefined {
-    const { taskId, firstSeenMs, movedMs } = this.#last;
+    const { taskId, firstSeenMs, firstIdleMs, movedMs } = this.#last;
     if (nowMs === firstSeenMs) return undefined;
-    return { taskId, ...readProgress(this.cells, offeredRows), slots, stalledMs: Math.round(nowMs - movedMs) };
+    const isWaiting = this.#idleMs() - firstIdleMs > IDLE_SHARE_MAX * (nowMs - firstSeenMs);
+    return {
+      taskId,
+      ...readProgress(this.cells, offeredRows),
+      slots,
+      isWaiting,
+      stalledMs: Math.round(nowMs - movedMs),
+    };
   }
 }

@@ -64,7 +64,7 @@ let slots = 0;
 
 export class SlotThread {
   readonly id = ++slots;
-  readonly progress = new ProgressReader();
+  readonly progress = new ProgressReader(() => this.#worker.performance.eventLoopUtilization().idle);
   readonly #worker: Worker;
   readonly #replyPort: MessagePort;
   readonly #control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));

@@ -47,23 +47,32 @@ it("reports an array that took longer to copy than to process", () => {
 });
 
 it.each([
-  { name: "slow rows in one slot", slots: 1, rowsPerSecond: 10, hasCalls: false, warnings: 1 },
-  { name: "stolen rows", slots: 8, rowsPerSecond: 10, hasCalls: false, warnings: 0 },
-  { name: "quick rows", slots: 1, rowsPerSecond: 100_000, hasCalls: false, warnings: 0 },
-  { name: "calls that wait", slots: 1, rowsPerSecond: 10, hasCalls: true, warnings: 0 },
-])("warns $warnings times while a stage runs $name", ({ slots, rowsPerSecond, hasCalls, warnings }) => {
+  { name: "slow rows in one slot", slots: 1, rowsPerSecond: 10, warnings: 1 },
+  { name: "stolen rows", slots: 8, rowsPerSecond: 10, warnings: 0 },
+  { name: "quick rows", slots: 1, rowsPerSecond: 100_000, warnings: 0 },
+  { name: "calls that wait", slots: 1, rowsPerSecond: 10, isWaiting: true, warnings: 0 },
+  { name: "one long row", slots: 1, rowsPerSecond: 0, warnings: 0 },
+  {
+    name: "the rows that flatMap makes of one",
+    slots: 1,
+    rowsPerSecond: 0,
+    fanOutSite: "flatMap at a.ts:1",
+    warnings: 1,
+  },
+])("warns $warnings times while a stage runs $name", ({ slots, rowsPerSecond, isWaiting, fanOutSite, warnings }) => {
   const printed: string[] = [];
   const advisor = new StageAdvisor(
     () => {},
     (message) => printed.push(message),
   );
   const base = { seq: 0, timeMs: 0, stageId: 5, executorId: "0" };
-  advisor.planned({ stageId: 5, rddIds: [], hasCalls });
+  advisor.planned({ stageId: 5, rddIds: [], fanOutSite });
   advisor.add({ ...base, kind: "executorAdded", host: "", slots: 8, memoryBytes: 0 });
   advisor.add({ ...base, kind: "stageSubmitted", run: 1, name: "count at a.ts:3", tasks: 1, jobIds: [0] });
-  for (let second = 0; second < 9; second++) {
-    const rows = { rowsDone: second * rowsPerSecond, rowsFailed: 0, rowsReused: 0 };
-    advisor.add({ ...base, ...rows, kind: "taskProgress", taskId: 0, timeMs: 1_000 * second, stalledMs: 0, slots });
+  for (let second = 0; second < 12; second++) {
+    const rows = { rowsDone: second * rowsPerSecond, rowsFailed: 0, rowsReused: 0, isWaiting };
+    const stalledMs = rowsPerSecond === 0 ? 1_000 * second : 0;
+    advisor.add({ ...base, ...rows, kind: "taskProgress", taskId: 0, timeMs: 1_000 * second, stalledMs, slots });
   }
   expect(printed).toEqual(new Array(warnings).fill(expect.stringMatching(/1 of 8 slots.*repartition\(24\)/)));
 });

@@ -9,10 +9,13 @@ const SKEW_ROWS_MIN = 10_000;
 /** A key is skewed if it has this many times the rows of an average partition, or at least SKEW_SHARE of all rows. */
 const SKEW_FACTOR = 3;
 const SKEW_SHARE = 0.6;
+const LASTING_TASK_MS = 1_000;
 const LONG_TASK_MS = 5_000;
 /** A running stage is reported only if its rows take this long, and it is not yet this far. */
 const SLOW_ROW_MS = 1;
 const NEARLY_DONE = 0.8;
+/** Loading a package or a model rarely takes this long. */
+const LONG_ROW_MS = 10_000;
 const MANY_TASKS = 1_000;
 const MANY_TASKS_PER_SLOT = 20;
 const SHORT_TASK_MS = 10;
@@ -41,7 +44,8 @@ class StageTotals {
   readonly taskIdToSlots = new Map<number, number>();
   firstReportMs: number | undefined;
   isReported = false;
-  readonly plannedTasks: number;
+  /** The planned tasks, apart from those that have ended at once, as that of an empty partition does. */
+  lastingTasks: number;
   rowsRead = 0;
   rowsWritten = 0;
   bytesWritten = 0;
@@ -51,7 +55,7 @@ class StageTotals {
   readonly rowsByKey = new Map<string, number>();
 
   constructor(site: string, shuffleId: number | undefined, plannedTasks: number) {
-    this.plannedTasks = plannedTasks;
+    this.lastingTasks = plannedTasks;
     this.site = site;
     this.shuffleId = shuffleId;
   }
@@ -59,6 +63,7 @@ class StageTotals {
   add({ runMs, metrics, frequentKey }: EventOf<"taskEnd">): void {
     const spilledBytes = metrics["spilledBytes"] ?? 0;
     this.tasks++;
+    if (runMs < LASTING_TASK_MS) this.lastingTasks--;
     this.runMs += runMs;
     this.stealingSlots += Math.ceil((metrics["stolenMs"] ?? 0) / Math.max(1, runMs));
     this.copyMs += metrics["copyMs"] ?? 0;
@@ -114,7 +119,7 @@ export class StageAdvisor {
   readonly #stageIdToAllocatingSite = new Map<number, string>();
   readonly #rddIdToSlowSource = new Map<number, SlowSource>();
   readonly #stageIdToSlowSource = new Map<number, SlowSource>();
-  readonly #stagesWithCalls = new Map<number, true>();
+  readonly #stageIdToFanOutSite = new Map<number, string>();
   readonly #warn: (message: string, site: string) => void;
 
   /** `warn` prints the advice that cannot wait for the end of its stage. */
@@ -138,9 +143,9 @@ export class StageAdvisor {
     stageId,
     allocatingSite,
     rddIds,
-    hasCalls,
-  }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds" | "hasCalls">): void {
-    if (hasCalls === true) remember(this.#stagesWithCalls, stageId, true);
+    fanOutSite,
+  }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds" | "fanOutSite">): void {
+    if (fanOutSite !== undefined) remember(this.#stageIdToFanOutSite, stageId, fanOutSite);
     if (allocatingSite !== undefined) remember(this.#stageIdToAllocatingSite, stageId, allocatingSite);
     for (const rddId of rddIds) {
       const source = this.#rddIdToSlowSource.get(rddId);
@@ -188,20 +193,29 @@ export class StageAdvisor {
     share = 0,
     slots = 1,
     stalledMs,
+    isWaiting = false,
   }: EventOf<"taskProgress">): void {
     const stage = this.#running.get(stageId);
-    if (stage === undefined || stage.isReported || stage.plannedTasks * 2 > this.#slots) return;
+    if (stage === undefined || stage.isReported || stage.lastingTasks * 2 > this.#slots) return;
     const { site, taskIdToSlots } = stage;
     stage.firstReportMs ??= timeMs;
     taskIdToSlots.set(taskId, Math.max(slots, taskIdToSlots.get(taskId) ?? 1));
-    if (this.#running.size > 1 || this.#stagesWithCalls.has(stageId) || PARTIAL_ACTION.test(site)) return;
+    if (this.#running.size > 1 || isWaiting || PARTIAL_ACTION.test(site)) return;
     const elapsedMs = timeMs - stalledMs - stage.firstReportMs;
-    const used = [...taskIdToSlots.values()].reduce((sum, most) => sum + most - 1, stage.plannedTasks);
+    const used = [...taskIdToSlots.values()].reduce((sum, most) => sum + most - 1, stage.lastingTasks);
     // A task offers no row before its first has finished, which may have loaded a model.
     const hasSlowRows = rowsDone > 2 * used && (elapsedMs * used) / rowsDone >= SLOW_ROW_MS;
-    if (elapsedMs < LONG_TASK_MS || !hasSlowRows || share > NEARLY_DONE || used * 2 > this.#slots) return;
+    const isFirstRowLong = rowsDone === 0 && stalledMs >= LONG_ROW_MS;
+    const fanOutSite = isFirstRowLong ? this.#stageIdToFanOutSite.get(stageId) : undefined;
+    const isSlow = fanOutSite !== undefined || (elapsedMs >= LONG_TASK_MS && hasSlowRows);
+    if (!isSlow || share > NEARLY_DONE || used * 2 > this.#slots) return;
     stage.isReported = true;
-    const message = `The stage uses only ${used} of ${this.#slots} slots, and the others cannot take its rows. Add .repartition(${this.#slots * SUGGESTED_TASKS_PER_SLOT}) before its slow function, or ask for that many partitions where its input is read.`;
+    const call = `.repartition(${this.#slots * SUGGESTED_TASKS_PER_SLOT})`;
+    const remedy =
+      fanOutSite === undefined
+        ? `Add ${call} before its slow function, or ask for that many partitions where its input is read.`
+        : `If ${fanOutSite} makes many rows of one, add ${call} after it.`;
+    const message = `The stage uses only ${used} of ${this.#slots} slots, and the others cannot take its rows. ${remedy}`;
     this.#advise({ rule: "too-few-partitions", message, site, stageId });
     this.#warn(`too-few-partitions for ${site}: ${message}`, site);
   }

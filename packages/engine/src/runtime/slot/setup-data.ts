@@ -9,12 +9,16 @@
 import { types } from "node:util";
 import { functionInfo } from "../../analysis/function-analysis.js";
 import { type DataChange, DataSnapshot } from "../../closure/data-snapshot.js";
+import { NameCounts } from "../../closure/name-counts.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
+
+/** More instances than this are the rows of a table. */
+const CLIENTS_MAX = 100;
 
 export class SetupData {
   readonly site: string;
   readonly #result: unknown;
-  #snapshot: DataSnapshot;
+  #snapshot: { readonly data: DataSnapshot; readonly names: NameCounts };
 
   /** Call it before any task has used the result. */
   constructor(result: unknown, site: string) {
@@ -25,16 +29,23 @@ export class SetupData {
 
   /** Whether the data has changed since the last call. */
   hasChanged(): boolean {
-    const hasChanged = this.#snapshot.hasChange((...change) => this.#counts(...change));
+    const { data, names } = this.#snapshot;
+    const hasChanged = data.hasChange((...change) => this.#counts(...change)) || names.haveGrown();
     if (hasChanged) this.#snapshot = this.#takeSnapshot();
     return hasChanged;
   }
 
-  #takeSnapshot(): DataSnapshot {
+  #takeSnapshot() {
+    const clients: object[] = [];
+    const includes = (object: object): boolean => {
+      const isData: boolean = isContainer(object);
+      if (!isData && clients.length < CLIENTS_MAX) clients.push(object);
+      return isData;
+    };
     // The result itself often has functions beside its tables.
-    const snapshot = new DataSnapshot({ includes: isContainer, includesWithFunctions: (it) => it === this.#result });
-    snapshot.add(this.#result, new Set());
-    return snapshot;
+    const data = new DataSnapshot({ includes, includesWithFunctions: (it) => it === this.#result });
+    data.add(this.#result, new Set());
+    return { data, names: new NameCounts(clients) };
   }
 
   /** New entries do not count in a Map or in an empty object, which may be caches. */

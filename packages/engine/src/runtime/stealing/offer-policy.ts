@@ -7,7 +7,7 @@ const ROW_MS_MIN = 0.02;
 /** Slower rows are offered even while no slot is free, because one may become free while the owner is inside a row. */
 const SLOW_ROW_MS = 1;
 /** An asynchronous operator whose thread waits for more of its time needs more calls, and not more threads. */
-const IDLE_SHARE_MAX = 0.25;
+export const IDLE_SHARE_MAX = 0.25;
 /** The functions must take this many times as long as one side's encoding and decoding. */
 const WORK_PER_TRANSFER = 4;
 /** The time that offering may lose before it stops: at first, and after any number of slow rows. */

@@ -22,7 +22,7 @@ const CONNECTIONS_MAX = 32;
 /** The functions of one value whose variables are read. A generator has one function, or a few that share its state. */
 const CLOSURES_MAX = 2;
 
-type Purpose = WatchedVariable["purpose"] | "first" | "package";
+type Purpose = WatchedVariable["purpose"] | "first" | "package" | "names";
 
 const ADVICE: Readonly<Record<Purpose, string>> = {
   first: "Each task keeps its own first value. Compute the value before the job, for example with first()",
@@ -31,6 +31,8 @@ const ADVICE: Readonly<Record<Purpose, string>> = {
     "A generator repeats its numbers in every partition: create one in mapPartitionsWithIndex, with a seed per partition",
   package:
     "The change is in a package that was copied with the function. Configure the package in vc.setup(() => ...), so that tasks import it instead. If it draws random numbers, use a seed per partition in mapPartitionsWithIndex",
+  names:
+    "Names that it makes unique can repeat between tasks. Call coalesce(1) first, or create it inside the function",
   table:
     "To keep a table of remembered results between tasks, create it with vc.resource. To count, use an accumulator",
 };
@@ -186,7 +188,7 @@ export class StateWatch {
       watch.onChange?.();
       const { purpose } = watch.variable;
       const code = watch.subject === "broadcast" ? "SHARED_DATA_MODIFIED" : "CAPTURE_MODIFIED";
-      warnOnce(code, warningOf(watch, changed === "package" && purpose !== "generator" ? "package" : purpose));
+      warnOnce(code, warningOf(watch, changed !== "program" && purpose !== "generator" ? changed : purpose));
     }
     for (const data of watchedSetupData) {
       const budget = CheckBudget.of(data.site + this.#places, this.#now);

@@ -185,7 +185,9 @@ export class RowScan {
     const input = this.#input;
     if (input === undefined) return Number.NaN;
     if (input.#hasEnded) return 1;
-    const own = input.rows / input.#estimateRows();
+    // A row that becomes many is not passed on until the next one begins.
+    const passed = this.rows > 2 * input.rows ? input.rows - 1 : input.rows;
+    const own = passed / input.#estimateRows();
     return Number.isNaN(own) ? shareIn(input.#part, input.shareOfInput) : own;
   }
 
