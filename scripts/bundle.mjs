@@ -56,7 +56,7 @@ const HEAD = `(function (exports, require, module, __filename, __dirname, __entr
 const TAIL = "})";
 
 /**
- * Returns the esbuild options of every bundle. `bench/startup.mjs` measures with the same options.
+ * Returns the esbuild options of every bundle. `bench/startup/imports.mjs` measures with the same options.
  *
  * @returns {import("esbuild").BuildOptions}
  */

@@ -1,6 +1,6 @@
 /**
  * `run-workload.ts <volley|node|tuned> <workload> <runs> <scale>` prints the result and each run's times (in ms, by
- * part) as one line of JSON. Started by compare.ts.
+ * part) as one line of JSON. Started by bench/rdd/compare.ts.
  */
 import { VolleyContext } from "volley";
 import { WORKLOADS } from "../workloads/list.ts";

@@ -7,7 +7,7 @@ import org.apache.spark.graphx.lib.*;
 import org.apache.spark.storage.StorageLevel;
 import scala.reflect.ClassTag;
 
-/** The GraphX side of ../graph.ts. It reads an edge list, and prints a name and CPU seconds for each measurement. */
+/** The GraphX side of bench/libraries/graph.ts. It reads an edge list, and prints a name and CPU seconds for each measurement. */
 public class GraphXBench {
   static void measure(String name, Runnable job) {
     var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();

@@ -1,4 +1,4 @@
-"""The peers of bench/boosting.ts. Writes the rows to a file, and prints the held-out AUC and CPU time of each peer."""
+"""The peers of bench/ml/boosting.ts. Writes the rows to a file, and prints the held-out AUC and CPU time of each peer."""
 
 import json
 import sys

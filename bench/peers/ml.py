@@ -1,4 +1,4 @@
-"""The Spark side of bench/ml.ts. It fits the stage that each line of standard input names, and replies with a line."""
+"""The Spark side of bench/ml/learners.ts. It fits the stage that each line of standard input names, and replies with a line."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-"""The faiss side of bench/neighbors.ts. Writes random vectors to a file, and prints their neighbors and the CPU time."""
+"""The faiss side of bench/ml/neighbors.ts. Writes random vectors to a file, and prints their neighbors and the CPU time."""
 
 import json
 import sys

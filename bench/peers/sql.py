@@ -1,4 +1,4 @@
-"""The Spark side of bench/sql.ts. It runs the query on each line of standard input, and replies with a line."""
+"""The Spark side of bench/sql/tpch.ts. It runs the query on each line of standard input, and replies with a line."""
 
 import json
 import sys

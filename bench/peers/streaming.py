@@ -1,4 +1,4 @@
-"""Spark's side of bench/streaming.ts. Prints "mark" before and after the measured batches of each workload."""
+"""Spark's side of bench/streaming/batch.ts. Prints "mark" before and after the measured batches of each workload."""
 
 import json
 import os
