@@ -5,7 +5,7 @@ import { globSync } from "tinyglobby";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { parseCLI } from "vitest/node";
 import { viteTaskCode } from "./scripts/task-code/register.mjs";
-import { DIST, LIBRARIES, ROOT } from "./scripts/workspace.mjs";
+import { DIST, ROOT, SUBPATH_ENTRIES } from "./scripts/workspace.mjs";
 
 /**
  * The fast tier, which `npm test` runs: the unit tests, and these files. List at most one end-to-end file per feature.
@@ -71,9 +71,9 @@ const againstSources = {
   plugins: [viteTaskCode()],
   resolve: {
     conditions,
-    alias: LIBRARIES.map((name) => ({
+    alias: Object.entries(SUBPATH_ENTRIES).map(([name, entry]) => ({
       find: `volley/${name}`,
-      replacement: join(ROOT, `packages/${name}/src/index.ts`),
+      replacement: join(ROOT, entry),
     })),
   },
   ssr: { resolve: { conditions } },

@@ -6,6 +6,7 @@
  * The output, in `packages/volley/dist`:
  * - `code/<name>.cjs`: one bundle per program or library, which `loader/load-code.ts` runs through V8's code cache
  * - `index.cjs`, `libraries/<name>.cjs`: the entries that users import, each with an ES module wrapper (`.js`)
+ * - `libraries/internal.cjs`: a second entry of the bundle `extend`, for the other libraries. The package does not export it.
  * - `traced-files.cjs`: names the other files for the file tracers of deployments
  * - `cli.cjs`: the entry of the `volley` command, which `bin/volley.js` imports
  * - `ui/ui.js`, `ui/ui.css`: the web UI's browser code, which the driver reads only to serve it or to write a report
@@ -16,10 +17,11 @@ import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
 import { build } from "esbuild";
+import { parseSync } from "vite";
 import { undiciPatches } from "./patches/plugin.mjs";
 import { esbuildTaskCode, REGISTRY, taskCodeDirectories } from "./task-code/register.mjs";
 import { bundledPackages, licenseTexts, sbom } from "./third-party.mjs";
-import { DIST, externalPackages, LIBRARIES, LIBRARY_ENTRIES, ROOT, readJson } from "./workspace.mjs";
+import { DIST, externalPackages, INTERNAL_ENTRY, LIBRARIES, LIBRARY_ENTRIES, ROOT, readJson } from "./workspace.mjs";
 
 /** The entry points of the processes and threads that Volley starts. */
 const PROGRAMS = {
@@ -49,6 +51,8 @@ const TRACED_PEER_FILES = [
 const CORE_MODULE = /^(volley|@volley\/(engine|driver)\/.+)$/;
 /** The hidden property of the main entry that holds the core modules that libraries import. */
 const CORE_MODULES_KEY = `Symbol.for("volley.coreModules")`;
+/** The hidden property of `volley/extend` through which `volley/internal` uses the same copy of their bundle. */
+const EXTEND_BUNDLE_KEY = `Symbol.for("volley.extendBundle")`;
 
 /** Each bundle is wrapped in the function that `load-code.ts` calls. */
 const TIMERS = "setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,clearImmediate,queueMicrotask";
@@ -125,7 +129,7 @@ function runtimeFiles(libraries, taskCode) {
     ...["boot", ...Object.keys(PROGRAMS), ...inSlots.map((name) => `library-${name}`)].map(
       (name) => `entries/${name}.cjs`,
     ),
-    ...libraries.map((name) => `libraries/${name}.cjs`),
+    ...[...libraries, "internal"].map((name) => `libraries/${name}.cjs`),
     ...WASM_FILES.map((file) => `code/${basename(file)}`),
     ...["upload.cjs", "entries/import-meta.js", "ui/ui.js", "ui/ui.css"],
   ];
@@ -165,16 +169,49 @@ async function bundleMain(out, coreModules, libraries, taskCode) {
 
 async function bundleLibrary(out, name, libraries, taskCode) {
   const plugins = [shareModules(name, libraries), esbuildTaskCode(taskCode)];
+  if (name === "extend") return bundleExtend(out, libraries[name], plugins);
   const code = await bundleCode(out, name, { entryPoints: [libraries[name]] }, plugins);
+  await writePublicEntries(out, `libraries/${name}`, code, code.exports, { shared: sharedModulesOf(code) });
+  if (taskCode.has(name)) await writeSlotEntry(out, code);
+  return code;
+}
+
+/**
+ * Bundles `volley/extend` and `volley/internal` together, because they have modules in common, and writes an entry for
+ * each. Slots need no entry, because the task code of both is part of the slot's own bundle.
+ */
+async function bundleExtend(out, publicEntry, plugins) {
+  const contents = [publicEntry, INTERNAL_ENTRY].map((path) => `export * from "./${path}";`).join("\n");
+  const code = await bundleCode(out, "extend", { stdin: { contents, resolveDir: ROOT } }, plugins);
+  await writePublicEntries(out, "libraries/extend", code, exportedValuesOf(publicEntry), {
+    shared: sharedModulesOf(code),
+    footer: `Object.defineProperty(module.exports, ${EXTEND_BUNDLE_KEY}, { value: code });`,
+  });
+  const internalNames = exportedValuesOf(INTERNAL_ENTRY);
+  await writeEntry(join(out, "libraries/internal.cjs"), "cjs", [
+    `const code = require("./extend.cjs")[${EXTEND_BUNDLE_KEY}];`,
+    ...exportsOfCode(internalNames),
+  ]);
+  // Tests that run against the bundles import the wrapper.
+  await writeModuleWrapper(out, "libraries/internal", internalNames);
+  return code;
+}
+
+/** Returns the names that a source file exports, other than types. `path` is relative to the root. */
+function exportedValuesOf(path) {
+  const { staticExports } = parseSync(path, readFileSync(join(ROOT, path), "utf8")).module;
+  const values = staticExports.flatMap(({ entries }) => entries).filter(({ isType }) => !isType);
+  return values.map(({ exportName }) => exportName.name);
+}
+
+/** Returns the source of an object with the modules that a library's bundle imports from other bundles. */
+function sharedModulesOf(code) {
   // The entry requires these rather than the bundle, so that a test runner's module registry (jest) is respected.
   const shared = code.imports.flatMap((id) => {
     if (CORE_MODULE.test(id)) return `"${id}": require("../index.cjs")[${CORE_MODULES_KEY}]["${id}"]`;
     return id.startsWith("volley/") ? sharedModule(id, `require("./${id.slice("volley/".length)}.cjs")`) : [];
   });
-  await writePublicEntries(out, `libraries/${name}`, code, code.exports, { shared: `{ ${shared.join(", ")} }` });
-  // The task code of `volley/extend` is part of the slot's own bundle.
-  if (taskCode.has(name) && name !== "extend") await writeSlotEntry(out, code);
-  return code;
+  return `{ ${shared.join(", ")} }`;
 }
 
 /** Returns the property that gives a bundle the module `id`. Many programs need no file format, and most streams no SQL. */
@@ -222,7 +259,7 @@ async function bundleCommand(out, libraries) {
 /** An esbuild plugin that keeps the core and the other libraries out of a library's bundle. */
 function shareModules(library, libraries) {
   const resolve = ({ path }) => {
-    if (CORE_MODULE.test(path)) return { path, external: true };
+    if (CORE_MODULE.test(path) || path === "volley/internal") return { path, external: true };
     const [, name, subpath] = /^@?volley\/([^/]+)(.*)$/.exec(path);
     if (name === library || !Object.hasOwn(libraries, name)) return undefined;
     if (subpath === "" || subpath === "/index.js") return { path: `volley/${name}`, external: true };
@@ -240,7 +277,7 @@ async function bundleProgram(out, name, source, plugins, directory = "entries") 
     `import { entryMeta } from "./scripts/loader/entry-meta.ts";`,
     `import { loadCode } from "./scripts/loader/load-code.ts";`,
     `const code = loadCode(entryMeta(__filename), "./${bundle}", "${code.hash}");`,
-    ...code.exports.map((exported) => `export const ${exported} = code.${exported};`),
+    ...exportsOfCode(code.exports),
   ]);
   return code;
 }
@@ -363,7 +400,6 @@ async function writePublicEntries(
 ) {
   if (names.length === 0) throw new Error(`the bundle "${code.name}" exports nothing`);
   const path = `${entry.includes("/") ? ".." : "."}/code/${code.name}.cjs`;
-  const exports = names.map((name) => `export const ${name} = code.${name};`);
   await writeEntry(
     join(out, `${entry}.cjs`),
     "cjs",
@@ -375,18 +411,27 @@ async function writePublicEntries(
       ...required.map((file) => `requireFile(pathToFileURL(__filename).href, "./${file}");`),
       `const shared = ${shared};`,
       `const code = isolateZod(() => loadCode({ url: pathToFileURL(__filename).href }, "${path}", "${code.hash}", shared));`,
-      ...exports,
+      ...exportsOfCode(names),
     ],
     footer + hint,
   );
+  await writeModuleWrapper(out, entry, names, hint + moduleHint);
+}
+
+async function writeModuleWrapper(out, entry, names, footer = "") {
   // The wrapper has no static import, so a user's bundler cannot inline the entry, which needs the files next to it.
   const lines = [
     `import { requireEntry } from "./scripts/loader/require-entry.ts";`,
     `const code = requireEntry(import.meta.url, "./${basename(entry)}.cjs");`,
-    ...exports,
+    ...exportsOfCode(names),
     "export default code;",
   ];
-  await writeEntry(join(out, `${entry}.js`), "esm", lines, hint + moduleHint);
+  await writeEntry(join(out, `${entry}.js`), "esm", lines, footer);
+}
+
+/** Returns the statements of an entry that export these properties of its variable `code`. */
+function exportsOfCode(names) {
+  return names.map((name) => `export const ${name} = code.${name};`);
 }
 
 /** Bundles the lines of an entry with the loader modules that they import. */

@@ -30,7 +30,7 @@ const INNER_LAYERS: Readonly<Record<string, string>> = {
     "source factories inspector modules references graph values functions encoder configuration warnings",
 };
 
-/** Libraries import `volley` and `volley/extend`. This lists the other libraries that some of them may import. */
+/** Libraries import `volley`, `volley/extend` and `volley/internal`. Some may also import these other libraries. */
 const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = {
   cluster: ["consensus"],
   formats: ["schema"],
@@ -103,7 +103,8 @@ function importProblem(path: string, specifier: string): string | undefined {
   const [, name = ""] = path.split("/");
   if (/^@volley\/\w+\/internal\//.test(specifier)) return `only tests and benchmarks may import ${specifier}`;
   if (specifier.startsWith("volley/") && LIBRARIES.includes(name)) {
-    const isAllowed = ["extend", ...(MAY_IMPORT_LIBRARY[name] ?? [])].includes(specifier.slice("volley/".length));
+    const allowed = ["extend", "internal", ...(MAY_IMPORT_LIBRARY[name] ?? [])];
+    const isAllowed = allowed.includes(specifier.slice("volley/".length));
     return isAllowed ? undefined : `${name} may not import ${specifier}`;
   }
   if (!specifier.startsWith(".")) return undefined;

@@ -21,6 +21,12 @@ export const PUBLIC_LIBRARIES = LIBRARIES.filter((name) => name !== "formats" &&
 /** The source entry point of each library, by its name. */
 export const LIBRARY_ENTRIES = Object.fromEntries(LIBRARIES.map((name) => [name, `packages/${name}/src/index.ts`]));
 
+/** The source of `volley/internal`, a second entry of the library `extend` that only the other workspaces can import. */
+export const INTERNAL_ENTRY = "packages/extend/src/internal.ts";
+
+/** The source of every `volley/<name>` that a workspace can import, by its name. */
+export const SUBPATH_ENTRIES = { ...LIBRARY_ENTRIES, internal: INTERNAL_ENTRY };
+
 /**
  * @template [T=any]
  * @param {string} path relative to the root

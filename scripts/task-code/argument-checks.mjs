@@ -28,7 +28,7 @@ function publicExports() {
   return files;
 }
 
-/** Returns the statements to append to the module at `path`. A slot provides only `volley/extend` to task code. */
+/** Returns the statements to append to the module at `path`. Task code cannot import the engine in a slot. */
 export function argumentChecksOf(path, isTaskCode) {
   fileToExports ??= publicExports();
   const names = fileToExports.get(resolve(path));
@@ -42,6 +42,6 @@ export function argumentChecksOf(path, isTaskCode) {
     if (declaration.type === "FunctionDeclaration") return `${name} = __check(${named});`;
     return declaration.type === "ClassDeclaration" ? `__check(${named});` : [];
   });
-  const from = isTaskCode ? "volley/extend" : "@volley/engine/lib/arguments/argument-count.js";
+  const from = isTaskCode ? "volley/internal" : "@volley/engine/lib/arguments/argument-count.js";
   return checks.length === 0 ? "" : `\nimport { withArgumentCheck as __check } from "${from}";\n${checks.join("\n")}\n`;
 }

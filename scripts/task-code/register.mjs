@@ -17,7 +17,7 @@ const SOURCE_FILE = /(?<!\.test|\.d)\.[jt]s$/;
 
 /**
  * Returns the directory of each library's task code, by the library's name. A library has task code if it imports
- * `volley/extend`. Of `volley/extend` itself, slots contain only `task/`.
+ * `volley/extend` or `volley/internal`. Of those two, slots contain only `task/`.
  */
 export function taskCodeDirectories(libraries = LIBRARY_ENTRIES) {
   const directories = new Map([["extend", join(ROOT, "packages/extend/src/task")]]);
@@ -30,7 +30,8 @@ export function taskCodeDirectories(libraries = LIBRARY_ENTRIES) {
 
 function importsExtend(directory) {
   return globSync("**", { cwd: directory, ignore: "**/node_modules/**" }).some(
-    (file) => SOURCE_FILE.test(file) && /from "volley\/extend"/.test(readFileSync(join(directory, file), "utf8")),
+    (file) =>
+      SOURCE_FILE.test(file) && /from "volley\/(extend|internal)"/.test(readFileSync(join(directory, file), "utf8")),
   );
 }
 

@@ -1,13 +1,13 @@
 /** Module hooks that run the libraries from their sources. `from-source.mjs` registers them. */
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { LIBRARY_ENTRIES, ROOT } from "../workspace.mjs";
+import { ROOT, SUBPATH_ENTRIES } from "../workspace.mjs";
 import { registrationOf, taskCodeDirectories } from "./register.mjs";
 
 const directories = taskCodeDirectories();
 
 export function resolve(specifier, context, nextResolve) {
-  const entry = LIBRARY_ENTRIES[/^volley\/(\w+)$/.exec(specifier)?.[1]];
+  const entry = SUBPATH_ENTRIES[/^volley\/(\w+)$/.exec(specifier)?.[1]];
   return nextResolve(entry === undefined ? specifier : pathToFileURL(join(ROOT, entry)).href, context);
 }
 

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type RDD, VolleyContext, type WarningCode } from "volley";
-import { warnOnce } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import { SqlSession } from "volley/sql";
 import { fileSource, readStream } from "volley/streaming";
 import { sharedContext } from "volley/testing";

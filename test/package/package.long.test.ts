@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { IDENTITY, withIdentity } from "../../scripts/release/identity.mjs";
 import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
 import { INSTALL_TIMEOUT_MS, installNode } from "../kit/install.ts";
+import { documentedExports } from "../libraries/extend/documented-exports.ts";
 
 /** The largest acceptable size of the unpacked package. */
 const INSTALLED_BYTES_MAX = 45 * 1024 * 1024;
@@ -199,6 +200,13 @@ describe("volley, packed and installed into an empty directory", () => {
       expect(stdout).toBe("true\n");
     });
   }
+
+  it("provides only the documented exports of volley/extend, and no internal entry", async () => {
+    const script = `const names = Object.keys(await import("volley/extend")).filter((name) => name !== "default");
+      console.log(JSON.stringify([names, await import("volley/internal").catch((error) => error.code)]));`;
+    const { stdout } = await run(process.execPath, ["--input-type=module", "-e", script], { cwd: project() });
+    expect(JSON.parse(stdout)).toEqual([documentedExports(), "ERR_PACKAGE_PATH_NOT_EXPORTED"]);
+  });
 
   it.each(["esm", "cjs"] as const)("asks to be marked as external when a user bundles it to %s", async (format) => {
     const entry = join(project(), "bundled.mjs");

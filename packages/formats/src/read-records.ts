@@ -14,20 +14,22 @@ import {
 } from "volley";
 import {
   alignCsvRanges,
-  canonicalEncoding,
   createSource,
-  declareListings,
   type FileRange,
   fileSystem,
   type InputFile,
-  type InputListing,
-  isOptimized,
   type Planner,
   packRanges,
-  singleByteDecoder,
   splitFiles,
-  withoutSecrets,
 } from "volley/extend";
+import {
+  canonicalEncoding,
+  declareListings,
+  type InputListing,
+  isOptimized,
+  singleByteDecoder,
+  withoutSecrets,
+} from "volley/internal";
 import {
   copyOfData,
   declareRowType,

@@ -1,5 +1,6 @@
 import { type ActionOptions, HashPartitioner, type RDD, type VolleyContext } from "volley";
-import { defaultHashPartitioner, onlyReadsArguments, releaseRdd, requireRdd, retainRdd } from "volley/extend";
+import { defaultHashPartitioner } from "volley/extend";
+import { onlyReadsArguments, releaseRdd, requireRdd, retainRdd } from "volley/internal";
 import { connectedComponents } from "./algorithms/components.js";
 import { labelPropagation } from "./algorithms/label-propagation.js";
 import { type PageRankOptions, pageRank, type StaticPageRankOptions } from "./algorithms/page-rank.js";

@@ -1,4 +1,4 @@
-import { estimateSize } from "volley/extend";
+import { estimateSize } from "volley/internal";
 import type { Compare } from "./groups.js";
 import type { Pair } from "./options.js";
 

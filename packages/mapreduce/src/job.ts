@@ -1,15 +1,6 @@
 import { type ActionOptions, type RDD, type SaveOptions, VolleyError } from "volley";
-import {
-  checkOptions,
-  compareKeys,
-  copyRow,
-  type RddLike,
-  requireRdd,
-  showValue,
-  userFunctionError,
-  withArgumentCheck,
-  withRdd,
-} from "volley/extend";
+import { checkOptions, compareKeys, type RddLike, userFunctionError, withRdd } from "volley/extend";
+import { copyRow, requireRdd, showValue, withArgumentCheck } from "volley/internal";
 import { type Counters, type TaskReport, totalCounters } from "./counters.js";
 import type { Compare } from "./groups.js";
 import { type JobDefinition, type JobOptions, type Pair, validateOptions } from "./options.js";

@@ -1,7 +1,8 @@
 /** The map and reduce tasks. They are functions of iterables, so they run on executors and in `dryRun` alike. */
 
 import { type CollectionAccumulator, Partitioner, VolleyError } from "volley";
-import { compareKeys, copyRow, formatRow, partitionOfKey, showValue, userFunctionError } from "volley/extend";
+import { compareKeys, partitionOfKey, userFunctionError } from "volley/extend";
+import { copyRow, formatRow, showValue } from "volley/internal";
 import { CombineBuffer } from "./combine-buffer.js";
 import { CounterSet, type TaskReport } from "./counters.js";
 import { reduceGroups } from "./groups.js";

@@ -1,5 +1,6 @@
 import type { RDD, VolleyContext } from "volley";
-import { type LinePosition, withLinePositions } from "volley/extend";
+import type { LinePosition } from "volley/extend";
+import { withLinePositions } from "volley/internal";
 
 /**
  * Reads text files as `[{ path, offset }, line]` pairs, where `offset` is the line's position in bytes. Paths,

@@ -1,7 +1,7 @@
 /** Checks on the results of the user's functions. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import type { Pair, Pairs } from "./options.js";
 
 export function requirePairs(result: Pairs<unknown, unknown>, producer: string): Pairs<unknown, unknown> {

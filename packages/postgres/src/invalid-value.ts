@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { describeValueAt } from "volley/extend";
+import { describeValueAt } from "volley/internal";
 
 /** `purpose` is that of the connection. An empty `field` means the whole row. */
 export function invalidValue(purpose: string, field: string, value: unknown, problem: string): VolleyError {

@@ -1,7 +1,8 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { createSourceAsync, loadScope, type Planner, type Splits } from "volley/extend";
+import { createSourceAsync, type Planner, type Splits } from "volley/extend";
+import { loadScope } from "volley/internal";
 import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { typeOfColumn } from "./column-types.js";

@@ -4,7 +4,7 @@
  */
 
 import { type RDD, VolleyError } from "volley";
-import { formatRow } from "volley/extend";
+import { formatRow } from "volley/internal";
 import type { ZodSchema } from "volley/schema";
 import type { Table } from "./catalog.js";
 import { type BeforeInsert, commitRows, moveRows } from "./commit.js";

@@ -2,7 +2,8 @@
 
 import { randomBytes } from "node:crypto";
 import { pipeline } from "node:stream/promises";
-import { type Batch, keysEqual, showValue } from "volley/extend";
+import { type Batch, keysEqual } from "volley/extend";
+import { showValue } from "volley/internal";
 import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { missingColumn, type Table } from "./catalog.js";
 import { Connection, loadPeer } from "./connection.js";

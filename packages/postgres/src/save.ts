@@ -1,5 +1,6 @@
 import { type RDD, VolleyError } from "volley";
-import { createSource, mapBatchesAsync, type Planner, type RddLike, warnInProcess, withRdd } from "volley/extend";
+import { createSource, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
+import { warnInProcess } from "volley/internal";
 import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { type BeforeInsert, commitRows, moveRows, rejectCascades } from "./commit.js";

@@ -1,6 +1,6 @@
 /** Rows with explicit ids do not advance their column's sequence, so a later INSERT would be given an id that is taken. */
 
-import { warnInProcess } from "volley/extend";
+import { warnInProcess } from "volley/internal";
 import type { Column } from "./catalog.js";
 import { type Connection, quoteName } from "./connection.js";
 

@@ -1,7 +1,8 @@
 /** A sink for `volley/streaming`. It matches that library's `Sink` by its shape, so neither library loads the other. */
 
 import { type RDD, VolleyError } from "volley";
-import { parseDuration, postEvent, retryOutages, type Warn } from "volley/extend";
+import { postEvent } from "volley/extend";
+import { parseDuration, retryOutages, type Warn } from "volley/internal";
 import type { Table } from "./catalog.js";
 import type { BeforeInsert } from "./commit.js";
 import type { Connection } from "./connection.js";

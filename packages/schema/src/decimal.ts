@@ -1,7 +1,7 @@
 /** Exact decimals. Rows hold them as text, and Parquet and Arrow as integers with a scale. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import type { DecimalType, ValueType } from "./type.js";
 
 /** The limit of Spark, DuckDB and Arrow's 128-bit decimals. */

@@ -3,7 +3,7 @@
  * Volley's own copy of zod is not involved.
  */
 
-import { describeValueAt } from "volley/extend";
+import { describeValueAt } from "volley/internal";
 import { decimalType, InvalidDecimal } from "./decimal.js";
 import { declaredStoredType } from "./stored-type.js";
 import {

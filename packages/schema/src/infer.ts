@@ -6,7 +6,7 @@
  */
 
 import { VolleyError } from "volley";
-import { describeRecord, describeValueAt } from "volley/extend";
+import { describeRecord, describeValueAt } from "volley/internal";
 import { temporalAdvice, temporalTypeOfValue } from "./temporal-columns.js";
 import { tupleType, UNKNOWN_TYPE, type ValueType } from "./type.js";
 import { childPath, kindOf } from "./values.js";

@@ -1,6 +1,6 @@
 /** The JSON form of values, for JSON files and JSON columns. convert.ts is its inverse. */
 
-import { withExactIntegers } from "volley/extend";
+import { withExactIntegers } from "volley/internal";
 import { formatScalar } from "./text-values.js";
 import { childPath, isRecord, kindOf } from "./values.js";
 

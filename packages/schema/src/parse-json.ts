@@ -1,4 +1,4 @@
-import { warnOnce } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import { isRecord } from "./values.js";
 
 /** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */

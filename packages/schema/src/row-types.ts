@@ -1,7 +1,8 @@
 /** Lets the column types of a source follow its rows through the operators that do not replace them. */
 
 import type { RDD } from "volley";
-import { type CallSite, declaredUpstream, nodeOf, type Planner } from "volley/extend";
+import type { CallSite, Planner } from "volley/extend";
+import { declaredUpstream, nodeOf } from "volley/internal";
 import { PRECISION_MAX } from "./decimal.js";
 import { typeOfSchema, type ZodSchema } from "./from-zod.js";
 import { isTemporal } from "./stored-type.js";

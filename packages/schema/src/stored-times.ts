@@ -1,6 +1,6 @@
 /** Converts between the integers in which columns store dates and timestamps, and Dates or ISO 8601 text. */
 
-import { parseIsoDate, warnOnce } from "volley/extend";
+import { parseIsoDate, warnOnce } from "volley/internal";
 import type { StoredType } from "./stored-type.js";
 import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ScalarType, ValueType } from "./type.js";

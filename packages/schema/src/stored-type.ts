@@ -1,7 +1,7 @@
 /** The column types that share a JavaScript type with another, such as DATE and TIMESTAMP, which are both a Date. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 
 /** A `local_timestamp` has no time zone. A `time` is an integer count of its unit since midnight. */
 export type StoredType =

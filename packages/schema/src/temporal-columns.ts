@@ -1,6 +1,6 @@
 /** How the values of `Temporal` are stored: an Instant is a timestamp and a PlainDate is a date. The others have no column. */
 
-import { type TemporalType, temporalTypeOf, warnOnce } from "volley/extend";
+import { type TemporalType, temporalTypeOf, warnOnce } from "volley/internal";
 
 const DROPPED_DIGITS =
   "some Temporal.Instant values have digits below a millisecond, which their timestamp column does not keep, so they were rounded down. " +

@@ -1,6 +1,6 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
-import { parseIsoDate } from "volley/extend";
+import { parseIsoDate } from "volley/internal";
 import { normalizeDecimal, PRECISION_MAX, unscaledDecimal } from "./decimal.js";
 import { warnOfDroppedDigits } from "./stored-times.js";
 import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";

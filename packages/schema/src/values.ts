@@ -1,6 +1,6 @@
 /** Classifies the values in rows. Every writer uses these rules, so that all of them accept the same values. */
 
-import { isDate, isPlainObject } from "volley/extend";
+import { isDate, isPlainObject } from "volley/internal";
 import { isTemporalTime } from "./temporal-columns.js";
 
 export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "bytes" | "list" | "struct" | "map";

@@ -1,15 +1,6 @@
 import { type AsyncOptions, type RDD, VolleyContext } from "volley";
-import {
-  CallSite,
-  checkAsyncOptions,
-  checkOptions,
-  mapValuesAsync,
-  parseDuration,
-  type RddLike,
-  requireAnyFunction,
-  showValue,
-  userFunctionError,
-} from "volley/extend";
+import { CallSite, checkOptions, type RddLike, userFunctionError } from "volley/extend";
+import { checkAsyncOptions, mapValuesAsync, parseDuration, requireAnyFunction, showValue } from "volley/internal";
 import { invalidArgument, requireOneOf, requireText } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.js";

@@ -1,4 +1,5 @@
-import { type CallSite, checkOptions, requireAnyFunction, showValue } from "volley/extend";
+import { type CallSite, checkOptions } from "volley/extend";
+import { requireAnyFunction, showValue } from "volley/internal";
 import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";

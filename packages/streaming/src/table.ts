@@ -1,7 +1,8 @@
 /** Tables, which have one value per key and change while a query runs. */
 
 import { HashPartitioner, type RDD, type VolleyContext } from "volley";
-import { CallSite, checkOptions, type RddLike, requireAnyFunction } from "volley/extend";
+import { CallSite, checkOptions, type RddLike } from "volley/extend";
+import { requireAnyFunction } from "volley/internal";
 import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { RowFunction } from "./operators/event-time.js";

@@ -6,7 +6,7 @@ import { globSync } from "tinyglobby";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { clusterStatus } from "volley/cluster";
-import { withChecksum } from "volley/extend";
+import { withChecksum } from "volley/internal";
 import { loadModel } from "volley/ml";
 import { VERSION } from "../../../scripts/workspace.mjs";
 import { signIn, startHistory } from "../../kit/history-server.ts";

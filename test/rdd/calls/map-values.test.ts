@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { VolleyContext } from "volley";
-import { mapValuesAsync } from "volley/extend";
+import { mapValuesAsync } from "volley/internal";
 import { countingServer, temporaryDirectory } from "./counting-server.ts";
 
 it("rows with an event time keep their own time when they share a result", { timeout: 60_000 }, async () => {

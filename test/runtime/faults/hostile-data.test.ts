@@ -8,7 +8,7 @@ import { inspect } from "node:util";
 import { runInThisContext } from "node:vm";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
-import { warnOnce, withChecksum } from "volley/extend";
+import { warnOnce, withChecksum } from "volley/internal";
 import { SqlSession } from "volley/sql";
 import { fileSource, foreachBatch, memorySink, readStream } from "volley/streaming";
 import { writeDeltaLog } from "../../data/delta/kit.ts";

@@ -1,4 +1,4 @@
-/** The part of `volley/extend` that is available both on the driver and in tasks. */
+/** The exports of `volley/extend` and `volley/internal` that are available both on the driver and in tasks. */
 
 export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
 export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
@@ -28,7 +28,6 @@ export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";
 export { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksums/checksum.js";
-/** @internal */
 export { outsideClient } from "@volley/storage/http/outside-client.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requirePeer } from "@volley/storage/peers/require-peer.js";

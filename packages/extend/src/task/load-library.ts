@@ -1,6 +1,6 @@
 /**
- * Loads the bundles of libraries in a slot. A library's imports of `volley` and `volley/extend` resolve to the slot's
- * own modules, so both use the same classes, and the driver's code is never loaded.
+ * Loads the bundles of libraries in a slot. A library's imports of `volley`, `volley/extend` and `volley/internal`
+ * resolve to the slot's own modules, so both use the same classes, and the driver's code is never loaded.
  */
 
 import { createRequire } from "node:module";
@@ -17,7 +17,7 @@ import { HashPartitioner, Partitioner, RangePartitioner } from "@volley/engine/l
 import { StatCounter } from "@volley/engine/lineage/stat-counter.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { TaskContext } from "@volley/engine/runtime/task/task-context.js";
-import * as extend from "./api.js";
+import * as taskApi from "./api.js";
 import "./csv-boundaries.js";
 import "./output.js";
 import "./shuffle.js";
@@ -45,7 +45,8 @@ const CORE = {
 
 const modules = new Map<string, object>([
   ["volley", withDriverOnlyStubs(CORE)],
-  ["volley/extend", withDriverOnlyStubs(extend)],
+  ["volley/extend", withDriverOnlyStubs(taskApi)],
+  ["volley/internal", withDriverOnlyStubs(taskApi)],
   ["@volley/engine/closure/known-values.js", { registerLibraryValues }],
 ]);
 

@@ -1,6 +1,6 @@
 import type { RecordBatch, Schema } from "apache-arrow";
 import type { FileRange } from "volley/extend";
-import { currentScan } from "volley/extend";
+import { currentScan } from "volley/internal";
 import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";

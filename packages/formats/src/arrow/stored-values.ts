@@ -2,7 +2,8 @@
 
 import type { DataType, Dictionary, Field, Struct } from "apache-arrow";
 import { VolleyError } from "volley";
-import { describeValueAt, KeyMap } from "volley/extend";
+import { KeyMap } from "volley/extend";
+import { describeValueAt } from "volley/internal";
 import { childPath, entriesOf, fieldOf, isRecord, kindOf } from "volley/schema";
 import type { Arrow } from "./load-arrow.js";
 import { scalarRule } from "./scalar-values.js";

@@ -6,7 +6,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Data, DataType, Field, Table, Vector } from "apache-arrow";
 import { VolleyError } from "volley";
-import { copyRow } from "volley/extend";
+import { copyRow } from "volley/internal";
 import { childPath, decimalText, timeReader, typeOfPart, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { isJsonColumn, parseDeclaredJson } from "../base/json-columns.js";
 import { loadArrow } from "./load-arrow.js";

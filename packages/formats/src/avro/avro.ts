@@ -8,7 +8,8 @@
 import { isUtf8 } from "node:buffer";
 import type * as Avsc from "avsc";
 import { VolleyError } from "volley";
-import { describeValueAt, requirePeer } from "volley/extend";
+import { requirePeer } from "volley/extend";
+import { describeValueAt } from "volley/internal";
 import {
   bytesOf,
   childPath,

@@ -1,7 +1,7 @@
 /** Columns whose values are free-form JSON. Files hold them as text, and rows as parsed values. */
 
 import { VolleyError } from "volley";
-import { warnOnce } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import { isRecord, parseJson, type StructType, toJsonText, typeOfPart, type ValueType } from "volley/schema";
 import { isChanged } from "./long-numbers.js";
 

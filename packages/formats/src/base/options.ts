@@ -17,7 +17,8 @@ import {
   type SaveRecordsOptions,
   VolleyError,
 } from "volley";
-import { canonicalEncoding, checkOptions, type OptionRule } from "volley/extend";
+import { checkOptions, type OptionRule } from "volley/extend";
+import { canonicalEncoding } from "volley/internal";
 import { isRecord, isZodSchema, ticksOfTime } from "volley/schema";
 
 type Rules<Options> = Record<keyof Options, OptionRule>;

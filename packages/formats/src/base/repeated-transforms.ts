@@ -1,6 +1,6 @@
 /** Readers and writers both run a schema's transforms, so rows that pass through both are transformed twice. */
 
-import { warnInProcess } from "volley/extend";
+import { warnInProcess } from "volley/internal";
 import { isZodSchema, type ZodSchema } from "volley/schema";
 
 type Role = "reader" | "writer";

@@ -1,4 +1,4 @@
-import { showValue, warnOnce } from "volley/extend";
+import { showValue, warnOnce } from "volley/internal";
 
 /**
  * Returns the names of the columns of a CSV file, for every reader. A file without a header passes empty fields.

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 
 type Name = "sep" | "quote" | "escape" | "nullValue";
 

@@ -1,13 +1,6 @@
 import { VolleyError } from "volley";
-import {
-  describeValueAt,
-  type FileRange,
-  type InputFile,
-  nullValueHint,
-  separatorHint,
-  showValue,
-  warnOnce,
-} from "volley/extend";
+import type { FileRange, InputFile } from "volley/extend";
+import { describeValueAt, nullValueHint, separatorHint, showValue, warnOnce } from "volley/internal";
 import { isNumeric, textParser, type ValueType } from "volley/schema";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
 import { isDirectoryColumn } from "../read/directory-columns.js";

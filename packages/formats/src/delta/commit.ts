@@ -1,15 +1,8 @@
 /** The last step of a change to a Delta table: tasks write the data files of a plan, and the driver commits them. */
 
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
-import {
-  type Batch,
-  type InputListing,
-  listingsOfRdd,
-  type Planner,
-  postEvent,
-  saveFiles,
-  type TaskOutput,
-} from "volley/extend";
+import { type Batch, type Planner, postEvent, saveFiles, type TaskOutput } from "volley/extend";
+import { type InputListing, listingsOfRdd } from "volley/internal";
 import type { DataFile, TableField } from "../table/table-snapshot.js";
 import { checkpointIfDue } from "./checkpoint.js";
 import {

@@ -5,7 +5,7 @@
 
 import { realpath } from "node:fs/promises";
 import { VolleyError } from "volley";
-import type { DeltaRead, InputListing } from "volley/extend";
+import type { DeltaRead, InputListing } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { decoding } from "../read/random-access.js";
 import type { TableField } from "../table/table-snapshot.js";

@@ -9,7 +9,8 @@
 import { lstatSync } from "node:fs";
 import { readdir, rmdir } from "node:fs/promises";
 import { VolleyError } from "volley";
-import { fileSystem, isRemote, type TableFile } from "volley/extend";
+import { fileSystem } from "volley/extend";
+import { isRemote, type TableFile } from "volley/internal";
 import { redefineDelta } from "./commit.js";
 import { COMMIT } from "./log-segment.js";
 import { existingState, openDelta } from "./open-delta.js";

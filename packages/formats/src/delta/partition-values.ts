@@ -4,7 +4,8 @@
  */
 
 import { type ErrorCode, type PartitionSelection, VolleyError } from "volley";
-import { partitionDirectory, showValue } from "volley/extend";
+import { partitionDirectory } from "volley/extend";
+import { showValue } from "volley/internal";
 import { decimalText, formatScalar, tickOf, timeReader } from "volley/schema";
 import { damagedFile } from "../read/random-access.js";
 import type { TableField, TableType } from "../table/table-snapshot.js";

@@ -1,7 +1,8 @@
 /** Turns the state of a table into the files that a scan reads. */
 
 import type { DeltaLogOptions, RDD, VolleyContext } from "volley";
-import { type DeltaRead, fileSystem, warnInProcess } from "volley/extend";
+import { fileSystem } from "volley/extend";
+import { type DeltaRead, warnInProcess } from "volley/internal";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
 import {

@@ -1,16 +1,8 @@
 /** Replays a table's log on the driver, from actions that tasks have read. See "Action Reconciliation" in PROTOCOL.md. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import {
-  collectStep,
-  createSource,
-  fileSystem,
-  type InputFile,
-  isRemote,
-  joinPath,
-  packRanges,
-  pathOfFileUrl,
-} from "volley/extend";
+import { createSource, fileSystem, type InputFile, packRanges } from "volley/extend";
+import { collectStep, isRemote, joinPath, pathOfFileUrl } from "volley/internal";
 import { parseJson } from "volley/schema";
 import { damagedFile, decoding, unsupportedFile } from "../read/random-access.js";
 import type { TableField } from "../table/table-snapshot.js";

@@ -8,7 +8,8 @@
  */
 
 import { VolleyError } from "volley";
-import { fileSystem, type TableFile } from "volley/extend";
+import { fileSystem } from "volley/extend";
+import type { TableFile } from "volley/internal";
 import { decoding, unsupportedFile } from "../read/random-access.js";
 import { type Action, type FileAction, readActions } from "./log-actions.js";
 import { COMMIT } from "./log-segment.js";

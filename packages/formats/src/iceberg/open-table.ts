@@ -9,16 +9,8 @@
 import { isAbsolute, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { type IcebergCatalog, type IcebergOptions, type VolleyContext, VolleyError } from "volley";
-import {
-  type FileSystem,
-  fileSystem,
-  type InputFile,
-  isCloudUrl,
-  joinPath,
-  pathOfFileUrl,
-  type VendedAccess,
-  withoutSecrets,
-} from "volley/extend";
+import { type FileSystem, fileSystem, type InputFile } from "volley/extend";
+import { isCloudUrl, joinPath, pathOfFileUrl, type VendedAccess, withoutSecrets } from "volley/internal";
 import { parseJson } from "volley/schema";
 import { decoding, unsupportedFile } from "../read/random-access.js";
 import { type LoadedTable, RestCatalog } from "./rest-catalog.js";

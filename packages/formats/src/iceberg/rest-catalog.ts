@@ -1,7 +1,8 @@
 /** Loads tables from a catalog. See rest-catalog-open-api.yaml in apache/iceberg. */
 
 import { type IcebergCatalog, type VolleyContext, VolleyError } from "volley";
-import { fileSystem, requestText } from "volley/extend";
+import { fileSystem } from "volley/extend";
+import { requestText } from "volley/internal";
 import { isRecord, parseJson } from "volley/schema";
 import { damagedFile, unsupportedFile } from "../read/random-access.js";
 

@@ -1,7 +1,8 @@
 /** Turns a snapshot of an Iceberg table into the files that a scan reads. Tasks decode the manifests. */
 
 import type { IcebergOptions, RDD, VolleyContext } from "volley";
-import { createSource, fileSystem, packRanges, warnInProcess } from "volley/extend";
+import { createSource, fileSystem, packRanges } from "volley/extend";
+import { warnInProcess } from "volley/internal";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
 import type { DataFile, TableField, TableSnapshot } from "../table/table-snapshot.js";

@@ -1,6 +1,6 @@
 /** Decides what becomes of the JSON numbers that a double does not keep. */
 
-import { warnOnce } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import { childPath, isNumeric, parseJson, typeOfPart, type ValueType } from "volley/schema";
 import { DOUBLE_DIGITS, isChanged, quoteLongNumbers, significantDigits } from "../base/long-numbers.js";
 

@@ -3,7 +3,8 @@
  * would be a column of nulls. The search ends as soon as every field has been found, which is usually in the first line.
  */
 
-import { type InputFile, nearestName, showValue, warnIfTasksAgree } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { nearestName, showValue, warnIfTasksAgree } from "volley/internal";
 import { childPath, isRecord } from "volley/schema";
 import { warnOfReplacedColumns } from "../read/directory-columns.js";
 

@@ -1,6 +1,7 @@
 /** Reads JSON Lines: one value per line. Blank lines are skipped. */
 
-import { describeValueAt, type InputFile, readFile, showValue, warnOnce } from "volley/extend";
+import { type InputFile, readFile } from "volley/extend";
+import { describeValueAt, showValue, warnOnce } from "volley/internal";
 import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { isChanged, isRounded, mayHaveLongNumber } from "../base/long-numbers.js";
 import { invalidRecord, Rejection } from "../read/bad-records.js";

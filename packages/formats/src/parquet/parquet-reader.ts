@@ -1,5 +1,6 @@
 import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
-import { currentScan, type FileRange, partsOfField } from "volley/extend";
+import type { FileRange } from "volley/extend";
+import { currentScan, partsOfField } from "volley/internal";
 import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext, RowRange } from "../read/format-reader.js";

@@ -1,7 +1,8 @@
 /** Removes the leaves that a job does not read from the schema of a nested Parquet column. */
 
 import type { SchemaTree } from "hyparquet";
-import { partsOfField, partsOfItem, type UsedParts } from "volley/extend";
+import type { UsedParts } from "volley/extend";
+import { partsOfField, partsOfItem } from "volley/internal";
 import { annotationOf, isRepeated, isThreeLevelList } from "./parquet-types.js";
 
 /** Maps, variants and the older forms of lists stay whole, because the number of their children has a meaning. */

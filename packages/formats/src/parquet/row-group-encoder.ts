@@ -8,7 +8,7 @@ import type { Data, DataType, RecordBatch } from "apache-arrow";
 import { type ColumnMetaData, type ParquetParsers, parquetMetadata } from "hyparquet";
 import type * as ParquetWasm from "parquet-wasm/node";
 import { TaskContext, VolleyError } from "volley";
-import { replaceThread } from "volley/extend";
+import { replaceThread } from "volley/internal";
 import type { Field } from "volley/schema";
 import { arrowSchema } from "../arrow/arrow-types.js";
 import { type Arrow, loadArrow } from "../arrow/load-arrow.js";

@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import { type BadRecordsOption, VolleyError } from "volley";
-import { type FileRange, warnIfTasksAgree, warnOnce, withoutSecrets } from "volley/extend";
+import type { FileRange } from "volley/extend";
+import { warnIfTasksAgree, warnOnce, withoutSecrets } from "volley/internal";
 
 /** A partition adds at most this many records to the accumulator, each with at most this many characters. */
 const COLLECTED_MAX = 1000;

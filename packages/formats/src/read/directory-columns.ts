@@ -1,6 +1,7 @@
 /** The rule for a column that both a `key=value` directory and a file in it have: as in Spark, the directory wins. */
 
-import { type InputFile, showValue, warnOnce } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { showValue, warnOnce } from "volley/internal";
 
 export function isDirectoryColumn({ partitionValues = [] }: InputFile, name: string): boolean {
   return partitionValues.some(([key]) => key === name);

@@ -6,7 +6,8 @@
  * Any other value is converted and checked as it is without the optimization, so the bad records are the same.
  */
 
-import { describeValueAt, type InputFile } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { describeValueAt } from "volley/internal";
 import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema } from "volley/schema";
 import { compileCached, keyCode } from "../base/generated-code.js";
 import { Rejection } from "./bad-records.js";

@@ -1,7 +1,8 @@
 /** Decides which columns of a file become fields, and rejects files that lack columns or differ from the first file. */
 
 import { VolleyError } from "volley";
-import { type InputFile, nearestName, warnOnce } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { nearestName, warnOnce } from "volley/internal";
 import { converterTo, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { warnOfReplacedColumns } from "./directory-columns.js";
 import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";

@@ -4,7 +4,8 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import { currentScan, type FileRange, readFile, requireText, showValue, singleByteDecoder } from "volley/extend";
+import { type FileRange, readFile } from "volley/extend";
+import { currentScan, requireText, showValue, singleByteDecoder } from "volley/internal";
 import { invalidRecord, type RecordPosition, Rejection } from "./bad-records.js";
 
 export const LF = 10;

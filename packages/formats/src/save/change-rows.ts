@@ -1,6 +1,7 @@
 /** Turns the rows of a streaming batch, or the changes of a streaming table, into the rows of an upsert. Runs in tasks. */
 
-import { keysEqual, showValue } from "volley/extend";
+import { keysEqual } from "volley/extend";
+import { showValue } from "volley/internal";
 import { describeIssue, fieldOf, fieldSchema, isRecord, withJsonResults, type ZodSchema } from "volley/schema";
 import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { validated } from "./save-task.js";

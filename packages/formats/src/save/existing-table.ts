@@ -3,7 +3,8 @@
 import type { FileFormat, SaveMode, VolleyContext } from "volley";
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import { fileSystem, partitionValuesOf, tableRoot } from "volley/extend";
+import { fileSystem } from "volley/extend";
+import { partitionValuesOf, tableRoot } from "volley/internal";
 import { checkPartitionValue, inferPartitionKey, type PartitionKey } from "../write/partition-keys.js";
 
 /** What a save keeps of its target and, if the target is a `key=value` directory, of the table around it. */

@@ -4,15 +4,8 @@
  */
 
 import { type FileFormat, type RDD, VolleyError } from "volley";
-import {
-  type Batch,
-  createSource,
-  discardAccumulatorUpdates,
-  type keepableRows,
-  mapBatchesAsync,
-  type Planner,
-  warnOnce,
-} from "volley/extend";
+import { type Batch, createSource, mapBatchesAsync, type Planner } from "volley/extend";
+import { discardAccumulatorUpdates, type keepableRows, warnOnce } from "volley/internal";
 import {
   childPath,
   combineTypes,

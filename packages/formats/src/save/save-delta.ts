@@ -1,15 +1,8 @@
 /** Saves an RDD, or a batch of a streaming query, to a Delta table. */
 
 import type { DeltaCommit, RDD, SaveDeltaOptions } from "volley";
-import {
-  type Batch,
-  CallSite,
-  keepableRows,
-  mergeSmallPartitions,
-  type Planner,
-  type TaskOutput,
-  withCallSite,
-} from "volley/extend";
+import { type Batch, CallSite, type Planner, type TaskOutput, withCallSite } from "volley/extend";
+import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import { plannerOfAction, requireStorable, typeOfSchema, type ZodSchema } from "volley/schema";
 import { checkFormatOptions } from "../base/options.js";
 import { warnOfRepeatedTransforms } from "../base/repeated-transforms.js";

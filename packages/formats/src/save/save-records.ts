@@ -1,15 +1,8 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
-import {
-  type Batch,
-  CallSite,
-  keepableRows,
-  mergeSmallPartitions,
-  type Planner,
-  saveFiles,
-  type TaskOutput,
-} from "volley/extend";
+import { type Batch, CallSite, type Planner, saveFiles, type TaskOutput } from "volley/extend";
+import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import {
   type Destination,
   type Field,

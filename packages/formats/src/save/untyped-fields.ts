@@ -1,6 +1,6 @@
 /** Fields that have only been null or empty so far. With `mergeSchema`, they get their columns with their first values. */
 
-import { warnOnce } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import {
   childPath,
   containsKind,

@@ -1,7 +1,8 @@
 /** Checks the rows of an upsert as a save does, and passes them to `volley/sql` as Parquet files. */
 
 import type { RDD } from "volley";
-import { type Batch, mapBatchesAsync, warnOnce } from "volley/extend";
+import { type Batch, mapBatchesAsync } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import { type Field, fieldOf, plannerOfAction, withJsonResults } from "volley/schema";
 import { explainingUnknownFields, rowField, withJsonColumns } from "../delta/data-files.js";
 import type { DeltaTarget } from "../delta/open-delta.js";

@@ -1,7 +1,8 @@
 /** The part of `readRecords` that runs in tasks. */
 
 import { type BadRecord, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
-import { compiledSchema, currentScan, type FileRange, type InputFile, type UsedParts } from "volley/extend";
+import type { FileRange, InputFile, UsedParts } from "volley/extend";
+import { compiledSchema, currentScan } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { arrowReader } from "../arrow/arrow-reader.js";
 import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";

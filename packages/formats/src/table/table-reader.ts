@@ -1,7 +1,7 @@
 /** Reads the data files of a Delta or Iceberg table in tasks. */
 
 import type { FileRange, UsedParts } from "volley/extend";
-import { currentScan } from "volley/extend";
+import { currentScan } from "volley/internal";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";

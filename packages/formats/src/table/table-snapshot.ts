@@ -1,6 +1,7 @@
 /** One version of a Delta Lake or Iceberg table, as plain data. The scans of RDDs and of `volley/sql` read it. */
 
-import type { InputFile, InputListing } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import type { InputListing } from "volley/internal";
 import type { RowRange } from "../read/format-reader.js";
 
 /**

@@ -3,7 +3,8 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TaskContext, VolleyError } from "volley";
-import { deserialize, estimateSize, serialize } from "volley/extend";
+import { deserialize, serialize } from "volley/extend";
+import { estimateSize } from "volley/internal";
 
 /** Later batches are spilled. */
 const HELD_BYTES_MAX = 8 << 20;

@@ -1,7 +1,7 @@
 /** The types of a table's partition keys. A directory name has no type, so they follow from the existing values. */
 
 import { VolleyError } from "volley";
-import { parseIsoDate, warnOnce } from "volley/extend";
+import { parseIsoDate, warnOnce } from "volley/internal";
 import { CODE_TEXT, INTEGER_TEXT, NUMBER_TEXT } from "volley/schema";
 
 /** A key of the `key=value` directories of a table. */

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { describeValueAt } from "volley/extend";
+import { describeValueAt } from "volley/internal";
 import { childPath, isRecord } from "volley/schema";
 
 export const LONE_SURROGATE = "UTF-8 cannot represent its lone surrogate. Replace it with toWellFormed()";

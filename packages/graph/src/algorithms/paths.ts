@@ -1,7 +1,7 @@
 /** Shortest paths by Bellman-Ford: an edge sends a message whenever it shortens a known path. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { type GraphData, mapEdgePartitions, mapVertices, withoutEdgeAttrs } from "../operators/graph-data.js";
 import { requireId } from "../partitions/checks.js";
 import { edgesOf, mapEdgeAttrs } from "../partitions/edge-partition.js";

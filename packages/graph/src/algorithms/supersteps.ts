@@ -1,15 +1,7 @@
 import { createHash } from "node:crypto";
 import { type ActionOptions, type HashPartitioner, type RDD, VolleyError } from "volley";
-import {
-  type BlockShuffle,
-  fileSystem,
-  onBlockLost,
-  Run,
-  refillCheckpoint,
-  serialize,
-  showValue,
-  shuffleBlocks,
-} from "volley/extend";
+import { type BlockShuffle, fileSystem, Run, serialize, shuffleBlocks } from "volley/extend";
+import { onBlockLost, refillCheckpoint, showValue } from "volley/internal";
 import type { GraphData } from "../operators/graph-data.js";
 import { flatMapPartition } from "../operators/partition-rdds.js";
 import { isVertexId, requireArgument } from "../partitions/checks.js";

@@ -1,7 +1,7 @@
 /** The two shuffles of a superstep: attributes are sent from vertices to edges, and messages are sent back. */
 
 import type { RDD } from "volley";
-import { onlyReadsArguments } from "volley/extend";
+import { onlyReadsArguments } from "volley/internal";
 import type { EdgePartition } from "../partitions/edge-partition.js";
 import {
   type EdgeScan,

@@ -2,7 +2,8 @@
 
 import { types } from "node:util";
 import { VolleyError } from "volley";
-import { checkOptions, showValue } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import { showValue } from "volley/internal";
 import type { VertexId } from "./types.js";
 
 export function requireArgument(isValid: boolean, name: string, expected: string, value: unknown): void {

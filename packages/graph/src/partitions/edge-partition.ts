@@ -1,4 +1,5 @@
-import { copyRow, partitionOfKey } from "volley/extend";
+import { partitionOfKey } from "volley/extend";
+import { copyRow } from "volley/internal";
 import {
   type Column,
   countingSort,

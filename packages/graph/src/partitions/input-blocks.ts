@@ -1,7 +1,8 @@
 /** Validates input rows and packs them into blocks, addressed to the partitions that will store them. */
 
 import { VolleyError } from "volley";
-import { partitionOfKey, showValue } from "volley/extend";
+import { partitionOfKey } from "volley/extend";
+import { showValue } from "volley/internal";
 import { type Column, type Ids, toColumn, toIds } from "./arrays.js";
 import { requireId } from "./checks.js";
 import type { Edge, VertexId } from "./types.js";

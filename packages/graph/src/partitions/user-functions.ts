@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "volley";
-import { copyRow } from "volley/extend";
+import { copyRow } from "volley/internal";
 import type { EdgeContext, Messaging } from "./types.js";
 
 /** Copies each result, because `f` may return one object for several vertices or edges. */

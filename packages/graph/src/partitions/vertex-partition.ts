@@ -1,4 +1,4 @@
-import { copyRow } from "volley/extend";
+import { copyRow } from "volley/internal";
 import { type Column, type Ids, indexIds, sortedIds, toColumn, valuesOf } from "./arrays.js";
 import type { MirrorList } from "./edge-partition.js";
 import { type InputBlock, requireOneIdType } from "./input-blocks.js";

@@ -1,7 +1,7 @@
 /** Reads columns from rows. Every reader throws INVALID_DATA, with the column and the row, if the value is wrong. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { isSparse, type SparseVector, scaleToUnitLength, sizeOf, type Vector } from "./vector.js";
 
 export type Row = Record<string, unknown>;

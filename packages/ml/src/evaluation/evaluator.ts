@@ -1,6 +1,6 @@
 import type { ActionOptions, RDD } from "volley";
 import type { RddLike } from "volley/extend";
-import { withArgumentCheck } from "volley/extend";
+import { withArgumentCheck } from "volley/internal";
 import { type FitRun, startRun } from "../tasks/run.js";
 
 /** Computes a measure of quality from rows that have the columns `Input`. */

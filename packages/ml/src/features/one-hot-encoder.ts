@@ -1,4 +1,4 @@
-import { INT32_MAX } from "volley/extend";
+import { INT32_MAX } from "volley/internal";
 import { z } from "zod";
 import { asRow, columnError, isMissing, type Numeric, readIndex, toNumber } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";

@@ -1,4 +1,4 @@
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { z } from "zod";
 import {
   asRow,

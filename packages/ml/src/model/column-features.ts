@@ -4,7 +4,7 @@
  */
 
 import type { RDD } from "volley";
-import { declaredUpstream, nodeOf } from "volley/extend";
+import { declaredUpstream, nodeOf } from "volley/internal";
 import { type Categories, type Features, singleFeature, unknownColumn, withSize } from "./features.js";
 import { kindOf, type ModelData } from "./kinds.js";
 

@@ -8,7 +8,8 @@ import { lstat, mkdir, mkdtemp, readdir, rename, rm, stat, writeFile } from "nod
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type RDD, type SaveOptions, type VolleyContext, VolleyError } from "volley";
-import { checkOptions, type OptionRules, showValue } from "volley/extend";
+import { checkOptions, type OptionRules } from "volley/extend";
+import { showValue } from "volley/internal";
 import { withArgs } from "../tasks/kernel.js";
 import { decodeModel, decodeValue, encodeModel, encodeValue } from "./format.js";
 import type { ModelData } from "./kinds.js";

@@ -6,7 +6,7 @@
  */
 
 import { RDD, VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { damagedModel, type ModelData, parseModelData } from "./kinds.js";
 import type { ModelJSON } from "./types.js";
 

@@ -1,7 +1,7 @@
 /** The table of the kinds of model. A model is plain data, and its kind defines what the data means. */
 
 import { type RDD, VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { z } from "zod";
 import type { Row } from "../data/columns.js";
 import type { ColumnSize, Features } from "./features.js";

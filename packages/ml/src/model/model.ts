@@ -1,7 +1,8 @@
 /** The objects that users hold: models, and stages that fit them. Their public types are in `types.ts`. */
 
 import { type RDD, type SaveOptions, type VolleyContext, VolleyError } from "volley";
-import { type RddLike, requireRdd, showValue, withArgumentCheck } from "volley/extend";
+import type { RddLike } from "volley/extend";
+import { requireRdd, showValue, withArgumentCheck } from "volley/internal";
 import { type FitOptions, type FitRun, startRun } from "../tasks/run.js";
 import { readModel, writeModel } from "./directory.js";
 import { decodeModel, encodeModel } from "./format.js";

@@ -1,7 +1,7 @@
 /** Schemas that the parameters of stages and the data of models share, and the validation of parameters. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { z } from "zod";
 import type { ModelData } from "./kinds.js";
 

@@ -1,7 +1,8 @@
 /** The model of a stage that a user has defined: saved state, and a function that is attached by name. */
 
 import { VolleyError } from "volley";
-import { checkOptions, showValue, userFunctionError } from "volley/extend";
+import { checkOptions, userFunctionError } from "volley/extend";
+import { showValue } from "volley/internal";
 import { z } from "zod";
 import { readPresent } from "../data/columns.js";
 import { unknownColumn } from "./features.js";

@@ -1,7 +1,8 @@
 /** Parallel FP-growth (Li et al., 2008). Items are ranked by frequency and divided into groups, one per task. */
 
 import type { RDD } from "volley";
-import { compareKeys, showValue, shuffleBlocks } from "volley/extend";
+import { compareKeys, shuffleBlocks } from "volley/extend";
+import { showValue } from "volley/internal";
 import { asRow, columnError, compareIds, wrongValue } from "../data/columns.js";
 import { addNumbers, applyKernel, withArgs } from "../tasks/kernel.js";
 import { type FitRun, noRows } from "../tasks/run.js";

@@ -1,5 +1,6 @@
 import { RDD } from "volley";
-import { type RddLike, requireRdd } from "volley/extend";
+import type { RddLike } from "volley/extend";
+import { requireRdd } from "volley/internal";
 import { z } from "zod";
 import { asRow, type Id, idKey, type Numeric, type Row, readId } from "../data/columns.js";
 import { dot } from "../data/vector.js";

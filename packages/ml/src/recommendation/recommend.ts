@@ -1,7 +1,8 @@
 /** The best matches of every user or item, found by comparing blocks of factors in pairs. */
 
 import { RDD, TaskContext, VolleyError } from "volley";
-import { checkOptions, showValue, warnOnce } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import { showValue, warnOnce } from "volley/internal";
 import { compareIds, type Id, idKey, readId } from "../data/columns.js";
 import { applyKernel, type Consumer, inChunks, withArgs } from "../tasks/kernel.js";
 import type { Factor } from "./factorize.js";

@@ -1,6 +1,6 @@
 /** Families of locality-sensitive hash functions, under which nearby vectors tend to have equal values. */
 
-import { INT32_MAX } from "volley/extend";
+import { INT32_MAX } from "volley/internal";
 import { columnError, readVector } from "../data/columns.js";
 import { forEachNonZero, isSparse, type SparseVector, sizeOf, type Vector } from "../data/vector.js";
 import { createRandom, drawGaussian } from "../math/random.js";

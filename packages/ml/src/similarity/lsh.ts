@@ -1,5 +1,6 @@
 import type { ActionOptions, RDD } from "volley";
-import { type RddLike, requireRdd } from "volley/extend";
+import type { RddLike } from "volley/extend";
+import { requireRdd } from "volley/internal";
 import { z } from "zod";
 import { asRow, type Row } from "../data/columns.js";
 import type { SparseVector, VectorLike } from "../data/vector.js";

@@ -1,7 +1,8 @@
 /** An exact join of vectors. Both sides are cut into tiles, and each task compares some of the queries with all items. */
 
 import { RDD, TaskContext, VolleyError } from "volley";
-import { type Batch, mapBatchesAsync, replicate, withOwnRows } from "volley/extend";
+import { type Batch, mapBatchesAsync, replicate } from "volley/extend";
+import { withOwnRows } from "volley/internal";
 import { z } from "zod";
 import type { VectorLike } from "../data/vector.js";
 import { forEachCandidate, meanOf, packTile, type Tile } from "../math/tile-product.js";

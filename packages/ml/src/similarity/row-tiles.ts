@@ -3,7 +3,8 @@
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TaskContext, VolleyError } from "volley";
-import { type Batch, deserialize, estimateSize, serialize, showValue } from "volley/extend";
+import { type Batch, deserialize, serialize } from "volley/extend";
+import { estimateSize, showValue } from "volley/internal";
 import { columnError, directionOf, readVector } from "../data/columns.js";
 import { forEachNonZero, isSparse, sizeOf, toArray, type Vector } from "../data/vector.js";
 import { rowsPerTile, squaredDistanceAt } from "../math/tile-product.js";

@@ -7,7 +7,7 @@
  */
 
 import type { RDD } from "volley";
-import { withOwnRows } from "volley/extend";
+import { withOwnRows } from "volley/internal";
 import { wrongSize } from "../data/columns.js";
 import type { SparseVector } from "../data/vector.js";
 import { createRandom } from "../math/random.js";

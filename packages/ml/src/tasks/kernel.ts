@@ -4,7 +4,8 @@
  */
 
 import { type RDD, TaskContext } from "volley";
-import { type Batch, deserialize, estimateSize, mapBatchesAsync, serialize, shuffleBlocks } from "volley/extend";
+import { type Batch, deserialize, mapBatchesAsync, serialize, shuffleBlocks } from "volley/extend";
+import { estimateSize } from "volley/internal";
 import type { FitRun } from "./run.js";
 
 /** Consumes the items of one partition. Their typed arrays may be views of the cache, and must not be modified. */

@@ -1,5 +1,6 @@
 import { type RDD, VolleyError } from "volley";
-import { postEvent, type RddLike, Run, type WarningCode, withRdd } from "volley/extend";
+import { postEvent, type RddLike, Run, withRdd } from "volley/extend";
+import type { WarningCode } from "volley/internal";
 
 /** The progress of an iterative `fit`. */
 export interface IterationReport {

@@ -1,7 +1,7 @@
 /** Reads the rows of tree learners and models, whose features may be missing or categorical. */
 
 import type { RDD } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { columnError } from "../data/columns.js";
 import { elementAt, sizeOf, type Vector } from "../data/vector.js";
 import { cacheCompactDataset, type Dataset, type DatasetColumns } from "../tasks/dataset.js";

@@ -1,5 +1,5 @@
 import { type RDD, VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { z } from "zod";
 import { asRow, type Numeric } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";

@@ -1,5 +1,6 @@
 import { type ActionOptions, type RDD, VolleyError } from "volley";
-import { checkOptions, type OptionRule, showValue, userFunctionError } from "volley/extend";
+import { checkOptions, type OptionRule, userFunctionError } from "volley/extend";
+import { showValue } from "volley/internal";
 import { decodeValue, encodeValue } from "../model/format.js";
 import { createModel, createStage } from "../model/model.js";
 import { invalidOption, parseParams } from "../model/schemas.js";

@@ -1,7 +1,7 @@
 /** The names of the features in a column of a fitted pipeline. */
 
 import type { RDD } from "volley";
-import { nearestName, showValue } from "volley/extend";
+import { nearestName, showValue } from "volley/internal";
 import { sizesInRow } from "../data/columns.js";
 import { columnsOfModel, featuresOf } from "../model/column-features.js";
 import type { ColumnSize } from "../model/features.js";

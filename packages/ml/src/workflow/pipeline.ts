@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { z } from "zod";
 import type { ColumnSize } from "../model/features.js";
 import { defineModel, type ModelData } from "../model/kinds.js";

@@ -1,7 +1,7 @@
 /** Keeps SQL text from reaching anything but the session's views. */
 
 import { VolleyError } from "volley";
-import { withoutSecrets } from "volley/extend";
+import { withoutSecrets } from "volley/internal";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { findAll, isExpression, isTable, type QueryTree, type TableTree } from "../logical/syntax-tree.js";
 

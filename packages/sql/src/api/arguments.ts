@@ -1,7 +1,7 @@
 /** Checks of the arguments that TypeScript cannot check in JavaScript programs. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { isRecord, isZodSchema } from "volley/schema";
 import { quotedParts, withoutQuotedParts } from "../base/sql-text.js";
 import type { GivenSchema } from "../sources/table.js";

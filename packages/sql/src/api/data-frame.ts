@@ -1,6 +1,7 @@
 import type * as Arrow from "apache-arrow";
 import { type ActionOptions, type RDD, StorageLevel, VolleyError } from "volley";
-import { CallSite, checkOptions, formatTable, requireInteger, requirePeer, withCallSite } from "volley/extend";
+import { CallSite, checkOptions, requirePeer, withCallSite } from "volley/extend";
+import { formatTable, requireInteger } from "volley/internal";
 import { copyOfData, declareRowType, isRecord } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { displayedText, quoteName } from "../base/sql-text.js";

@@ -12,7 +12,7 @@ import {
   isFunctionNode,
   parseFunctionSource,
   warnInProcess,
-} from "volley/extend";
+} from "volley/internal";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 
 type AnyNode = Parameters<typeof childrenOf>[0];

@@ -1,7 +1,7 @@
 /** The SQL of `fillna`, `dropna` and `replace`. As in Spark, NaN counts as missing, like null. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { isValidDate } from "volley/schema";
 import { quoteName } from "../base/sql-text.js";
 import type { QueryBuilder, Resolved } from "../execution/query-builder.js";

@@ -1,6 +1,6 @@
 /** Spark's functions of numbers and of their bits. */
 
-import { requireInteger } from "volley/extend";
+import { requireInteger } from "volley/internal";
 import {
   type Column,
   type Missing,

@@ -7,8 +7,9 @@ import {
   type RowSchema,
   VolleyError,
 } from "volley";
-import { CallSite, canonicalEncoding, checkOptions, type OptionRule, withoutSecrets } from "volley/extend";
+import { CallSite, checkOptions, type OptionRule } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
+import { canonicalEncoding, withoutSecrets } from "volley/internal";
 import { copyOfData, isZodSchema } from "volley/schema";
 import { jsonValue } from "../execution/delta/values.js";
 import type { QueryNode } from "../execution/query-builder.js";

@@ -1,7 +1,8 @@
 /** The state that a session shares with its DataFrames, and the frame in which each of their actions runs. */
 
 import { type ActionOptions, type VolleyContext, VolleyError } from "volley";
-import { type CallSite, requireActionOptions, runComputation, withCallSite } from "volley/extend";
+import { type CallSite, runComputation, withCallSite } from "volley/extend";
+import { requireActionOptions } from "volley/internal";
 import { Analyzer } from "../analysis/analyzer.js";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";

@@ -1,5 +1,6 @@
 import { type ActionOptions, RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
-import { CallSite, checkOptions, copyOfValue, requireInteger, withArgumentCheck, withCallSite } from "volley/extend";
+import { CallSite, checkOptions, withCallSite } from "volley/extend";
+import { copyOfValue, requireInteger, withArgumentCheck } from "volley/internal";
 import { isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import { rowsTable } from "../sources/pieces-table.js";

@@ -1,7 +1,8 @@
 /** Maps the names of tables to paths. SQL text reaches storage only through this file, so a name must never act as a path. */
 
 import { type VolleyContext, VolleyError } from "volley";
-import { fileSystem, showValue, withoutSecrets } from "volley/extend";
+import { fileSystem } from "volley/extend";
+import { showValue, withoutSecrets } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 

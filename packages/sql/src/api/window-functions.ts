@@ -1,6 +1,7 @@
 /** Spark's functions that number the rows of a window, or read its other rows. */
 
-import { checkOptions, requireInteger } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import { requireInteger } from "volley/internal";
 import { type Column, type Comparable, requireColumn, sparkFunction } from "./column.js";
 import { flag, lit, ofValues } from "./functions.js";
 

@@ -2,7 +2,8 @@
 
 import type * as DuckDB from "@duckdb/node-api";
 import { type ErrorCode, VolleyError } from "volley";
-import { nullValueHint, requirePeer } from "volley/extend";
+import { requirePeer } from "volley/extend";
+import { nullValueHint } from "volley/internal";
 
 const PACKAGE = "@duckdb/node-api";
 

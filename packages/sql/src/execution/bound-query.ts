@@ -1,15 +1,9 @@
 /** The steps that all actions share: resolve a DataFrame, run its stages, and create the RDD of its result. */
 
 import { type RDD, type SaveMode, VolleyError } from "volley";
-import {
-  declareListings,
-  type InputListing,
-  mapBatchesAsync,
-  postEvent,
-  saveFiles,
-  shuffleBlocks,
-} from "volley/extend";
+import { mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
 import { findExistingTable } from "volley/formats";
+import { declareListings, type InputListing } from "volley/internal";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { quoteName } from "../base/sql-text.js";
 import { type LogicalPlan, namesOf } from "../logical/nodes.js";

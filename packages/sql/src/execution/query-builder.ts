@@ -1,15 +1,9 @@
 /** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
 
 import { VolleyError } from "volley";
-import {
-  type CallSite,
-  type InputListing,
-  postEvent,
-  separatorHint,
-  type WarningCode,
-  withCallSite,
-} from "volley/extend";
+import { type CallSite, postEvent, withCallSite } from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
+import { type InputListing, separatorHint, type WarningCode } from "volley/internal";
 import { containsKind, TypeInference, type ValueType } from "volley/schema";
 import { boundPlan, constantsOf } from "../analysis/bound-plan.js";
 import { checkParameters } from "../analysis/check-parameters.js";

@@ -6,13 +6,13 @@ import type { QueryOperator } from "volley/extend";
 import {
   type BlockShuffle,
   createSource,
-  isOptimized,
   mapBatchesAsync,
   type QueryStage,
   replicate,
   shuffleBlocks,
   slicePartitions,
 } from "volley/extend";
+import { isOptimized } from "volley/internal";
 import { quoteName, selectList, withTables } from "../base/sql-text.js";
 import type { LogicalPlan } from "../logical/nodes.js";
 import { MIN_BYTES_PER_PARTITION, type PlannerInput } from "../planner/context.js";

@@ -1,6 +1,6 @@
 /** The physical plan: stages of SQL fragments, connected by exchanges. */
 
-import type { ShuffleSlice } from "volley/extend";
+import type { ShuffleSlice } from "volley/internal";
 import type { ColumnBinding, LogicalPlan, RangeOperand } from "../logical/nodes.js";
 
 /** A table that a fragment reads by name. */

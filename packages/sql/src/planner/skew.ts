@@ -6,7 +6,7 @@
  * are stored, so every task sees the same rows.
  */
 
-import type { ShuffleSlice } from "volley/extend";
+import type { ShuffleSlice } from "volley/internal";
 import { type PlannerInput, withinPartitionLimit } from "./context.js";
 import type { ExchangeInput, Measurement, Relation } from "./physical.js";
 

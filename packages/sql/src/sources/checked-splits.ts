@@ -1,8 +1,9 @@
 /** Finds the rows of Parquet files that a zod schema rejects, so that DuckDB can read all the others. */
 
 import type { ReadCsvOptions } from "volley";
-import { collectStep, createSourceAsync, type InputFile } from "volley/extend";
+import { createSourceAsync, type InputFile } from "volley/extend";
 import { readRecordFiles } from "volley/formats";
+import { collectStep } from "volley/internal";
 import { type CheckSpec, checkTypes, type Suspects } from "../task/check-types.js";
 import type { Split, SplitPart } from "../task/file-scan.js";
 import type { Action } from "./table.js";

@@ -1,9 +1,9 @@
 /** The table of `session.read.delta`. It records what its scans read, so that a save can detect a conflicting commit. */
 
 import type { DeltaLogOptions } from "volley";
-import type { DeltaRead } from "volley/extend";
-import { collectStep } from "volley/extend";
 import { type DataFile, type DeltaSnapshot, readDeltaSnapshot, type TableType, unpackFiles } from "volley/formats";
+import type { DeltaRead } from "volley/internal";
+import { collectStep } from "volley/internal";
 import { Analyzer } from "../analysis/analyzer.js";
 import { filesFor, type Listing } from "./file-table.js";
 import { type NarrowedSnapshot, scanSnapshot, snapshotOfAction } from "./snapshot-table.js";

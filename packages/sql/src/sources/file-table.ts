@@ -2,7 +2,8 @@
 
 import { isAbsolute } from "node:path";
 import { VolleyError } from "volley";
-import { fileSystem, type InputFile, type InputListing, packRanges, withoutSecrets } from "volley/extend";
+import { fileSystem, type InputFile, packRanges } from "volley/extend";
+import { type InputListing, withoutSecrets } from "volley/internal";
 import { resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";

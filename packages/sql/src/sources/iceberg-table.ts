@@ -1,8 +1,8 @@
 /** The table of `session.read.iceberg`. */
 
 import { type IcebergOptions, VolleyError } from "volley";
-import { collectStep } from "volley/extend";
 import { readIcebergSnapshot, type TableType } from "volley/formats";
+import { collectStep } from "volley/internal";
 import { scanSnapshot, snapshotOfAction } from "./snapshot-table.js";
 import type { Action, Table } from "./table.js";
 

@@ -1,8 +1,8 @@
 /** Infers the columns of CSV files from their first records, and explains the records that prevent it. */
 
 import { VolleyError } from "volley";
-import { separatorHint, showValue } from "volley/extend";
 import { columnNames } from "volley/formats";
+import { separatorHint, showValue } from "volley/internal";
 import { quoteString } from "../base/sql-text.js";
 import { type CsvRecord, csvRecords, hasFieldCount } from "../task/csv-records.js";
 import type { CsvLayout } from "../task/file-scan.js";

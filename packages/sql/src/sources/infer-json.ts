@@ -1,7 +1,7 @@
 /** Finds the column types that lines of JSON state. It guesses nothing: a string is text, and an object is a struct. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { childPath } from "volley/schema";
 import { showSchema } from "../types/show-schema.js";
 import { type Field, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";

@@ -3,8 +3,8 @@
  * change here, check that types/misread-text.ts lets a scan accept every value of a sample.
  */
 
-import { parseIsoDate } from "volley/extend";
 import { isChanged } from "volley/formats";
+import { parseIsoDate } from "volley/internal";
 import { BOOLEAN_TEXTS, CODE_TEXT, INTEGER_TEXT, NUMBER_TEXT, unscaledDecimal } from "volley/schema";
 import { decimalOf, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 

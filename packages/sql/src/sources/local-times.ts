@@ -1,8 +1,9 @@
 /** zod's `z.date()` reads text without a zone as UTC on every route, whereas a cast uses the session's time zone. */
 
 import type { ReadCsvOptions } from "volley";
-import { type InputFile, parseIsoDate, showValue } from "volley/extend";
+import type { InputFile } from "volley/extend";
 import { readRecordFiles } from "volley/formats";
+import { parseIsoDate, showValue } from "volley/internal";
 import { isZoned, type TableColumn } from "../types/sql-type.js";
 import { hasZone } from "./infer-text.js";
 import { type Action, warn } from "./table.js";

@@ -2,8 +2,9 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, collectStep, keepableRows, listingsOfRdd, mapBatchesAsync, retainRdd } from "volley/extend";
+import { type CallSite, mapBatchesAsync } from "volley/extend";
 import { withoutJsonValues } from "volley/formats";
+import { collectStep, keepableRows, listingsOfRdd, retainRdd } from "volley/internal";
 import {
   combineTypes,
   completeType,

@@ -5,8 +5,9 @@
  */
 
 import type { ReadCsvOptions } from "volley";
-import { type InputFile, isOptimized, mapBatchesAsync, withoutSecrets } from "volley/extend";
+import { type InputFile, mapBatchesAsync } from "volley/extend";
 import { readRecordFiles } from "volley/formats";
+import { isOptimized, withoutSecrets } from "volley/internal";
 import { converterTo, fieldSchema, formatScalar, simpleChecks, typeOfSchema, type ZodSchema } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
 import type { Expression } from "../logical/nodes.js";

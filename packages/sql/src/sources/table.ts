@@ -1,8 +1,9 @@
 /** The contract between a query and the tables that it reads. */
 
 import type { RDD, VolleyContext } from "volley";
-import { type CallSite, type InputListing, postEvent, type WarningCode } from "volley/extend";
+import { type CallSite, postEvent } from "volley/extend";
 import type { RefreshInput } from "volley/formats";
+import type { InputListing, WarningCode } from "volley/internal";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
 import type { ColumnBinding } from "../logical/nodes.js";

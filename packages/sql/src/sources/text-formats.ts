@@ -1,8 +1,9 @@
 /** CSV and JSON Lines. Their schema is inferred once on the driver, from the first rows of the first files. */
 
 import { VolleyError } from "volley";
-import { alignCsvRanges, collectStep, type InputFile, type Planner, separatorHint, splitFiles } from "volley/extend";
+import { alignCsvRanges, type InputFile, type Planner, splitFiles } from "volley/extend";
 import { columnNames, isTabSeparated } from "volley/formats";
+import { collectStep, separatorHint } from "volley/internal";
 import { quoteString } from "../base/sql-text.js";
 import { requireWrittenOrder } from "../task/csv-header.js";
 import { csvRecords } from "../task/csv-records.js";

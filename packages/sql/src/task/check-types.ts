@@ -7,7 +7,7 @@
  */
 
 import { VolleyError } from "volley";
-import { INT32_MAX } from "volley/extend";
+import { INT32_MAX } from "volley/internal";
 import type { FieldChecks, ValueType } from "volley/schema";
 import { fileList, MAY_HAVE_NAN, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { isFloat, isInteger, type SqlType, type TableColumn } from "../types/sql-type.js";

@@ -1,8 +1,9 @@
 /** Matches the header of a CSV file with the columns of its table. */
 
 import { VolleyError } from "volley";
-import { type InputFile, nearestName, separatorHint, showValue, warnOnce } from "volley/extend";
+import type { InputFile } from "volley/extend";
 import { columnNames, warnOfRepeatedName, warnOfReplacedColumns } from "volley/formats";
+import { nearestName, separatorHint, showValue, warnOnce } from "volley/internal";
 import { reorderedKeys } from "volley/schema";
 import { GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
 import { type Field, scalarType, type TableColumn } from "../types/sql-type.js";

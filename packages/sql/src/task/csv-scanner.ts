@@ -1,6 +1,6 @@
 /** Counts the records of CSV text, as DuckDB divides them. */
 
-import { CsvQuotes } from "volley/extend";
+import { CsvQuotes } from "volley/internal";
 
 export interface Quoting {
   readonly sep: string;

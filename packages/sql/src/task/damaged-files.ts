@@ -1,8 +1,8 @@
 /** Attributes DuckDB's errors to the user's files. */
 
 import { VolleyError } from "volley";
-import { nullValueHint, separatorHint } from "volley/extend";
 import { MULTI_LINE_ADVICE } from "volley/formats";
+import { nullValueHint, separatorHint } from "volley/internal";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";

@@ -2,7 +2,8 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { type Batch, showValue } from "volley/extend";
+import type { Batch } from "volley/extend";
+import { showValue } from "volley/internal";
 import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { DuckDBConnection, DuckDBInstance, DuckDBPreparedStatement, DuckDBResult } from "@duckdb/node-api";
 import { TaskContext, VolleyError } from "volley";
-import { deferTermination } from "volley/extend";
+import { deferTermination } from "volley/internal";
 import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, parseError } from "../base/duckdb.js";
 import { FALSE_PARAMETER, quoteString } from "../base/sql-text.js";
 import type { Parameters } from "../types/parameters.js";

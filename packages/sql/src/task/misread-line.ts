@@ -1,7 +1,7 @@
 /** Finds the line of a value that a scan of text has rejected, and suggests a schema. */
 
 import { VolleyError } from "volley";
-import { nullValueHint } from "volley/extend";
+import { nullValueHint } from "volley/internal";
 import { parseError } from "../base/duckdb.js";
 import { fileList, NO_HIVE_PARTITIONING } from "../base/sql-text.js";
 import { showSchema } from "../types/show-schema.js";

@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { fieldOf, isRecord } from "volley/schema";
 import { childType, type Field, integerBits, isFloat, isInteger, type SqlType } from "../types/sql-type.js";
 import type { JsonLayout, Staging } from "./file-scan.js";

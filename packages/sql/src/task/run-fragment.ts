@@ -2,7 +2,8 @@
 
 import { statSync } from "node:fs";
 import { type CollectionAccumulator, VolleyError } from "volley";
-import { addTaskMetrics, type Batch, currentScan, localPathOf, type QueryOperator } from "volley/extend";
+import { type Batch, localPathOf, type QueryOperator } from "volley/extend";
+import { addTaskMetrics, currentScan } from "volley/internal";
 import { executionError, FAULTY_OPTIMIZERS } from "../base/duckdb.js";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import {

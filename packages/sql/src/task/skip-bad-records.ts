@@ -1,7 +1,7 @@
 /** Applies the option `badRecords` without zod: DuckDB reads a copy of the staged file that has only the good records. */
 
-import { showValue } from "volley/extend";
 import { BadRecords, Rejection } from "volley/formats";
+import { showValue } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
 import { childType, type SqlType, structType } from "../types/sql-type.js";

@@ -2,8 +2,9 @@
 
 import { renameSync } from "node:fs";
 import { VolleyError } from "volley";
-import { type InputFile, warnOnce } from "volley/extend";
+import type { InputFile } from "volley/extend";
 import { MULTI_LINE_ADVICE, mayHaveLongNumber, quoteLongNumbers } from "volley/formats";
+import { warnOnce } from "volley/internal";
 import { withText } from "../types/changed-values.js";
 import { isFloat, type SqlType, structType } from "../types/sql-type.js";
 import type { Staging } from "./file-scan.js";

@@ -2,8 +2,8 @@
 
 import { truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
-import { separatorHint } from "volley/extend";
 import { arrayLines, type DeclaredField, FieldSearch } from "volley/formats";
+import { separatorHint } from "volley/internal";
 import { parseError } from "../base/duckdb.js";
 import { fileList, quoteString } from "../base/sql-text.js";
 import { childType, type SqlType, scalarType, structType, type TableColumn } from "../types/sql-type.js";

@@ -1,6 +1,6 @@
 /** Reads the Parquet files of a table whose columns are missing or have other types in some of them. */
 
-import { warnOnce } from "volley/extend";
+import { warnOnce } from "volley/internal";
 import { childPath } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, isRounded } from "../types/changed-values.js";

@@ -1,8 +1,9 @@
 /** Finds the fields that inferred types lack, because they first appear after the sample. They would be lost unnoticed. */
 
 import { VolleyError } from "volley";
-import { type InputFile, showValue } from "volley/extend";
+import type { InputFile } from "volley/extend";
 import { mayHaveLongNumber } from "volley/formats";
+import { showValue } from "volley/internal";
 import { childPath, entriesOf, isRecord, kindOf } from "volley/schema";
 import { withText } from "../types/changed-values.js";
 import { childType, type Field, type SqlType, structType } from "../types/sql-type.js";

@@ -2,7 +2,8 @@
 
 import type { DuckDBDataChunk, DuckDBScalarFunction, DuckDBVector } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { rowMapper, userFunctionError } from "volley/extend";
+import { userFunctionError } from "volley/extend";
+import { rowMapper } from "volley/internal";
 import { duckdb } from "../base/duckdb.js";
 import { fromJs } from "../types/from-js.js";
 import { nativeType, type SqlType, transferType } from "../types/sql-type.js";

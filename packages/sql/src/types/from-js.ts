@@ -2,8 +2,8 @@
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
 import { jsonTextOf } from "volley/formats";
+import { showValue } from "volley/internal";
 import {
   asStoredDate,
   bytesOf,

@@ -3,7 +3,7 @@
  * survive the cast to it. Each condition begins with cheap tests that pass almost all values.
  */
 
-import { ISO_DATE } from "volley/extend";
+import { ISO_DATE } from "volley/internal";
 import { BOOLEAN_TEXTS, CODE_TEXT, NUMBER_TEXT } from "volley/schema";
 import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";

@@ -10,8 +10,8 @@ import type {
   DuckDBValue,
 } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { warnOnce } from "volley/extend";
 import { parseJsonColumn } from "volley/formats";
+import { warnOnce } from "volley/internal";
 import { tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType } from "volley/schema";
 import { childType, decimalDigits, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";

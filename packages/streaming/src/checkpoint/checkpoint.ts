@@ -16,7 +16,8 @@
 
 import { randomUUID } from "node:crypto";
 import { VolleyError } from "volley";
-import { claimDirectory, type DirectoryClaim, lastEntry, type StorageDirectory } from "volley/extend";
+import type { StorageDirectory } from "volley/extend";
+import { claimDirectory, type DirectoryClaim, lastEntry } from "volley/internal";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { damaged, encodeRecord, readRecord } from "./checksum.js";
 import { describePart, findChanges, type PartChanges, type PartIdentity } from "./match-parts.js";

@@ -1,7 +1,8 @@
 /** Reads and writes the objects of a checkpoint, all of which end with a checksum. */
 
 import { VolleyError } from "volley";
-import { checkedPayload, type StorageDirectory, withChecksum } from "volley/extend";
+import type { StorageDirectory } from "volley/extend";
+import { checkedPayload, withChecksum } from "volley/internal";
 
 /** Returns the payload of an object. Throws FILE_DAMAGED if the object is missing or fails its checksum. */
 export function verified(bytes: Uint8Array | undefined, path: string): Uint8Array {

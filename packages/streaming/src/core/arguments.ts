@@ -1,6 +1,7 @@
 import { type FileFormat, VolleyError } from "volley";
-import { checkOptions, showValue } from "volley/extend";
+import { checkOptions } from "volley/extend";
 import { checkFormatOptions, type RouteOptions } from "volley/formats";
+import { showValue } from "volley/internal";
 
 export function invalidArgument(message: string): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", message);

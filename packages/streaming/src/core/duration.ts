@@ -1,4 +1,4 @@
-import { parseDuration, showValue } from "volley/extend";
+import { parseDuration, showValue } from "volley/internal";
 import { invalidArgument } from "./arguments.js";
 
 /** Milliseconds, or text such as "10 minutes" or "1 hour 30 minutes". The units range from millisecond to day. */

@@ -8,7 +8,8 @@ import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as Kafka from "@platformatic/kafka";
 import { VolleyError } from "volley";
-import { INT32_MAX, requirePeer } from "volley/extend";
+import { requirePeer } from "volley/extend";
+import { INT32_MAX } from "volley/internal";
 import type { Cluster } from "./connection-options.js";
 import { isTransient, missingAcl, protocolErrorsOf, unknownTopic } from "./failures.js";
 

@@ -1,6 +1,7 @@
 /** The options that the Kafka source and sink share. No error shows the value of a credential. */
 
-import { checkOptions, parseDuration, showValue } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import { parseDuration, showValue } from "volley/internal";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { Duration } from "../core/duration.js";
 

@@ -1,7 +1,7 @@
 /** Tells outages from permanent failures of Kafka requests, and retries the former. */
 
 import { VolleyError } from "volley";
-import { retryOutages, type Warn } from "volley/extend";
+import { retryOutages, type Warn } from "volley/internal";
 import type { Cluster } from "./connection-options.js";
 
 /**

@@ -1,5 +1,6 @@
 import type { RDD, Resource, VolleyContext } from "volley";
-import { checkOptions, formatRow, partitionOfKey, postEvent, type Warn } from "volley/extend";
+import { checkOptions, partitionOfKey, postEvent } from "volley/extend";
+import { formatRow, type Warn } from "volley/internal";
 import { invalidArgument, requireOneOf, requireText } from "../core/arguments.js";
 import { type Encodable, type KafkaSinkFormat, parseFormat, resolveOutputFormat } from "../records/formats.js";
 import { currentQuery } from "../sinks/current-query.js";

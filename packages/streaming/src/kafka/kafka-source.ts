@@ -6,7 +6,8 @@ import {
   type Resource,
   type VolleyContext,
 } from "volley";
-import { checkOptions, createSourceAsync, postEvent, type Warn } from "volley/extend";
+import { checkOptions, createSourceAsync, postEvent } from "volley/extend";
+import type { Warn } from "volley/internal";
 import { requireCount, requireOneOf, requireText } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { type Decoded, type FieldFormat, type KafkaFormat, parseFormat } from "../records/formats.js";

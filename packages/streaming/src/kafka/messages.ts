@@ -1,7 +1,7 @@
 /** Turns the rows of `kafkaSink` into messages of bytes. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { isRecord, isUnicode, isValidDate } from "volley/schema";
 import { createEncoder, type OutputFormat } from "../records/formats.js";
 import type { BadStreamRecord } from "../sources/bad-records.js";

@@ -1,7 +1,7 @@
 /** The task side of the Kafka source. */
 
 import { type CollectionAccumulator, type Resource, TaskContext, VolleyError } from "volley";
-import { addTaskMetrics } from "volley/extend";
+import { addTaskMetrics } from "volley/internal";
 import { FieldDecoder, type FieldFormat } from "../records/formats.js";
 import type { BadStreamRecord } from "../sources/bad-records.js";
 import type { BrokerHints, KafkaClient } from "./client.js";

@@ -1,6 +1,6 @@
 /** Resolves the option `startingOffsets` of a new query. */
 
-import { showValue, type Warn } from "volley/extend";
+import { showValue, type Warn } from "volley/internal";
 import { isRecord, isValidDate } from "volley/schema";
 import { invalidArgument } from "../core/arguments.js";
 import type { KafkaClient } from "./client.js";

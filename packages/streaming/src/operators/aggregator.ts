@@ -1,5 +1,5 @@
 import type { Partitioner, RDD } from "volley";
-import { copyRow } from "volley/extend";
+import { copyRow } from "volley/internal";
 import { isRecord } from "volley/schema";
 
 type Combine = (a: unknown, b: unknown) => unknown;

@@ -1,7 +1,8 @@
 /** Event time. In a stream that has it, each row is represented as the pair `[time, row]`. */
 
 import { type RDD, VolleyError } from "volley";
-import { showValue, userFunctionError } from "volley/extend";
+import { userFunctionError } from "volley/extend";
+import { showValue } from "volley/internal";
 import { type Meter, report } from "../state/meters.js";
 import type { ShuffleTools } from "./stateful-operator.js";
 

@@ -1,7 +1,8 @@
 /** `flatMapGroupsWithState`: state and timeouts that a user function manages. */
 
 import { type RDD, VolleyError } from "volley";
-import { deserialize, serialize, showValue, userFunctionError } from "volley/extend";
+import { deserialize, serialize, userFunctionError } from "volley/extend";
+import { showValue } from "volley/internal";
 import { invalidArgument } from "../core/arguments.js";
 import { type Duration, parsePositiveDuration } from "../core/duration.js";
 import { ABSENT, NEVER } from "../state/entry.js";

@@ -1,7 +1,7 @@
 /** Keys of different types are never equal, so a join of such keys would silently match nothing. */
 
 import type { CollectionAccumulator, RDD, VolleyContext } from "volley";
-import { typeOfKey } from "volley/extend";
+import { typeOfKey } from "volley/internal";
 
 type Pairs = RDD<[unknown, unknown]>;
 

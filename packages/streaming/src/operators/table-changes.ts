@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Partitioner, type RDD, VolleyError } from "volley";
-import { showValue, warnOnce } from "volley/extend";
+import { showValue, warnOnce } from "volley/internal";
 import { isRecord } from "volley/schema";
 
 /** Totals have no order, and are ranked instead: by the time of their window, or all alike if they have none. */

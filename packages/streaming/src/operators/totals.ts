@@ -1,7 +1,8 @@
 /** Aggregations by key, without windows or with tumbling and sliding windows. */
 
 import { type RDD, VolleyError } from "volley";
-import { userFunctionError, withOwnRows } from "volley/extend";
+import { userFunctionError } from "volley/extend";
+import { withOwnRows } from "volley/internal";
 import { ABSENT, type Maybe } from "../state/entry.js";
 import { keyedUpdater, type StateLogic } from "../state/keyed-updater.js";
 import { type Meter, report } from "../state/meters.js";

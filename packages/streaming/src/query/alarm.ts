@@ -1,4 +1,4 @@
-import { INT32_MAX } from "volley/extend";
+import { INT32_MAX } from "volley/internal";
 
 /** A delay that `setTimeout` can represent. */
 const DELAY_MAX_MS = INT32_MAX;

@@ -9,15 +9,8 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import {
-  type CallSite,
-  copyRow,
-  listingsOfRdd,
-  mergeCachedPartitions,
-  type Warn,
-  withCallSite,
-  withoutSecrets,
-} from "volley/extend";
+import { type CallSite, withCallSite } from "volley/extend";
+import { copyRow, listingsOfRdd, mergeCachedPartitions, type Warn, withoutSecrets } from "volley/internal";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";

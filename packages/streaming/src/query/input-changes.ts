@@ -4,7 +4,7 @@
  * decides between them. If the process dies before that answer, the next run still finds both.
  */
 
-import type { Warn } from "volley/extend";
+import type { Warn } from "volley/internal";
 import type { Offset } from "../core/log-records.js";
 import type { ChangedInput, SourceReader } from "../sources/source.js";
 

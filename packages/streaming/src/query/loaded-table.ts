@@ -1,7 +1,8 @@
 /** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
 
 import { HashPartitioner, type RDD, StorageLevel, VolleyError } from "volley";
-import { loadScope, mapBatches, userFunctionError, type Warn, warnOnce } from "volley/extend";
+import { mapBatches, userFunctionError } from "volley/extend";
+import { loadScope, type Warn, warnOnce } from "volley/internal";
 import type { KeySample } from "../operators/key-sample.js";
 import { lastValues } from "../operators/table-changes.js";
 import { keyRows, lookupUpdater, type TableJoin } from "../operators/table-join.js";

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { type RetryOptions, VolleyError } from "volley";
-import { parseRetryOptions, withRetries } from "volley/extend";
+import { parseRetryOptions, withRetries } from "volley/internal";
 
 /** Another attempt cannot fix these, and after some of them the query must not write again. */
 const FINAL_CODES = /^(CHECKPOINT_|WARNING_AS_ERROR$|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;

@@ -6,7 +6,7 @@
  * round is not in the checkpoint: after a restart, a new one asks in the same order.
  */
 
-import type { Warn } from "volley/extend";
+import type { Warn } from "volley/internal";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import type { SourceReader } from "../sources/source.js";
 import type { StreamPlan } from "./stream-plan.js";

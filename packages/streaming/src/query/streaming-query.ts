@@ -2,17 +2,8 @@
 
 import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
-import {
-  CallSite,
-  checkOptions,
-  fileSystem,
-  postEvent,
-  runComputation,
-  type StorageDirectory,
-  type Warn,
-  type WarningCode,
-  withArgumentCheck,
-} from "volley/extend";
+import { CallSite, checkOptions, fileSystem, postEvent, runComputation, type StorageDirectory } from "volley/extend";
+import { type Warn, type WarningCode, withArgumentCheck } from "volley/internal";
 import { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, findAmbiguous, liveIds, type PartIdentity } from "../checkpoint/match-parts.js";
 import { RecordLayout } from "../checkpoint/record-layout.js";

@@ -1,4 +1,4 @@
-import type { Warn } from "volley/extend";
+import type { Warn } from "volley/internal";
 
 /** A step that takes longer is reported to the metrics. Most steps are shorter, and cost no event. */
 const REPORT_AFTER_MS = 1000;

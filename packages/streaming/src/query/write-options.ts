@@ -1,5 +1,6 @@
 import type { RetryOptions } from "volley";
-import { checkAsyncOptions, checkOptions, parseDuration, requireInteger, showValue } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import { checkAsyncOptions, parseDuration, requireInteger, showValue } from "volley/internal";
 import { invalidArgument, requireCount, requireOneOf, requirePath, requireText } from "../core/arguments.js";
 import type { Duration } from "../core/duration.js";
 import type { LateRow } from "../operators/event-time.js";

@@ -2,8 +2,9 @@
 
 import { isUtf8 } from "node:buffer";
 import { type RowSchema, VolleyError } from "volley";
-import { checkOptions, describeValueAt, showValue } from "volley/extend";
+import { checkOptions } from "volley/extend";
 import { avroDecoder, avroEncoder, mayHaveLongNumber, parseAvro, withExactNumbers } from "volley/formats";
+import { describeValueAt, showValue } from "volley/internal";
 import {
   converterTo,
   describeIssue,

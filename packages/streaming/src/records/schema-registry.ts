@@ -1,7 +1,8 @@
 /** A client of Confluent's Schema Registry. No error shows a credential. */
 
 import { VolleyError } from "volley";
-import { checkOptions, outsideClient, retryOutages, type Warn } from "volley/extend";
+import { checkOptions } from "volley/extend";
+import { outsideClient, retryOutages, type Warn } from "volley/internal";
 import { invalidArgument } from "../core/arguments.js";
 
 /** The options of `schemaRegistry`. Credentials are sent to the executors, but are never logged or stored. */

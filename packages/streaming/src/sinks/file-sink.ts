@@ -7,8 +7,9 @@ import {
   type SaveRecordsOptions,
   VolleyError,
 } from "volley";
-import { fileSystem, formatRow, type StorageDirectory } from "volley/extend";
+import { fileSystem, type StorageDirectory } from "volley/extend";
 import { saveSettings, trialSave } from "volley/formats";
+import { formatRow } from "volley/internal";
 import { checkFileOptions, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink, WRITES_RECORD_FILES } from "./sink.js";

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { RDD, VolleyContext } from "volley";
-import { isRemote, requireAnyFunction } from "volley/extend";
+import { isRemote, requireAnyFunction } from "volley/internal";
 import type { BadStreamRecord } from "../sources/bad-records.js";
 
 /** Describes the query that calls a sink. */

@@ -5,8 +5,9 @@
 
 import { inspect } from "node:util";
 import { type RDD, VolleyError } from "volley";
-import { type Batch, formatRow, mapBatchesAsync, withoutSecrets } from "volley/extend";
+import { type Batch, mapBatchesAsync } from "volley/extend";
 import type { TrialWrite } from "volley/formats";
+import { formatRow, withoutSecrets } from "volley/internal";
 import { declareRowType } from "volley/schema";
 import { withTypesOf } from "../operators/row-types.js";
 import type { SinkContext } from "./sink.js";

@@ -6,7 +6,8 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { createHash } from "node:crypto";
 import { VolleyError } from "volley";
-import { type StorageDirectory, withoutSecrets } from "volley/extend";
+import type { StorageDirectory } from "volley/extend";
+import { withoutSecrets } from "volley/internal";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { invalidArgument } from "../core/arguments.js";
 import type { SinkContext } from "./sink.js";

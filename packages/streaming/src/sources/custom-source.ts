@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import { showValue, userFunctionError } from "volley/extend";
+import { userFunctionError } from "volley/extend";
+import { showValue } from "volley/internal";
 import { invalidArgument } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { returnedRdd } from "./returned-rdd.js";

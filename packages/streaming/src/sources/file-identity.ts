@@ -1,7 +1,8 @@
 /** Tells a new file from one that was read before under the same name. */
 
 import { stat } from "node:fs/promises";
-import { FULLY_HASHED_BYTES, hashContents, type InputFile } from "volley/extend";
+import type { InputFile } from "volley/extend";
+import { FULLY_HASHED_BYTES, hashContents } from "volley/internal";
 
 /** What the log of a file source records about a file. */
 export interface ReadFile {

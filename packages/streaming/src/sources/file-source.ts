@@ -9,8 +9,9 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { fileSystem, type InputFile, isCloudUrl } from "volley/extend";
+import { fileSystem, type InputFile } from "volley/extend";
 import { type CheckedRecords, readRecordFiles, readRecordsOrBad } from "volley/formats";
+import { isCloudUrl } from "volley/internal";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";

@@ -1,5 +1,6 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { checkOptions, deserialize, serialize, showValue, userFunctionError, withChecksum } from "volley/extend";
+import { checkOptions, deserialize, serialize, userFunctionError } from "volley/extend";
+import { showValue, withChecksum } from "volley/internal";
 import { verified } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { invalidArgument, requireCount } from "../core/arguments.js";

@@ -1,5 +1,5 @@
 import { VolleyError } from "volley";
-import { showValue } from "volley/extend";
+import { showValue } from "volley/internal";
 import { invalidArgument } from "../core/arguments.js";
 import { BuiltInSource, distribute, type ReaderContext, type SourceReader } from "./source.js";
 

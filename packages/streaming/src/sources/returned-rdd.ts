@@ -1,5 +1,6 @@
 import { RDD } from "volley";
-import { type RddLike, showValue, withRdd } from "volley/extend";
+import { type RddLike, withRdd } from "volley/extend";
+import { showValue } from "volley/internal";
 import { invalidArgument } from "../core/arguments.js";
 
 /** Returns the RDD of what a user's function has returned for a batch, which may be a DataFrame. */

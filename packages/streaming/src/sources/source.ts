@@ -1,8 +1,9 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BadRecordsOption, RDD, VolleyContext } from "volley";
-import type { RddLike, StorageDirectory, Warn } from "volley/extend";
+import type { RddLike, StorageDirectory } from "volley/extend";
 import type { CheckedRecords } from "volley/formats";
+import type { Warn } from "volley/internal";
 import type { Offset } from "../core/log-records.js";
 
 /**

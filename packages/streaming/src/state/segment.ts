@@ -4,15 +4,8 @@
  * decodes only the small chunks that hold the keys of its batch.
  */
 
-import {
-  type DirectoryHandle,
-  deserialize,
-  estimateSize,
-  readObject,
-  serialize,
-  withChecksum,
-  writeObject,
-} from "volley/extend";
+import { type DirectoryHandle, deserialize, readObject, serialize, writeObject } from "volley/extend";
+import { estimateSize, withChecksum } from "volley/internal";
 import { verified } from "../checkpoint/checksum.js";
 import { ABSENT, createEntry, type Entry, NEVER } from "./entry.js";
 

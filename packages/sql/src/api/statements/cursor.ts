@@ -1,7 +1,7 @@
 /** Reads the tokens of a statement in order. Whatever a parser leaves unread is an error, so no clause can be ignored. */
 
 import { VolleyError } from "volley";
-import { withoutSecrets } from "volley/extend";
+import { withoutSecrets } from "volley/internal";
 import { is, type Token } from "../../spark/tokens.js";
 
 /** This many words are enough to name a clause in an error. */

@@ -1,8 +1,9 @@
 /** Runs the statements that create, choose and drop databases, views and tables. */
 
 import { type DeltaCommit, VolleyError } from "volley";
-import { type CallSite, fileSystem, withoutSecrets } from "volley/extend";
+import { type CallSite, fileSystem } from "volley/extend";
 import { commitDelta, currentVersion, type DeltaCall, dropDelta, openDelta, planTable } from "volley/formats";
+import { withoutSecrets } from "volley/internal";
 import { repeatOnConflict } from "../../execution/delta/changes.js";
 import { saveToDelta } from "../../execution/delta/save.js";
 import type { QueryNode } from "../../execution/query-builder.js";

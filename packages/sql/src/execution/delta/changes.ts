@@ -4,7 +4,6 @@
  */
 
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
-import type { InputListing } from "volley/extend";
 import {
   commitDelta,
   type DataFile,
@@ -14,6 +13,7 @@ import {
   type TableField,
   unpackFiles,
 } from "volley/formats";
+import type { InputListing } from "volley/internal";
 import { quoteName, withTables } from "../../base/sql-text.js";
 import { snapshotTable } from "../../sources/delta-table.js";
 import type { NarrowedSnapshot } from "../../sources/snapshot-table.js";

@@ -4,7 +4,6 @@
  */
 
 import { type DeltaCommit, VolleyError } from "volley";
-import type { InputListing } from "volley/extend";
 import {
   type DataFile,
   type DeltaCall,
@@ -16,6 +15,7 @@ import {
   planTable,
   readsOfTable,
 } from "volley/formats";
+import type { InputListing } from "volley/internal";
 import type { Action } from "../../sources/table.js";
 import { deltaFieldsOf } from "../../types/delta-types.js";
 import { scalarType } from "../../types/sql-type.js";

@@ -5,7 +5,7 @@
  * plan above it is provisional (see `measuredStages`).
  */
 
-import type { ShuffleSlice } from "volley/extend";
+import type { ShuffleSlice } from "volley/internal";
 import type { JoinKey, JoinNode, LogicalNode } from "../../logical/nodes.js";
 import { needsMorePartitions, type PlanContext, shufflePartitionsFor } from "../context.js";
 import {

@@ -1,0 +1,82 @@
+/**
+ * `volley/internal`: what Volley's own libraries need beyond `volley/extend`. The package does not export it, so it may
+ * change without notice. In a task, only the exports that `task/api.ts` also has are available.
+ */
+
+export { calledFunction } from "@volley/driver/capture/functions/called-function.js";
+export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
+export { calleeOf } from "@volley/engine/analysis/member-names.js";
+export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
+export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
+export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
+export { formatTable } from "@volley/engine/lib/text/format-table.js";
+export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
+export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
+export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
+export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
+export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
+export { outsideClient } from "@volley/storage/http/outside-client.js";
+export { requestText } from "@volley/storage/http/request-text.js";
+export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
+export { tableRoot } from "@volley/storage/listing/table-logs.js";
+export { FULLY_HASHED_BYTES, hashContents } from "@volley/storage/local/contents-hash.js";
+export { collectStep } from "./collect-step.js";
+export { declaredUpstream } from "./declared-upstream.js";
+export { declareListings, listingsOfRdd } from "./input-listings.js";
+export { keepableRows } from "./keepable-rows.js";
+export { withLinePositions } from "./line-positions.js";
+export { loadScope } from "./load-scope.js";
+export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
+export { mergeCachedPartitions, mergeSmallPartitions } from "./merge-small-partitions.js";
+export { isOptimized } from "./optimizations.js";
+export { onBlockLost, refillCheckpoint } from "./recovery.js";
+export { releaseRdd, retainRdd } from "./retain.js";
+export { copyOfValue, nodeOf } from "./services-of.js";
+export type { ShuffleSlice } from "./shuffle-blocks.js";
+export {
+  addTaskMetrics,
+  CsvQuotes,
+  canonicalEncoding,
+  checkedPayload,
+  compiledSchema,
+  copyRow,
+  currentScan,
+  deferTermination,
+  describeRecord,
+  describeValueAt,
+  discardAccumulatorUpdates,
+  estimateSize,
+  formatRow,
+  INT32_MAX,
+  ISO_DATE,
+  isDate,
+  isPlainObject,
+  isRemote,
+  joinPath,
+  nearestName,
+  nullValueHint,
+  parseDuration,
+  parseIsoDate,
+  partsOfField,
+  partsOfItem,
+  pathOfFileUrl,
+  replaceThread,
+  requireText,
+  retryOutages,
+  rowMapper,
+  separatorHint,
+  showValue,
+  singleByteDecoder,
+  typeOfKey,
+  type Warn,
+  type WarningCode,
+  warnIfTasksAgree,
+  warnInProcess,
+  warnOnce,
+  withArgumentCheck,
+  withChecksum,
+  withExactIntegers,
+  withoutSecrets,
+  withRetries,
+} from "./task/api.js";
+export { withOwnRows } from "./with-own-rows.js";
