@@ -1,6 +1,6 @@
 /**
  * `npm run record spark [area...]` runs the programs in `cases/` on Apache Spark and writes `answers/`. Run `npm run
- * bench:peers` first to install Spark and its Scala compiler.
+ * bench peers` first to install Spark and its Scala compiler.
  */
 
 import { execFileSync } from "node:child_process";
