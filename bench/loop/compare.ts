@@ -23,7 +23,6 @@ import { clickOf, orderOf } from "./rows.ts";
 type Engine = "volley" | "against" | "loop" | "pool";
 
 const PISCINA = fileURLToPath(new URL("../.peers/node/node_modules/piscina", import.meta.url));
-const CHUNK_ROWS = 5000;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -40,10 +39,11 @@ function onPool({ name, pool: work }: Program) {
   const filename = new URL("pool-thread.mjs", import.meta.url).href;
   const pool = new Piscina({ filename, minThreads: 2, maxThreads: 2 });
   const rows = work?.rows() ?? [];
+  const chunkRows = work?.chunkRows ?? 1;
   return async () => {
     const results: Promise<unknown[]>[] = [];
-    for (let at = 0; at < rows.length; at += CHUNK_ROWS)
-      results.push(pool.run({ name, rows: rows.slice(at, at + CHUNK_ROWS) }));
+    for (let at = 0; at < rows.length; at += chunkRows)
+      results.push(pool.run({ name, rows: rows.slice(at, at + chunkRows) }));
     return (await Promise.all(results)).flat();
   };
 }

@@ -1,9 +1,10 @@
 /** Untuned programs, each beside the plain loop that it replaces. Both must return the same answer. */
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parquetReadObjects } from "hyparquet";
 import type { RDD, VolleyContext } from "volley";
+import { checkFile } from "../../examples/format-check.ts";
 import { type Click, clickOf, type Order, orderOf, vectorOf } from "./rows.ts";
 
 type Run = () => unknown;
@@ -14,11 +15,13 @@ export interface Program {
   volley(vc: VolleyContext, directory: string): Promise<Run> | Run;
   loop(directory: string): Run;
   /** For programs over an array: the rows, and the work that a pool of threads does on a chunk of them. */
-  readonly pool?: { rows(): unknown[]; chunk(rows: never[]): unknown[] };
+  readonly pool?: { rows(): unknown[]; chunk(rows: never[]): unknown[] | Promise<unknown[]>; chunkRows: number };
 }
 
 export const [ORDERS, CLICKS] = [200_000, 500_000];
 const VECTORS = 50_000;
+const SOURCES = join(import.meta.dirname, "../../packages/engine/src");
+const SOURCE_FILES = 200;
 
 const generate = <T>(length: number, rowOf: (index: number) => T) => Array.from({ length }, (_, at) => rowOf(at));
 const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
@@ -33,7 +36,7 @@ function overArray<T>(name: string, rows: () => T[], keep: (row: T) => boolean, 
       return () => vc.parallelize(all).filter(keep).map(map).collect();
     },
     loop: () => chunk.bind(undefined, rows()),
-    pool: { rows, chunk },
+    pool: { rows, chunk, chunkRows: 5_000 },
   };
 }
 
@@ -72,7 +75,30 @@ function readClicks(directory: string): Click[] {
 const scaled = (vector: number[]) => vector.map((value) => value / 4);
 const added = (a: number[], b: number[]) => a.map((value, at) => value + b[at]!);
 
+function sourceFiles(): string[] {
+  const names = readdirSync(SOURCES, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts"));
+  return names
+    .sort()
+    .slice(0, SOURCE_FILES)
+    .map((name) => join(SOURCES, name));
+}
+
+async function checkEach(paths: string[]): Promise<unknown[]> {
+  const results: unknown[] = [];
+  for (const path of paths) results.push(await checkFile(path));
+  return results;
+}
+
 export const PROGRAMS: readonly Program[] = [
+  {
+    name: "slow rows: Prettier over source files",
+    volley(vc) {
+      const paths = sourceFiles();
+      return () => vc.parallelize(paths).mapAsync(checkFile).collect();
+    },
+    loop: () => checkEach.bind(undefined, sourceFiles()),
+    pool: { rows: sourceFiles, chunk: checkEach, chunkRows: 1 },
+  },
   overArray(
     "array: filter flat rows",
     () => generate(CLICKS, clickOf),
@@ -152,6 +178,6 @@ export const PROGRAMS: readonly Program[] = [
 ];
 
 /** @public The threads of the pool load it by its name. */
-export function runChunk({ name, rows }: { name: string; rows: never[] }): unknown[] | undefined {
+export function runChunk({ name, rows }: { name: string; rows: never[] }): unknown {
   return PROGRAMS.find((program) => program.name === name)?.pool?.chunk(rows);
 }

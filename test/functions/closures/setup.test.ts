@@ -19,10 +19,10 @@ const GLOBAL = `const key = Symbol.for("word"); exports.setWord = (next) => { gl
 /** `visit` writes only through another function. */
 const DEEP = `${PLAIN} exports.visit = (next, options) => { exports.setWord(next, options); };`;
 /** An instance holds private values, which its class compares by identity. `current` is compared too, but is no constant. */
-const SENTINELS = `const NONE = {}; let current; function rule() {}
+const SENTINELS = `const NONE = {}; const ANY = Symbol(); let current; function rule() {}
   exports.Parser = class Parser {
-    rules = [{ rule }]; last = NONE; own = (current = {});
-    read() { return [this.rules[0].rule === rule, this.last === NONE, this.own !== undefined]; }
+    rules = [{ rule }]; last = NONE; kind = ANY; own = (current = {});
+    read() { return [this.rules[0].rule === rule, this.last === NONE, this.kind === ANY, this.own !== undefined]; }
     isCurrent() { return this.own === current; }
   };`;
 const settings = (name: string) => ({
@@ -64,7 +64,7 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
     false,
     "edit({})",
   ],
-  sentinels: [SENTINELS, "const parser = new lib.Parser();", [true, true, true], "parser.read()"],
+  sentinels: [SENTINELS, "const parser = new lib.Parser();", [true, true, true, true], "parser.read()"],
   // These come last, because lost configuration of a package that vc.setup uses fails every later action.
   member: [
     HELD,

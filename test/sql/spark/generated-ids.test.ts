@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
+import { warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -63,4 +64,13 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       if (order === ascending) expect(await drawn(input), name).toEqual(expected);
     }
   });
+});
+
+it("warns of seeded draws whose rows it cannot order", async () => {
+  const warnings = warningsOf(vc);
+  const session = await F.SqlSession.create(vc);
+  await session.sparkSql("select k, rand(7) from (select distinct id % 3 as k from range(9))").collect();
+  expect(warnings).toEqual([]);
+  await session.sparkSql("select id % 3 as k, rand(7) from range(9) group by 1").collect();
+  expect(warnings).toEqual([expect.stringContaining("another value in each action")]);
 });

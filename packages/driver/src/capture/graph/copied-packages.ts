@@ -144,7 +144,7 @@ export class CopiedPackages {
   }
 
   /** Returns a reference to a private value that a package compares by identity, unless the package is copied. */
-  sentinelOf(value: object): ModuleRef | undefined {
+  sentinelOf(value: object | symbol): ModuleRef | undefined {
     const ref = sentinelRef(value);
     return ref === undefined || this.#copies(packageRoot(ref.specifier)) ? undefined : ref;
   }

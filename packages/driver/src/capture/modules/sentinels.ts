@@ -23,7 +23,7 @@ interface Candidate {
 }
 
 const searchedUrls = new Set<string>();
-const valueToCandidates = new WeakMap<object, readonly Candidate[]>();
+const valueToCandidates = new Map<unknown, readonly Candidate[]>();
 const codeToNames = new WeakMap<SourceCode, ReadonlySet<string | undefined>>();
 
 /** Notes the variables of the file that defines a package's function or class, for `sentinelRef`. */
@@ -39,7 +39,7 @@ export function searchForSentinels(fn: Function, url: string, inspector: Inspect
         // An inner variable hides an outer one.
         names.delete(name);
         const value: unknown = Object.getOwnPropertyDescriptor(object, name)?.value;
-        if (!isReference(value)) continue;
+        if (!holdsNoState(value)) continue;
         const ref = { specifier, file, path: [...path, VARIABLE_STEP + name] };
         valueToCandidates.set(value, [...(valueToCandidates.get(value) ?? []), { name, code, ref }]);
       }
@@ -49,15 +49,16 @@ export function searchForSentinels(fn: Function, url: string, inspector: Inspect
 }
 
 /** Returns the variable under which every process has this value, if its package compares it. */
-export function sentinelRef(value: object): ModuleRef | undefined {
+export function sentinelRef(value: object | symbol): ModuleRef | undefined {
   const candidates = valueToCandidates.get(value);
   if (candidates === undefined || !holdsNoState(value)) return undefined;
   return candidates.find(({ name, code }) => comparedConstantsOf(code).has(name))?.ref;
 }
 
 /** A reference would lose what the driver has written to the value. */
-function holdsNoState(value: object): boolean {
-  if (types.isProxy(value)) return false;
+function holdsNoState(value: unknown): boolean {
+  if (typeof value === "symbol") return Symbol.keyFor(value) === undefined && !value.description?.startsWith("Symbol.");
+  if (!isReference(value) || types.isProxy(value)) return false;
   if (typeof value !== "function" && !Array.isArray(value) && !isPlainObject(value)) return false;
   const members = Object.values(Object.getOwnPropertyDescriptors(value)).filter(({ enumerable }) => enumerable);
   return members.every((member) => member.writable === false && !isReference(member.value));

@@ -29,7 +29,8 @@ const symbolToRef = memoizePerCapture(() => {
 });
 
 export function expandSymbol(run: CaptureRun, node: GraphNode, symbol: symbol): void {
-  const ref = Symbol.keyFor(symbol) === undefined ? symbolToRef().get(symbol) : undefined;
+  const ref =
+    Symbol.keyFor(symbol) === undefined ? (symbolToRef().get(symbol) ?? run.packages.sentinelOf(symbol)) : undefined;
   if (ref === undefined) node.description = symbolNode(symbol);
   else run.describeAsModule(node, ref);
 }

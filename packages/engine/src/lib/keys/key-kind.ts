@@ -35,7 +35,10 @@ export function hashedKind(value: object, depth: number): CompositeKind {
   if (temporalTypeOf(value) !== undefined) return "temporal";
   const name: unknown = value.constructor?.name;
   const what = `an instance of ${typeof name === "string" && name !== "" ? name : "a class without a name"}`;
-  throw unsupportedKey(what, "toJSON" in value ? ". Use String(value) as the key" : "");
+  throw unsupportedKey(
+    what,
+    "toJSON" in value ? ". Use JSON.stringify(value) to group or join, and Number(value) to sort amounts or times" : "",
+  );
 }
 
 export function unsupportedKey(what: string, advice = ""): VolleyError {
