@@ -23,9 +23,9 @@ export function installPackages(): string {
 }
 
 /** Runs `main.mjs` in a project that has the packages, and returns the JSON that it prints. */
-export async function runWithPackages(files: Record<string, string>): Promise<unknown> {
+export async function runWithPackages(files: Record<string, string>, modules = installPackages()): Promise<unknown> {
   const cwd = temporaryDirectory();
-  symlinkSync(installPackages(), join(cwd, "node_modules"));
+  symlinkSync(modules, join(cwd, "node_modules"));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   const { NODE_OPTIONS: _options, VITEST: _vitest, ...env } = process.env;
   return JSON.parse((await promisify(execFile)(process.execPath, ["main.mjs"], { cwd, env })).stdout);
