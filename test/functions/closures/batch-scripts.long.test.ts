@@ -22,6 +22,8 @@ interface Script {
   readonly job: string;
   /** Statements that fill the array `expected` from the array `lines`. */
   readonly loop: string;
+  /** A package's objects cannot pass to another slot, so the job must warn, and use more slots once it follows the advice. */
+  readonly needsPartitions?: true;
 }
 
 interface Outcome {
@@ -39,9 +41,9 @@ beforeAll(() => {
   modules = installNpm("npm-batch-scripts", ...VERSIONS.trim().split(/\s+/));
 }, INSTALL_TIMEOUT_MS);
 
-/** Runs the job before the loop, so that it captures packages that the driver has not used yet. */
+/** Runs the job and the loop as two programs, as a user would have them. */
 async function run({ slotCount, lineCount, declarations, job, loop }: Script): Promise<Outcome> {
-  const main = String.raw`
+  const start = String.raw`
     import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
     import { threadId } from "node:worker_threads";
     import { TaskContext, VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
@@ -52,13 +54,14 @@ async function run({ slotCount, lineCount, declarations, job, loop }: Script): P
       // This blocks the thread as a computation would, but needs no free core.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${SLOW_ROW_MS});
     }
-    const lines = Array.from({ length: ${lineCount} }, (_, index) => String(index));
+    const lines = Array.from({ length: ${lineCount} }, (_, index) => String(index));`;
+  const main = String.raw`${start}
     writeFileSync("input.txt", lines.join("\n"));
     const vc = await VolleyContext.create({ master: "local[${slotCount}]" });
     const warnings = [];
     function onEvent(event) {
       // COSTLY_CAPTURE depends on the speed of the machine.
-      if (event.kind === "log" && event.level === "warn" && event.code !== "COSTLY_CAPTURE") warnings.push(event.message);
+      if (event.kind === "log" && event.level === "warn" && event.code !== "COSTLY_CAPTURE") warnings.push(event.code);
     }
     vc.addListener({ onEvent });
     const input = vc.textFile("input.txt");
@@ -66,11 +69,14 @@ async function run({ slotCount, lineCount, declarations, job, loop }: Script): P
     const actual = await buildJob(input).collect();
     const partitionCount = await input.glom().count();
     await vc.stop();
-    const expected = [];
-    ${loop}
     const threadIds = readFileSync("threads.txt", "utf8").split("\n").filter(Boolean);
-    console.log(JSON.stringify({ actual, expected, warnings, partitionCount, threadIds }));`;
-  return (await runWithPackages({ "main.mjs": main, "threads.txt": "" }, modules)) as Outcome;
+    console.log(JSON.stringify({ actual, warnings, partitionCount, threadIds }));`;
+  const plain = `${start} const expected = []; ${loop} console.log(JSON.stringify(expected));`;
+  const outcome = (await runWithPackages({ "main.mjs": main, "threads.txt": "" }, modules)) as Omit<
+    Outcome,
+    "expected"
+  >;
+  return { ...outcome, expected: (await runWithPackages({ "main.mjs": plain }, modules)) as unknown[] };
 }
 
 const SCRIPTS: Readonly<Record<string, Script>> = {
@@ -145,6 +151,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       }`,
   },
   "adds vendor prefixes with PostCSS": {
+    needsPartitions: true,
     slotCount: 16,
     lineCount: 48,
     declarations: `
@@ -161,6 +168,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       expected.sort();`,
   },
   "makes thumbnails with Jimp": {
+    needsPartitions: true,
     slotCount: 16,
     lineCount: 48,
     declarations: `
@@ -197,29 +205,41 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       expected.sort();`,
   },
   "parses each style sheet once when the first ones are missing": {
+    needsPartitions: true,
     slotCount: 4,
-    lineCount: 30,
+    lineCount: 48,
     // The first outputs of each partition can pass between threads, and the later ones cannot.
     declarations: `
       import postcss from "postcss";
       function parse(id) {
         slowRow();
-        return id % 17 < 8 ? null : postcss.parse("a { order: " + id + " }");
+        return id % 26 < 6 ? null : postcss.parse("a { order: " + id + " }");
       }`,
     job: "lines.map(parse).mapAsync(async (root) => String(root))",
     loop: "for (const line of lines) expected.push(String(parse(line)));",
   },
 };
 
-describe("a batch script", { timeout: 120_000 }, () => {
+async function expectSameAsLoop(script: Script, codes: readonly string[]): Promise<Outcome> {
+  const outcome = await run(script);
+  const { actual, expected, warnings, threadIds } = outcome;
+  expect(expected).not.toEqual([]);
+  // `repartition` does not keep the order.
+  if (script.job.includes("repartition")) expect(actual.toSorted()).toEqual(expected.toSorted());
+  else expect(actual).toEqual(expected);
+  expect(warnings).toEqual(codes);
+  expect(threadIds).toHaveLength(script.declarations.includes("slowRow()") ? script.lineCount : 0);
+  return outcome;
+}
+
+describe("a batch script", { timeout: 180_000 }, () => {
   it.each(Object.entries(SCRIPTS))("%s", async (_name, script) => {
-    const { actual, expected, warnings, partitionCount, threadIds } = await run(script);
-    expect(expected).not.toEqual([]);
-    expect.soft(actual).toEqual(expected);
-    expect.soft(warnings).toEqual([]);
-    if (script.declarations.includes("slowRow()")) {
-      expect.soft(threadIds.length, "the number of slow calls").toBe(script.lineCount);
-      expect.soft(new Set(threadIds).size, "the number of threads with slow rows").toBeGreaterThan(partitionCount);
+    let { job } = script;
+    if (script.needsPartitions) {
+      await expectSameAsLoop(script, ["TOO_FEW_PARTITIONS"]);
+      job = job.replace("lines", `lines.repartition(${3 * script.slotCount})`);
     }
+    const { partitionCount, threadIds } = await expectSameAsLoop({ ...script, job }, []);
+    if (threadIds.length > 0) expect(new Set(threadIds).size).toBeGreaterThan(partitionCount);
   });
 });

@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RDD, TaskContext, VolleyContext } from "volley";
 import { rand, SqlSession, udf } from "volley/sql";
+import { warningsOf } from "../../kit/warnings.ts";
 import { block, callLog, newDirectory, upTo } from "./call-log.ts";
 
 const IDS = upTo(150);
@@ -117,6 +118,14 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
   it.each<[string, (slow: Slow) => Promise<unknown>]>([
     ["parallelize(rows, 1)", (slow) => vc.parallelize(IDS, 1).map(slow).count()],
     ["coalesce(1)", (slow) => vc.parallelize(IDS).map(slow).coalesce(1).count()],
+    [
+      "a save of rows that only their own method can print",
+      (slow) =>
+        ids()
+          .map(slow)
+          .map((id) => ({ toJSON: () => ({ id }) }))
+          .saveAsTextFile(join(newDirectory(), "out")),
+    ],
     ["take", (slow) => ids().map(slow).take(150)],
     [
       "a concurrency of 1",
@@ -186,6 +195,19 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
     });
     expect(new Set(await contexts.collect()).size).toBe(1);
     expect(seen.value).toEqual(IDS);
+  });
+
+  it("warns if a late output cannot leave its slot", async () => {
+    const warnings = warningsOf(vc);
+    const { shared } = callLog();
+    const rows = ids().map((id) => {
+      if (shared(id) < 140) return id;
+      block(100);
+      return () => id;
+    });
+    const add = (sum: number, row: number | (() => number)) => sum + (typeof row === "number" ? row : row());
+    expect(await rows.aggregate(0, add, add)).toBe(SUM);
+    expect(warnings).toEqual([expect.stringContaining("called again for a few rows")]);
   });
 
   it("reports the first failing row", async () => {

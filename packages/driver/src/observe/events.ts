@@ -119,7 +119,7 @@ export const EventSchema = z.discriminatedUnion("kind", [
     stalledMs: count,
     /** Whether the task's thread has been idle for much of its time, as it is while calls wait for a server. */
     isWaiting: z.boolean().optional(),
-    /** The slots that are computing rows of the task. There are several if idle ones have stolen some. */
+    /** The slots that work for the task. There are several if idle ones have joined it to steal rows. */
     slots: count.optional(),
   }),
   z.object({

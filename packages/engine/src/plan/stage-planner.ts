@@ -370,7 +370,9 @@ export class StagePlanner {
     if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
     const isObserved = request.reader === "observes" && (!compiled.serializesRows || end.kind === "pairs");
-    const stealing = inputs && { stealing: { pipeline: index + 1, inputs, isObserved } };
+    const savesRows = end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined;
+    const needsTrial = isObserved || savesRows || end.kind === "rows";
+    const stealing = inputs && { stealing: { pipeline: index + 1, inputs, isObserved, needsTrial } };
     this.#add(compiled, bindingOf, { ...(classes.length > 0 && { classes }), ...stealing });
     if (run !== undefined && stealing !== undefined) {
       const isAsync = run.calls !== undefined;

@@ -169,7 +169,12 @@ export const StageSpecSchema = z.strictObject({
       firstSite: count,
       classes: z.array(count).optional(),
       stealing: z
-        .strictObject({ pipeline: count, inputs: z.enum(["any", "primitives"]), isObserved: z.boolean() })
+        .strictObject({
+          pipeline: count,
+          inputs: z.enum(["any", "primitives"]),
+          isObserved: z.boolean(),
+          needsTrial: z.boolean(),
+        })
         .optional(),
     }),
   ),

@@ -56,7 +56,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   43: "40e5b4c203c3e846",
   44: "30adbf3f23c6f71c",
   45: "d16f9a0f73eaf40e",
-  46: "bd8e0151e1857d06",
+  46: "c7bba46f9a88f9ae",
 };
 
 /**

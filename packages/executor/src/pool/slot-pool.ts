@@ -356,10 +356,10 @@ export class SlotPool {
     const freeSlots = Math.max(0, this.#options.slots - this.#tasks.size);
     for (const { task, theft, thread } of this.#slots.values()) {
       if (task === undefined || theft !== undefined) continue;
-      const { unfinishedRows, slotIds } = this.#stealing.statusOf(task.taskId);
+      const { unfinishedRows, thieves } = this.#stealing.statusOf(task.taskId);
       thread.progress.tick(task.taskId, nowMs, freeSlots, unfinishedRows);
       const report =
-        count % TICKS_PER_REPORT === 0 ? thread.progress.report(nowMs, unfinishedRows, slotIds.length || 1) : undefined;
+        count % TICKS_PER_REPORT === 0 ? thread.progress.report(nowMs, unfinishedRows, 1 + thieves) : undefined;
       if (report !== undefined) reports.push(report);
     }
     if (reports.length > 0) this.#host?.progressed(reports);

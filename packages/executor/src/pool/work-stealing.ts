@@ -103,11 +103,12 @@ export class WorkStealing {
     return working;
   }
 
-  /** Returns the rows that a task has counted but that are not finished, and the slots that are computing some. */
-  statusOf(taskId: number): { unfinishedRows: number; slotIds: number[] } {
+  /** Returns the rows that a task has counted but that are not finished, the slots that are computing some, and how many have joined it. */
+  statusOf(taskId: number): { unfinishedRows: number; slotIds: number[]; thieves: number } {
     const offers = [...this.#idToEntry.values()].filter(({ task }) => task.taskId === taskId);
     const unfinishedRows = offers.reduce((sum, { rows }) => sum + rows.unfinishedRows, 0);
-    return { unfinishedRows, slotIds: [...new Set(offers.flatMap(({ rows }) => rows.claimants))] };
+    const thieves = offers.reduce((sum, entry) => sum + entry.thieves.size, 0);
+    return { unfinishedRows, thieves, slotIds: [...new Set(offers.flatMap(({ rows }) => rows.claimants))] };
   }
 
   #answer(slotId: number, task: TaskSpec, request: StealingRequest): unknown {

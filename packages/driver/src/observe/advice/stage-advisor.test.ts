@@ -49,6 +49,7 @@ it("reports an array that took longer to copy than to process", () => {
 it.each([
   { name: "slow rows in one slot", slots: 1, rowsPerSecond: 10, warnings: 1 },
   { name: "stolen rows", slots: 8, rowsPerSecond: 10, warnings: 0 },
+  { name: "stolen rows while other slots start", slots: 2, rowsPerSecond: 10, warnings: 0 },
   { name: "quick rows", slots: 1, rowsPerSecond: 100_000, warnings: 0 },
   { name: "calls that wait", slots: 1, rowsPerSecond: 10, isWaiting: true, warnings: 0 },
   { name: "one long row", slots: 1, rowsPerSecond: 0, warnings: 0 },

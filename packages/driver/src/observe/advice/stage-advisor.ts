@@ -199,7 +199,9 @@ export class StageAdvisor {
     if (stage === undefined || stage.isReported || stage.lastingTasks * 2 > this.#slots) return;
     const { site, taskIdToSlots } = stage;
     stage.firstReportMs ??= timeMs;
-    taskIdToSlots.set(taskId, Math.max(slots, taskIdToSlots.get(taskId) ?? 1));
+    // A task that shares its rows can have all slots of its executor, however long they take to start.
+    const usable = slots > 1 ? Math.max(...this.#slotsByExecutor.values()) : 1;
+    taskIdToSlots.set(taskId, Math.max(usable, taskIdToSlots.get(taskId) ?? 1));
     if (this.#running.size > 1 || isWaiting || PARTIAL_ACTION.test(site)) return;
     const elapsedMs = timeMs - stalledMs - stage.firstReportMs;
     const used = [...taskIdToSlots.values()].reduce((sum, most) => sum + most - 1, stage.lastingTasks);
@@ -213,7 +215,7 @@ export class StageAdvisor {
     const call = `.repartition(${this.#slots * SUGGESTED_TASKS_PER_SLOT})`;
     const remedy =
       fanOutSite === undefined
-        ? `Add ${call} before its slow function, or ask for that many partitions where its input is read.`
+        ? `Add ${call} before its slow functions, while the rows are plain data, or ask for that many partitions where its input is read.`
         : `If ${fanOutSite} makes many rows of one, add ${call} after it.`;
     const message = `The stage uses only ${used} of ${this.#slots} slots, and the others cannot take its rows. ${remedy}`;
     this.#advise({ rule: "too-few-partitions", message, site, stageId });

@@ -20,12 +20,15 @@ export class TaskRuns {
 
   start(spec: StealingSpec | undefined): RowRun {
     if (spec === undefined) return new RowRun(nextRunSeed(), 0);
-    return new OwnedRun(this.task, this.#work("pipeline", spec.pipeline, spec.isObserved), spec.inputs);
+    return new OwnedRun(this.task, this.#work("pipeline", spec.pipeline, spec.isObserved), spec);
   }
 
   /** See `TaskIo.rowMapper`. `binding` is the index of `f` in the stage, if other slots may call it. */
   mapper(f: RowFunction, binding: number | undefined): RowMapper {
-    const run = new OwnedRun(this.task, this.#work("function", binding ?? 0, false), "any");
+    const run = new OwnedRun(this.task, this.#work("function", binding ?? 0, false), {
+      inputs: "any",
+      needsTrial: false,
+    });
     if (binding === undefined) run.keepRows();
     const { io } = this.task;
     return {

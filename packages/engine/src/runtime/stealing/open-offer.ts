@@ -12,9 +12,11 @@ import type { Chunk, ChunkResult, Offer, Reading } from "./stealing-host.js";
 /** The owner reads ahead for this long, or for half the time of a row, before it computes again. */
 const READ_MS = 20;
 const FIRST_READ_BYTES = 4 << 20;
+/** A search that finds few rows must not stay in one slot. */
+const TRIAL_ROWS_MAX = 8;
 
 const REPEATED_ROWS =
-  "a function was called again for a few rows, because their outputs were too large to pass between threads, or were not plain data. If its calls must not be repeated, give the RDD a number of partitions";
+  "a function was called again for a few rows, because their outputs were too large to pass between threads, or were not plain data. If it has side effects, the answer may be wrong. Call repartition on its input, which keeps each row in its task";
 
 /** What the caller must do next: pass outputs to the sink, read them from a chunk as they are computed, or wait. */
 export type Delivery = readonly unknown[] | RunningChunk | Promise<void>;
@@ -27,18 +29,25 @@ export class OpenOffer {
   readonly #offer: Offer;
   readonly #failures: CallFailures | undefined;
   #id: number | undefined;
-  /** Outputs that the user's code receives are often not plain data, so the owner first looks at those of one row. */
+  /** An output that cannot leave a thief must be computed again, so the owner works alone until it has seen one. */
   #isOnTrial: boolean;
   #trialRows = 0;
+  #hasSeenOutput = false;
   #bytesMax = FIRST_READ_BYTES;
   #readUntilMs = 0;
 
-  constructor(worker: ChunkWorker, policy: OfferPolicy, offer: Offer, failures: CallFailures | undefined) {
+  constructor(
+    worker: ChunkWorker,
+    policy: OfferPolicy,
+    offer: Offer,
+    failures: CallFailures | undefined,
+    needsTrial: boolean,
+  ) {
     this.#worker = worker;
     this.#policy = policy;
     this.#offer = offer;
     this.#failures = failures;
-    this.#isOnTrial = offer.work.isObserved;
+    this.#isOnTrial = needsTrial;
     this.#startReading();
   }
 
@@ -56,7 +65,10 @@ export class OpenOffer {
 
   /** Call it with each output of a `RunningChunk`, before the sink has it. */
   inspect(output: unknown): void {
-    if (this.#isOnTrial && this.#worker.transfer.encode(output, true) === undefined) this.#giveUp();
+    if (!this.#isOnTrial || output === null || output === undefined) return;
+    const { transfer, work } = this.#worker;
+    this.#hasSeenOutput = true;
+    if (transfer.encode(output, work.isObserved) === undefined) this.#giveUp();
   }
 
   /** Works until more rows should be read. With `all`, or once the offer is over, it works until no row is left. */
@@ -65,8 +77,8 @@ export class OpenOffer {
     const { position, concurrency } = this.#offer;
     if (this.#isOnTrial) {
       for (const rows of transfer.take())
-        this.#trialRows += yield* this.#computeNext({ ...rows, position, concurrency });
-      this.#isOnTrial = false;
+        this.#trialRows += yield* this.#computeNext({ ...rows, position: position + this.#trialRows, concurrency });
+      this.#isOnTrial = !this.#hasSeenOutput && this.#trialRows < TRIAL_ROWS_MAX;
       return this.#startReading();
     }
     this.#id ??= host.open({ ...this.#offer, position: position + this.#trialRows });
@@ -119,7 +131,7 @@ export class OpenOffer {
     const { io, classes, accumulators } = this.#worker.task;
     if (result.kind === "failed") throw result.error;
     if (result.kind === "refused") {
-      warnOnce("CALLS_REPEATED", REPEATED_ROWS);
+      warnOnce("ROWS_COMPUTED_AGAIN", REPEATED_ROWS);
       this.#giveUp();
     }
     if (result.kind !== "computed") return [];

@@ -23,12 +23,14 @@ export interface OwningTask extends StealingTask {
   hasModifiedState(): boolean;
 }
 
+type Rules = Pick<StealingSpec, "inputs" | "needsTrial">;
+
 export class OwnedRun extends RowRun {
   /** Whether the outputs of offered rows must reach the sink before the loop goes on. */
   mustDrain = false;
   readonly #task: OwningTask;
   readonly #work: Work;
-  readonly #inputs: StealingSpec["inputs"];
+  readonly #rules: Rules;
   readonly #cells: Float64Array;
   readonly #policy = new OfferPolicy();
   /** NaN equals no tick, so that every row is looked at. */
@@ -39,11 +41,11 @@ export class OwnedRun extends RowRun {
   #rowsTaken = 0;
   #held: IteratorYieldResult<unknown> | undefined;
 
-  constructor(task: OwningTask, work: Work, inputs: StealingSpec["inputs"]) {
+  constructor(task: OwningTask, work: Work, rules: Rules) {
     super(work.seed, 0);
     this.#task = task;
     this.#work = work;
-    this.#inputs = inputs;
+    this.#rules = rules;
     this.#cells = task.io.progress.cells;
     this.calls = { idleMs: task.io.stealing?.idleMs };
   }
@@ -56,7 +58,7 @@ export class OwnedRun extends RowRun {
   /** Returns false if the loop must compute the row itself. */
   offer(row: unknown): boolean {
     const offer = this.#offer as OpenOffer;
-    offer.isOver ||= this.#inputs === "primitives" && isReference(row);
+    offer.isOver ||= this.#rules.inputs === "primitives" && isReference(row);
     const isAdded = !offer.isOver && offer.add(row);
     this.mustDrain = offer.hasReadEnough;
     return isAdded;
@@ -189,7 +191,8 @@ export class OwnedRun extends RowRun {
       return false;
     }
     const offer = { work: this.#work, position, warmUp: policy.warmUp ?? moment, concurrency };
-    this.#offer = new OpenOffer(new ChunkWorker(this.#task, host, this.#work), policy, offer, failures);
+    const worker = new ChunkWorker(this.#task, host, this.#work);
+    this.#offer = new OpenOffer(worker, policy, offer, failures, this.#rules.needsTrial);
     this.#seenTick = Number.NaN;
     return true;
   }

@@ -49,6 +49,8 @@ export interface StealingSpec {
   readonly inputs: "any" | "primitives";
   /** Whether the user's code receives the outputs. */
   readonly isObserved: boolean;
+  /** Whether the outputs need not be encodable, because they go to a function or into a file. The owner then looks at some first. */
+  readonly needsTrial: boolean;
 }
 
 export interface PipelineSpec {
