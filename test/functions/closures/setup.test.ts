@@ -64,6 +64,8 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
     false,
     "edit({})",
   ],
+  // Node gives a default import all exports of a CommonJS module, even if it was compiled from an ES module.
+  compiled: [`exports.__esModule = true; exports.default = () => "inner";`, "", "inner", "lib.default()"],
   sentinels: [SENTINELS, "const parser = new lib.Parser();", [true, true, true, true], "parser.read()"],
   // These come last, because lost configuration of a package that vc.setup uses fails every later action.
   member: [

@@ -18,7 +18,7 @@ import { typeScriptLoader } from "../modules/typescript-loader.js";
 import { WRAPPERS_MAX } from "../source/import-table.js";
 import { VITE_DYNAMIC_IMPORT } from "../source/module-loads.js";
 import { additionsIn, processMembers } from "../values/builtin-additions.js";
-import { captureModule } from "../values/module-nodes.js";
+import { captureModule, memberPath } from "../values/module-nodes.js";
 import { capturePartially } from "../values/partial-objects.js";
 
 interface ResolvedVariable {
@@ -234,7 +234,10 @@ function valueToSerialize(
   if (imported !== undefined && script !== undefined) {
     const specifier = run.packages.nameOfModule(imported, script.url);
     const ref = specifier === undefined ? undefined : { specifier, file: script.url, path: imported.path };
-    if (ref !== undefined && !imported.isModule) return run.addModuleReference(value, ref, node, step);
+    if (ref !== undefined && !imported.isModule) {
+      const path = ref.path.join() === "default" ? memberPath({ ...ref, path: [] }, "default", value) : ref.path;
+      return run.addModuleReference(value, { ...ref, path }, node, step);
+    }
     if (typeof value === "object" && value !== null && !isInstance(value))
       return captureModule(run, node, name, value, uses, ref);
     if (ref !== undefined && isReferent(value)) return run.addModuleReference(value, ref, node, step);

@@ -120,7 +120,7 @@ function captureMembers(run: CaptureRun, node: GraphNode, names: readonly string
 /**
  * Depending on the importer, `default` of a CommonJS module is either the module itself or an export with that name.
  */
-function memberPath(ref: ModuleRef, name: string, value: unknown): readonly string[] {
+export function memberPath(ref: ModuleRef, name: string, value: unknown): readonly string[] {
   const path = [...ref.path, name];
   if (name !== "default" || ref.path.length > 0 || ref.specifier.startsWith("node:")) return path;
   const from = scriptPath(ref.file);
