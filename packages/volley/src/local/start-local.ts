@@ -38,7 +38,8 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
   const { options, master, core } = start;
   const tls = options.tls === undefined ? undefined : readTls(options.tls);
   const host = options.driverBindHost ?? options.driverHost ?? "127.0.0.1";
-  checkBind(host, tls !== undefined, options.insecure);
+  // With `insecure`, the driver's server warns, once the context can log it.
+  if (!options.insecure) checkBind(host, tls !== undefined, false);
   const executors = initialExecutors(options, master);
   const source = new LocalSource(
     {
