@@ -139,6 +139,11 @@ export class OperatorEmitter<P> {
     this.w.line(this.#fn.site(this.#owner, record));
   }
 
+  /** Attributes an error in the code that follows to no operator, instead of the last one that ran. */
+  unmark(): void {
+    this.w.line("$s = 0;");
+  }
+
   /** Returns code for a number that identifies this operator in errors and memory reports. */
   site(): string {
     this.#fn.site(this.#owner);

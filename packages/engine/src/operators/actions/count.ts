@@ -11,7 +11,10 @@ const countOperator: SinkOperator<object> = {
       lower: () => constant(undefined),
       row: () => e.w.line(`${n}++;`),
       rowCount: (count) => e.w.line(`${n} = ${count};`),
-      end: () => `t.block([${n}])`,
+      end() {
+        e.unmark();
+        return `t.block([${n}])`;
+      },
     };
   },
 };
