@@ -23,6 +23,7 @@ const SECTIONS = {
     "examples/README",
   ],
   Recipes: [
+    "slow-function",
     "daily-table",
     "nightly-warehouse",
     "nightly-job",
@@ -34,9 +35,17 @@ const SECTIONS = {
     "kafka-to-postgres",
     "debezium-to-postgres",
   ].map((name) => `recipes/${name}`),
-  "Write functions": ["closures", "tasks", "calls", "servers", "deploying", "testing", "debugging"].map(
-    (name) => `guide/${name}`,
-  ),
+  "Write functions": [
+    "closures",
+    "rows",
+    "shared-variables",
+    "tasks",
+    "calls",
+    "servers",
+    "deploying",
+    "testing",
+    "debugging",
+  ].map((name) => `guide/${name}`),
   "Read and write data": [
     ...[
       "files",
