@@ -17,12 +17,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { median } from "../kit/median.ts";
+import { NODE_PEERS } from "../peers/setup.mjs";
 import { CLICKS, ORDERS, PROGRAMS, type Program } from "./programs.ts";
 import { clickOf, orderOf } from "./rows.ts";
 
 type Engine = "volley" | "against" | "loop" | "pool";
 
-const PISCINA = fileURLToPath(new URL("../.peers/node/node_modules/piscina", import.meta.url));
+const PISCINA = join(NODE_PEERS, "node_modules/piscina");
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,

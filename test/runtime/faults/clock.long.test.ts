@@ -31,6 +31,9 @@ const READERS: Readonly<Record<string, string>> = {
   "formats/src/delta/new-columns.ts": "the creation time of a table",
   "formats/src/delta/commit.ts": "the modification time of added files",
   "formats/src/delta/commit-loop.ts": "the time of a commit",
+  "sql/src/execution/delta/constraints.ts": "the value of current_timestamp",
+  "sql/src/execution/delta/merge.ts": "the value of current_timestamp",
+  "sql/src/execution/delta/update.ts": "the value of current_timestamp",
   "streaming/src/kafka/record-batch.ts": "the timestamp of a record that has none",
   // These do decide by the wall clock, because they compare times across processes or hosts.
   "cluster/src/kubernetes/cleanup.ts": "the age of an abandoned application's resources",
