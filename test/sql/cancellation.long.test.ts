@@ -32,7 +32,8 @@ it.each(Object.entries(QUERIES))("aborts %s after ever more of its events", { ti
     }, 5000);
     const listener: VolleyListener = {
       onEvent({ kind }) {
-        if (!/^(queryPlan|job|stage|task)/.test(kind)) return;
+        // A running task reports its progress without end, so there would be no last event.
+        if (kind === "taskProgress" || !/^(queryPlan|job|stage|task)/.test(kind)) return;
         silence.refresh();
         if (++seen === events) abort();
       },
