@@ -57,12 +57,12 @@ it.each([
   expect(await vc.csvFile(path, { header: true }).collect()).toEqual([{ total: expected }]);
 });
 
-it("suggests String for a key", async () => {
+it("suggests text for a key that groups, and a number for one that sorts", async () => {
   const { message } = await failureOf(
     vc
       .parallelize(given)
       .groupBy((row) => row.total)
       .count(),
   );
-  expect(message).toContain("String(value)");
+  expect(message).toContain("JSON.stringify(value) to group or join, and Number(value) to sort");
 });
