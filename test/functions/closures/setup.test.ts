@@ -57,6 +57,14 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
     "fresh",
   ],
   mapped: [DEEP, `export const words = ["set"].map((word) => { lib.visit(word, {}); return word; });`, "set"],
+  // Tasks call the same function, but not in the statement that configures the package.
+  both: [
+    DEEP,
+    `export const words = ["set"].map((word) => { lib.visit(word, {}); return word; });
+     const edit = (tree) => { const before = lib.read(); lib.visit(tree, {}); return before; };`,
+    "set",
+    "edit({})",
+  ],
   // A copy of the package would have the driver's thread.
   visited: [
     `${DEEP} const { isMainThread: loadedOnDriver } = { ...require("node:worker_threads") }; exports.read = () => loadedOnDriver;`,

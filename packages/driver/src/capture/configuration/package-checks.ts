@@ -103,11 +103,10 @@ function checkStatements(
   }
 }
 
-/** Only the finished graph shows whether a function is one that tasks call for their rows. */
+/** Only the finished graph shows which of these calls are in tasks. Any other may have run on the driver. */
 function isChangedInArrayMethod(configurations: readonly Configuration[], sources: readonly string[]): boolean {
   const calls = configurations.filter((one) => isKeptByCopy(one) && one.mayWorkOnRow).map(({ access }) => access);
-  const inTasks = calls.filter(({ text }) => sources.some((source) => source.includes(text)));
-  return calls.some(({ path }) => !inTasks.some((other) => other.path.join() === path.join()));
+  return calls.some(({ text }) => !sources.some((source) => source.includes(text)));
 }
 
 function loadsModules({ analysis: { free } }: FunctionCapture): boolean {
