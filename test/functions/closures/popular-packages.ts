@@ -177,6 +177,11 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   ...unconfigured({
     zod: [`import { z } from "zod"; z.string().parse("");`, "z.number().safeParse(1).success", true],
     joi: [`import Joi from "joi";`, `Joi.number().validate("2").value`, 2],
+    "a joi schema": [
+      `import Joi from "joi"; const order = Joi.object({ box: Joi.object({ size: Joi.number().default(1) }).default() });`,
+      "order.validate({}).value",
+      { box: { size: 1 } },
+    ],
     "markdown-it": [`import markdown from "markdown-it";`, `markdown().renderInline("*a*")`, "<em>a</em>"],
     cheerio: [`import { load } from "cheerio/slim";`, `load("<b>a</b>")("b").text()`, "a"],
     "js-yaml": [`import { load } from "js-yaml";`, `load("a: 1")`, { a: 1 }],

@@ -25,6 +25,13 @@ const SENTINELS = `const NONE = {}; const ANY = Symbol(); let current; function 
     read() { return [this.rules[0].rule === rule, this.last === NONE, this.kind === ANY, this.own !== undefined]; }
     isCurrent() { return this.own === current; }
   };`;
+/** Plain data holds symbols of a table, a private table and a private variable. `late` is made on first use. */
+const symbols = (exported: string) => `const KEY = Symbol("key"); const inner = { any: Symbol() }; let late;
+  ${exported} {
+    flags,
+    make: () => { if (!late) late = Symbol("late"); return { [KEY]: 1, kinds: [flags.deep, inner.any, late] }; },
+    read: ({ [KEY]: one, kinds }) => [one, kinds.indexOf(flags.deep), kinds.indexOf(inner.any), typeof kinds[2]],
+  };`;
 const settings = (name: string) => ({
   [`node_modules/${name}-settings/package.json`]: JSON.stringify({ dependencies: { [name]: "1" } }),
   [`node_modules/${name}-settings/index.js`]: `require("./word.js"); exports.owner = "us";`,
@@ -75,6 +82,38 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
   // Node gives a default import all exports of a CommonJS module, even if it was compiled from an ES module.
   compiled: [`exports.__esModule = true; exports.default = () => "inner";`, "", "inner", "lib.default()"],
   sentinels: [SENTINELS, "const parser = new lib.Parser();", [true, true, true, true], "parser.read()"],
+  members: [
+    `const util = { EMPTY: {} }; exports.List = class List { head = util.EMPTY; isEmpty() { return this.head === util.EMPTY; } };`,
+    "const list = new lib.List();",
+    true,
+    "list.isEmpty()",
+  ],
+  minified: [
+    `var n = {}; exports.twice = function (n) { return n *= 2; };
+     exports.List = class { head = n; isEmpty() { return this.head === n; } };`,
+    "const list = new lib.List();",
+    true,
+    "list.isEmpty()",
+  ],
+  enums: [
+    `exports.Day = class Day { static MONDAY = new Day(); static SUNDAY = new Day(); };
+     exports.today = () => exports.Day.SUNDAY;`,
+    "const days = [lib.Day.MONDAY, lib.Day.SUNDAY];",
+    1,
+    "days.indexOf(lib.today())",
+  ],
+  symbols: [
+    `const { flags } = require("./flags.js"); ${symbols("module.exports =")}`,
+    "const rule = lib.make();",
+    [1, 0, 1, "symbol"],
+    "lib.read(rule)",
+  ],
+  modern: [
+    `import * as flags from "./flags.js"; ${symbols("export default")}`,
+    "const rule = lib.make();",
+    [1, 0, 1, "symbol"],
+    "lib.read(rule)",
+  ],
   // These come last, because lost configuration of a package that vc.setup uses fails every later action.
   member: [
     HELD,
@@ -99,6 +138,9 @@ it("copies, refuses or repeats the configuration of packages", { timeout: 120_00
     ...settings("company"),
     ...settings("firm"),
     "node_modules/maker/index.js": "exports.create = () => ({});",
+    "node_modules/symbols/flags.js": `exports.flags = { deep: Symbol("deep") };`,
+    "node_modules/modern/flags.js": `export const deep = Symbol("deep");`,
+    "node_modules/modern/package.json": JSON.stringify({ type: "module", main: "index.js" }),
     "clients.mjs": `import lib from "imported"; lib.setWord("set");`,
     "main.mjs": `
       import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};

@@ -25,6 +25,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { isNative } from "../inspector/reflection.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
+import { enumMemberOf } from "../modules/enum-members.js";
 import { isAddedByLoading } from "../modules/loaded-additions.js";
 import {
   entryRef,
@@ -38,6 +39,7 @@ import {
 } from "../modules/module-refs.js";
 import { innerClassRef } from "../modules/package-classes.js";
 import { nameOfPackage } from "../modules/package-dependencies.js";
+import { packageSymbolRef } from "../modules/package-symbols.js";
 import { sentinelRef } from "../modules/sentinels.js";
 import type { ModuleLoad } from "../source/import-table.js";
 
@@ -143,9 +145,9 @@ export class CopiedPackages {
     return ref?.owner !== undefined && this.#copies(ref.owner) ? undefined : ref;
   }
 
-  /** Returns a reference to a private value that a package compares by identity, unless the package is copied. */
+  /** Returns a reference to a value that a package compares by identity, unless the package is copied. */
   sentinelOf(value: object | symbol): ModuleRef | undefined {
-    const ref = sentinelRef(value);
+    const ref = (typeof value === "symbol" ? this.#symbolRef(value) : this.#enumMemberRef(value)) ?? sentinelRef(value);
     return ref === undefined || this.#copies(packageRoot(ref.specifier)) ? undefined : ref;
   }
 
@@ -201,6 +203,21 @@ export class CopiedPackages {
     if (!hasAdditions || copies.has(constructor)) prototypeToCount.set(prototype, descriptors.length);
     else if (isOpen) copies.set(constructor, "chosen");
     else this.restartWith([constructor]);
+  }
+
+  #symbolRef(symbol: symbol): ModuleRef | undefined {
+    // This also lists the ES modules that are loaded.
+    this.#configuration.recordEntryFiles();
+    return packageSymbolRef(symbol);
+  }
+
+  #enumMemberRef(value: object): ModuleRef | undefined {
+    const member = enumMemberOf(value);
+    if (member === undefined || this.#copies(member.owner)) return undefined;
+    this.#configuration.recordEntryFiles();
+    const ref = entryRef(member.owner);
+    if (ref === undefined || this.#copiesPackage(packageRoot(ref.file))) return undefined;
+    return { ...ref, path: [...ref.path, member.name] };
   }
 
   /** A change that the analysis only suspects leads to a copy later, when the finished graph is checked. */

@@ -153,7 +153,7 @@ function listedFile(located: LocatedFunction, inspector: Inspector): Script | un
   return script;
 }
 
-function sourceOnDisk(path: string): string | undefined {
+export function sourceOnDisk(path: string): string | undefined {
   return existsSync(path) ? readFileSync(path, "utf8").replace(/^\uFEFF/, "") : undefined;
 }
 

@@ -4,7 +4,9 @@
  * variable in that function's scope.
  */
 
+import { types } from "node:util";
 import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
+import { isReference } from "@volley/engine/lib/values/plain-object.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { withInspector } from "../inspector/inspector.js";
 import { isClass, isNative } from "../inspector/reflection.js";
@@ -54,7 +56,7 @@ export function symbolRefs(instance: object, constructor: Function, ref: ModuleR
   return symbols.flatMap((symbol) => {
     for (const { description, object } of scopes) {
       if (description === "Global") continue;
-      const name = Object.keys(object).find((key) => valueOf(object, key) === symbol);
+      const name = Object.keys(object).find((key) => ownValue(object, key) === symbol);
       if (name !== undefined) return [[symbol, { ...ref, path: [...ref.path, VARIABLE_STEP + name] }] as const];
     }
     return [];
@@ -79,7 +81,7 @@ export function* neighbours(
   const exported = exportsOfFile(url);
   for (const { description, object } of inspector.functionSnapshot(value).scopes) {
     for (const name of description === "Global" ? [] : Object.keys(object)) {
-      const fn = valueOf(object, name);
+      const fn = ownValue(object, name);
       const ref = typeof fn === "function" && !isNative(fn) ? (exported?.get(fn) ?? entryRef(fn)) : undefined;
       if (ref !== undefined) yield [fn as Function, ref];
     }
@@ -100,7 +102,7 @@ function recordInternalClasses(fn: Function, ref: ModuleRef, inspector: Inspecto
   for (const { description, object } of inspector.functionSnapshot(fn).scopes) {
     if (description === "Global") continue;
     for (const name of Object.keys(object)) {
-      const value = valueOf(object, name);
+      const value = ownValue(object, name);
       seen?.add(value);
       // A class declared under this name exists whenever the package is loaded.
       if (!names.has(name) && isClass(value) && value.name === name) {
@@ -113,7 +115,9 @@ function recordInternalClasses(fn: Function, ref: ModuleRef, inspector: Inspecto
   return found;
 }
 
-function valueOf(object: Readonly<Record<string, unknown>>, name: string): unknown {
+/** Reads a property without running a getter or the trap of a proxy. */
+export function ownValue(object: unknown, name: string): unknown {
+  if (!isReference(object) || types.isProxy(object)) return undefined;
   return Object.getOwnPropertyDescriptor(object, name)?.value;
 }
 

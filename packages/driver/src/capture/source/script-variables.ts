@@ -52,6 +52,13 @@ export class ScriptVariables {
     );
   }
 
+  /** Returns the variable that a name means around the function at `span`, if nothing but its declaration assigns to it. */
+  constantAround(name: string, span: Span): Variable | undefined {
+    const encloses = ({ block }: Scope) => contains(nodeOf(block), span) && !contains(span, block);
+    const variable = this.#scopes.findLast((scope) => scope.set.has(name) && encloses(scope))?.set.get(name);
+    return variable?.references.every((use) => !use.isWrite() || use.init === true) ? variable : undefined;
+  }
+
   /** Whether the name refers to an import everywhere in the script, so that only another module can assign to it. */
   isImported(name: string): boolean {
     const variables = this.#scopes.flatMap((scope) => scope.set.get(name) ?? []);

@@ -29,9 +29,9 @@ const symbolToRef = memoizePerCapture(() => {
 });
 
 export function expandSymbol(run: CaptureRun, node: GraphNode, symbol: symbol): void {
-  const ref =
-    Symbol.keyFor(symbol) === undefined ? (symbolToRef().get(symbol) ?? run.packages.sentinelOf(symbol)) : undefined;
-  if (ref === undefined) node.description = symbolNode(symbol);
+  const copy = symbolNode(symbol);
+  const ref = copy.kind === NODE.symbol ? (symbolToRef().get(symbol) ?? run.packages.sentinelOf(symbol)) : undefined;
+  if (ref === undefined) node.description = copy;
   else run.describeAsModule(node, ref);
 }
 
