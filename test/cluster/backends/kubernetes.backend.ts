@@ -200,7 +200,7 @@ describe("the k8s master", () => {
     await kubectl("create", "job", "tonight", "--from=cronjob/volley-nightly");
     await kubectl("wait", "--for", "condition=Complete", "job/tonight", `--timeout=${TIMEOUT_MS}ms`);
     const log = await kubectl("logs", "-l", "job-name=tonight", "--tail=-1");
-    expect(log).toMatch(/Z info durable .* reuses [1-3]\d of 40 partitions/);
+    expect(log).toMatch(/Z warn durable .* reuses [1-3]\d of 40 partitions .* from an earlier run/);
     expect(log).toContain("the table has 1000 rows");
     await kubectl("delete", "cronjob/volley-nightly", "job/tonight", "--ignore-not-found");
     await expect.poll(objects, POLLING).toEqual([]);
