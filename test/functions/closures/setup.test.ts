@@ -98,9 +98,9 @@ const PROGRAMS: Record<string, [source: string, statements: string, expected: un
   enums: [
     `exports.Day = class Day { static MONDAY = new Day(); static SUNDAY = new Day(); };
      exports.today = () => exports.Day.SUNDAY;`,
-    "const days = [lib.Day.MONDAY, lib.Day.SUNDAY];",
-    1,
-    "days.indexOf(lib.today())",
+    "const days = [lib.Day.MONDAY, lib.Day.SUNDAY]; Object.assign(days.at(-1), { label: 'Su', hours: [9] });",
+    [1, { label: "Su", hours: [9] }],
+    "[days.indexOf(lib.today()), { ...days[1] }]",
   ],
   symbols: [
     `const { flags } = require("./flags.js"); ${symbols("module.exports =")}`,

@@ -29,6 +29,7 @@ import { integrityLevel, kindOf, ownProperties, specialOf } from "../values/data
 import { originalPrototypeOf } from "../values/linked-prototypes.js";
 import { describeWholeModule } from "../values/module-nodes.js";
 import { describeRebuiltObject } from "../values/node-objects.js";
+import { describeEnumMember } from "../values/package-enums.js";
 import { PlainSubgraphs } from "../values/plain-subgraphs.js";
 import { expandProxy } from "../values/proxies.js";
 import { randomPools, refillOnDeserialization } from "../values/random-pools.js";
@@ -197,6 +198,7 @@ export class GraphEncoder {
     }
     const prototype = originalPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null) {
+      if (describeEnumMember(this.#run, node, value, prototype)) return;
       if (describeRebuiltObject(this.#run, node, value)) return;
       const problem = unserializableReason(value);
       if (problem !== undefined) throw this.#run.captureError(node, problem);

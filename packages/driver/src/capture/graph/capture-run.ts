@@ -40,7 +40,7 @@ export class CaptureRun {
   readonly graph = new CaptureGraph();
   readonly options: CaptureOptions;
   readonly packages: CopiedPackages;
-  /** The program's additions to built-in objects that this capture includes. */
+  /** The program's additions to built-in objects and to the enum members of packages that this capture includes. */
   readonly additions = new Map<object, Set<string>>();
   /**
    * The members that functions access on fully captured objects; undefined if an object is used in any other way. See

@@ -25,7 +25,6 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { isNative } from "../inspector/reflection.js";
 import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
-import { enumMemberOf } from "../modules/enum-members.js";
 import { isAddedByLoading } from "../modules/loaded-additions.js";
 import {
   entryRef,
@@ -147,8 +146,15 @@ export class CopiedPackages {
 
   /** Returns a reference to a value that a package compares by identity, unless the package is copied. */
   sentinelOf(value: object | symbol): ModuleRef | undefined {
-    const ref = (typeof value === "symbol" ? this.#symbolRef(value) : this.#enumMemberRef(value)) ?? sentinelRef(value);
+    const ref = (typeof value === "symbol" ? this.#symbolRef(value) : undefined) ?? sentinelRef(value);
     return ref === undefined || this.#copies(packageRoot(ref.specifier)) ? undefined : ref;
+  }
+
+  /** Returns a reference to a class that the program can import, unless it or its package is copied. */
+  publicClass(fn: Function): ModuleRef | undefined {
+    this.#configuration.recordEntryFiles();
+    const ref = entryRef(fn);
+    return ref === undefined || this.#copies(fn) || this.#copiesPackage(packageRoot(ref.file)) ? undefined : ref;
   }
 
   /** Returns a reference to a package class that matches a freshly loaded one, except for additions made on first use. */
@@ -209,15 +215,6 @@ export class CopiedPackages {
     // This also lists the ES modules that are loaded.
     this.#configuration.recordEntryFiles();
     return packageSymbolRef(symbol);
-  }
-
-  #enumMemberRef(value: object): ModuleRef | undefined {
-    const member = enumMemberOf(value);
-    if (member === undefined || this.#copies(member.owner)) return undefined;
-    this.#configuration.recordEntryFiles();
-    const ref = entryRef(member.owner);
-    if (ref === undefined || this.#copiesPackage(packageRoot(ref.file))) return undefined;
-    return { ...ref, path: [...ref.path, member.name] };
   }
 
   /** A change that the analysis only suspects leads to a copy later, when the finished graph is checked. */

@@ -4,9 +4,8 @@
  * variable in that function's scope.
  */
 
-import { types } from "node:util";
 import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
-import { isReference } from "@volley/engine/lib/values/plain-object.js";
+import { ownValue } from "@volley/engine/lib/values/own-value.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { withInspector } from "../inspector/inspector.js";
 import { isClass, isNative } from "../inspector/reflection.js";
@@ -113,12 +112,6 @@ function recordInternalClasses(fn: Function, ref: ModuleRef, inspector: Inspecto
     }
   }
   return found;
-}
-
-/** Reads a property without running a getter or the trap of a proxy. */
-export function ownValue(object: unknown, name: string): unknown {
-  if (!isReference(object) || types.isProxy(object)) return undefined;
-  return Object.getOwnPropertyDescriptor(object, name)?.value;
 }
 
 function findClasses(directory: string): readonly Function[] {

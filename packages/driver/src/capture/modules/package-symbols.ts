@@ -6,13 +6,13 @@
 import { isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
 import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
 import { isOwnFile, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { ownValue } from "@volley/engine/lib/values/own-value.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { withInspector } from "../inspector/inspector.js";
 import { sourceOnDisk } from "../inspector/scripts.js";
 import { SourceCode } from "../source/source-code.js";
 import { parsedFilesIn, requiredFiles } from "./loaded-files.js";
 import { esmEntryOf, exportsOfFile, isEsm, type ModuleRef, namespaceOf } from "./module-refs.js";
-import { ownValue } from "./package-classes.js";
 
 /** Matches a name, an optional annotation for bundlers, and a call of `Symbol` with its description. */
 const DEFINITION = /(?<![\w$])([\w$]+)\s*[:=]\s*(?:\/\*[^*]*\*\/\s*)?Symbol\(\s*(?:(["'`])(.*?)\2)?\s*\)/g;

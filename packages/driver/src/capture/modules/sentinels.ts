@@ -7,12 +7,13 @@ import { types } from "node:util";
 import type { Span } from "@volley/engine/analysis/name-use.js";
 import { nodesOf } from "@volley/engine/analysis/syntax.js";
 import { VARIABLE_STEP } from "@volley/engine/closure/envelope-format.js";
+import { ownValue } from "@volley/engine/lib/values/own-value.js";
 import { isPlainObject, isReference } from "@volley/engine/lib/values/plain-object.js";
 import type { Inspector } from "../inspector/inspector.js";
 import { scriptByUrl } from "../inspector/scripts.js";
 import type { SourceCode } from "../source/source-code.js";
 import type { ModuleRef } from "./module-refs.js";
-import { neighbours, ownValue } from "./package-classes.js";
+import { neighbours } from "./package-classes.js";
 
 const MAY_BE_COMPARED = /(?:[=!]=|\bcase\b)\s*([\w$]+)|(?<![\w$.])([\w$]+)(?=\s*[=!]=)/g;
 /** A member such as `util.EMPTY`. Any file may assign to a member, so only its name shows that it is a constant. */

@@ -8,6 +8,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
+import { enumClassOf, enumNameOf } from "../../lib/values/enum-members.js";
 import { isBareArray, someHaveHiddenProperties } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
@@ -172,6 +173,8 @@ class Analyzer {
     const isPlain = prototype === Object.prototype || isPlainObject(first);
     const classId = isPlain ? 0 : this.#classId(first, prototype);
     if (classId === undefined) return undefined;
+    const isEnumMember = (value: unknown) => enumNameOf(value, prototype) !== undefined;
+    if (enumClassOf(prototype) !== undefined && filled.slice(0, count).some(isEnumMember)) return undefined;
     const gathered = gatherStructs(filled, count, prototype);
     if (gathered === undefined || gathered.names.length > STRUCT_FIELDS_MAX) return undefined;
     if (inList && gathered.names.length === 0) return undefined;

@@ -10,6 +10,7 @@
 import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
+import { enumNameOf } from "../../lib/values/enum-members.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isReference } from "../../lib/values/plain-object.js";
 import { RecordTest } from "../../lib/values/record-test.js";
@@ -160,7 +161,7 @@ export class RowCopier {
     if (prototype === Set.prototype && isBare(value)) return this.#toFinish(new Set(value as Set<unknown>));
     if (Array.isArray(value)) return this.#startDecoded(value);
     if (prototype === Object.prototype || prototype === null) return this.#startProperties(value, prototype);
-    if (temporalTypeOf(value) !== undefined) return value;
+    if (temporalTypeOf(value) !== undefined || enumNameOf(value, prototype) !== undefined) return value;
     return hasOnlyProperties(value) ? this.#startProperties(value, prototype) : this.#startDecoded(value);
   }
 

@@ -3,8 +3,11 @@
  * by the input size.
  */
 
+// biome-ignore lint/correctness/noNodejsModules: this is a pure comparison
+import { isDeepStrictEqual } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
+import { enumClassOf } from "../../lib/values/enum-members.js";
 import { TEMPORAL_TYPES, temporalFrom } from "../../lib/values/temporal.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSource } from "./byte-source.js";
@@ -196,6 +199,8 @@ export class ValueDecoder {
         return this.#bigint();
       case TAG.BACK:
         return this.#backReference();
+      case TAG.ENUM_MEMBER:
+        return this.#enumMember();
       case TAG.CLASS:
         return this.#classes.byId(this.#source.varint());
       default:
@@ -244,6 +249,24 @@ export class ValueDecoder {
     this.#register(target);
     if (left > 0) this.#stack.push({ kind, target, left, at: 0, isFirstPartRead: false });
     return target;
+  }
+
+  /** Returns the member that the class has here. If either side has changed its member, only the copy has the right state. */
+  #enumMember(): object {
+    const name = this.#source.string();
+    const depth = this.#stack.length;
+    const index = this.#objects.length;
+    const copy = this.#object(this.#source.byte());
+    while (this.#stack.length > depth) this.#step(this.#stack[this.#stack.length - 1]!);
+    const found = enumClassOf(Object.getPrototypeOf(copy));
+    if (found === undefined || !found.names.includes(name)) return copy;
+    const member: object = Reflect.get(found.owner, name);
+    if (!isDeepStrictEqual(copy, member)) return copy;
+    const privates = this.#classes.privateFields?.(found.owner);
+    if (!isDeepStrictEqual(privates?.read(copy), privates?.read(member))) return copy;
+    if (this.#first === copy) this.#first = member;
+    else this.#objects[index] = member;
+    return member;
   }
 
   #privateInstance(): object {

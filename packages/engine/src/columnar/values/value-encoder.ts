@@ -6,6 +6,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
 import { INT32_MAX } from "../../lib/math/int32.js";
+import { enumNameOf } from "../../lib/values/enum-members.js";
 import {
   extraKeys,
   hasHiddenProperties,
@@ -192,6 +193,11 @@ export class ValueEncoder {
     if (this.#builtin(value, prototype)) return;
     if (isPlainObject(value)) return this.#properties(TAG.OBJECT, value);
     const { classId, privates } = rowClassOf(prototype, this.#classes, value);
+    const enumName = enumNameOf(value, prototype);
+    if (enumName !== undefined) {
+      this.sink.byte(TAG.ENUM_MEMBER);
+      this.sink.string(enumName);
+    }
     if (privates === undefined) this.#properties(TAG.INSTANCE, value, classId);
     else this.#privateInstance(value, classId, privates.read(value));
   }

@@ -69,6 +69,8 @@ export const TAG = {
   KEY_MAP: 30,
   /** Index in TEMPORAL_TYPES, then the result of `temporalText` as a name. */
   TEMPORAL: 31,
+  /** The name of a static property of the class, then the instance that it holds. */
+  ENUM_MEMBER: 32,
 } as const;
 
 /** The prototype of an EXTRA: the base value's default, null, or a class encoded as `firstClass` + its id. */
