@@ -1,9 +1,17 @@
 /** The members of a class that serves as an enum are still recognized by `===` after Volley has stored or repeated a row. */
 
-import { afterAll, expect, it } from "vitest";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
 
-const vc = await VolleyContext.create({ master: "local[2]" });
+const vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent" });
+const warnings: string[] = [];
+vc.addListener({
+  onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
+});
 afterAll(() => vc.stop());
 
 class Level {
@@ -75,4 +83,141 @@ it("gives each key its own copy of a constant that a reducer modifies", async ()
 it("does not lose a change to a member", async () => {
   const raised = vc.parallelize([Level.LOW]).map((level) => Object.assign(level, { rank: 7 }));
   expect([(await raised.first()).rank, Level.LOW.rank]).toEqual([7, 0]);
+  expect(warnings.join()).toContain("a task modifies `Level`");
+});
+
+it("warns when a task modifies the member of a package's enum", async ({ onTestFinished }) => {
+  const project = mkdtempSync(join(tmpdir(), "enums-"));
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  const directory = join(project, "node_modules", "tones");
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, "package.json"), '{ "name": "tones", "version": "1.0.0" }');
+  writeFileSync(
+    join(directory, "index.js"),
+    "exports.Tone = class Tone { static LOW = new Tone(); static HIGH = new Tone(); hertz = 1; };",
+  );
+  const { Tone } = createRequire(join(project, "main.js"))("tones");
+  await vc
+    .parallelize<{ hertz: number }>([Tone.LOW])
+    .map((tone) => Object.assign(tone, { hertz: 2 }))
+    .collect();
+  expect(warnings.join()).toContain("a task modifies a constant of the class Tone");
+});
+
+class Side {
+  static readonly EMPTY = new Side();
+  static readonly FULL = new Side();
+  opposite: Side | undefined;
+}
+Side.EMPTY.opposite = Side.FULL;
+Side.FULL.opposite = Side.EMPTY;
+
+it("keeps members that refer to each other", async () => {
+  const [first, second] = await vc.parallelize([new Set([Side.EMPTY, Side.FULL])]).first();
+  expect([first === Side.EMPTY, second === Side.FULL]).toEqual([true, true]);
+});
+
+class Unit {
+  static readonly METER = new Unit();
+  static readonly SECOND = new Unit();
+  label: string | undefined;
+  describe(): string {
+    this.label ??= "a unit";
+    return this.label;
+  }
+}
+
+it("keeps a member that has computed a field on first use", async () => {
+  const described = vc.parallelize([Unit.METER]).filter((unit) => unit.describe() !== "");
+  expect(await described.repartition(2).first()).toBe(Unit.METER);
+});
+
+class Step {
+  static readonly UP = new Step(1);
+  static readonly DOWN = new Step(-1);
+  y: number;
+  constructor(y: number) {
+    this.y = y;
+  }
+  move(other: Step): Step {
+    this.y += other.y;
+    return this;
+  }
+}
+
+const ORDER = new Map([
+  [Level.LOW, 0],
+  [Level.HIGH, 1],
+]);
+
+/** Reduces eight equal values in every way, and checks each total. */
+function testReducer<T extends object>(zero: T, value: T, f: (a: T, b: T) => T, check: (total: T) => void): void {
+  const values = () => vc.range(8).map((): object => value);
+  const keyed = () => values().keyBy(() => 0);
+  const merge = f as unknown as (a: object, b: object) => object;
+  it.each(
+    Object.entries({
+      reduce: () => values().reduce(merge),
+      fold: () => values().cache().fold(zero, merge),
+      treeReduce: () => values().repartition(16).treeReduce(merge),
+      treeAggregate: () => values().repartition(16).treeAggregate<object>(zero, merge, merge),
+      reduceByKey: () => keyed().reduceByKey(merge).values().first(),
+      reduceByKeyLocally: async () => (await keyed().reduceByKeyLocally(merge)).get(0),
+      foldByKey: () => keyed().foldByKey(zero, merge).values().first(),
+      combineByKey: () =>
+        keyed()
+          .combineByKey((first) => first, merge, merge, 2, false)
+          .values()
+          .first(),
+    }),
+  )("in %s", async (_, total) => {
+    warnings.length = 0;
+    check((await total()) as T);
+    expect([Level.LOW.rank, Level.HIGH.rank, warnings]).toEqual([0, 1, []]);
+  });
+}
+
+function addRanks(a: Level, b: Level): Level {
+  a.rank += b.rank;
+  return a;
+}
+
+describe("a reducer that assigns to a member gets a copy", () => {
+  testReducer(Level.LOW, Level.HIGH, addRanks, (total) => expect(total.rank).toBe(8));
+
+  it("when keys are too rare to be combined on the map side", async () => {
+    const rare = vc.range(600_000).map((id): [number, Level] => [id % 300_000, Level.HIGH]);
+    const ranks = rare.reduceByKey(addRanks).map(([, { rank }]) => rank);
+    expect(await ranks.countByValue()).toEqual(new Map([[2, 300_000]]));
+  });
+});
+
+describe("a reducer gets a copy of only the member that it assigns to", () => {
+  testReducer(
+    { sum: Level.LOW, span: Span.ZERO },
+    { sum: Level.HIGH, span: Span.ZERO },
+    (a, b) => {
+      a.sum.rank += b.sum.rank;
+      return a;
+    },
+    ({ sum, span }) => expect([sum.rank, span.isZero()]).toEqual([8, true]),
+  );
+});
+
+describe("a reducer gets a copy of the constant of a mutable class", () => {
+  testReducer(
+    new Step(0),
+    Step.UP,
+    (a, b) => a.move(b),
+    (total) => expect(total.y).toBe(8),
+  );
+});
+
+describe("a reducer that chooses between members gets the members themselves", () => {
+  testReducer(
+    Level.LOW,
+    Level.HIGH,
+    (a, b) => (ORDER.get(a) === 0 ? b : a),
+    (total) => expect(total).toBe(Level.HIGH),
+  );
 });

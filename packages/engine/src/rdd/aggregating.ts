@@ -16,6 +16,7 @@ import {
 import { concat } from "./collecting.js";
 import { addCounts } from "./key-value.js";
 import { warnIfCounting, warnIfZeroChangesResults } from "./merge-warnings.js";
+import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Loose, LooseRows, LooseZero, Row } from "./row-types.js";
@@ -121,9 +122,10 @@ async function aggregateRows(
   site: CallSite,
   options: ActionOptions | undefined,
 ): Promise<unknown> {
+  const own = ownZero(zero, [seqOp, combOp]);
   // Copy the zero value now, like any captured value, so that later mutations have no effect.
-  const start = checkedAt(site, () => services.cloneValue(zero));
-  const totals = concat<unknown>(await services.jobs.runJob({ node, sink: aggregate(zero, seqOp), site, options }));
+  const start = checkedAt(site, () => services.cloneValue(own));
+  const totals = concat<unknown>(await services.jobs.runJob({ node, sink: aggregate(own, seqOp), site, options }));
   const merge = onDriver(combOp, site);
   if (site.operator === "fold" && !warnIfCounting(services, combOp, site))
     warnIfZeroChangesResults(services, start, merge, totals, site);

@@ -6,6 +6,7 @@ import { groupByKey } from "../operators/shuffle/group-by-key.js";
 import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
 import { warnIfCounting } from "./merge-warnings.js";
+import { ownZero } from "./own-zero.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { KeyOf, Loose, LooseValues, LooseZero, PairsOnly, Row, ValueOf } from "./row-types.js";
@@ -134,7 +135,7 @@ function foldIntoZero<U>(
   by: Partitioning | undefined,
 ): RDD<U> {
   const partitioner = partitionerFor([baseOf(rdd)], by, method);
-  const value = copyOfArgument(baseOf(rdd).services, zero);
+  const value = copyOfArgument(baseOf(rdd).services, ownZero(zero, [seqOp, combOp]));
   const site = new CallSite(method);
   const hasWarned = warnIfCounting(baseOf(rdd).services, combOp, site);
   const checksZero = method === "foldByKey" && !hasWarned;

@@ -15,6 +15,7 @@ import { requireActionOptions, requireFunction, requireInteger, throwInvalidAt }
 import { concat } from "./collecting.js";
 import { estimatedPartitions } from "./default-partitioner.js";
 import { warnIfCounting } from "./merge-warnings.js";
+import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Loose, LooseRows, LooseZero, Row } from "./row-types.js";
@@ -79,8 +80,9 @@ export abstract class Tree<T> extends RddBase {
     const site = new CallSite("treeAggregate");
     const { services } = this;
     const make = services.lineage.nodeFactoryAt(site);
-    const start = checkedAt(site, () => services.cloneValue<unknown>(zero));
-    const folded = { value: zero };
+    const own = ownZero(zero, [seqOp, combOp]);
+    const start = checkedAt(site, () => services.cloneValue<unknown>(own));
+    const folded = { value: own };
     const unchanged = services.cloneValue(start);
     const { node, isMerged } = buildMergeTree(
       make,
@@ -89,7 +91,7 @@ export abstract class Tree<T> extends RddBase {
       { f: seqOp, zero: folded },
       { f: combOp, zero: folded },
     );
-    const sink = isMerged ? collect() : aggregate(zero, seqOp);
+    const sink = isMerged ? collect() : aggregate(own, seqOp);
     const totals = concat<unknown>(await services.jobs.runJob({ node, sink, site, options }));
     const merge = onDriver(combOp, site);
     return totals.reduce((all, total) => merge(all, merge(services.cloneValue(unchanged), total)), start) as LooseZero<

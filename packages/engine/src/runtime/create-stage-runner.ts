@@ -130,6 +130,7 @@ function prepareTask(
   theft: Theft | undefined,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
+  io.onEnumMember = watch.onEnumMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
   const handles = new TaskHandles(io, (id, copy) => {
     captured.add([copy.value]);

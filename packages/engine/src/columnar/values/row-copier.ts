@@ -10,7 +10,7 @@
 import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
-import { enumNameOf } from "../../lib/values/enum-members.js";
+import { enumNameOf, shareEnumMember } from "../../lib/values/enum-members.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isReference } from "../../lib/values/plain-object.js";
 import { RecordTest } from "../../lib/values/record-test.js";
@@ -43,6 +43,8 @@ export function copyRow<T>(value: T): T {
 export class RowCopier {
   readonly #classes: ClassRegistry;
   readonly #captured: CapturedObjects | undefined;
+  /** The enum members that are copied like other objects. */
+  readonly #ownMembers: ReadonlySet<object> | undefined;
   /** The objects that the current row shares instead of copying them. */
   #shared: CapturedObjects | undefined;
   readonly #records = new RecordTest();
@@ -57,9 +59,10 @@ export class RowCopier {
   /** Whether a value can be copied, for those of which that would be costly to find out each time that they are repeated. */
   readonly #valueToCopyable = new WeakMap<object, boolean>();
 
-  constructor(classes: ClassRegistry, captured?: CapturedObjects) {
+  constructor(classes: ClassRegistry, captured?: CapturedObjects, ownMembers?: ReadonlySet<object>) {
     this.#classes = classes;
     this.#captured = captured;
+    this.#ownMembers = ownMembers;
   }
 
   copy(value: unknown): unknown {
@@ -161,7 +164,8 @@ export class RowCopier {
     if (prototype === Set.prototype && isBare(value)) return this.#toFinish(new Set(value as Set<unknown>));
     if (Array.isArray(value)) return this.#startDecoded(value);
     if (prototype === Object.prototype || prototype === null) return this.#startProperties(value, prototype);
-    if (temporalTypeOf(value) !== undefined || enumNameOf(value, prototype) !== undefined) return value;
+    if (temporalTypeOf(value) !== undefined) return value;
+    if (enumNameOf(value, prototype) !== undefined && !this.#ownMembers?.has(value)) return shareEnumMember(value);
     return hasOnlyProperties(value) ? this.#startProperties(value, prototype) : this.#startDecoded(value);
   }
 

@@ -7,11 +7,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
-import { enumClassOf } from "../../lib/values/enum-members.js";
+import { enumClassOf, shareEnumMember } from "../../lib/values/enum-members.js";
+import { ownValue } from "../../lib/values/own-value.js";
 import { TEMPORAL_TYPES, temporalFrom } from "../../lib/values/temporal.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSource } from "./byte-source.js";
-import { privateMemberError, privateMemberOf } from "./row-classes.js";
+import { hasOnlyProperties, privateMemberError, privateMemberOf } from "./row-classes.js";
 import {
   corrupt,
   defineOwn,
@@ -38,6 +39,8 @@ export class ValueDecoder {
   #first: object | undefined;
   /** All other objects, in back-reference order. */
   #objects: object[] = [];
+  /** The enum members of the current value that were kept as copies, each with its position in `#objects`. */
+  readonly #unmatched: [index: number, member: object][] = [];
   readonly #stack: Frame[] = [];
 
   constructor(classes: ClassRegistry) {
@@ -63,6 +66,7 @@ export class ValueDecoder {
       throw new VolleyError("BLOCK_CORRUPT", "a serialized value cannot be deserialized", { cause: error });
     } finally {
       if (this.#stack.length > 0) this.#stack.length = 0;
+      if (this.#unmatched.length > 0) this.#unmatched.length = 0;
       this.#first = undefined;
       if (this.#objects.length > 0) this.#objects = [];
     }
@@ -256,17 +260,24 @@ export class ValueDecoder {
     const name = this.#source.string();
     const depth = this.#stack.length;
     const index = this.#objects.length;
+    const firstNested = this.#unmatched.length;
     const copy = this.#object(this.#source.byte());
     while (this.#stack.length > depth) this.#step(this.#stack[this.#stack.length - 1]!);
     const found = enumClassOf(Object.getPrototypeOf(copy));
     if (found === undefined || !found.names.includes(name)) return copy;
     const member: object = Reflect.get(found.owner, name);
-    if (!isDeepStrictEqual(copy, member)) return copy;
     const privates = this.#classes.privateFields?.(found.owner);
-    if (!isDeepStrictEqual(privates?.read(copy), privates?.read(member))) return copy;
+    const isEqual = isDeepStrictEqual(copy, member) && isDeepStrictEqual(privates?.read(copy), privates?.read(member));
+    const isMerged = isEqual || mergeLazyFields(copy, member);
+    if (!isMerged) {
+      this.#unmatched.push([index, member]);
+      return copy;
+    }
+    // Members that refer back to this one could not be compared while it was incomplete.
+    for (const [at, nested] of this.#unmatched.splice(firstNested)) this.#objects[at] = nested;
     if (this.#first === copy) this.#first = member;
     else this.#objects[index] = member;
-    return member;
+    return shareEnumMember(member);
   }
 
   #privateInstance(): object {
@@ -398,4 +409,17 @@ export class ValueDecoder {
     const magnitude = BigInt(`0x${text}`);
     return isNegative ? -magnitude : magnitude;
   }
+}
+
+/** If the two differ only in fields that one has not computed yet, gives the member those of the copy and returns true. */
+function mergeLazyFields(copy: object, member: object): boolean {
+  const isSet = (object: object, key: string) => (ownValue(object, key) ?? null) !== null;
+  const keys = Object.getOwnPropertyNames(copy).filter((key) => isSet(copy, key));
+  const differs = (key: string) => isSet(member, key) && !isDeepStrictEqual(ownValue(copy, key), ownValue(member, key));
+  if (!hasOnlyProperties(member) || keys.some(differs)) return false;
+  for (const key of keys.filter((key) => !isSet(member, key))) {
+    const isDefined = Reflect.defineProperty(member, key, { ...Object.getOwnPropertyDescriptor(copy, key) });
+    if (!isDefined) return false;
+  }
+  return true;
 }

@@ -1,5 +1,6 @@
 import { affectsOnlyArguments, hasSideEffects } from "../../analysis/effects.js";
 import { UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
+import { writtenPaths } from "../../analysis/written-paths.js";
 import type { UsedParts } from "../../columnar/used-parts.js";
 import { assert } from "../../lib/assert.js";
 import type { RddNode } from "../../lineage/node.js";
@@ -112,7 +113,15 @@ export class OperatorEmitter<P> {
    */
   adopt(value: Variable, reducers: readonly number[]): Variable {
     if (reducers.every((index) => !hasSideEffects(this.#fn.analyzed(this.#owner, index)))) return value;
-    return this.assign(`typeof ${value.name} === "object" ? t.rows.copier.copy(${value.name}) : ${value.name}`);
+    const copy = this.assign(`typeof ${value.name} === "object" ? t.rows.copier.copy(${value.name}) : ${value.name}`);
+    return this.withOwnMembers(copy, reducers);
+  }
+
+  /** Returns a state that shares no enum member which the reducers `bindings[index]` visibly modify. */
+  withOwnMembers(state: Variable, reducers: readonly number[]): Variable {
+    const paths = writtenPaths(reducers.map((index) => this.#fn.analyzed(this.#owner, index)));
+    if (paths.length === 0) return state;
+    return this.assign(`t.rows.withOwnMembers(${state.name}, ${this.let("paths", JSON.stringify(paths))})`);
   }
 
   /** Whether the function `bindings[index]` is known to modify nothing but its arguments. */

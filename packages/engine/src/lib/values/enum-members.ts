@@ -3,13 +3,17 @@
  * closures and rows refer to them by name.
  */
 
+import { RUNNING_TASK_IO } from "../task-warnings.js";
 import { ownValue } from "./own-value.js";
 import { isReference } from "./plain-object.js";
 
 /** A static property with another name may be assigned on first use, and would then be missing on executors. */
 const CONSTANT_NAME = /^[A-Z]/;
-/** A class with such a constant is a kind of value. A reducer may start from the constant, and then needs its own copy. */
-const START_VALUE = /^(?:zero|one|empty|identity|initial|origin)$/i;
+/** A class with such a constant is a kind of number, whose instances are compared by value. */
+const NEUTRAL_ELEMENT = /^(?:zero|identity)$/i;
+/** Matches `this.x += dx` and similar updates, as in a mutable vector. Rows must not share the constants of its class. */
+const UPDATES_THIS =
+  /\bthis\.([#\w$]+)\s*(?:[-+*/]=|\+\+|\.push\(|=\s*this\.\1\s*[-+*/]|=\s*Math\.m(?:in|ax)\(this\.\1)/;
 const COMPARED_WITH_THIS = /\bthis\s*[=!]==\s*[\w$]+\.([\w$]+)/g;
 
 export interface EnumClass {
@@ -18,6 +22,7 @@ export interface EnumClass {
   readonly names: readonly string[];
 }
 
+const thread = globalThis as { [RUNNING_TASK_IO]?: { onEnumMember?: ((member: object) => void) | undefined } };
 const prototypeToEnum = new WeakMap<object, EnumClass | undefined>();
 
 /** Returns the class with this prototype, if it has members. */
@@ -33,6 +38,12 @@ export function enumNameOf(value: unknown, prototype: object | null): string | u
   return found?.names.find((name) => Reflect.get(found.owner, name) === value);
 }
 
+/** Call it when a row gets a member instead of a copy, so that the running task warns if it modifies the member. */
+export function shareEnumMember(member: object): object {
+  thread[RUNNING_TASK_IO]?.onEnumMember?.(member);
+  return member;
+}
+
 function findEnumClass(prototype: object): EnumClass | undefined {
   const owner = ownValue(prototype, "constructor");
   if (typeof owner !== "function") return undefined;
@@ -41,16 +52,26 @@ function findEnumClass(prototype: object): EnumClass | undefined {
     return CONSTANT_NAME.test(name) && isReference(value) && Object.getPrototypeOf(value) === prototype;
   });
   // A single instance may be a singleton, which is created on first use and has state.
-  const isEnum = constants.length > 1 && !constants.some((name) => START_VALUE.test(name));
+  const isEnum = constants.length > 1 && !constants.some((name) => NEUTRAL_ELEMENT.test(name)) && !isMutable(prototype);
   const names = constants.filter((name) => isEnum || comparedNames(prototype).includes(name));
   return names.length === 0 ? undefined : { owner, names };
 }
 
+function isMutable(prototype: object): boolean {
+  const methods = Object.getOwnPropertyNames(prototype).filter((key) => key !== "constructor");
+  return sourcesOf(prototype, methods).some((source) => UPDATES_THIS.test(source));
+}
+
 /** Finds the constants that methods recognize, as in `this === Period.ZERO`. */
 function comparedNames(prototype: object): (string | undefined)[] {
-  return Object.getOwnPropertyNames(prototype)
+  return sourcesOf(prototype, Object.getOwnPropertyNames(prototype))
+    .flatMap((source) => [...source.matchAll(COMPARED_WITH_THIS)])
+    .map(([, name]) => name);
+}
+
+function sourcesOf(prototype: object, keys: readonly string[]): string[] {
+  return keys
     .map((key) => ownValue(prototype, key))
     .filter((method) => typeof method === "function")
-    .flatMap((method) => [...Function.prototype.toString.call(method).matchAll(COMPARED_WITH_THIS)])
-    .map(([, name]) => name);
+    .map((method) => Function.prototype.toString.call(method));
 }

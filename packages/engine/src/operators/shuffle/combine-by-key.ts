@@ -45,6 +45,7 @@ const CREATE = PARTITIONING_BINDINGS;
 const MERGE_VALUE = CREATE + 1;
 const MERGE_COMBINERS = CREATE + 2;
 const ZERO = CREATE + 3;
+const REDUCERS = [MERGE_VALUE, MERGE_COMBINERS];
 
 function aggregatorBindings({ aggregator }: CombineParams): readonly unknown[] {
   return [aggregator.create, aggregator.mergeValue, aggregator.mergeCombiners, aggregator.zero?.value];
@@ -68,9 +69,10 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
     create(value) {
       if (newZero !== undefined) return mergeWith(MERGE_VALUE)(`${newZero}()`, value);
       if (check !== undefined) return e.assign(`${check}(${value.name})`).name;
-      if (rows === "combiners") return value.name;
-      const own = e.adopt(value, [MERGE_VALUE, MERGE_COMBINERS]);
-      return (create === undefined ? own : e.apply(CREATE, [own])).name;
+      // A combiner that has skipped the map side's table is still the value of a row.
+      if (rows === "combiners") return e.withOwnMembers(value, REDUCERS).name;
+      const own = e.adopt(value, REDUCERS);
+      return (create === undefined ? own : e.withOwnMembers(e.apply(CREATE, [own]), REDUCERS)).name;
     },
     add: mergeWith(rows === "values" ? MERGE_VALUE : MERGE_COMBINERS),
     merge: mergeWith(MERGE_COMBINERS),

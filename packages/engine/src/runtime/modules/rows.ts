@@ -1,5 +1,6 @@
 /** `t.rows` in generated code: iterates over and buffers rows. */
 
+import type { KeyPath } from "../../analysis/written-paths.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
@@ -12,6 +13,7 @@ import { countedRows, seedCountedInput } from "../partitions/counted-rows.js";
 import { BorrowedIterators } from "../rows/borrowed-iterators.js";
 import { ChunkedRows, emptyChunk } from "../rows/chunked-rows.js";
 import { windows } from "../rows/windows.js";
+import { withOwnMembers } from "../rows/with-own-members.js";
 import { RowBuffer } from "../spill/row-buffer.js";
 import type { RowRun } from "../stealing/row-run.js";
 import type { TaskIo } from "../task/task-io.js";
@@ -52,6 +54,10 @@ export class TaskRows {
     const copies = this.copier.copyParts(parts, uses);
     metrics.copyMs = (metrics.copyMs ?? 0) + COPIES_PER_SAMPLE * (now() - startMs);
     return copies;
+  }
+
+  withOwnMembers(state: unknown, paths: readonly KeyPath[]): unknown {
+    return withOwnMembers(state, paths, this.#classes);
   }
 
   /** Returns an iterator over the individual rows of `chunks`. */

@@ -208,6 +208,8 @@ export interface TaskIo {
   keyTypes?: KeyType[] | undefined;
   /** Set by the task. Returns an error if a socket that has just connected belongs to its copy of a captured client. */
   checkConnection?: ((socket: object) => VolleyError | undefined) | undefined;
+  /** Set by the task. It is called when a row gets the member of an enum, which other rows share. */
+  onEnumMember?: ((member: object) => void) | undefined;
 
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
