@@ -21,6 +21,9 @@ class Level {
   constructor(rank: number) {
     this.rank = rank;
   }
+  setRank(rank: number): void {
+    this.rank = rank;
+  }
 }
 
 class Span {
@@ -83,7 +86,12 @@ it("gives each key its own copy of a constant that a reducer modifies", async ()
 it("does not lose a change to a member", async () => {
   const raised = vc.parallelize([Level.LOW]).map((level) => Object.assign(level, { rank: 7 }));
   expect([(await raised.first()).rank, Level.LOW.rank]).toEqual([7, 0]);
-  expect(warnings.join()).toContain("a task modifies `Level`");
+  expect(warnings.join()).toContain("a task modifies a constant of the class Level");
+});
+
+it("warns when a task adds a property to a member", async () => {
+  await vc.parallelize([Span.ZERO]).foreach((span) => void Object.assign(span, { buyer: "Ada" }));
+  expect(warnings.join()).toContain("a task modifies a constant of the class Span");
 });
 
 it("warns when a task modifies the member of a package's enum", async ({ onTestFinished }) => {
@@ -130,6 +138,7 @@ class Unit {
 it("keeps a member that has computed a field on first use", async () => {
   const described = vc.parallelize([Unit.METER]).filter((unit) => unit.describe() !== "");
   expect(await described.repartition(2).first()).toBe(Unit.METER);
+  expect(warnings.join()).not.toContain("Unit");
 });
 
 class Step {
@@ -140,7 +149,7 @@ class Step {
     this.y = y;
   }
   move(other: Step): Step {
-    this.y += other.y;
+    this.y = other.y + this.y;
     return this;
   }
 }
@@ -192,12 +201,12 @@ describe("a reducer that assigns to a member gets a copy", () => {
   });
 });
 
-describe("a reducer gets a copy of only the member that it assigns to", () => {
+describe("a reducer gets a copy of only the member that it calls a setter of", () => {
   testReducer(
     { sum: Level.LOW, span: Span.ZERO },
     { sum: Level.HIGH, span: Span.ZERO },
     (a, b) => {
-      a.sum.rank += b.sum.rank;
+      a.sum.setRank(a.sum.rank + b.sum.rank);
       return a;
     },
     ({ sum, span }) => expect([sum.rank, span.isZero()]).toEqual([8, true]),

@@ -32,7 +32,9 @@ function modifiedObject(node: AnyNode, tree: FunctionTree): AnyNode | undefined 
   const receiver = node.callee.object;
   const method = nameOf(node.callee);
   if (nameOf(receiver) === "Object" && method === "assign") return node.arguments[0];
-  // The receiver itself does not count, because the `add` of an immutable class returns a new value.
+  // A method whose result is not used is called for its effect.
+  if (tree.parentOf(node).parent?.type === "ExpressionStatement") return receiver;
+  // Here the receiver itself does not count, because the `add` of an immutable class returns a new value.
   return MUTATORS.has(method) && receiver.type === "MemberExpression" ? receiver.object : undefined;
 }
 

@@ -15,6 +15,7 @@ import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { ChunkWorker, type Rows, type StealingTask } from "./stealing/chunk-worker.js";
 import type { Theft } from "./stealing/stealing-host.js";
+import { EnumWatch } from "./task/enum-watch.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
 import { StateWatch } from "./task/state-watch.js";
 import { TaskBindings } from "./task/task-bindings.js";
@@ -130,7 +131,8 @@ function prepareTask(
   theft: Theft | undefined,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
-  io.onEnumMember = watch.onEnumMember;
+  const enums = new EnumWatch();
+  io.onEnumMember = enums.onMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
   const handles = new TaskHandles(io, (id, copy) => {
     captured.add([copy.value]);
@@ -227,7 +229,10 @@ function prepareTask(
     closeInputs: () => {
       for (const runtime of runtimes.values()) runtime.rows.borrowed.closeAll();
     },
-    warnOfChanges: () => watch.warnOfChanges(),
+    warnOfChanges: () => {
+      enums.warnOfChanges();
+      watch.warnOfChanges();
+    },
     outcome: (result) => {
       for (const runtime of runtimes.values()) runtime.inputs.commit();
       const updates = handles.accumulators

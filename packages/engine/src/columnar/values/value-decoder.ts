@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
-import { enumClassOf, shareEnumMember } from "../../lib/values/enum-members.js";
+import { enumClassOf, filledFields, shareEnumMember } from "../../lib/values/enum-members.js";
 import { ownValue } from "../../lib/values/own-value.js";
 import { TEMPORAL_TYPES, temporalFrom } from "../../lib/values/temporal.js";
 import type { ClassRegistry } from "../types.js";
@@ -413,11 +413,11 @@ export class ValueDecoder {
 
 /** If the two differ only in fields that one has not computed yet, gives the member those of the copy and returns true. */
 function mergeLazyFields(copy: object, member: object): boolean {
-  const isSet = (object: object, key: string) => (ownValue(object, key) ?? null) !== null;
-  const keys = Object.getOwnPropertyNames(copy).filter((key) => isSet(copy, key));
-  const differs = (key: string) => isSet(member, key) && !isDeepStrictEqual(ownValue(copy, key), ownValue(member, key));
+  const keys = filledFields(copy);
+  const filled = new Set(filledFields(member));
+  const differs = (key: string) => filled.has(key) && !isDeepStrictEqual(ownValue(copy, key), ownValue(member, key));
   if (!hasOnlyProperties(member) || keys.some(differs)) return false;
-  for (const key of keys.filter((key) => !isSet(member, key))) {
+  for (const key of keys.filter((key) => !filled.has(key))) {
     const isDefined = Reflect.defineProperty(member, key, { ...Object.getOwnPropertyDescriptor(copy, key) });
     if (!isDefined) return false;
   }

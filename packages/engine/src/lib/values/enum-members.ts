@@ -12,8 +12,10 @@ const CONSTANT_NAME = /^[A-Z]/;
 /** A class with such a constant is a kind of number, whose instances are compared by value. */
 const NEUTRAL_ELEMENT = /^(?:zero|identity)$/i;
 /** Matches `this.x += dx` and similar updates, as in a mutable vector. Rows must not share the constants of its class. */
-const UPDATES_THIS =
-  /\bthis\.([#\w$]+)\s*(?:[-+*/]=|\+\+|\.push\(|=\s*this\.\1\s*[-+*/]|=\s*Math\.m(?:in|ax)\(this\.\1)/;
+const UPDATES_THIS = /\bthis\.([#\w$]+)\s*(?:[-+*/]=|\+\+|=\s*this\.\1\s*[-+*/])/;
+/** Matches a method that writes to its object and then returns it, as those of an accumulator do. */
+const WRITES_AND_RETURNS_THIS = /\bthis\.[#\w$.[\]]+\s*(?:[-+*/|&]?=[^=]|\.(?:push|add|set)\().*\breturn this\s*[;}]/s;
+const ASSIGNED_FIELD = /\bthis\.([\w$]+)\s*(?:\?\?|\|\|)?=[^=]/g;
 const COMPARED_WITH_THIS = /\bthis\s*[=!]==\s*[\w$]+\.([\w$]+)/g;
 
 export interface EnumClass {
@@ -58,20 +60,35 @@ function findEnumClass(prototype: object): EnumClass | undefined {
 }
 
 function isMutable(prototype: object): boolean {
-  const methods = Object.getOwnPropertyNames(prototype).filter((key) => key !== "constructor");
-  return sourcesOf(prototype, methods).some((source) => UPDATES_THIS.test(source));
+  return methodSources(prototype).some((source) => UPDATES_THIS.test(source) || WRITES_AND_RETURNS_THIS.test(source));
 }
 
 /** Finds the constants that methods recognize, as in `this === Period.ZERO`. */
 function comparedNames(prototype: object): (string | undefined)[] {
-  return sourcesOf(prototype, Object.getOwnPropertyNames(prototype))
-    .flatMap((source) => [...source.matchAll(COMPARED_WITH_THIS)])
-    .map(([, name]) => name);
+  return matchesInMethods(prototype, COMPARED_WITH_THIS);
 }
 
-function sourcesOf(prototype: object, keys: readonly string[]): string[] {
-  return keys
-    .map((key) => ownValue(prototype, key))
+/** Returns the fields of a member that hold a value. */
+export function filledFields(member: object): string[] {
+  return Object.getOwnPropertyNames(member).filter((key) => (ownValue(member, key) ?? null) !== null);
+}
+
+/** Whether the member's own methods assign a field, as they do if they compute it on first use. */
+export function isLazyField(member: object, key: string): boolean {
+  return matchesInMethods(Object.getPrototypeOf(member), ASSIGNED_FIELD).includes(key);
+}
+
+function matchesInMethods(prototype: object, pattern: RegExp): (string | undefined)[] {
+  return methodSources(prototype).flatMap((source) => Array.from(source.matchAll(pattern), ([, name]) => name));
+}
+
+/** Returns the sources of the methods and the getters, including inherited ones. */
+function methodSources(prototype: object | null): string[] {
+  if (prototype === null || prototype === Object.prototype) return [];
+  const sources = Object.entries(Object.getOwnPropertyDescriptors(prototype))
+    .filter(([key]) => key !== "constructor")
+    .map(([, property]) => property.get ?? property.value)
     .filter((method) => typeof method === "function")
     .map((method) => Function.prototype.toString.call(method));
+  return [...sources, ...methodSources(Object.getPrototypeOf(prototype))];
 }

@@ -57,7 +57,6 @@ export class StateWatch {
   readonly #watches: Watch[] = [];
   readonly #seen = new Set<object>();
   readonly #broadcastIdToVariable = new Map<number, WatchedVariable>();
-  readonly #enumMemberToSnapshot = new Map<object, StateSnapshot>();
   /** The places of all variables, which tell the code of this task from other code. */
   #places = "";
   #connectionCount = 0;
@@ -98,12 +97,6 @@ export class StateWatch {
     broadcastToSnapshot.set(copy, snapshot);
     const watch: Watch = { variable, snapshot, subject: "broadcast", onChange: () => broadcastToSnapshot.delete(copy) };
     if (this.#budgetOf(watch).allowsCheck) this.#add(watch);
-  };
-
-  /** Call it when a row gets the member of an enum. The task's functions need not capture its class. */
-  readonly onEnumMember = (member: object): void => {
-    if (this.#enumMemberToSnapshot.has(member)) return;
-    this.#enumMemberToSnapshot.set(member, new StateSnapshot(member, [], this.#seen));
   };
 
   /** Call it when a socket has connected. A broadcast or a created value may belong to the slot, and have connections. */
@@ -196,13 +189,6 @@ export class StateWatch {
       const { purpose } = watch.variable;
       const code = watch.subject === "broadcast" ? "SHARED_DATA_MODIFIED" : "CAPTURE_MODIFIED";
       warnOnce(code, warningOf(watch, changed !== "program" && purpose !== "generator" ? changed : purpose));
-    }
-    for (const [member, snapshot] of this.#enumMemberToSnapshot) {
-      if (snapshot.findChange(false) === undefined) continue;
-      warnOnce(
-        "SHARED_DATA_MODIFIED",
-        `a task modifies a constant of the class ${member.constructor.name}, which all rows that refer to it share. Copy the constant before you change it, or start from a new instance`,
-      );
     }
     for (const data of watchedSetupData) {
       const budget = CheckBudget.of(data.site + this.#places, this.#now);

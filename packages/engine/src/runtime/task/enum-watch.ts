@@ -1,0 +1,29 @@
+/** Warns if a task modifies an enum member that its rows share. The task's functions need not capture the member's class. */
+
+import { StateSnapshot } from "../../closure/state-snapshot.js";
+import { warnOnce } from "../../lib/task-warnings.js";
+import { filledFields, isLazyField } from "../../lib/values/enum-members.js";
+
+export class EnumWatch {
+  readonly #memberToState = new Map<object, { snapshot: StateSnapshot; fields: string[] }>();
+  readonly #seen = new Set<object>();
+
+  readonly onMember = (member: object): void => {
+    if (this.#memberToState.has(member)) return;
+    const snapshot = new StateSnapshot(member, [], this.#seen);
+    this.#memberToState.set(member, { snapshot, fields: filledFields(member) });
+  };
+
+  /** Call it while the task is still the running one. */
+  warnOfChanges(): void {
+    for (const [member, { snapshot, fields }] of this.#memberToState) {
+      // A snapshot takes every new field of an instance for a lazy one.
+      const hasNewField = filledFields(member).some((key) => !fields.includes(key) && !isLazyField(member, key));
+      if (!hasNewField && snapshot.findChange(false) === undefined) continue;
+      warnOnce(
+        "SHARED_DATA_MODIFIED",
+        `a task modifies a constant of the class ${member.constructor.name}, which all rows that refer to it share. Copy the constant before you change it, or start from a new instance`,
+      );
+    }
+  }
+}
