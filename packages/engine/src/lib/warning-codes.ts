@@ -25,6 +25,7 @@ export const WARNINGS = {
   DRIVER_ONLY_CHANGE: { kind: "answer", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
   SHARED_MEMORY_COPIED: { kind: "answer", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },
   STALE_VARIABLES: { kind: "answer", doc: "A cache, a checkpoint or the class of a row mixes the variables of two actions. Keep them constant, or build the RDD again." },
+  COPY_COMPARED: { kind: "answer", doc: "An object is compared by identity with its copy in a row, so they do not match. Compare a field such as an id or a name." },
   SOURCE_REUSES_OBJECT: { kind: "answer", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
   MERGE_DEPENDS_ON_PARTITIONS: { kind: "answer", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
   STRING_FLATTENED: { kind: "answer", doc: "A function of `flatMap` returned a string, whose characters become rows. Return an array." },

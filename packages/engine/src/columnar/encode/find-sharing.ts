@@ -4,6 +4,7 @@
  * numbers, strings and one object costs nothing to check.
  */
 import { keysBesideElements } from "../../lib/values/own-properties.js";
+import { isObject } from "../../lib/values/plain-object.js";
 import type { ColumnType, StructType } from "../column-type.js";
 import type { ColumnPlan } from "./column-plan.js";
 
@@ -62,10 +63,6 @@ function areFlat({ values, count }: ColumnPlan): boolean {
     if (isObject(value) && childValuesOf(value).some(isObject)) return false;
   }
   return true;
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
 }
 
 /** For columns with one object per row, compares each pair of columns that could hold the same kind of object. */

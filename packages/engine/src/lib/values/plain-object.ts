@@ -20,3 +20,8 @@ export function isDate(value: object): value is Date {
 export function isReference(value: unknown): value is object {
   return typeof value === "function" || (typeof value === "object" && value !== null);
 }
+
+/** Whether the value is an object other than a function. */
+export function isObject(value: unknown): value is Readonly<Record<PropertyKey, unknown>> {
+  return typeof value === "object" && value !== null;
+}
