@@ -57,6 +57,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   44: "30adbf3f23c6f71c",
   45: "d16f9a0f73eaf40e",
   46: "c7bba46f9a88f9ae",
+  47: "1ba15bae6cc746e2",
 };
 
 /**
