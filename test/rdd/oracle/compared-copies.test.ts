@@ -48,6 +48,7 @@ const COMPARISONS: Record<string, (ticket: Ticket) => unknown> = {
   "a method": (ticket) => ticket.isOpen(),
   "Object.is": (ticket) => Object.is(ticket.status, Status.open),
   "includes of the row": (ticket) => ticket.history?.includes(Status.open),
+  "includes in an optional chain": (ticket) => ticket?.history.includes(Status.open),
   "includes of a constant": (ticket) => ACTIVE.includes(ticket.status),
   "includes of a literal": (ticket) => [Status.open, undefined].includes(ticket.status),
   "a Map": (ticket) => statusToWeight.get(ticket.status),
@@ -103,6 +104,16 @@ describe("rows that are compared with each other", () => {
       (point) => table.value.filter((other) => other !== point).length,
     ];
     for (const count of counts) await expect(vc.parallelize(points).map(count).collect()).rejects.toMatchObject(WARNED);
+  });
+
+  it("warns about the keys and the nested constants of a broadcast", async () => {
+    const weights = vc.broadcast(statusToWeight);
+    const settings = vc.broadcast({ Status });
+    const comparisons: ((ticket: Ticket) => unknown)[] = [
+      (ticket) => weights.value.get(ticket.status),
+      (ticket) => ticket.status === settings.value.Status.open,
+    ];
+    for (const compare of comparisons) await expect(created().map(compare).collect()).rejects.toMatchObject(WARNED);
   });
 
   it("does not take equal entries of a table for copies", async () => {

@@ -19,7 +19,7 @@ import { withoutExceptionPauses } from "./inspector/exception-pauses.js";
 import { implicitChanges, warnOfUnsentChanges } from "./warnings/builtin-changes.js";
 import { costWarnings } from "./warnings/capture-cost.js";
 import { type CaptureWarning, captureWarnings } from "./warnings/capture-warnings.js";
-import { type ComparedResults, comparedResults } from "./warnings/compared-results.js";
+import { comparedVariables, type Originals } from "./warnings/compared-results.js";
 import { repeatedSequences } from "./warnings/repeated-sequences.js";
 import { watchedVariables } from "./warnings/watched-variables.js";
 
@@ -36,7 +36,7 @@ export interface CapturedEnvelope {
   readonly driverCopier: () => () => unknown;
   /** Warnings about code that runs but may surprise its author, such as shared memory that is copied. */
   readonly warnings: readonly CaptureWarning[];
-  readonly comparedResults: ComparedResults;
+  readonly comparedVariables: Originals;
 }
 
 /**
@@ -103,7 +103,7 @@ function encodeAndCheck(roots: readonly unknown[], run: CaptureRun, beganAt: num
     rootCount: roots.length,
     describeRoots: () => describeValues(roots, graph),
     describeClosures: () => closureContents(roots, graph, nodeBytes),
-    comparedResults: comparedResults(order, roots.length, options),
+    comparedVariables: comparedVariables(order, roots.length, options),
     warnings: [
       ...captureWarnings(order, options),
       ...repeatedSequences(run, order),

@@ -137,7 +137,7 @@ function prepareTask(
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
   io.copyChecks = new CopyChecks(captured);
   const handles = new TaskHandles(io, (id, copy) => {
-    captured.add([copy.value]);
+    captured.add([copy.value], "broadcast");
     watch.onBroadcast(id, copy);
   });
   io.countForBlock = (block) => handles.accumulators.countForBlock(block);

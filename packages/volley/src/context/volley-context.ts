@@ -220,7 +220,9 @@ export class VolleyContext {
       );
     }
     const rdd = this.#source<T>("parallelize", (make) => parallelize(make, slices, hasDefaultSlices));
-    this.services.sources.copy(rdd.node.id, Array.isArray(data) ? data : Array.from(data), slices, rdd.node.site);
+    const rows = Array.isArray(data) ? data : Array.from(data);
+    this.services.sources.copy(rdd.node.id, rows, slices, rdd.node.site);
+    this.services.closures.comparedResults.addRows(rows, rdd.node.site);
     return rdd;
   }
 

@@ -9,7 +9,7 @@ import type { CallExpression } from "acorn";
 import { PLACEHOLDER } from "../factories/factory-source.js";
 import { type FunctionCapture, isOfProgram } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
-import { ANY_KEY, OperandOrigins, type Origin, type Path } from "../source/operand-origins.js";
+import { ANY_KEY, isElement, OperandOrigins, type Origin, type Path } from "../source/operand-origins.js";
 import { SyntaxTree } from "../source/syntax-tree.js";
 import { objectsAtPath } from "../values/objects-at-path.js";
 import { findVariable } from "./bindings.js";
@@ -17,6 +17,12 @@ import { findVariable } from "./bindings.js";
 /** An argument is followed back through this many callers. */
 const CALLERS_MAX = 3;
 const analysisToCalls = new WeakMap<FunctionAnalysis, { calls: CallExpression[]; origins: OperandOrigins }>();
+const broadcastsWithObjectKeys = new WeakSet<object>();
+
+/** Records whether a broadcast is a Map or a Set whose keys are objects. */
+export function recordBroadcastKeys(broadcast: object, value: unknown): void {
+  if (objectsAtPath(value, [ANY_KEY]).length > 0) broadcastsWithObjectKeys.add(broadcast);
+}
 
 /** `owner` is the node of the function that has the operand. */
 export function isCapturedObject(owner: GraphNode, { kind, node, path }: Origin, depth = 0): boolean {
@@ -41,9 +47,10 @@ export function isCapturedObject(owner: GraphNode, { kind, node, path }: Origin,
 }
 
 function hasObjectAt(value: unknown, path: Path): boolean {
-  // Reading a broadcast on the driver would copy it, so its members are assumed to be objects.
-  if (!types.isProxy(value) && value instanceof Broadcast) return path.length === 2 && path[1] !== ANY_KEY;
-  return objectsAtPath(value, path).length > 0;
+  if (types.isProxy(value) || !(value instanceof Broadcast)) return objectsAtPath(value, path).length > 0;
+  if (path.at(-1) === ANY_KEY) return broadcastsWithObjectKeys.has(value);
+  // Reading a broadcast on the driver would copy it, so its entries and named members are assumed to be objects.
+  return path.length === 2 || (path.length > 2 && !path.some(isElement));
 }
 
 /** Looks at the function through which a helper was first reached, directly or as a member of a module. */

@@ -4,6 +4,7 @@
  */
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
+import { nameOf } from "@volley/engine/analysis/member-names.js";
 import { isClassNode } from "@volley/engine/analysis/syntax.js";
 import { comparisonWatch } from "@volley/engine/runtime/task/comparison-watch.js";
 import type { AnyNode } from "acorn";
@@ -41,8 +42,7 @@ function comparisonsOf({ analysis, text }: FunctionCapture): readonly Comparison
   const root = analysis.parsed?.node;
   if (root === undefined) return [];
   const comparisons =
-    analysisToComparisons.get(analysis) ??
-    identityComparisons(new SyntaxTree(root, text), bodiesOf(root)).filter(canBeWrapped);
+    analysisToComparisons.get(analysis) ?? identityComparisons(new SyntaxTree(root, text), bodiesOf(root));
   analysisToComparisons.set(analysis, comparisons);
   return comparisons;
 }
@@ -53,15 +53,26 @@ function bodiesOf(root: AnyNode): AnyNode[] {
   return root.body.body.flatMap((member) => (member.type === "MethodDefinition" ? member.value.body : []));
 }
 
-/** A call around `a?.b` in `a?.b.includes(c)` would end the chain before the method. */
-function canBeWrapped({ node, first }: Comparison): boolean {
-  if (node.type === "CallExpression" && node.callee.type === "MemberExpression" && node.callee.optional) return true;
-  let link = first;
-  while (link.type === "MemberExpression" || link.type === "CallExpression") {
-    if (link.optional) return false;
-    link = link.type === "MemberExpression" ? link.object : link.callee;
+/**
+ * Returns the part of the first operand that can be wrapped, and the keys that follow it. A call around `a?.b` in
+ * `a?.b.includes(c)` would end the chain before the method, so only `a` is wrapped.
+ */
+function wrappedPartOf({ node, first }: Comparison): { part: AnyNode; keys: string[] } | undefined {
+  const isOptionalCall =
+    node.type === "CallExpression" && node.callee.type === "MemberExpression" && node.callee.optional;
+  const keys: string[] = [];
+  let part = first;
+  while (!isOptionalCall && hasOptionalLink(part)) {
+    if (part.type !== "MemberExpression" || nameOf(part) === "") return undefined;
+    keys.unshift(nameOf(part));
+    part = part.object;
   }
-  return true;
+  return { part, keys };
+}
+
+function hasOptionalLink(node: AnyNode): boolean {
+  if (node.type === "MemberExpression") return node.optional || hasOptionalLink(node.object);
+  return node.type === "CallExpression" && (node.optional || hasOptionalLink(node.callee));
 }
 
 /** Matches `([a, b]) => a !== b`, which follows `cartesian` or a join. */
@@ -72,13 +83,15 @@ function comparesPair({ origins }: Comparison): boolean {
 }
 
 function editsOf(comparison: Comparison, { text, analysis }: FunctionCapture): Edit[] {
+  const wrapped = wrappedPartOf(comparison);
+  if (wrapped === undefined) return [];
   const base = analysis.parsed?.base ?? 0;
   const label = JSON.stringify(textOf(comparison, text, base));
   const insert = (at: number, inserted: string) => ({ start: at - base, end: at - base, text: inserted });
-  const wrap = ({ start, end }: AnyNode, role: keyof typeof comparisonWatch) => [
+  const wrap = ({ start, end }: AnyNode, role: keyof typeof comparisonWatch, keys: readonly string[] = []) => [
     insert(start, ` ${WATCH}.${role}(${label},(`),
-    insert(end, "))"),
+    insert(end, keys.length === 0 ? "))" : `),${JSON.stringify(keys)})`),
   ];
   const role = comparison.entries === undefined ? "second" : "sought";
-  return [...wrap(comparison.first, "first"), ...comparison.others.flatMap((other) => wrap(other, role))];
+  return [...wrap(wrapped.part, "first", wrapped.keys), ...comparison.others.flatMap((other) => wrap(other, role))];
 }

@@ -62,7 +62,7 @@ function operandsOfCall(node: CallExpression): Operands | undefined {
   if (nameOf(callee.object) === "Object" && method === "is") return other && { node, first: value, others: [other] };
   const search = { node, first: callee.object, others: [value] };
   if (/^(?:includes|indexOf|lastIndexOf)$/.test(method)) return { ...search, entries: [ANY_VALUE] };
-  return method === "has" || method === "get" ? { ...search, entries: [ANY_KEY] } : undefined;
+  return /^(?:has|get|delete)$/.test(method) ? { ...search, entries: [ANY_KEY] } : undefined;
 }
 
 function mayBeObject(node: AnyNode): boolean {

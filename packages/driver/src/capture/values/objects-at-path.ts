@@ -10,10 +10,16 @@ import { ANY_KEY, ANY_VALUE, type Path } from "../source/operand-origins.js";
 /** A large table is judged by this many of its first entries. */
 const SAMPLE_SIZE = 32;
 
-export function objectsAtPath(root: unknown, path: Path): object[] {
+export function objectsAtPath(root: unknown, path: Path, sampleSize = SAMPLE_SIZE): object[] {
+  return valuesAtPath(root, path, sampleSize)
+    .filter(isObject)
+    .filter((value) => !types.isProxy(value));
+}
+
+export function valuesAtPath(root: unknown, path: Path, sampleSize = SAMPLE_SIZE): unknown[] {
   let values = [root];
-  for (const step of path) values = values.flatMap((value) => sampleOf(follow(value, step))).slice(0, SAMPLE_SIZE);
-  return values.filter(isObject).filter((value) => !types.isProxy(value));
+  for (const step of path) values = sampleOf(values, step, sampleSize);
+  return values;
 }
 
 function follow(holder: unknown, step: Path[number]): Iterable<unknown> {
@@ -22,16 +28,19 @@ function follow(holder: unknown, step: Path[number]): Iterable<unknown> {
     if (types.isMap(holder)) return Map.prototype.keys.call(holder);
     return types.isSet(holder) ? membersOf(holder) : [];
   }
+  if (step === ANY_VALUE && types.isMap(holder)) return Map.prototype.values.call(holder);
   const isModule = types.isModuleNamespaceObject(holder) || isMarkedModule(holder);
   if (step === ANY_VALUE) return isModule ? [] : membersOf(holder);
   return [isModule ? readMember(holder, String(step)).value : ownValue(holder, String(step))];
 }
 
-function sampleOf(values: Iterable<unknown>): unknown[] {
+function sampleOf(holders: readonly unknown[], step: Path[number], sampleSize: number): unknown[] {
   const sample: unknown[] = [];
-  for (const value of values) {
-    sample.push(value);
-    if (sample.length === SAMPLE_SIZE) break;
+  for (const holder of holders) {
+    for (const value of follow(holder, step)) {
+      sample.push(value);
+      if (sample.length === sampleSize) return sample;
+    }
   }
   return sample;
 }

@@ -9,36 +9,42 @@ import { types } from "node:util";
 /** Marking takes about 10 ms for this many values. What lies beyond them, in a large table, is copied like a row. */
 const VALUES_MAX = 100_000;
 
+type Holder = "closure" | "broadcast";
+
 /** A broadcast belongs to the slot, so it is searched only for the first task. */
-const marked = new WeakSet<object>();
+const marked = new WeakMap<object, Holder>();
 
 export class CapturedObjects {
   readonly #isOpaque: (value: object) => boolean;
   /** Most tasks copy nothing, so values are searched only when the first question is asked. */
-  #unsearched: Iterable<unknown>[] = [];
+  #unsearched: [Iterable<unknown>, Holder][] = [];
 
   /** The members of an opaque value, such as a module, are not searched. */
   constructor(isOpaque: (value: object) => boolean) {
     this.#isOpaque = isOpaque;
   }
 
-  add(values: Iterable<unknown>): void {
-    this.#unsearched.push(values);
+  add(values: Iterable<unknown>, holder: Holder = "closure"): void {
+    this.#unsearched.push([values, holder]);
   }
 
   has(value: object): boolean {
-    if (this.#unsearched.length > 0) {
-      for (const values of this.#unsearched) this.#mark(values);
-      this.#unsearched = [];
-    }
-    return marked.has(value);
+    return this.holderOf(value) !== undefined;
   }
 
-  #mark(roots: Iterable<unknown>): void {
+  holderOf(value: object): Holder | undefined {
+    if (this.#unsearched.length > 0) {
+      for (const [values, holder] of this.#unsearched) this.#mark(values, holder);
+      this.#unsearched = [];
+    }
+    return marked.get(value);
+  }
+
+  #mark(roots: Iterable<unknown>, holder: Holder): void {
     const found = [...roots];
     for (const value of found) {
       if (typeof value !== "object" || value === null || marked.has(value)) continue;
-      marked.add(value);
+      marked.set(value, holder);
       if (found.length >= VALUES_MAX || types.isProxy(value) || this.#isOpaque(value)) continue;
       for (const member of membersOf(value)) {
         if (found.push(member) >= VALUES_MAX) break;

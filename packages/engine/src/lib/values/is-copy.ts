@@ -31,7 +31,7 @@ function hasOnlyHiddenState(value: object): boolean {
 }
 
 /** A member keeps its identity in rows, so what equals it is not its copy. */
-function isEnumMember(value: object): boolean {
+export function isEnumMember(value: object): boolean {
   return enumNameOf(value, Object.getPrototypeOf(value)) !== undefined;
 }
 

@@ -6,6 +6,7 @@
 import { RUNNING_TASK_IO, warnOnce } from "../../lib/task-warnings.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { COPY_ADVICE, isCopy } from "../../lib/values/is-copy.js";
+import { ownValue } from "../../lib/values/own-value.js";
 import { isObject } from "../../lib/values/plain-object.js";
 
 /** A task checks this many pairs of objects, and then only a sample, because comparisons may be its inner loop. */
@@ -19,10 +20,10 @@ let pendingText: string | undefined;
 let pendingOperand: unknown;
 
 export const comparisonWatch = {
-  /** Wraps the left operand, the discriminant of a `switch`, or the collection that is searched. */
-  first<T>(text: string, value: T): T {
+  /** Wraps the left operand, the discriminant of a `switch`, or the collection that is searched, to which `keys` lead. */
+  first<T>(text: string, value: T, keys?: readonly string[]): T {
     pendingText = isObject(value) ? text : undefined;
-    if (pendingText !== undefined) pendingOperand = value;
+    if (pendingText !== undefined) pendingOperand = keys === undefined ? value : keys.reduce<unknown>(ownValue, value);
     return value;
   },
 
@@ -70,10 +71,11 @@ export class CopyChecks {
   }
 
   check(text: string, others: Iterable<unknown>, value: object): void {
+    const holder = this.#captured.holderOf(value);
     for (const other of others) {
       this.#credit -= COMPARISONS_PER_CHECK;
       // Two entries of a table may be equal, and are then distinct on the driver too.
-      if (!isObject(other) || (this.#captured.has(value) && this.#captured.has(other))) continue;
+      if (!isObject(other) || (holder !== undefined && holder === this.#captured.holderOf(other))) continue;
       if (!isCopy(other, value)) continue;
       warnOnce(
         "COPY_COMPARED",
