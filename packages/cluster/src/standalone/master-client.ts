@@ -4,6 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { types } from "node:util";
 import { type Address, parseMaster } from "@volley/driver/config/master.js";
 import { bearerOf, pskOf } from "@volley/driver/net/shared-secret.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
@@ -82,12 +83,12 @@ export class MasterClient {
     let address = this.leader ?? untried();
     while (address !== undefined && !this.#isClosed) {
       const outcome = await this.#post(address, method, body, isBackground).catch((error: Error) => error);
-      if (!(outcome instanceof Error) && outcome.status === 200) {
+      if (!types.isNativeError(outcome) && outcome.status === 200) {
         this.leader = address;
         return outcome.body;
       }
-      failures.set(address, outcome instanceof Error ? outcome : failureOf(address, outcome));
-      const named = outcome instanceof Error ? undefined : outcome.body.leader;
+      failures.set(address, types.isNativeError(outcome) ? outcome : failureOf(address, outcome));
+      const named = types.isNativeError(outcome) ? undefined : outcome.body.leader;
       if (named !== undefined) this.#addresses.add(named);
       address = named === undefined || failures.has(named) ? untried() : named;
     }

@@ -9,6 +9,7 @@ import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
+import { errorCode } from "@volley/storage/local/file-store.js";
 import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
 import { hashOfFile } from "../fingerprint/loaded-code.js";
 import type { SourceStore } from "../sources/source-store.js";
@@ -91,7 +92,7 @@ async function identifyLocalFile(path: string, readsContents: boolean): Promise<
     return `${ino} ${ctimeNs}`;
   } catch (error) {
     // The task that reads such a file reports the error.
-    if (error instanceof Error && "code" in error) return "";
+    if (errorCode(error) !== undefined) return "";
     throw error;
   }
 }

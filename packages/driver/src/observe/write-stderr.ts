@@ -5,7 +5,7 @@
 export function writeStderr(text: string | Uint8Array, stream: NodeJS.WritableStream = process.stderr): void {
   stream.write(text, (error) => {
     // This callback runs before the stream emits the error. A script with its own listener still receives it.
-    if (error instanceof Error && stream.listenerCount("error") === 0) stream.once("error", ignore);
+    if (error && stream.listenerCount("error") === 0) stream.once("error", ignore);
   });
 }
 

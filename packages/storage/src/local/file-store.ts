@@ -82,7 +82,10 @@ export interface FileStore extends ListingStore {
   syncDirectory(path: string): Promise<void>;
 }
 
-/** The `code` of a failed operation; undefined when the error has none. */
+/**
+ * The `code` of a failed operation; undefined when the error has none. This works in a test runner's VM context, where
+ * Node's own errors are not instances of `Error`.
+ */
 export function errorCode(error: unknown): string | undefined {
   const code = typeof error === "object" && error !== null && "code" in error ? error.code : undefined;
   return typeof code === "string" ? code : undefined;

@@ -1,5 +1,6 @@
 /** Tells outages from permanent failures of Kafka requests, and retries the former. */
 
+import { types } from "node:util";
 import { VolleyError } from "volley";
 import { retryOutages, type Warn } from "volley/internal";
 import type { Cluster } from "./connection-options.js";
@@ -44,7 +45,7 @@ export function isTransient(error: unknown): boolean {
 
 /** The client wraps the informative error in several layers, one of which lists all attempts. */
 function causesOf(error: unknown): Error[] {
-  if (!(error instanceof Error)) return [];
+  if (!(error instanceof Error) && !types.isNativeError(error)) return [];
   return [error, ...(error instanceof AggregateError ? error.errors : [error.cause]).flatMap(causesOf)];
 }
 

@@ -5,6 +5,7 @@
 
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
+import { errorCode } from "@volley/storage/local/file-store.js";
 import { loadedFile, packageDirectory, recordEntryFile } from "../modules/module-refs.js";
 import { directDependencies, nameOfPackage, peersOf, withDependencies } from "../modules/package-dependencies.js";
 import { isVolleyPackage, readSourceFile, type SourceFile, userSources } from "../modules/user-sources.js";
@@ -254,7 +255,7 @@ function resolveFile(specifier: string, from: string): string[] {
   try {
     return [createRequire(from).resolve(specifier)];
   } catch (error) {
-    if (error instanceof Error && "code" in error) return []; // an optional file
+    if (errorCode(error) !== undefined) return []; // an optional file
     throw error;
   }
 }

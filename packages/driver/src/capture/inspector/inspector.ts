@@ -7,6 +7,7 @@
  * by a loader) and disabled shortly afterwards. No global variable is left behind.
  */
 
+import { types } from "node:util";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import { Breakpoints, type ScriptLocation } from "./breakpoints.js";
@@ -217,7 +218,7 @@ export class Inspector {
     try {
       this.#post("Runtime.evaluate", { expression, silent: true, objectGroup: GROUP });
     } catch (error) {
-      if (!(error instanceof Error) || !error.message.includes("terminated")) throw error;
+      if (!types.isNativeError(error) || !error.message.includes("terminated")) throw error;
     }
   }
 }

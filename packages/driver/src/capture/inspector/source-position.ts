@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { findSourceMap, SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { errorCode } from "@volley/storage/local/file-store.js";
 import { isLoadedScript, loadedScripts } from "./loaded-scripts.js";
 import { scriptByUrl, scriptPath, sourceMapLink } from "./scripts.js";
 
@@ -107,7 +108,7 @@ function readText(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
-    if (error instanceof Error && "code" in error) return undefined; // no such file: no map
+    if (errorCode(error) !== undefined) return undefined; // no such file: no map
     throw error;
   }
 }

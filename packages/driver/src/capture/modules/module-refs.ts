@@ -10,6 +10,7 @@ import { dirname, isAbsolute, join, sep } from "node:path";
 import { promisify, types } from "node:util";
 import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { errorCode } from "@volley/storage/local/file-store.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { scriptPath } from "../inspector/scripts.js";
 import type { ModuleLoad } from "../source/import-table.js";
@@ -286,7 +287,7 @@ export function namespaceOf(file: string): object | undefined {
     return loadedNamespace(file) as object;
   } catch (error) {
     // A module with top-level await, or a Node that cannot require it: its values are captured by other means.
-    if (!(error instanceof Error) || !("code" in error)) throw error;
+    if (errorCode(error) === undefined) throw error;
     return undefined;
   }
 }

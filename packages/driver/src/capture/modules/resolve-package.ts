@@ -4,6 +4,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorCode } from "@volley/storage/local/file-store.js";
 
 type Resolve = (specifier: string) => string;
 
@@ -46,9 +47,9 @@ export function requiredFile(specifier: string, from: string): string | undefine
   try {
     return createRequire(from).resolve(specifier);
   } catch (error) {
-    if (!(error instanceof Error) || !("code" in error)) throw error;
+    if (errorCode(error) === undefined) throw error;
     // The error has a path if the manifest names a build that a deployment has left out.
-    const isInstalled = error.code === "ERR_PACKAGE_PATH_NOT_EXPORTED" || "path" in error;
+    const isInstalled = errorCode(error) === "ERR_PACKAGE_PATH_NOT_EXPORTED" || "path" in Object(error);
     return isInstalled ? importedFile(specifier, from) : undefined;
   }
 }

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { errorCode } from "@volley/storage/local/file-store.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import { scriptPath, userScriptCount } from "../inspector/scripts.js";
 import { forEachLiveScript, requiredFiles } from "./loaded-files.js";
@@ -78,7 +79,7 @@ export function readSourceFile(path: string): SourceFile {
   try {
     return { path, source: readFileSync(path, "utf8") };
   } catch (error) {
-    if (error instanceof Error && "code" in error) return { path, source: "" }; // the script has no file
+    if (errorCode(error) !== undefined) return { path, source: "" }; // the script has no file
     throw error;
   }
 }

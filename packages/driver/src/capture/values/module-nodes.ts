@@ -3,6 +3,7 @@
 import { createRequire } from "node:module";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
+import { errorCode } from "@volley/storage/local/file-store.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode, Step } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
@@ -133,7 +134,7 @@ function resolveFrom(file: string, specifier: string): string | undefined {
   try {
     return createRequire(file).resolve(specifier);
   } catch (error) {
-    if (error instanceof Error && "code" in error) return undefined; // an import-only ES module
+    if (errorCode(error) !== undefined) return undefined; // an import-only ES module
     throw error;
   }
 }
