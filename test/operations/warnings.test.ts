@@ -40,6 +40,18 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
       await failsEachTime("STRING_FLATTENED", () => rows.collect());
   });
 
+  it("does not read a cache whose removal waits behind the kills of the failed action", async () => {
+    const texts = ["a", "bc", ..."defghijklmnopqrstuvwxyz"];
+    for (let round = 0; round < 5; round++) {
+      const rows = shared.vc
+        .parallelize(texts, texts.length)
+        .flatMap((text): Iterable<string> => text.trim())
+        .cache();
+      await rows.first();
+      await failsEachTime("STRING_FLATTENED", () => rows.collect());
+    }
+  });
+
   it("keeps a cache that an earlier action has filled", async () => {
     const calls = shared.vc.longAccumulator();
     const rows = shared.vc

@@ -42,6 +42,21 @@ onEveryMaster("concurrent actions on a persisted RDD", (context) => {
     expect(computed.value).toBe(9);
   });
 
+  it("keep a cache that is filled again before its unpersist has ended", async () => {
+    const other = context().range(0, 2);
+    const rows = context()
+      .range(0, 2)
+      .map(() => randomUUID());
+    for (let round = 0; round < 10; round++) {
+      await Promise.all([other.cache().count(), rows.cache().count()]);
+      // The second removal is queued while the first is being sent.
+      const removals = [other.unpersist(), rows.unpersist()];
+      const first = await rows.cache().collect();
+      await Promise.all(removals);
+      expect(await rows.collect()).toEqual(first);
+    }
+  });
+
   it("agree when the rows are computed asynchronously, and within one job", async () => {
     const rows = ids(context())
       .mapAsync(async (id) => id)

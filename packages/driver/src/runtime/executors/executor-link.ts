@@ -151,7 +151,7 @@ export class ExecutorLink {
   async #run(): Promise<void> {
     try {
       while (!this.#closed) {
-        if (this.#queuedLaunches.length > 0) await this.#sendLaunch(this.#queuedLaunches.splice(0));
+        if (this.#canLaunch()) await this.#sendLaunch(this.#queuedLaunches.splice(0));
         else if (this.#kills.length > 0) await this.#sendKills(this.#kills.splice(0));
         else if (this.#removals.length > 0) await this.#sendRemovals(this.#removals.splice(0, REMOVALS_PER_MESSAGE));
         else return;
@@ -161,6 +161,14 @@ export class ExecutorLink {
       // start in the next turn.
       this.#busy = false;
     }
+  }
+
+  /**
+   * A launch goes before other messages, except the removal of a cache. Its tasks would otherwise read partitions that the
+   * driver has dropped, and the removal would take the ones that they store.
+   */
+  #canLaunch(): boolean {
+    return this.#queuedLaunches.length > 0 && this.#removals.every(({ removal }) => removal.rddIds === undefined);
   }
 
   async #sendLaunch(waiting: readonly QueuedLaunch[]): Promise<void> {
