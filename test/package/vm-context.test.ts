@@ -30,3 +30,10 @@ it("runs a script whose file and source map are missing", async () => {
     //# ${"source"}MappingURL=deleted.js.map`;
   expect(await resultOf(body)).toEqual([{ id: 3 }]);
 }, 60_000);
+
+it("says what to do with a Date that Node has created", async () => {
+  const body = `const date = structuredClone(new Date(5));
+    const count = async (row) => vc.parallelize([row]).count();
+    return [await count(date).catch((error) => error.message), await count(new Date(date))];`;
+  expect(await resultOf(body)).toEqual([expect.stringMatching(/Jest.*new Date/), 1]);
+}, 60_000);

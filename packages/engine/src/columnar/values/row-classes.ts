@@ -132,7 +132,11 @@ function inspectClass(constructor: Function): ClassInspection {
   const source = Function.prototype.toString.call(constructor);
   if (isNative(constructor) || isGlobalClass(constructor)) {
     if (constructor.name === "Promise") return { refused: { reason: "a promise", hint: "await it in mapAsync" } };
-    return { refused: { reason: `an instance of the built-in class ${nameOf(constructor)}` } };
+    const reason = `an instance of the built-in class ${nameOf(constructor)}`;
+    if (constructor instanceof Function) return { refused: { reason } };
+    const hint =
+      "it is from another VM context, as Node's own values are under Jest, so create it again, as with new Date(date), or map it to plain data";
+    return { refused: { reason, hint } };
   }
   const privateMember = privateMemberOf(constructor);
   const builtinParent = builtinParentOf(constructor);
