@@ -41,10 +41,10 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
   });
 
   it("does not read a cache whose removal waits behind the kills of the failed action", async () => {
-    const texts = ["a", "bc", ..."defghijklmnopqrstuvwxyz"];
+    const strings = ["a", "bc", ..."defghijklmnopqrstuvwxyz"];
     for (let round = 0; round < 5; round++) {
       const rows = shared.vc
-        .parallelize(texts, texts.length)
+        .parallelize(strings, strings.length)
         .flatMap((text): Iterable<string> => text.trim())
         .cache();
       await rows.first();
