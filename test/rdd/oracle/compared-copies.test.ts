@@ -60,6 +60,12 @@ const COMPARISONS: Record<string, (ticket: Ticket) => unknown> = {
     const { open } = Status;
     return ticket.status === open;
   },
+  "an assignment": (ticket) => {
+    let wanted: object | undefined;
+    if (ticket.id > 0) wanted = Status.open;
+    return ticket.status === wanted;
+  },
+  "a condition": (ticket) => ticket.status === (ticket.id > 9 ? Status.open : Status.done),
   "a loop": (ticket) => {
     for (const status of ACTIVE) {
       if (status === ticket.status) return true;

@@ -1,42 +1,7 @@
 /** The result of an action holds copies. A driver that compares them by identity gets the answer of arrays, or a warning. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
-import { VolleyContext } from "volley";
-
-const vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent", warnings: "strict" });
-const directory = mkdtempSync(join(tmpdir(), "volley-compared-"));
-afterAll(async () => {
-  await vc.stop();
-  rmSync(directory, { recursive: true });
-});
-
-function onArray(rows: readonly unknown[]): object {
-  return {
-    map: (f: (row: unknown) => unknown) => onArray(rows.map(f)),
-    filter: (f: (row: unknown) => boolean) => onArray(rows.filter(f)),
-    reduce: (f: (a: unknown, b: unknown) => unknown) => rows.reduce(f),
-    collect: async () => [...rows],
-  };
-}
-
-/** Each program has its own file and captures nothing, because a capture reveals the variables of a whole file. */
-function load(body: string): (context: object) => Promise<unknown> {
-  const file = join(mkdtempSync(join(directory, "program-")), "main.cjs");
-  const source = `module.exports = async (vc) => {
-    const Role = { admin: { name: "admin" }, guest: { name: "guest" } };
-    const users = [];
-    for (let id = 0; id < 500; id++) users.push({ id, role: id % 2 ? Role.admin : Role.guest });
-    const rows = vc.parallelize(users);
-    const late = await rows.filter((user) => user.id > 490).collect();
-    ${body}
-  }`;
-  writeFileSync(file, source);
-  return createRequire(file)(file);
-}
+import { expect, it } from "vitest";
+import { load, onArray, vc, WARNED } from "./comparing-programs.ts";
 
 it.each([
   "return users.filter((user) => !late.includes(user));",
@@ -58,8 +23,28 @@ it.each([
   "const seen = await rows.map((user) => Object.assign(user, { isSeen: true })).collect(); return users.indexOf(seen[0]);",
   "function run(list) { return vc.parallelize(list).collect(); } return (await run(users)).includes(users[0]);",
   "const without = (all, some) => all.filter((user) => !some.includes(user)); return without(users, late);",
+  "const without = (all, some) => all.filter((u) => !some.includes(u)); without(users, []); return without(users, late);",
+  "const isLate = (user) => late.includes(user); return users.filter(isLate);",
+  "let pending = users; const done = await vc.parallelize(pending).collect(); pending = pending.filter((u) => !done.includes(u));",
+  "let done = []; for (const round of [1, 2]) done = await vc.parallelize(users.filter((u) => !done.includes(u))).collect();",
+  `let pending = users;
+   for (const round of [1, 2]) {
+     const failed = await vc.parallelize(pending).filter((user) => user.id < 2).collect();
+     if (pending.every((user) => failed.includes(user))) break;
+     pending = failed;
+   }`,
+  "return rows.collect().then((all) => users.filter((user) => !all.includes(user)));",
+  "for await (const user of rows.toLocalIterator()) if (users.includes(user)) return user;",
+  "const items = [{}]; const all = await vc.parallelize(items.map((item) => ({ item }))).collect(); return items.includes(all[0].item);",
+  "const lodash = { difference: () => [] }; return lodash.difference(users, late);",
+  `class Job {
+     constructor(items) { this.items = items; }
+     async run() { this.valid = await vc.parallelize(this.items).collect(); }
+     rejected() { return this.items.filter((item) => !this.valid.includes(item)); }
+   }
+   await new Job([{}]).run();`,
 ])("warns about %s", async (body) => {
-  await expect(load(body)(vc)).rejects.toMatchObject({ details: { warning: "COPY_COMPARED" } });
+  await expect(load(body)(vc)).rejects.toMatchObject(WARNED);
 });
 
 it.each([
@@ -75,6 +60,12 @@ it.each([
   "let pool = users; const next = await vc.parallelize(pool).collect(); pool = next.slice(1); return pool.includes(next[1]);",
   "for (const user of late) user.role = Role[user.role.name]; return late.filter((user) => user.role === Role.admin);",
   "const seen = new Set(); for (const user of late) seen.add(user); return seen.has(late[0]);",
+  "const has = (all, one) => all.includes(one); return [has(users, users[0]), has(late, late[0])];",
+  "let all; try { all = await rows.collect(); all = all.map((u) => users[u.id]); } finally {} return all.includes(users[0]);",
+  "let all = []; all.push(...late); all = all.map((u) => users[u.id]); return all.includes(users[499]);",
+  "const found = new Map(late.map((u) => [users[u.id], u])); for (const [user] of found) return users.indexOf(user);",
+  "let pool = users; for (const round of [1, 2]) { pool = await vc.parallelize(pool).collect(); pool = pool.filter((u) => u !== pool[0]); } return pool;",
+  "let node = { next: late[0] }; while (node.next) node = node.next; return late.includes(node);",
   "async function forever() { return forever(); } return late.length === users.length;",
   `class Day { static ODD = new Day(1); static EVEN = new Day(0); constructor(rest) { this.rest = rest; } }
    const days = [Day.ODD, Day.EVEN];

@@ -1,8 +1,8 @@
 import type { AnyNode } from "acorn";
 import { hasSideEffects } from "./effects.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import { isLoop } from "./syntax.js";
 
-const LOOP = /^(?:For|ForIn|ForOf|While|DoWhile)Statement$/;
 const SCALAR_FUNCTION = /^(?:Math\.\w+|Number(?:\.\w+)?|Boolean|isNaN|isFinite)$/;
 
 /** Whether a function cannot take long: it is pure, has no loop, and calls only arithmetic built-ins. Data passes too. */
@@ -12,6 +12,6 @@ export function takesConstantTime(value: ValueInfo): boolean {
 }
 
 function isBounded(node: AnyNode, info: FunctionInfo): boolean {
-  if (node.type !== "CallExpression" && node.type !== "NewExpression") return !LOOP.test(node.type);
+  if (node.type !== "CallExpression" && node.type !== "NewExpression") return !isLoop(node);
   return SCALAR_FUNCTION.test(info.globalPath(node.callee) ?? "");
 }

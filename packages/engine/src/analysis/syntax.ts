@@ -37,6 +37,10 @@ export function isClassNode(node: AnyNode): node is ClassNode {
   return node.type === "ClassExpression" || node.type === "ClassDeclaration";
 }
 
+export function isLoop(node: AnyNode): boolean {
+  return /^(?:For|ForIn|ForOf|While|DoWhile)Statement$/.test(node.type);
+}
+
 /** Returns the name of an identifier, and undefined for any other node. */
 export function identifierName(node: AnyNode | null | undefined): string | undefined {
   return node?.type === "Identifier" ? node.name : undefined;

@@ -13,8 +13,8 @@ import type { CaptureRun } from "../graph/capture-run.js";
 import { type FunctionCapture, isOfProgram } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isBundle } from "../modules/user-sources.js";
-import { type Comparison, identityComparisons, textOf } from "../source/identity-comparisons.js";
-import type { Origin } from "../source/operand-origins.js";
+import { type Comparison, identityComparisons, textOf } from "../source/comparisons/identity-comparisons.js";
+import type { Origin } from "../source/comparisons/operand-origins.js";
 import { SyntaxTree } from "../source/syntax-tree.js";
 import { isCapturedObject } from "./captured-operands.js";
 

@@ -5,12 +5,10 @@
 
 import type { Span } from "@volley/engine/analysis/name-use.js";
 import { blockFunctionsOf } from "@volley/engine/analysis/scopes.js";
-import { childrenOf } from "@volley/engine/analysis/syntax.js";
+import { childrenOf, isLoop } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode } from "acorn";
 import type { Reference, Scope, Variable } from "eslint-scope";
 import type { SyntaxTree } from "./syntax-tree.js";
-
-const LOOP = /^(For|ForIn|ForOf|While|DoWhile)Statement$/;
 
 export class ScriptVariables {
   readonly #scopes: readonly Scope[] = [];
@@ -91,8 +89,7 @@ function runsBefore(write: Reference, use: Reference, variable: Variable, span: 
 
 function isInLoop({ identifier }: Reference, scope: Scope): boolean {
   let node: AnyNode | undefined = nodeOf(scope.block);
-  while (node !== undefined && !LOOP.test(node.type))
-    node = childrenOf(node).find((child) => contains(child, identifier));
+  while (node !== undefined && !isLoop(node)) node = childrenOf(node).find((child) => contains(child, identifier));
   return node !== undefined;
 }
 

@@ -5,7 +5,7 @@ import { membersOf } from "@volley/engine/lib/values/captured-objects.js";
 import { ownValue } from "@volley/engine/lib/values/own-value.js";
 import { isObject, isReference } from "@volley/engine/lib/values/plain-object.js";
 import { isMarkedModule, readMember } from "../modules/module-values.js";
-import { ANY_KEY, ANY_VALUE, type Path } from "../source/operand-origins.js";
+import { ANY_KEY, ANY_VALUE, type Path } from "../source/comparisons/value-paths.js";
 
 /** A large table is judged by this many of its first entries. */
 const SAMPLE_SIZE = 32;

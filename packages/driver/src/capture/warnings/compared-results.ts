@@ -13,8 +13,13 @@ import { findVariable } from "../functions/bindings.js";
 import { type FunctionCapture, isOfProgram } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isBundle, isUserFile, readSourceFile } from "../modules/user-sources.js";
-import { ANY_VALUE, type Path } from "../source/operand-origins.js";
-import { type Call, type ResultComparison, ROW_OPERATORS, resultComparisons } from "../source/result-comparisons.js";
+import {
+  type Call,
+  type ResultComparison,
+  ROW_OPERATORS,
+  resultComparisons,
+} from "../source/comparisons/result-comparisons.js";
+import { ANY_VALUE, isElement, type Path } from "../source/comparisons/value-paths.js";
 import { objectsAtPath, valuesAtPath } from "../values/objects-at-path.js";
 
 /** Limits the functions of one capture in whose scopes a name is looked up. */
@@ -57,11 +62,13 @@ export class ComparedResults {
       .filter(([comparison, originals]) => awaits(comparison, site) && hasCopy(rows, originals))
       .map(([comparison]) => comparison);
     const withOtherRows = [...this.#withOtherRows].filter(
-      (comparison) => awaits(comparison, site) && isCallAt(comparison.awaited, site) && rows.some(isObject),
+      (comparison) => awaits(comparison, site) && isCallAt(comparison.awaited, site),
     );
-    return [...withCopies, ...withOtherRows].map(
-      ({ text }) => `the result of ${site} has a copy of an object, which \`${text}\` does not match. ${COPY_ADVICE}`,
-    );
+    return [...withCopies, ...withOtherRows]
+      .filter((comparison) => hasOperand(rows, comparison))
+      .map(
+        ({ text }) => `the result of ${site} has a copy of an object, which \`${text}\` does not match. ${COPY_ADVICE}`,
+      );
   }
 }
 
@@ -102,8 +109,9 @@ function originalsAt(root: unknown, path: Path): object[] {
 }
 
 /** Each row gets its own copy of an object that several rows share, so the other operand does not matter. */
-function sharedObjects(rows: readonly unknown[], { field }: ResultComparison): object[] {
-  const objects = field === undefined ? [] : originalsAt(rows, [ANY_VALUE, field]);
+function sharedObjects(rows: readonly unknown[], { path }: ResultComparison): object[] {
+  const field = path.at(-1);
+  const objects = typeof field === "string" ? originalsAt(rows, [ANY_VALUE, field]) : [];
   return new Set(objects).size < objects.length ? objects : [];
 }
 
@@ -122,6 +130,12 @@ function comparisonsOf(file: string): readonly ResultComparison[] {
 
 function awaits(comparison: ResultComparison, site: CallSite): boolean {
   return contains(comparison.awaited, site) && comparisonsOf(site.place.file).includes(comparison);
+}
+
+/** The partial results of an action such as `reduce` do not have the shape of its result. */
+function hasOperand(rows: readonly unknown[], { awaited, path }: ResultComparison): boolean {
+  if (!ROW_OPERATORS.has(awaited.operator)) return rows.some(isObject);
+  return isElement(path[0]) && objectsAtPath(rows, [ANY_VALUE, ...path.slice(1)], ORIGINALS_MAX).length > 0;
 }
 
 function isCallAt(call: Call, site: CallSite): boolean {

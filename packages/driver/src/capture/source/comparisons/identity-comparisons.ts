@@ -3,8 +3,9 @@
 import { nameOf } from "@volley/engine/analysis/member-names.js";
 import { nodesOf } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode, CallExpression } from "acorn";
-import { ANY_KEY, ANY_VALUE, OperandOrigins, type Origin, type Path } from "./operand-origins.js";
-import type { SyntaxTree } from "./syntax-tree.js";
+import type { SyntaxTree } from "../syntax-tree.js";
+import { OperandOrigins, type Origin } from "./operand-origins.js";
+import { ANY_KEY, ANY_VALUE, type Path } from "./value-paths.js";
 
 interface Operands {
   readonly node: AnyNode;
