@@ -37,6 +37,14 @@ it.each([
   "for await (const user of rows.toLocalIterator()) if (users.includes(user)) return user;",
   "const items = [{}]; const all = await vc.parallelize(items.map((item) => ({ item }))).collect(); return items.includes(all[0].item);",
   "const lodash = { difference: () => [] }; return lodash.difference(users, late);",
+  "const lodash = { without: () => [] }; return lodash.without(users, ...late);",
+  "const lodash = { includes: () => false }; return users.filter((user) => !lodash.includes(late, user));",
+  "const lodash = { uniq: () => [] }; return lodash.uniq([...users, ...late]);",
+  "return Object.groupBy(late, (user) => user.role.name).admin.includes(users[499]);",
+  "const counts = new Map(users.map((u) => [u, 0])); for (const u of late) counts.set(u, counts.get(u) + 1);",
+  "const seen = new Set(users); for (const user of late) if (!seen.has(user)) seen.add(user);",
+  "const has = (all, one) => all.includes(one); return [has(late.map((u) => u.id), 0), has(late, users[0])];",
+  "const roleOf = (x) => x.role ?? x; return late.filter((user) => roleOf(user) === roleOf(users[0]));",
   `class Job {
      constructor(items) { this.items = items; }
      async run() { this.valid = await vc.parallelize(this.items).collect(); }
@@ -66,6 +74,17 @@ it.each([
   "const found = new Map(late.map((u) => [users[u.id], u])); for (const [user] of found) return users.indexOf(user);",
   "let pool = users; for (const round of [1, 2]) { pool = await vc.parallelize(pool).collect(); pool = pool.filter((u) => u !== pool[0]); } return pool;",
   "let node = { next: late[0] }; while (node.next) node = node.next; return late.includes(node);",
+  'const idOf = (x) => (typeof x === "object" ? x.id : x); return late.some((u) => idOf(u) === idOf(users[499]));',
+  'function idOf(x) { if (typeof x === "number") return x; return x.id; } return late.map(idOf).indexOf(idOf(users[499]));',
+  'const key = (x, name) => (name ? x[name] : x); return key(late[0], "id") === key(users[491], "id");',
+  "const key = (x) => x.id ?? x; return new Set(late.map(key)).has(key(users[499]));",
+  'const get = (o, path) => path.reduce((a, k) => a[k], o); return get(late[0], ["id"]) === get(users[491], ["id"]);',
+  `const dates = [new Date(5)];
+   const [date] = await vc.parallelize(dates).collect();
+   const plain = (x) => (x instanceof Date ? x.getTime() : x);
+   return plain(date) === plain(dates[0]);`,
+  "let [a, b] = [late, users]; if (a.length) { a = a.map((u) => u.id); b = b.map((u) => u.id); } return a.includes(b[499]);",
+  "const s = { all: users }; s.all = late; return new Set(s.all).has(s.all[0]);",
   "async function forever() { return forever(); } return late.length === users.length;",
   `class Day { static ODD = new Day(1); static EVEN = new Day(0); constructor(rest) { this.rest = rest; } }
    const days = [Day.ODD, Day.EVEN];

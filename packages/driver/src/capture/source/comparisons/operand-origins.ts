@@ -91,6 +91,9 @@ export class OperandOrigins {
     const mayBeAction = !isDeclared && (standard === undefined || nameOf(call.callee) === "reduce");
     if (visit.isAwaited && mayBeAction) origins.push({ ...visit, kind: "await" });
     if (standard !== undefined) return visitsOf(standard, visit);
+    // The operand `date.getTime()` counts as a part of `date`, like a field.
+    const isAccessor = helper === undefined && call.callee.type === "MemberExpression" && call.arguments.length === 0;
+    if (isAccessor && visit.path.length === 0 && !visit.isAwaited) return visitsOf(partsOf([call.callee], []), visit);
     // A call such as `retry(() => rows.collect())` is taken to resolve with the result of its callback.
     const ofCallbacks = visit.isAwaited ? call.arguments.flatMap((argument) => definitions.resultsOf(argument)) : [];
     const entered = helper === undefined ? visit.entered : new Map(visit.entered).set(helper, call);

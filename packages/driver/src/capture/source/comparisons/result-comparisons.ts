@@ -14,6 +14,8 @@ const MAY_AWAIT = /await|\.then\(/;
 /** The set operations of these packages compare by identity. Those of Ramda, for example, compare by value. */
 const IDENTITY_PACKAGE = /\b(?:lodash|underscore|es-toolkit)\b/;
 const SET_OPERATION = /^(?:difference|intersection|union|xor|pullAll|symmetricDifference)$/;
+/** These take the values to look for as further arguments, and not as an array. */
+const SEARCH_OF_PACKAGE = /^(?:includes|indexOf|without|pull)$/;
 
 /** The operators whose argument or result is an array of rows. */
 export const ROW_OPERATORS = new Set(["parallelize", "collect", "take"]);
@@ -73,23 +75,46 @@ export function resultComparisons(source: string): ResultComparison[] {
 
   const comparisons = [
     ...identityComparisons(tree),
-    ...deduplications(nodes, origins),
+    ...deduplications(nodes, origins, hasIdentityPackage),
     ...calls.flatMap((call) => setOperation(call, origins, hasIdentityPackage) ?? []),
+    ...(hasIdentityPackage ? calls.flatMap((call) => searchOfPackage(call, origins) ?? []) : []),
   ];
   return comparisons.flatMap((comparison) => {
     const between = (own: readonly Origin[], other: readonly Origin[]) =>
-      own.filter(isResult).flatMap((action) => describe(comparison, action, originsOutside(action, own, other)));
+      innermost(own.filter(isResult)).flatMap((action) =>
+        describe(comparison, action, innermost(originsOutside(comparison, action, own, other))),
+      );
     const [left, right] = comparison.origins;
     return [...between(left, right), ...between(right, left)];
   });
 }
 
-/** Returns the origins of the other operand, unless that can be a row of the same result, which is safe to compare. */
-function originsOutside(action: Origin, own: readonly Origin[], other: readonly Origin[]): Origin[] {
+/** An operand that is either an object or a part of it, as `row.id ?? row` is, is taken to be the part. */
+function innermost<T extends Origin>(origins: readonly T[]): T[] {
+  const isPartOf = (part: Origin, whole: Origin) =>
+    part.node === whole.node &&
+    part.path.length > whole.path.length &&
+    startsWith(part.path, whole.path) &&
+    haveSameCallers(part, whole);
+  return origins.filter((whole) => !origins.some((part) => isPartOf(part, whole)));
+}
+
+/**
+ * Returns the origins of the other operand, unless that can be a row of the same result, which is safe to compare. A Map or a
+ * Set that gains such rows still has its other keys.
+ */
+function originsOutside(
+  { entries }: Comparison,
+  action: Origin,
+  own: readonly Origin[],
+  other: readonly Origin[],
+): Origin[] {
   const possible = other.filter((origin) => haveSameCallers(action, origin));
   const runs = own.filter(({ node }) => node === action.node);
   const isSameRun = (a: Origin, b: Origin) => a.node === b.node && a.isLoopCarried === b.isLoopCarried;
-  return runs.some((run) => possible.some((origin) => isSameRun(run, origin))) ? [] : possible;
+  if (!runs.some((run) => possible.some((origin) => isSameRun(run, origin)))) return possible;
+  if (!entries?.includes(ANY_KEY)) return [];
+  return possible.filter((origin) => !own.some(({ node }) => node === origin.node));
 }
 
 /** Matches `a.difference(b)` of Sets, and `difference(a, b)` of a package. */
@@ -102,10 +127,19 @@ function setOperation(node: CallExpression, origins: OperandOrigins, hasPackage:
   return { node, first, others: [second], origins: [origins.of(first, entries), origins.of(second, entries)] };
 }
 
+/** Matches `includes(list, value)` and `without(list, ...values)`. */
+function searchOfPackage(node: CallExpression, origins: OperandOrigins): Comparison | undefined {
+  const [first, ...others] = node.arguments;
+  if (!SEARCH_OF_PACKAGE.test(nameOf(node.callee)) || first === undefined || others.length === 0) return undefined;
+  return { node, first, others, origins: [origins.of(first, [ANY_VALUE]), others.flatMap((each) => origins.of(each))] };
+}
+
 /** `new Set(values)` compares the values with each other, and `new Set([...a, ...b])` those of `a` with those of `b`. */
-function deduplications(nodes: readonly AnyNode[], origins: OperandOrigins): Comparison[] {
+function deduplications(nodes: readonly AnyNode[], origins: OperandOrigins, hasPackage: boolean): Comparison[] {
   return nodes.flatMap((node): Comparison | [] => {
-    const [values] = node.type === "NewExpression" && nameOf(node.callee) === "Set" ? node.arguments : [];
+    const isSet = node.type === "NewExpression" && nameOf(node.callee) === "Set";
+    const isUniq = hasPackage && node.type === "CallExpression" && nameOf(node.callee) === "uniq";
+    const [values] = isSet || isUniq ? node.arguments : [];
     if (values === undefined) return [];
     const [left = [], ...right] =
       values.type === "ArrayExpression"

@@ -32,10 +32,10 @@ export function sourcesOfResult(call: Invocation, path: Path, definitions: Defin
   if (name === "then") return partsOf(returned, path);
   if (name === "catch") return partsOf([receiver, ...returned], path);
   if (name === "reduce") return partsOf([args[1], ...returned], path);
+  if (GROUPS_ELEMENTS.test(name)) return isElement(next) ? elements(path.slice(2)) : [];
   if (step === undefined || !isElement(step)) return undefined;
   if (name === "map" || (name === "from" && args.length > 0)) return partsOf(returned, rest);
   if (KEEPS_ELEMENTS.test(name)) return elements(rest);
-  if (GROUPS_ELEMENTS.test(name)) return isElement(next) ? elements(path.slice(2)) : [];
   switch (name) {
     case "allSettled":
       return next === "value" ? partsOf([receiver], [step, ...path.slice(2)]) : [];
@@ -59,9 +59,10 @@ export function sourcesOfResult(call: Invocation, path: Path, definitions: Defin
 
 /** Returns what a call passes to its callback. The path starts with the index of the parameter. */
 export function sourcesOfParameter(call: Invocation, [index, ...path]: Path): Part[] {
-  const { name, receiver } = asMethodCall(call);
+  const { name, receiver, args } = asMethodCall(call);
   if (receiver === undefined) return [];
   if (name === "then" && index === 0) return [{ node: receiver, path, isAwaited: true }];
+  if (name === "reduce" && index === 0) return partsOf([args[1]], path);
   const getsElement = name === "reduce" ? index === 1 : index === 0 && PASSES_ELEMENTS.test(name);
   return getsElement ? [{ node: receiver, path: [ANY_VALUE, ...path] }] : [];
 }
