@@ -147,6 +147,38 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
       },
     ],
     [
+      "an instance that keeps its first row",
+      (slow) => {
+        class Offsets {
+          first: number | undefined;
+          of(id: number): number {
+            this.first ??= id;
+            return id - this.first;
+          }
+        }
+        const offsets = new Offsets();
+        return ids()
+          .map((id) => offsets.of(slow(id)))
+          .collect();
+      },
+    ],
+    [
+      "an instance that keeps its first row in a private field",
+      (slow) => {
+        class Offsets {
+          #first: number | undefined;
+          of(id: number): number {
+            this.#first ??= id;
+            return id - this.#first;
+          }
+        }
+        const offsets = new Offsets();
+        return ids()
+          .map((id) => offsets.of(slow(id)))
+          .collect();
+      },
+    ],
+    [
       "a function that fills a table in a package's object",
       (slow) => {
         const emitter = new EventEmitter();

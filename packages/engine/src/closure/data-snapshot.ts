@@ -63,14 +63,16 @@ export class DataSnapshot {
     }
   }
 
-  /** Whether an object has changed in a way that counts. */
-  hasChange(counts: (...change: DataChange) => boolean): boolean {
+  /** Whether an object has changed in a way that counts. `added` has the members that were missing, null or undefined. */
+  hasChange(counts: (change: DataChange, added: readonly unknown[]) => boolean): boolean {
     for (const page of this.#pages) {
       for (let at = 0; at < page.length; ) {
         const object = page[at] as object;
         const count = page[at + 1] as number;
-        const kind = compare(membersOf(object, this.#records), page, at + 2, count);
-        if (kind !== undefined && counts(object, kind, count)) return true;
+        const members = membersOf(object, this.#records);
+        const kind = compare(members, page, at + 2, count);
+        if (kind !== undefined && counts([object, kind, count], addedMembers(members, page, at + 2, count)))
+          return true;
         at += 2 + count;
       }
     }
@@ -95,12 +97,17 @@ function compare(
   for (let i = 0; i < count; i++) {
     const before = page[start + i];
     if (before === compact(members[i])) continue;
-    if (before !== undefined && before !== null) return "modified";
+    if (!isUnset(before)) return "modified";
     hasGrown = true;
   }
   return hasGrown ? "grown" : undefined;
 }
 
+function addedMembers(members: readonly unknown[], page: unknown[], start: number, count: number): unknown[] {
+  return members.filter((member, i) => !isUnset(member) && (i >= count || isUnset(page[start + i])));
+}
+
+const isUnset = (value: unknown) => value === undefined || value === null;
 const isFunction = (value: unknown) => typeof value === "function";
 
 /** A fraction would be allocated on the heap, whereas its hash is a small integer. */

@@ -30,6 +30,7 @@ export class StateSnapshot {
   readonly #data: DataSnapshot;
   readonly #entries: Entry[] = [];
   readonly #names: NameCounts;
+  #hasInstances = false;
 
   /** Objects in `seen` belong to another snapshot, and this one adds its own. */
   constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
@@ -40,7 +41,11 @@ export class StateSnapshot {
       return false;
     };
     this.#data = new DataSnapshot({
-      includes: (object) => isOwnData(object) || sample(object),
+      includes: (object) => {
+        if (!isOwnData(object)) return sample(object);
+        this.#hasInstances ||= mayFillLazily(object);
+        return true;
+      },
       includesWithFunctions: (object, members) => !(isPlainObject(object) && members.some(isForeign)) || sample(object),
     });
     this.#data.add(value, seen);
@@ -85,9 +90,15 @@ export class StateSnapshot {
     );
   }
 
+  /** Whether an unset field of one of the program's instances has got a value that counts. `findChange` ignores these. */
+  hasFilledField(counts: (instance: object, value: unknown) => boolean): boolean {
+    if (!this.#hasInstances) return false;
+    return this.#data.hasChange(([object], added) => mayFillLazily(object) && added.some((it) => counts(object, it)));
+  }
+
   /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
   findChange(isWritten: boolean): "program" | "package" | "names" | undefined {
-    if (this.#data.hasChange((object, kind) => kind === "modified" || !mayFillLazily(object))) return "program";
+    if (this.#data.hasChange(([object, kind]) => kind === "modified" || !mayFillLazily(object))) return "program";
     const ofPackages = new Set<Change>();
     for (const { object, before, isOfPackage } of this.#entries) {
       for (const change of changesOf(object, before)) {

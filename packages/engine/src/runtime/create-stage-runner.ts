@@ -184,6 +184,7 @@ function prepareTask(
       accumulators,
       compute,
       hasModifiedState: () => watch.hasChanges(),
+      hasFilledFields: () => watch.hasFilledFields(),
     };
     const runs = new TaskRuns(owner, definitions);
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);

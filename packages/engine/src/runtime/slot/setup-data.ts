@@ -30,7 +30,7 @@ export class SetupData {
   /** Whether the data has changed since the last call. */
   hasChanged(): boolean {
     const { data, names } = this.#snapshot;
-    const hasChanged = data.hasChange((...change) => this.#counts(...change)) || names.haveGrown();
+    const hasChanged = data.hasChange((change) => this.#counts(change)) || names.haveGrown();
     if (hasChanged) this.#snapshot = this.#takeSnapshot();
     return hasChanged;
   }
@@ -49,7 +49,7 @@ export class SetupData {
   }
 
   /** New entries do not count in a Map or in an empty object, which may be caches. */
-  #counts(...[object, kind, membersBefore]: DataChange): boolean {
+  #counts([object, kind, membersBefore]: DataChange): boolean {
     const mayBeCache = types.isMap(object) || (isPlainObject(object) && membersBefore === 0);
     return !(kind === "grown" && mayBeCache) && !this.#isStateOfFunctions(object);
   }

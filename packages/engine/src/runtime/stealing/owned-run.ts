@@ -21,6 +21,8 @@ import type { Work } from "./stealing-host.js";
 export interface OwningTask extends StealingTask {
   /** Whether the functions have modified their captured state, which another slot would not see. */
   hasModifiedState(): boolean;
+  /** Whether a captured instance has gained data, which another slot might derive from another row. */
+  hasFilledFields(): boolean;
 }
 
 type Rules = Pick<StealingSpec, "inputs" | "needsTrial">;
@@ -186,7 +188,7 @@ export class OwnedRun extends RowRun {
     const policy = this.#policy;
     const moment = { ms: now(), idleMs: host.idleMs(), rows: position };
     if (!policy.shouldOffer(moment, this.#cells[PROGRESS.freeSlots] !== 0)) return false;
-    if (this.#task.hasModifiedState()) {
+    if (this.#task.hasModifiedState() || this.#task.hasFilledFields()) {
       policy.giveUp();
       return false;
     }

@@ -9,11 +9,11 @@ import { StateSnapshot } from "../../closure/state-snapshot.js";
 import { originOf } from "../../closure/value-origins.js";
 import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
-import { isPlainObject } from "../../lib/values/plain-object.js";
 import { Broadcast } from "../../lineage/broadcast.js";
 import { watchedSetupData } from "../slot/slot-setups.js";
 import type { CodeHost } from "../stage-runner.js";
 import { CheckBudget } from "./check-budget.js";
+import { isData, isStoredArgument } from "./first-values.js";
 import type { BroadcastCopy } from "./task-handles.js";
 
 /** Each check reads the watched values again, so a task that opens a connection for each row pays only for its first ones. */
@@ -166,12 +166,17 @@ export class StateWatch {
   hasChanges(): boolean {
     return (
       this.#linksRows ||
-      this.#watches.some(({ refresh, snapshot, variable, subject }) => {
-        refresh?.();
-        return (
-          snapshot.findChange(variable.isWritten) !== undefined || (subject === "captured" && snapshot.hasNewEntries())
-        );
+      this.#watches.some((watch) => {
+        watch.refresh?.();
+        return changeOf(watch) !== undefined || (watch.subject === "captured" && watch.snapshot.hasNewEntries());
       })
+    );
+  }
+
+  /** Whether a captured instance has put data into an unset field. The source does not always show that it is from a row. */
+  hasFilledFields(): boolean {
+    return this.#watches.some(
+      ({ snapshot, subject }) => subject === "captured" && snapshot.hasFilledField((_, value) => isData(value)),
     );
   }
 
@@ -181,7 +186,7 @@ export class StateWatch {
       const budget = this.#budgetOf(watch);
       const changed = budget.spend(() => {
         watch.refresh?.();
-        return watch.snapshot.findChange(watch.variable.isWritten);
+        return changeOf(watch);
       });
       if (changed === undefined) continue;
       budget.renew();
@@ -206,9 +211,12 @@ export class StateWatch {
   }
 }
 
-function isData(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return typeof value !== "function";
-  return Array.isArray(value) || isPlainObject(value);
+function changeOf({ snapshot, variable }: Watch): ReturnType<StateSnapshot["findChange"]> | "first" {
+  const change = snapshot.findChange(variable.isWritten);
+  if (change !== undefined) return change;
+  const isFromRow = (instance: object, value: unknown) =>
+    isData(value) && (variable.isWritten || isStoredArgument(instance, value));
+  return snapshot.hasFilledField(isFromRow) ? "first" : undefined;
 }
 
 /** The driver maps the place at the end to the original source. */

@@ -1,0 +1,68 @@
+/** Each task has its own copy of a captured instance, so a field that keeps data from a row causes a warning. */
+
+import { afterAll, describe, expect, it } from "vitest";
+import { VolleyContext } from "volley";
+
+const LINES = ["id,name", "1,ada", "2,bob", "3,cy"];
+const WARNED = { message: expect.stringContaining("its own first value"), details: { warning: "CAPTURE_MODIFIED" } };
+const vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent", warnings: "strict" });
+afterAll(() => vc.stop());
+
+class Parser {
+  names: string[] | undefined;
+  nameToIndex: Map<string, number> | null = null;
+
+  keepsHeader(line: string): unknown {
+    const cells = line.split(",");
+    if (this.names !== undefined) return { [String(this.names[0])]: cells[0] };
+    this.names = cells;
+    return null;
+  }
+
+  keepsIndexes(line: string): unknown {
+    this.nameToIndex ??= new Map(line.split(",").map((name, index) => [name, index]));
+    return this.nameToIndex.get("id");
+  }
+}
+
+class ParserWithDefaults {
+  names: string[] | undefined;
+  pattern: RegExp | undefined;
+  readonly line = "id,name";
+
+  computesNames(line: string): unknown {
+    if (this.names === undefined) {
+      const names = this.line.split(",");
+      this.names = names;
+    }
+    return [this.names[0], line];
+  }
+
+  compilesPattern(line: string, source = ","): unknown {
+    this.pattern ??= new RegExp(source);
+    return line.split(this.pattern);
+  }
+}
+
+describe("a field that is set on first use", () => {
+  it.each(["keepsHeader", "keepsIndexes"] as const)("warns in the inherited method %s", async (method) => {
+    const parser = new (class extends Parser {})();
+    const rows = vc.parallelize(LINES, 2).map((line) => parser[method](line));
+    await expect(rows.collect()).rejects.toMatchObject(WARNED);
+  });
+
+  it("warns if the function sets it", async () => {
+    const parser = new ParserWithDefaults();
+    const rows = vc.parallelize(LINES, 2).map((line) => {
+      parser.names ??= line.split(",");
+      return parser.names[0];
+    });
+    await expect(rows.collect()).rejects.toMatchObject(WARNED);
+  });
+
+  it.each(["computesNames", "compilesPattern"] as const)("agrees with arrays in %s", async (method) => {
+    const parser = new ParserWithDefaults();
+    const parse = (line: string) => parser[method](line);
+    expect(await vc.parallelize(LINES, 2).map(parse).collect()).toEqual(LINES.map(parse));
+  });
+});
