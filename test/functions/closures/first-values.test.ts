@@ -8,14 +8,35 @@ const WARNED = { message: expect.stringContaining("its own first value"), detail
 const vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent", warnings: "strict" });
 afterAll(() => vc.stop());
 
+class Header {
+  readonly names: string[];
+  constructor(line: string) {
+    this.names = line.split(",");
+  }
+}
+
 class Parser {
   names: string[] | undefined;
+  header: Header | undefined;
+  indexes: Map<string, number> | null = null;
   nameToIndex: Map<string, number> | null = null;
 
   keepsHeader(line: string): unknown {
     const cells = line.split(",");
     if (this.names !== undefined) return { [String(this.names[0])]: cells[0] };
     this.names = cells;
+    return null;
+  }
+
+  keepsInstance(line: string): unknown {
+    this.header ??= new Header(line);
+    return this.header.names[0];
+  }
+
+  fillsIndexes(line: string): unknown {
+    if (this.indexes !== null) return this.indexes.get("id");
+    this.indexes = new Map();
+    for (const [index, name] of line.split(",").entries()) this.indexes.set(name, index);
     return null;
   }
 
@@ -45,7 +66,8 @@ class ParserWithDefaults {
 }
 
 describe("a field that is set on first use", () => {
-  it.each(["keepsHeader", "keepsIndexes"] as const)("warns in the inherited method %s", async (method) => {
+  const methods = ["keepsHeader", "keepsInstance", "keepsIndexes", "fillsIndexes"] as const;
+  it.each(methods)("warns in the inherited method %s", async (method) => {
     const parser = new (class extends Parser {})();
     const rows = vc.parallelize(LINES, 2).map((line) => parser[method](line));
     await expect(rows.collect()).rejects.toMatchObject(WARNED);
@@ -65,4 +87,14 @@ describe("a field that is set on first use", () => {
     const parse = (line: string) => parser[method](line);
     expect(await vc.parallelize(LINES, 2).map(parse).collect()).toEqual(LINES.map(parse));
   });
+});
+
+it("does not take a property in a lazy table for the parameter of the same name", async () => {
+  const users = [{ id: 1, name: "ada" }];
+  let names: Map<number, string> | undefined;
+  const nameOf = (id: number) => {
+    names ??= new Map(users.map((user) => [user.id, user.name]));
+    return names.get(id);
+  };
+  expect(await vc.parallelize([1, 1], 2).map(nameOf).collect()).toEqual(["ada", "ada"]);
 });

@@ -179,6 +179,18 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
       },
     ],
     [
+      "a function that compiles a pattern from its first row",
+      (slow) => {
+        let pattern: RegExp | undefined;
+        return ids()
+          .filter((id) => {
+            pattern ??= new RegExp(`${id}$`);
+            return pattern.test(String(slow(id)));
+          })
+          .count();
+      },
+    ],
+    [
       "a function that fills a table in a package's object",
       (slow) => {
         const emitter = new EventEmitter();

@@ -184,7 +184,7 @@ function prepareTask(
       accumulators,
       compute,
       hasModifiedState: () => watch.hasChanges(),
-      hasFilledFields: () => watch.hasFilledFields(),
+      mayKeepFirstRow: () => watch.mayKeepFirstRow(),
     };
     const runs = new TaskRuns(owner, definitions);
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);

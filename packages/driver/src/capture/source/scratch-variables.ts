@@ -4,6 +4,7 @@
  */
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
+import { variablesIn } from "@volley/engine/analysis/stored-arguments.js";
 import { identifierName, isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode } from "acorn";
 
@@ -44,7 +45,6 @@ export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: str
   if (parsed === undefined) return false;
   const nodes = [...nodesOf(parsed.node)];
   const outerNames = new Set([...(free?.names.keys() ?? [])]);
-  const namesIn = (node: AnyNode) => [...nodesOf(node)].flatMap((part) => identifierName(part) ?? []);
   const declared = (node: AnyNode) => {
     if (isFunctionNode(node)) return node.params;
     return node.type === "VariableDeclarator" ? [node.id] : [];
@@ -59,9 +59,9 @@ export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: str
       nodes
         .filter((other) => !isWithin(other, fill))
         .flatMap(declared)
-        .flatMap(namesIn),
+        .flatMap(variablesIn),
     );
-    return namesIn(node.right).some((used) => outside.has(used) && !outerNames.has(used));
+    return variablesIn(node.right).some((used) => outside.has(used) && !outerNames.has(used));
   });
 }
 

@@ -3,14 +3,18 @@
 // biome-ignore lint/correctness/noNodejsModules: these are pure tests, which unlike `instanceof` ignore the prototype
 import { types } from "node:util";
 import { fieldsStoringArguments } from "../../analysis/stored-arguments.js";
+import { originOf } from "../../closure/value-origins.js";
 import { ownValue } from "../../lib/values/own-value.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
 
 const prototypeToFields = new WeakMap<object, readonly string[]>();
 
-/** Whether a value is data, and not a tool such as a client or a compiled pattern. */
+/** Whether a value is data or an instance of the program's own class, and not a tool such as a client or a pattern. */
 export function isData(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function";
+  if (types.isProxy(value)) return false;
+  const type = ownValue(Object.getPrototypeOf(value), "constructor");
+  if (typeof type === "function" && originOf(type) === "program") return true;
   return (
     Array.isArray(value) || isPlainObject(value) || types.isMap(value) || types.isSet(value) || types.isDate(value)
   );

@@ -61,6 +61,7 @@ export class StateWatch {
   #places = "";
   #connectionCount = 0;
   #linksRows = false;
+  #hasCreatedFromCall = false;
 
   constructor(now: () => number, host: Pick<CodeHost, "closureOf">) {
     this.#host = host;
@@ -135,6 +136,7 @@ export class StateWatch {
       get: () => content,
       set: (created: unknown) => {
         Object.defineProperty(value, "v", { value: created, writable: true });
+        this.#hasCreatedFromCall ||= variable.isFromCall === true;
         if (variable.isFromCall !== true || !isData(created)) return this.#watchCreated(variable, created);
         this.#linksRows = true;
         warnOnce("CAPTURE_MODIFIED", warningOf({ variable, subject: "captured" }, "first"));
@@ -173,10 +175,12 @@ export class StateWatch {
     );
   }
 
-  /** Whether a captured instance has put data into an unset field. The source does not always show that it is from a row. */
-  hasFilledFields(): boolean {
-    return this.#watches.some(
-      ({ snapshot, subject }) => subject === "captured" && snapshot.hasFilledField((_, value) => isData(value)),
+  /** Whether a field or a variable that was set on first use may depend on a row. A warning needs more evidence. */
+  mayKeepFirstRow(): boolean {
+    const mayBeFromRow = (instance: object, value: unknown) => isData(value) || isStoredArgument(instance, value);
+    return (
+      this.#hasCreatedFromCall ||
+      this.#watches.some(({ snapshot, subject }) => subject === "captured" && snapshot.hasFilledField(mayBeFromRow))
     );
   }
 
