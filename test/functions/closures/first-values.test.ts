@@ -65,6 +65,78 @@ class ParserWithDefaults {
   }
 }
 
+class PrivateParser {
+  readonly #separator: string;
+  #names: string[] | undefined;
+  #header: Header | undefined;
+  #defaults: string[] | undefined;
+  #widths: Map<string, number> | undefined;
+  cells: string[] | undefined;
+  first: string | undefined;
+  readonly setsInConstructorArrow: (line: string) => unknown;
+
+  constructor(separator: string, defaults?: string[]) {
+    this.#separator = separator;
+    this.#defaults = defaults;
+    this.setsInConstructorArrow = (line) => {
+      this.first ??= line;
+      return this.first;
+    };
+  }
+
+  readonly setsInArrow = (line: string): unknown => {
+    this.cells ??= line.split(this.#separator);
+    return this.cells[0];
+  };
+
+  setsPrivateField(line: string): unknown {
+    this.#names ??= line.split(this.#separator);
+    return this.#names[0];
+  }
+
+  setsInPrivateMethod(line: string): unknown {
+    if (this.#header === undefined) this.#readHeader(line);
+    return this.#header?.names[0];
+  }
+
+  #readHeader(line: string): void {
+    this.#header = new Header(line);
+  }
+
+  /** The constructor stores an argument in this field, but it does not run in a task. */
+  computesDefaults(line: string): unknown {
+    this.#defaults ??= ["id", "name"];
+    return [this.#defaults[0], line];
+  }
+
+  /** The parameter of the callback is not an argument of the method. */
+  readonly computesWidths = (line: string): unknown => {
+    if (this.#widths === undefined) {
+      this.#widths = new Map();
+      ["id", "name"].forEach((name) => void this.#widths?.set(name, name.length));
+    }
+    return [this.#widths.get("name"), line];
+  };
+}
+
+describe("a class with private members and arrow functions", () => {
+  const methods = ["setsPrivateField", "setsInPrivateMethod", "setsInArrow", "setsInConstructorArrow"] as const;
+  it.each(methods)("warns in %s", async (method) => {
+    const parser = new (class extends PrivateParser {
+      readonly #names = ["a field of the same name"];
+      readonly names = this.#names;
+    })(",");
+    const rows = vc.parallelize(LINES, 2).map((line) => parser[method](line));
+    await expect(rows.collect()).rejects.toMatchObject(WARNED);
+  });
+
+  it.each(["computesDefaults", "computesWidths"] as const)("agrees with arrays in %s", async (method) => {
+    const parser = new PrivateParser(",");
+    const parse = (line: string) => parser[method](line);
+    expect(await vc.parallelize(LINES, 2).map(parse).collect()).toEqual(LINES.map(parse));
+  });
+});
+
 describe("a field that is set on first use", () => {
   const methods = ["keepsHeader", "keepsInstance", "keepsIndexes", "fillsIndexes"] as const;
   it.each(methods)("warns in the inherited method %s", async (method) => {

@@ -3,16 +3,30 @@
 import type { AnyNode } from "acorn";
 import { analyzeFunction, MUTATORS } from "./function-analysis.js";
 import { nameOf } from "./member-names.js";
-import { identifierName, isFunctionNode, nodesOf } from "./syntax.js";
+import { childrenOf, type FunctionNode, identifierName, isFunctionNode, nodesOf } from "./syntax.js";
 
 interface Binding {
   readonly target: AnyNode;
   readonly value: AnyNode;
 }
 
-export function fieldsStoringArguments(methodSource: string): string[] {
-  const method = analyzeFunction(methodSource).parsed?.node;
-  if (method === undefined || !isFunctionNode(method)) return [];
+export function fieldsStoredByMethod(source: string): string[] {
+  const method = analyzeFunction(source).parsed?.node;
+  return method !== undefined && isFunctionNode(method) ? fieldsStoringArguments(method) : [];
+}
+
+/** Includes private methods and arrow functions, which no prototype has. The constructor's own arguments do not count. */
+export function fieldsStoredByClass(source: string): string[] {
+  const type = analyzeFunction(source).parsed?.node;
+  return type === undefined ? [] : methodsIn(type.body).flatMap(fieldsStoringArguments);
+}
+
+function methodsIn(node: AnyNode): FunctionNode[] {
+  if (node.type === "MethodDefinition" && node.kind === "constructor") return methodsIn(node.value.body);
+  return isFunctionNode(node) ? [node] : childrenOf(node).flatMap(methodsIn);
+}
+
+function fieldsStoringArguments(method: FunctionNode): string[] {
   const derived = new Set(method.params.flatMap(variablesIn));
   const fields: string[] = [];
   const bindings = [...nodesOf(method)].sort((a, b) => a.start - b.start).flatMap(bindingsOf);

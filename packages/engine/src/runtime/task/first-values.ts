@@ -2,7 +2,8 @@
 
 // biome-ignore lint/correctness/noNodejsModules: these are pure tests, which unlike `instanceof` ignore the prototype
 import { types } from "node:util";
-import { fieldsStoringArguments } from "../../analysis/stored-arguments.js";
+import { fieldsStoredByClass, fieldsStoredByMethod } from "../../analysis/stored-arguments.js";
+import { privateValueOf } from "../../closure/deserialize-classes.js";
 import { originOf } from "../../closure/value-origins.js";
 import { ownValue } from "../../lib/values/own-value.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
@@ -20,21 +21,29 @@ export function isData(value: unknown): boolean {
   );
 }
 
-/** Whether `value` is in a public field that a method of the instance derives from its arguments. */
+/** Whether `value` is in a field that a method of the instance derives from its arguments. */
 export function isStoredArgument(instance: object, value: unknown): boolean {
-  return fieldsOf(Object.getPrototypeOf(instance)).some((field) => Object.is(ownValue(instance, field), value));
+  let prototype: object | null = Object.getPrototypeOf(instance);
+  while (prototype !== null && !types.isProxy(prototype)) {
+    const type = ownValue(prototype, "constructor");
+    for (const field of fieldsOf(prototype)) {
+      const stored = field.startsWith("#") ? privateValueOf(instance, type, field) : ownValue(instance, field);
+      if (Object.is(stored, value)) return true;
+    }
+    prototype = Object.getPrototypeOf(prototype);
+  }
+  return false;
 }
 
-function fieldsOf(prototype: object | null): readonly string[] {
-  if (prototype === null || types.isProxy(prototype)) return [];
+function fieldsOf(prototype: object): readonly string[] {
   const known = prototypeToFields.get(prototype);
   if (known !== undefined) return known;
-  const sources = Object.getOwnPropertyNames(prototype)
-    .filter((name) => name !== "constructor")
-    .map((name) => ownValue(prototype, name))
-    .filter((method) => typeof method === "function")
-    .map((method) => Function.prototype.toString.call(method));
-  const fields = [...sources.flatMap(fieldsStoringArguments), ...fieldsOf(Object.getPrototypeOf(prototype))];
+  const fields = Object.getOwnPropertyNames(prototype).flatMap((name) => {
+    const member = ownValue(prototype, name);
+    if (typeof member !== "function") return [];
+    const source = Function.prototype.toString.call(member);
+    return name === "constructor" ? fieldsStoredByClass(source) : fieldsStoredByMethod(source);
+  });
   prototypeToFields.set(prototype, fields);
   return fields;
 }
