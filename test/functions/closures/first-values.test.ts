@@ -137,6 +137,84 @@ describe("a class with private members and arrow functions", () => {
   });
 });
 
+class SectionParser {
+  section: string | null = null;
+  separator: string | undefined;
+  column: number | undefined;
+  first: string | undefined;
+  second: string | undefined;
+  table: Set<string> | undefined;
+  other: Record<string, number> | undefined;
+  isReady: boolean | undefined;
+
+  selectsWithIf(line: string): unknown {
+    if (line.startsWith("id")) this.section = "users";
+    return this.section;
+  }
+
+  selectsWithSwitch(line: string): unknown {
+    if (this.separator !== undefined) return this.separator;
+    switch (line[2]) {
+      case ",":
+        this.separator = ",";
+        break;
+      default:
+        this.separator = ";";
+    }
+    return null;
+  }
+
+  findsColumn(line: string): unknown {
+    const cells = line.split(",");
+    for (let i = 0; i < cells.length; i++) {
+      if (cells[i] === "name") this.column = i;
+    }
+    return cells[this.column ?? 0];
+  }
+
+  destructures(line: string): unknown {
+    if (this.first === undefined) [this.first, this.second] = line.split(",");
+    return this.second;
+  }
+
+  computesForSomeRows(line: string): unknown {
+    if (line.includes("a")) this.table ??= new Set(["1,ada"]);
+    return line.includes("a") && this.table?.has(line);
+  }
+
+  computesUnlessReady(line: string): unknown {
+    if (line !== "" && this.isReady !== true) {
+      this.table = new Set(["1,ada"]);
+      this.isReady = true;
+    }
+    return this.table?.has(line);
+  }
+
+  reusesNameOfParameter(line: string): unknown {
+    this.table ??= new Set(["1,ADA"].map((line) => line.toLowerCase()));
+    this.other ??= { line: 1 };
+    return [this.table.has(line), this.other.line];
+  }
+}
+
+describe("a field whose value a row selects", () => {
+  it.each(["selectsWithIf", "selectsWithSwitch", "findsColumn", "destructures"] as const)(
+    "warns in %s",
+    async (method) => {
+      const parser = new SectionParser();
+      const rows = vc.parallelize(LINES, 2).map((line) => parser[method](line));
+      await expect(rows.collect()).rejects.toMatchObject(WARNED);
+    },
+  );
+
+  const constant = ["computesForSomeRows", "computesUnlessReady", "reusesNameOfParameter"] as const;
+  it.each(constant)("agrees with arrays in %s", async (method) => {
+    const parser = new SectionParser();
+    const parse = (line: string) => parser[method](line);
+    expect(await vc.parallelize(LINES, 2).map(parse).collect()).toEqual(LINES.map(parse));
+  });
+});
+
 describe("a field that is set on first use", () => {
   const methods = ["keepsHeader", "keepsInstance", "keepsIndexes", "fillsIndexes"] as const;
   it.each(methods)("warns in the inherited method %s", async (method) => {

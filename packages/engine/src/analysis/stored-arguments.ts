@@ -3,7 +3,7 @@
 import type { AnyNode } from "acorn";
 import { analyzeFunction, MUTATORS } from "./function-analysis.js";
 import { nameOf } from "./member-names.js";
-import { childrenOf, type FunctionNode, identifierName, isFunctionNode, nodesOf } from "./syntax.js";
+import { childrenOf, type FunctionNode, isFunctionNode, nodesOf } from "./syntax.js";
 
 interface Binding {
   readonly target: AnyNode;
@@ -35,6 +35,7 @@ function fieldsStoringArguments(method: FunctionNode): string[] {
     const field = fieldOf(target);
     if (field === undefined) {
       for (const name of variablesIn(target)) derived.add(name);
+      if (target.type.endsWith("Pattern")) fields.push(...fieldsIn(target));
     } else {
       fields.push(field);
     }
@@ -48,7 +49,13 @@ function fieldOf(node: AnyNode): string | undefined {
   return node.object.type === "ThisExpression" ? nameOf(node) : fieldOf(node.object);
 }
 
+function fieldsIn(root: AnyNode): string[] {
+  return [...nodesOf(root)].flatMap((node) => fieldOf(node) ?? []);
+}
+
 function bindingsOf(node: AnyNode): Binding[] {
+  if (node.type === "IfStatement") return bindingsOfCondition(node, node.test);
+  if (node.type === "SwitchStatement") return bindingsOfCondition(node, node.discriminant);
   if (node.type === "VariableDeclarator" && node.init) return [{ target: node.id, value: node.init }];
   if (node.type === "AssignmentExpression" || node.type === "ForOfStatement")
     return [{ target: node.left, value: node.right }];
@@ -60,11 +67,29 @@ function bindingsOf(node: AnyNode): Binding[] {
   return params.map((target) => ({ target, value: receiver }));
 }
 
-/** Returns the names in an expression or a pattern, except those of the properties that it reads. */
-export function variablesIn(root: AnyNode): string[] {
-  const nodes = [...nodesOf(root)];
-  const properties = new Set<AnyNode>(
-    nodes.flatMap((node) => (node.type === "MemberExpression" && !node.computed ? node.property : [])),
-  );
-  return nodes.filter((node) => !properties.has(node)).flatMap((node) => identifierName(node) ?? []);
+/** What a branch assigns depends on the condition, as in `if (line === "[users]") this.section = "users"`. */
+function bindingsOfCondition(statement: AnyNode, condition: AnyNode): Binding[] {
+  const targets = childrenOf(statement).flatMap(assignedTargetsIn);
+  const testedFields = fieldsIn(condition);
+  // A condition that tests what its branch assigns guards a computation on first use.
+  if (targets.flatMap(fieldsIn).some((field) => testedFields.includes(field))) return [];
+  return targets.map((target) => ({ target, value: condition }));
+}
+
+/** Skips `??=` and what a nested condition decides, either of which may be a computation on first use. */
+function assignedTargetsIn(node: AnyNode): AnyNode[] {
+  if (node.type === "IfStatement" || node.type === "SwitchStatement" || node.type === "LogicalExpression") return [];
+  if (node.type === "AssignmentExpression") return node.operator === "=" ? [node.left] : [];
+  return childrenOf(node).flatMap(assignedTargetsIn);
+}
+
+/** Returns the names in an expression or a pattern, except those of properties and of its own functions' parameters. */
+export function variablesIn(node: AnyNode): string[] {
+  if (node.type === "Identifier") return [node.name];
+  if (node.type === "MemberExpression" && !node.computed) return variablesIn(node.object);
+  if (node.type === "Property" && !node.computed) return variablesIn(node.value);
+  const names = childrenOf(node).flatMap(variablesIn);
+  if (!isFunctionNode(node)) return names;
+  const params = node.params.flatMap(variablesIn);
+  return names.filter((name) => !params.includes(name));
 }
