@@ -179,6 +179,21 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
       },
     ],
     [
+      "a function that skips its first row",
+      (slow) => {
+        let isSkipped = false;
+        return ids()
+          .flatMap((id) => {
+            if (!isSkipped) {
+              isSkipped = true;
+              return [];
+            }
+            return [slow(id)];
+          })
+          .count();
+      },
+    ],
+    [
       "a function that compiles a pattern from its first row",
       (slow) => {
         let pattern: RegExp | undefined;

@@ -3,7 +3,7 @@
 import type { AnyNode } from "acorn";
 import { analyzeFunction, MUTATORS } from "./function-analysis.js";
 import { nameOf } from "./member-names.js";
-import { childrenOf, type FunctionNode, isFunctionNode, nodesOf } from "./syntax.js";
+import { childrenOf, type FunctionNode, isFunctionNode, nodesOf, operandsOf } from "./syntax.js";
 
 interface Binding {
   readonly target: AnyNode;
@@ -21,7 +21,8 @@ export function fieldsStoredByClass(source: string): string[] {
   return type === undefined ? [] : methodsIn(type.body).flatMap(fieldsStoringArguments);
 }
 
-function methodsIn(node: AnyNode): FunctionNode[] {
+/** Returns the outermost functions, without a constructor but with the functions in it. */
+export function methodsIn(node: AnyNode): FunctionNode[] {
   if (node.type === "MethodDefinition" && node.kind === "constructor") return methodsIn(node.value.body);
   return isFunctionNode(node) ? [node] : childrenOf(node).flatMap(methodsIn);
 }
@@ -53,7 +54,8 @@ function fieldsIn(root: AnyNode): string[] {
   return [...nodesOf(root)].flatMap((node) => fieldOf(node) ?? []);
 }
 
-function bindingsOf(node: AnyNode): Binding[] {
+/** Returns what a node assigns, each with the expression on which it depends. */
+export function bindingsOf(node: AnyNode): Binding[] {
   if (node.type === "IfStatement") return bindingsOfCondition(node, node.test);
   if (node.type === "SwitchStatement") return bindingsOfCondition(node, node.discriminant);
   if (node.type === "VariableDeclarator" && node.init) return [{ target: node.id, value: node.init }];
@@ -86,9 +88,7 @@ function assignedTargetsIn(node: AnyNode): AnyNode[] {
 /** Returns the names in an expression or a pattern, except those of properties and of its own functions' parameters. */
 export function variablesIn(node: AnyNode): string[] {
   if (node.type === "Identifier") return [node.name];
-  if (node.type === "MemberExpression" && !node.computed) return variablesIn(node.object);
-  if (node.type === "Property" && !node.computed) return variablesIn(node.value);
-  const names = childrenOf(node).flatMap(variablesIn);
+  const names = operandsOf(node).flatMap(variablesIn);
   if (!isFunctionNode(node)) return names;
   const params = node.params.flatMap(variablesIn);
   return names.filter((name) => !params.includes(name));

@@ -134,7 +134,7 @@ export interface WatchedVariable {
   /** Where it is used, as `file:line:column` of the running script. */
   readonly place: string;
   /** What it is probably for, which chooses the advice. */
-  readonly purpose: "total" | "generator" | "table";
+  readonly purpose: "first" | "total" | "generator" | "table";
   /** The node of its value or cell. Undefined for a function of a package, whose state is all in `packageNodes`. */
   readonly node: number | undefined;
   /** The nodes of the variables of the package functions that it holds. */

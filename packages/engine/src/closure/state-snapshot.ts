@@ -90,8 +90,14 @@ export class StateSnapshot {
     );
   }
 
-  /** Whether an unset field of one of the program's instances has got a value that counts. `findChange` ignores these. */
-  hasFilledField(counts: (instance: object, value: unknown) => boolean): boolean {
+  /** Whether an unset field of one of the program's instances or classes has got a value that counts. `findChange` ignores these. */
+  hasFilledField(counts: (holder: object, value: unknown) => boolean): boolean {
+    for (const { object, before, isOfPackage } of this.#entries) {
+      if (isOfPackage) continue;
+      for (const [key, value] of contentsOf(object, true)?.members ?? []) {
+        if (!Object.is(before.members.get(key), value) && counts(object, value)) return true;
+      }
+    }
     if (!this.#hasInstances) return false;
     return this.#data.hasChange(([object], added) => mayFillLazily(object) && added.some((it) => counts(object, it)));
   }

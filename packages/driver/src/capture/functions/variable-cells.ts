@@ -40,8 +40,8 @@ export function shareVariables(graph: CaptureGraph, inspector: () => Inspector):
 /** Whether a variable that one function assigns to needs a cell, because executors cannot look into a closure. */
 function needsCell(fn: FunctionCapture, { name, value }: Binding): boolean {
   if (fn.analysis.info.usesEval || typeof value === "function") return false;
-  const isUnset = value === undefined || value === null;
-  if (isScratch(fn.analysis, name)) return isUnset && isOfProgram(fn) && isLazilyInitialized(fn.analysis, name);
+  const mayBeSet = !value || value === true;
+  if (isScratch(fn.analysis, name)) return mayBeSet && isOfProgram(fn) && isLazilyInitialized(fn.analysis, name);
   if (!isOfProgram(fn) && typeof value !== "number" && typeof value !== "bigint") return false;
   return !isOverwritten(fn.analysis, name, value);
 }

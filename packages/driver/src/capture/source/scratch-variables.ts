@@ -3,9 +3,10 @@
  * them, and it does not matter that the driver never sees them change.
  */
 
+import { truthOfLiteral } from "@volley/engine/analysis/branches.js";
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import { variablesIn } from "@volley/engine/analysis/stored-arguments.js";
-import { identifierName, isFunctionNode, nodesOf } from "@volley/engine/analysis/syntax.js";
+import { contains, identifierName, isFunctionNode, nodesOf, operandsOf } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode } from "acorn";
 
 export function isScratch(analysis: FunctionAnalysis, name: string): boolean {
@@ -53,16 +54,51 @@ export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: str
   const guards = nodes.filter((node) => node.type === "IfStatement" && testsForAbsence(node.test, name));
   return nodes.some((node) => {
     if (node.type !== "AssignmentExpression" || !isName(node.left, name)) return false;
-    const isWithin = (part: AnyNode, whole: AnyNode) => part.start >= whole.start && part.end <= whole.end;
-    const fill = guards.find((guard) => isWithin(node, guard)) ?? node;
+    const fill = guards.find((guard) => contains(guard, node)) ?? node;
     const outside = new Set(
       nodes
-        .filter((other) => !isWithin(other, fill))
+        .filter((other) => !contains(fill, other))
         .flatMap(declared)
         .flatMap(variablesIn),
     );
     return variablesIn(node.right).some((used) => outside.has(used) && !outerNames.has(used));
   });
+}
+
+/** Whether a function only calls `name`, and always with literals and outer variables, as in `wordsOf(PATH)`. */
+export function callsOnlyWithConstants(analysis: FunctionAnalysis, name: string): boolean {
+  if (analysis.parsed === undefined) return false;
+  const calls = [...nodesOf(analysis.parsed.node)].filter(
+    (node) => node.type === "CallExpression" && isName(node.callee, name) && isConstant(analysis, node),
+  );
+  return calls.length === analysis.free?.names.get(name)?.length;
+}
+
+/** Whether a function only records something in the variable for others to read, as in `firstError ??= error;`. */
+export function isOnlyRecorded(analysis: FunctionAnalysis, name: string): boolean {
+  const { parsed, free } = analysis;
+  if (parsed === undefined) return false;
+  const records = (node: AnyNode): boolean => {
+    if (node.type === "BlockStatement") return node.body.every(records);
+    if (node.type === "IfStatement")
+      return !node.alternate && testsForAbsence(node.test, name) && records(node.consequent);
+    if (node.type !== "ExpressionStatement" || node.expression.type !== "AssignmentExpression") return false;
+    const { left, right } = node.expression;
+    // `ready ??= prepare();` is there for its effect.
+    return isName(left, name) && (truthOfLiteral(right) !== undefined || !isConstant(analysis, right));
+  };
+  const statements = [...nodesOf(parsed.node)].filter(records);
+  return (free?.names.get(name) ?? []).every((use) =>
+    statements.some(({ start, end }) => start <= parsed.base + use.start && parsed.base + use.end <= end),
+  );
+}
+
+/** Whether an expression is made only of literals and outer variables. */
+function isConstant(analysis: FunctionAnalysis, node: AnyNode): boolean {
+  if (node.type === "ThisExpression") return false;
+  if (node.type !== "Identifier") return operandsOf(node).every((operand) => isConstant(analysis, operand));
+  const offset = node.start - (analysis.parsed?.base ?? 0);
+  return analysis.free?.names.get(node.name)?.some(({ start }) => start === offset) === true;
 }
 
 /** `!name`, or a comparison of it with null or undefined. */

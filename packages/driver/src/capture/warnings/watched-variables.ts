@@ -4,6 +4,7 @@
  */
 
 import { types } from "node:util";
+import { carriedState } from "@volley/engine/analysis/carried-state.js";
 import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js";
@@ -15,7 +16,13 @@ import { isOfProgram } from "../graph/function-capture.js";
 import type { CaptureGraph, GraphNode } from "../graph/graph.js";
 import { mapPosition } from "../inspector/source-position.js";
 import { isOverwritten } from "../source/overwritten-variables.js";
-import { isAssignedFromCall, isLazilyInitialized, isScratch } from "../source/scratch-variables.js";
+import {
+  callsOnlyWithConstants,
+  isAssignedFromCall,
+  isLazilyInitialized,
+  isOnlyRecorded,
+  isScratch,
+} from "../source/scratch-variables.js";
 
 /** Limits the variables of one envelope, and the variables of package functions for each. The nearest ones come first. */
 const VARIABLES_MAX = 100;
@@ -77,16 +84,24 @@ export function watchedVariables(
     if ((isStateless && packageNodes.length === 0) || isScratchSpace(uses, content)) continue;
     const use = uses.find(isWriter) ?? uses[0]!;
     const label = labelOf(use);
+    const isSetOnFirstUse = isOnlyAssignedBy(isLazilyInitialized, uses);
+    const isCarried = isSetOnFirstUse && !content && uses.some(carriesValue);
+    const isRecorded = isSetOnFirstUse && uses.every(({ fn, binding }) => isOnlyRecorded(fn.analysis, binding.name));
+    // A variable that is already true is assigned only by `isFirst && (isFirst = false)`, which minifiers write.
+    const isLazy = isSetOnFirstUse && !isCarried && !isRecorded && content !== true;
+    const isFromCall =
+      isOnlyAssignedBy(isAssignedFromCall, uses) &&
+      !uses.filter(isWriter).every((writer) => hasConstantArguments(writer, valueToUses));
     watched.push({
       label,
       place: placeOf(use),
-      purpose: purposeOf(label, use, content),
+      purpose: isCarried ? "first" : purposeOf(label, use, content),
       node: isStateless ? undefined : graph.numberOf(value as object),
       packageNodes,
       isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
-      ...(linksRows(uses, content) && { linksRows: true }),
-      ...(isOnlyAssignedBy(isLazilyInitialized, uses) && { isLazy: true }),
-      ...(isOnlyAssignedBy(isAssignedFromCall, uses) && { isFromCall: true }),
+      ...((isSetOnFirstUse ? isCarried : linksRows(uses, content)) && { linksRows: true }),
+      ...(isLazy && { isLazy: true }),
+      ...(isFromCall && { isFromCall: true }),
     });
   }
   const unnamed = { ...UNNAMED, packageNodes: packageNodesOf(undefined) };
@@ -156,9 +171,18 @@ function isWriter(use: Use): boolean {
   return nameUsesOf(use).some(writes);
 }
 
+function carriesValue({ fn, binding }: Use): boolean {
+  return carriedState(fn.analysis).variables.includes(binding.name);
+}
+
+/** Whether a function is a helper to which no caller passes a row. */
+function hasConstantArguments({ node }: Use, valueToUses: ReadonlyMap<unknown, readonly Use[]>): boolean {
+  const callers = node.step.kind === "variable" ? valueToUses.get(node.value) : undefined;
+  return callers?.every(({ fn, binding }) => callsOnlyWithConstants(fn.analysis, binding.name)) === true;
+}
+
 /** A method such as `add` or `set` is taken for a write only on plain data, because clients and accumulators have them too. */
 function linksRows(uses: readonly Use[], content: unknown): boolean {
-  if (isOnlyAssignedBy(isLazilyInitialized, uses)) return false;
   const isRecord =
     isReference(content) &&
     !types.isProxy(content) &&

@@ -13,7 +13,7 @@ import { Broadcast } from "../../lineage/broadcast.js";
 import { watchedSetupData } from "../slot/slot-setups.js";
 import type { CodeHost } from "../stage-runner.js";
 import { CheckBudget } from "./check-budget.js";
-import { isData, isStoredArgument } from "./first-values.js";
+import { isCarriedField, isData, isStoredArgument } from "./first-values.js";
 import type { BroadcastCopy } from "./task-handles.js";
 
 /** Each check reads the watched values again, so a task that opens a connection for each row pays only for its first ones. */
@@ -22,10 +22,11 @@ const CONNECTIONS_MAX = 32;
 /** The functions of one value whose variables are read. A generator has one function, or a few that share its state. */
 const CLOSURES_MAX = 2;
 
-type Purpose = WatchedVariable["purpose"] | "first" | "package" | "names";
+type Purpose = WatchedVariable["purpose"] | "package" | "names";
 
 const ADVICE: Readonly<Record<Purpose, string>> = {
-  first: "Each task keeps its own first value. Compute the value before the job, for example with first()",
+  first:
+    "Each task keeps its own first value. Compute the value before the job, for example with first(). To skip or to number rows, use zipWithIndex",
   total: "For a count or a list, use longAccumulator or collectionAccumulator",
   generator:
     "A generator repeats its numbers in every partition: create one in mapPartitionsWithIndex, with a seed per partition",
@@ -127,7 +128,7 @@ export class StateWatch {
   /** Such values are mostly caches, so they are judged like the objects of packages. */
   #watchLazy(variable: WatchedVariable, value: unknown, packageValues: readonly unknown[]): void {
     const content = value instanceof Cell ? value.v : value;
-    if (!(value instanceof Cell) || (content !== undefined && content !== null)) {
+    if (!(value instanceof Cell) || content) {
       const snapshot = new StateSnapshot(undefined, [content, ...packageValues], this.#seen);
       this.#add({ variable, snapshot, subject: "captured" });
       return;
@@ -135,6 +136,7 @@ export class StateWatch {
     Object.defineProperty(value, "v", {
       get: () => content,
       set: (created: unknown) => {
+        if (Object.is(created, content)) return;
         Object.defineProperty(value, "v", { value: created, writable: true });
         this.#hasCreatedFromCall ||= variable.isFromCall === true;
         if (variable.isFromCall !== true || !isData(created)) return this.#watchCreated(variable, created);
@@ -177,7 +179,8 @@ export class StateWatch {
 
   /** Whether a field or a variable that was set on first use may depend on a row. A warning needs more evidence. */
   mayKeepFirstRow(): boolean {
-    const mayBeFromRow = (instance: object, value: unknown) => isData(value) || isStoredArgument(instance, value);
+    const mayBeFromRow = (holder: object, value: unknown) =>
+      typeof holder !== "function" && (isData(value) || isStoredArgument(holder, value));
     return (
       this.#hasCreatedFromCall ||
       this.#watches.some(({ snapshot, subject }) => subject === "captured" && snapshot.hasFilledField(mayBeFromRow))
@@ -218,8 +221,11 @@ export class StateWatch {
 function changeOf({ snapshot, variable }: Watch): ReturnType<StateSnapshot["findChange"]> | "first" {
   const change = snapshot.findChange(variable.isWritten);
   if (change !== undefined) return change;
-  const isFromRow = (instance: object, value: unknown) =>
-    isData(value) && (variable.isWritten || isStoredArgument(instance, value));
+  const isFromRow = (holder: object, value: unknown) => {
+    if (isCarriedField(holder, value)) return true;
+    // A static field that is made from an argument is usually a singleton.
+    return typeof holder !== "function" && isData(value) && (variable.isWritten || isStoredArgument(holder, value));
+  };
   return snapshot.hasFilledField(isFromRow) ? "first" : undefined;
 }
 

@@ -1,7 +1,14 @@
 /** Finds the assignments that can reach a use of a variable, and the calls and results of the functions in a tree. */
 
 import { keyOf, nameOf } from "@volley/engine/analysis/member-names.js";
-import { childrenOf, type FunctionNode, isClassNode, isFunctionNode, isLoop } from "@volley/engine/analysis/syntax.js";
+import {
+  childrenOf,
+  contains,
+  type FunctionNode,
+  isClassNode,
+  isFunctionNode,
+  isLoop,
+} from "@volley/engine/analysis/syntax.js";
 import type { AnyNode, CallExpression, NewExpression } from "acorn";
 import type { Variable } from "eslint-scope";
 import { type SyntaxTree, unwrapped } from "../syntax-tree.js";
@@ -210,10 +217,6 @@ function overwrites(later: Assignment, earlier: Assignment, use: AnyNode): boole
 
 function dominates({ end, block }: Assignment, use: AnyNode): boolean {
   return end <= use.start && contains(block, use);
-}
-
-function contains(outer: AnyNode | undefined, inner: AnyNode | undefined): boolean {
-  return outer !== undefined && inner !== undefined && outer.start <= inner.start && inner.end <= outer.end;
 }
 
 function isInvocation(node: AnyNode | undefined): node is Invocation {
