@@ -3,9 +3,12 @@
  * is combined with each place that can hold the state. Arrays are the oracle for which of the two it is.
  */
 
+import { appendFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { runInThisContext } from "node:vm";
 import { afterAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
+import { temporaryDirectory } from "../../kit/marker-files.ts";
 
 type RowFunction = (line: string) => unknown;
 
@@ -16,6 +19,7 @@ afterAll(() => vc.stop());
 
 const HELPERS = `
   const converterOf = (header) => (line) => header + line;
+  let cells;
   const load = (path) => [path, "1,ada"];`;
 
 /** Each is the body of a function of `line`. */
@@ -43,6 +47,9 @@ const CARRIED = [
   "STATE ||= new RegExp(line[0]); return STATE.test(line);",
   "const bytes = Buffer.from(line); STATE ||= bytes; return bytes.compare(STATE);",
   "const bytes = Buffer.from(line); const order = STATE ? bytes.compare(STATE) : 0; STATE = bytes; return order;",
+  "if (!STATE) { const seen = new Set(); for (const c of line) seen.add(c); STATE = seen; } return STATE.has('i');",
+  "cells = line.split(','); if (!STATE) STATE = cells; return STATE[0] + cells[0];",
+  "if (!STATE) { for (const c of ['i', '2']) { if (line.includes(c)) STATE = c; } } return STATE;",
   "STATE = (STATE || 0) + 1; return STATE;",
   "if (!STATE) STATE = 0; return ++STATE;",
 ];
@@ -122,9 +129,18 @@ describe("a helper that keeps what it has made of its argument", () => {
     expectSameAsArrays(`${helper} return (line) => ${call}.includes(line);`),
   );
 
-  it.each(["wordsOf(line)", "[line].map(wordsOf)", "[wordsOf(line), wordsOf(PATH)]"])("warns in %s", (call) =>
-    expectWarning(`${helper} return (line) => ${call};`),
-  );
+  it("is quiet if only another argument is a row", () =>
+    expectSameAsArrays(`let words;
+      function has(path, line) { if (!words) { const all = load(path); words = all; } return words.includes(line); }
+      return (line) => has('a', line);`));
+
+  it.each([
+    "wordsOf(line)",
+    "(cells = line, wordsOf(cells))",
+    "wordsOf(Math.random())",
+    "[line].map(wordsOf)",
+    "[wordsOf(line), wordsOf(PATH)]",
+  ])("warns in %s", (call) => expectWarning(`${helper} return (line) => ${call};`));
 });
 
 it.each([
@@ -134,6 +150,24 @@ it.each([
 ])("warns of a result that the driver would not see in %s", async (source) => {
   await expect(vc.parallelize(LINES, 2).map(compile(source)).count()).rejects.toMatchObject(WARNED);
 });
+
+it("warns if each task would start the same file again", async () => {
+  const path = join(temporaryDirectory(), "lines.txt");
+  let isStarted = false;
+  const saved = vc.parallelize(LINES, 2).foreach((line) => {
+    if (!isStarted) {
+      writeFileSync(path, "title\n");
+      isStarted = true;
+    }
+    appendFileSync(path, `${line}\n`);
+  });
+  await expect(saved).rejects.toMatchObject(WARNED);
+});
+
+it("is quiet about a table that only some rows need", () =>
+  expectSameAsArrays(
+    "let words; return (line) => { if (!words) { if (line < '3') words = load('a'); } return line < '3' && words[0]; };",
+  ));
 
 it("is quiet about a call that is made once for its effect", () =>
   expectSameAsArrays("let ready; return (line) => { ready ??= load('a'); return line; };"));

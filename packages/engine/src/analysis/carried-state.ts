@@ -6,30 +6,44 @@
 import type { AnyNode, AssignmentExpression } from "acorn";
 import { type Branch, branchesIn, presenceTestsOf, truthOfLiteral } from "./branches.js";
 import type { FunctionAnalysis } from "./function-analysis.js";
-import { nameOf } from "./member-names.js";
+import { calleeOf, literalKey, nameOf } from "./member-names.js";
 import { bindingsOf, methodsIn, variablesIn } from "./stored-arguments.js";
-import { childrenOf, contains, type FunctionNode, isFunctionNode, nodesOf, operandsOf } from "./syntax.js";
+import {
+  childrenOf,
+  contains,
+  type FunctionNode,
+  identifierName,
+  isFunctionNode,
+  nodesOf,
+  operandsOf,
+} from "./syntax.js";
 
 export interface CarriedState {
   readonly variables: readonly string[];
   /** The fields of `this`, and the properties of the class or function itself. */
   readonly fields: readonly string[];
+  /** The variables that get a value from a function's first parameter. Only its callers can tell whether that is a row. */
+  readonly fromFirstParameter: readonly string[];
 }
 
 const FIELD_PREFIX = "this.";
 const COMBINING_EXPRESSION = /^(?:(?:Call|New|Binary|Member|Object|Array)Expression|TemplateLiteral)$/;
+const STARTS_FILE = /^(?:(?:write|append)File(?:Sync)?|createWriteStream)$/;
 const rootToState = new WeakMap<AnyNode, CarriedState>();
 
 /** Takes a function or a class. The result says nothing about state that has a value before the first call. */
 export function carriedState({ parsed }: FunctionAnalysis): CarriedState {
-  if (parsed === undefined) return { variables: [], fields: [] };
+  if (parsed === undefined) return { variables: [], fields: [], fromFirstParameter: [] };
   const root = parsed.node;
   const known = rootToState.get(root);
   if (known !== undefined) return known;
-  const keys = methodsIn(root).flatMap((method) => new MethodState(method, root.id?.name).carriedKeys());
+  const methods = methodsIn(root).map((method) => new MethodState(method, root.id?.name));
+  const keys = methods.flatMap((method) => method.carriedKeys());
+  const isFunction = parsed.kind === "function" || parsed.kind === "arrow";
   const state = {
     variables: keys.filter((key) => !key.startsWith(FIELD_PREFIX)),
     fields: keys.filter((key) => key.startsWith(FIELD_PREFIX)).map((key) => key.slice(FIELD_PREFIX.length)),
+    fromFirstParameter: isFunction ? methods.flatMap((method) => method.variablesFromRow()) : [],
   };
   rootToState.set(root, state);
   return state;
@@ -65,10 +79,20 @@ class MethodState {
     return [...keys].filter((key) => !locals.has(key) && this.#isCarried(key, guards));
   }
 
+  /** A row may select a value, such as a separator. For a flag or a fixed table, it only selects the moment. */
+  variablesFromRow(): string[] {
+    const varying = new Set([...this.#localsOutside([]), ...this.#row]);
+    const fixed: AnyNode[] = this.#assignments
+      .filter(({ right }) => literalKey(right) === undefined && !reads(right, varying))
+      .map(({ left }) => left);
+    const bindings = this.#nodes.flatMap(bindingsOf).filter(({ value }) => reads(value, this.#row));
+    return bindings.flatMap(({ target }) => (fixed.includes(target) ? [] : (identifierName(target) ?? [])));
+  }
+
   #isCarried(key: string, allGuards: readonly Branch[]): boolean {
     const writes = this.#assignments.filter(({ left }) => this.#keyOf(left) === key);
     // After an unconditional write, a test sees the value of the same call.
-    const overwrite = writes.find((write) => !this.#branches.some((branch) => outcomeAround(branch, write)));
+    const overwrite = writes.find((write) => this.#isUnconditional(write));
     const guards = allGuards.filter(({ test }) => this.#keyOf(test) === key && !precedes(overwrite, test));
     const flags = writes.filter((write) => truthOfLiteral(write.right) === true && !precedes(overwrite, write));
     return (
@@ -78,6 +102,7 @@ class MethodState {
           this.#treatsLaterCallsDifferently(key, guard, writes) ||
           this.#keepsRow(key, guard, writes) ||
           this.#isCounter(key, guard) ||
+          startsFile(guard, writes) ||
           (flags.some((write) => isIn(guard.whenFalse, write)) && this.#addsToResult(guard.whenFalse)),
       )
     );
@@ -126,6 +151,10 @@ class MethodState {
       if (isIn(ignored, use)) return false;
       return precedes(use, write) || ofInput.some((it) => outcomeAround(it, use) !== outcomeAround(it, write));
     });
+  }
+
+  #isUnconditional(node: AnyNode): boolean {
+    return !this.#branches.some((branch) => outcomeAround(branch, node));
   }
 
   #onlyPrepares(code: readonly AnyNode[]): boolean {
@@ -178,15 +207,23 @@ class MethodState {
 
   #derivedFrom(params: readonly AnyNode[]): Set<string> {
     const locals = this.#localsOutside([]);
+    const overwrites = this.#assignments.filter((node) => this.#isUnconditional(node));
+    const scratch = overwrites.map(({ left }) => identifierName(left));
     const names = new Set(params.flatMap(patternNames));
     for (const { target, value } of this.#nodes.flatMap(bindingsOf)) {
       if (target.type === "MemberExpression" || !reads(value, names)) continue;
       for (const name of variablesIn(target)) {
-        if (locals.has(name)) names.add(name);
+        if (locals.has(name) || scratch.includes(name)) names.add(name);
       }
     }
     return names;
   }
+}
+
+/** `if (!started) { writeFileSync(path, header); started = true; }` */
+function startsFile({ whenFalse: first }: Branch, writes: readonly AnyNode[]): boolean {
+  const calls = nodesIn(first).filter((node) => node.type === "CallExpression");
+  return writes.some((write) => isIn(first, write)) && calls.some((call) => STARTS_FILE.test(nameOf(calleeOf(call))));
 }
 
 /** A length does not count, because it is what a scratch buffer is made from. */

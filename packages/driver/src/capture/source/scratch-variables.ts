@@ -4,7 +4,7 @@
  */
 
 import { truthOfLiteral } from "@volley/engine/analysis/branches.js";
-import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
+import { type FunctionAnalysis, isMutation } from "@volley/engine/analysis/function-analysis.js";
 import { variablesIn } from "@volley/engine/analysis/stored-arguments.js";
 import { contains, identifierName, isFunctionNode, nodesOf, operandsOf } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode } from "acorn";
@@ -65,11 +65,15 @@ export function isAssignedFromCall({ parsed, free }: FunctionAnalysis, name: str
   });
 }
 
-/** Whether a function only calls `name`, and always with literals and outer variables, as in `wordsOf(PATH)`. */
-export function callsOnlyWithConstants(analysis: FunctionAnalysis, name: string): boolean {
+/** Whether a function only calls `name`, with constants as the first `count` arguments, as in `wordsOf(PATH)`. */
+export function callsOnlyWithConstants(analysis: FunctionAnalysis, name: string, count: number): boolean {
   if (analysis.parsed === undefined) return false;
+  // A call without arguments, such as `randomUUID()`, may have another result each time.
+  const mayVary = (node: AnyNode) => "arguments" in node && node.arguments.length === 0;
+  const isFixed = (argument: AnyNode) => isConstant(analysis, argument) && ![...nodesOf(argument)].some(mayVary);
   const calls = [...nodesOf(analysis.parsed.node)].filter(
-    (node) => node.type === "CallExpression" && isName(node.callee, name) && isConstant(analysis, node),
+    (node) =>
+      node.type === "CallExpression" && isName(node.callee, name) && node.arguments.slice(0, count).every(isFixed),
   );
   return calls.length === analysis.free?.names.get(name)?.length;
 }
@@ -93,12 +97,13 @@ export function isOnlyRecorded(analysis: FunctionAnalysis, name: string): boolea
   );
 }
 
-/** Whether an expression is made only of literals and outer variables. */
+/** Whether an expression is made only of literals, and of outer variables that the function does not write. */
 function isConstant(analysis: FunctionAnalysis, node: AnyNode): boolean {
   if (node.type === "ThisExpression") return false;
   if (node.type !== "Identifier") return operandsOf(node).every((operand) => isConstant(analysis, operand));
   const offset = node.start - (analysis.parsed?.base ?? 0);
-  return analysis.free?.names.get(node.name)?.some(({ start }) => start === offset) === true;
+  const uses = analysis.free?.names.get(node.name) ?? [];
+  return uses.some(({ start }) => start === offset) && uses.every((use) => use.access === "read" && !isMutation(use));
 }
 
 /** `!name`, or a comparison of it with null or undefined. */

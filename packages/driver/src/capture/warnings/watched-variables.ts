@@ -89,9 +89,7 @@ export function watchedVariables(
     const isRecorded = isSetOnFirstUse && uses.every(({ fn, binding }) => isOnlyRecorded(fn.analysis, binding.name));
     // A variable that is already true is assigned only by `isFirst && (isFirst = false)`, which minifiers write.
     const isLazy = isSetOnFirstUse && !isCarried && !isRecorded && content !== true;
-    const isFromCall =
-      isOnlyAssignedBy(isAssignedFromCall, uses) &&
-      !uses.filter(isWriter).every((writer) => hasConstantArguments(writer, valueToUses));
+    const isFromCall = isLazy && uses.filter(isWriter).some((writer) => mayAssignRow(writer, valueToUses));
     watched.push({
       label,
       place: placeOf(use),
@@ -175,10 +173,13 @@ function carriesValue({ fn, binding }: Use): boolean {
   return carriedState(fn.analysis).variables.includes(binding.name);
 }
 
-/** Whether a function is a helper to which no caller passes a row. */
-function hasConstantArguments({ node }: Use, valueToUses: ReadonlyMap<unknown, readonly Use[]>): boolean {
+/** Whether a function assigns a value that it makes from its arguments, unless all of its callers pass constants. */
+function mayAssignRow({ node, fn, binding }: Use, valueToUses: ReadonlyMap<unknown, readonly Use[]>): boolean {
   const callers = node.step.kind === "variable" ? valueToUses.get(node.value) : undefined;
-  return callers?.every(({ fn, binding }) => callsOnlyWithConstants(fn.analysis, binding.name)) === true;
+  const areConstant = (count: number) =>
+    callers?.every((caller) => callsOnlyWithConstants(caller.fn.analysis, caller.binding.name, count)) === true;
+  if (isAssignedFromCall(fn.analysis, binding.name)) return !areConstant(Number.POSITIVE_INFINITY);
+  return carriedState(fn.analysis).fromFirstParameter.includes(binding.name) && !areConstant(1);
 }
 
 /** A method such as `add` or `set` is taken for a write only on plain data, because clients and accumulators have them too. */
