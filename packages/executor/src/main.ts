@@ -15,6 +15,7 @@ import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-
 import { machineMiB } from "@volley/storage/host/machine-memory.js";
 import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import type { Executor } from "./executor.js";
+import { OutputRelay } from "./pool/output-relay.js";
 import { ProgramStore } from "./pool/program-store.js";
 import { SlotPool } from "./pool/slot-pool.js";
 import { actAsChildProcess, isDebugged } from "./shared/debugging.js";
@@ -36,6 +37,7 @@ const CONFIG_LIMIT_MS = 30_000;
 
 let executor: Executor | undefined;
 let slots: SlotPool | undefined;
+let output: OutputRelay | undefined;
 let started = false;
 
 if (parentPort !== null) actAsChildProcess(parentPort);
@@ -44,6 +46,7 @@ process.on("message", (message) => {
   const { type, config, timeoutMs } = message as { type?: unknown; config?: unknown; timeoutMs?: unknown };
   if (type === "stop") return typeof timeoutMs === "number" ? void stopAfterPendingWork(timeoutMs) : stopNow();
   if (type === "leave") return leave();
+  if (type === "outputWritten") return output?.confirm();
   if (type !== "config" || started) return;
   started = true;
   clearTimeout(configTimeout);
@@ -57,7 +60,8 @@ process.on("SIGTERM", leave);
 process.on("SIGHUP", stopNow);
 // The driver handles Ctrl-C and stops its executors itself.
 process.on("SIGINT", () => undefined);
-// Stderr is only for diagnostics, so a closed pipe must not stop the executor.
+// A pipe whose reader has exited must not stop the executor.
+process.stdout.on("error", () => undefined);
 process.stderr.on("error", () => undefined);
 process.on("uncaughtException", (error) => fail(failureOf(error)));
 process.on("unhandledRejection", (error) => fail(failureOf(error)));
@@ -78,12 +82,15 @@ async function start(config: ExecutorConfig): Promise<void> {
     memoryMiB: Number(config.memoryBytes) / 2 ** 20,
   };
   const limits = memoryLimits(size, machineMiB(), config.slotHeapMiB);
+  if (config.terminals !== undefined)
+    output = new OutputRelay(config.terminals, (chunks) => void notifyParent({ type: "output", chunks }));
   const pool = new SlotPool(
     {
       entry: SLOT_ENTRY,
       executorId: String(config.executorId),
       localDir: String(config.localDir),
       remoteRoot: config.remote === undefined ? undefined : String(config.remote.root),
+      output,
       slots: size.slots,
       memory: memoryCells,
       heapMiB: limits.heapMiB,

@@ -162,7 +162,7 @@ export const OPTIONS = {
     count(100).optional(),
     undefined,
     "VOLLEY_MAX_TASK_ATTEMPTS",
-    "How many times a task is attempted before its job fails. The default is 4, but a local master then does not retry a programming error or a SyntaxError from a synchronous function.",
+    "How many times a task is attempted before its job fails. The default is 4, but a local master then retries an error of your function only in a stream.",
   ),
   maxStageAttempts: row(
     count(100).optional(),

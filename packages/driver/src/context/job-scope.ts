@@ -22,13 +22,13 @@ const DEFAULT_POOL = "default";
 
 export class JobScope {
   readonly #storage = new AsyncLocalStorage<Scope>();
-  readonly #library: Pick<JobLabels, "computationId">;
+  readonly #library: Pick<JobLabels, "computationId" | "isInStream">;
 
   /**
    * Enables the storage up front. Before version 24, Node isolates only async operations that start after a storage's
    * first use, so the first `setJobGroup` would otherwise leak its group into every context.
    */
-  constructor(library: Pick<JobLabels, "computationId"> = {}) {
+  constructor(library: Pick<JobLabels, "computationId" | "isInStream"> = {}) {
     this.#library = library;
     this.#storage.run(EMPTY, () => {});
   }
@@ -49,6 +49,7 @@ export class JobScope {
       pool: properties[POOL_PROPERTY] ?? DEFAULT_POOL,
       description: properties[DESCRIPTION_PROPERTY],
       computationId: this.#library.computationId,
+      isInStream: this.#library.isInStream,
     };
   }
 

@@ -51,6 +51,8 @@ export interface JobShape {
    * even if the rows they were computed from change.
    */
   readonly isFinal?: boolean | undefined;
+  /** Whether a streaming query runs the job. Nobody watches it, and its sinks expect that a batch can be repeated. */
+  readonly isInStream?: boolean | undefined;
 }
 
 /** The reasons why an executor can be lost. `charged` is whether the loss counts as a failure of its running tasks. */

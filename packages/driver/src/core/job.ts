@@ -8,6 +8,7 @@ export interface Job {
   readonly pool: string;
   /** Whether results are irrevocable once they have been delivered. */
   readonly isFinal: boolean;
+  readonly isInStream: boolean;
   state: JobState;
   /** Parents first. */
   stages: readonly Stage[];

@@ -18,8 +18,8 @@ export interface CoreLimits {
    * attempts, while a bug quickly uses all four.
    */
   readonly taskFailuresMax: number;
-  /** Whether an error that will most likely repeat fails its job without a retry. */
-  readonly failsOnRepeatableError?: boolean;
+  /** Whether an error of the user's function fails its job without a retry, unless the job belongs to a stream. */
+  readonly failsOnUserError?: boolean;
   /** Whether all executors have the same size and are started by the driver, so that no others can join. */
   readonly hasKnownCapacity?: boolean;
   /**

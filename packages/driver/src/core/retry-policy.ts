@@ -1,6 +1,6 @@
 /** Decides how to handle a task failure, using the error table and what the executor says of it. */
 
-import { type ErrorCode, errorDefinition, type Failure } from "@volley/engine/lib/errors.js";
+import { type ErrorCode, errorDefinition, type Failure, isUserError } from "@volley/engine/lib/errors.js";
 import type { TaskDescription } from "./events.js";
 import { LOSS_REASONS, type LossReason } from "./events.js";
 import type { Executor } from "./executors.js";
@@ -29,14 +29,14 @@ const DEPENDS_ON_HOST: ReadonlySet<ErrorCode> = new Set([
   "UNAUTHORIZED",
 ]);
 
-export function classifyFailure(failure: Failure, failsOnRepeatableError = false): Verdict {
+export function classifyFailure(failure: Failure, failsOnUserError = false): Verdict {
   if (failure.fetch !== undefined) return "fetchFailed";
   // Kills requested by the driver never get here, so the executor is shutting down. Count the failure to avoid endless
   // retries.
   if (failure.code === "CANCELLED") return "retry";
   if (failure.details.isHostFault === true) return "retry";
   if (failure.details.isPermanent === true) return "failJob";
-  if (failsOnRepeatableError && failure.details.isRepeatable === true) return "failJob";
+  if (failsOnUserError && isUserError(failure)) return "failJob";
   if (errorDefinition(failure.code).retry) return "retry";
   return DEPENDS_ON_HOST.has(failure.code) ? "retryElsewhere" : "failJob";
 }

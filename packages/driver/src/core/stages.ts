@@ -39,6 +39,7 @@ export class StageGraph {
       jobId: shape.jobId,
       pool: shape.pool,
       isFinal: shape.isFinal === true,
+      isInStream: shape.isInStream === true,
       state: "new",
       stages: [],
       final: undefined,

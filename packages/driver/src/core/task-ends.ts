@@ -1,7 +1,7 @@
 /** Handles task outcomes: succeeded, failed, killed or never started. */
 
 import { assert } from "@volley/engine/lib/assert.js";
-import type { Failure } from "@volley/engine/lib/errors.js";
+import { type Failure, isUserError } from "@volley/engine/lib/errors.js";
 import type { Attempt } from "./attempt.js";
 import { close, detach, discard, kill, queueStage, requeue, restart, tasksOf } from "./attempts.js";
 import type { CoreState } from "./core-state.js";
@@ -254,7 +254,7 @@ export class TaskEnds {
   }
 
   #fail(attempt: Attempt, failure: Failure): void {
-    const detailed = withTaskDetails(failure, attempt.order, attempt.executor);
+    const detailed = withTaskDetails(this.#withParallelism(attempt, failure), attempt.order, attempt.executor);
     const otherAttempt = detach(this.#state, attempt);
     close(this.#state, attempt, "failed", "failed", detailed);
     if (failure.details.isOtherPlatform === true && !attempt.stage.isBarrier) {
@@ -262,7 +262,7 @@ export class TaskEnds {
       this.rerun(attempt, otherAttempt, undefined);
       return;
     }
-    switch (classifyFailure(failure, this.#state.limits.failsOnRepeatableError)) {
+    switch (classifyFailure(failure, this.#state.limits.failsOnUserError === true && !attempt.job.isInStream)) {
       case "failJob":
         this.rerun(attempt, otherAttempt, undefined);
         this.#graph.failStage(attempt.stage, detailed);
@@ -283,6 +283,13 @@ export class TaskEnds {
       case "fetchFailed":
         this.#fetchFailed(attempt, otherAttempt, detailed, failure.fetch as Fetch);
     }
+  }
+
+  /** Notes that the stage's tasks ran side by side. Only the executor knows whether several slots shared one task. */
+  #withParallelism({ stage, executor }: Attempt, failure: Failure): Failure {
+    const hasOtherSlots = executor.slots > 1 || this.#state.executors.all.length > 1;
+    if (!isUserError(failure) || stage.size === 1 || !hasOtherSlots) return failure;
+    return { ...failure, details: { ...failure.details, isParallel: true } };
   }
 
   #fetchFailed(attempt: Attempt, otherAttempt: Attempt | undefined, failure: Failure, fetch: Fetch): void {

@@ -13,7 +13,13 @@ import {
   locationTextOf,
 } from "@volley/engine/lib/call-sites/call-site.js";
 import { shortLocation } from "@volley/engine/lib/call-sites/call-site-errors.js";
-import { type ErrorDetails, type Failure, type UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
+import {
+  type ErrorDetails,
+  type Failure,
+  isUserError,
+  type UserPlace,
+  VolleyError,
+} from "@volley/engine/lib/errors.js";
 import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
 import { deserializeError } from "./deserialize-error.js";
@@ -37,6 +43,7 @@ export interface ReportContext {
         readonly functions?: (() => readonly { readonly operator: string; readonly place: UserPlace }[]) | undefined;
       }
     | undefined;
+  readonly isInStream?: boolean | undefined;
   /** Maps a compiled location to the original source through source maps. If absent, locations are left unchanged. */
   readonly mapLocation?: ((place: UserPlace) => UserPlace) | undefined;
 }
@@ -107,7 +114,7 @@ function messageOf(
   suspects: readonly { readonly operator: string; readonly place: UserPlace }[],
 ): string {
   const head = headOf(failure, details);
-  const lines = [...truncateLines(head), ...where(details, context)];
+  const lines = [...truncateLines(head), ...hints(failure, context), ...where(details, context)];
   if (suspects.length > 0) lines.push(`  which ran ${listed(suspects)}`);
   if (details.place !== undefined) lines.push(shortLocation(details.place));
   return lines.join("\n");
@@ -121,6 +128,20 @@ function headOf(failure: Failure, details: ErrorDetails): string {
   return details.operator === undefined
     ? `a function threw ${thrown}`
     : `the function passed to ${details.operator} threw ${thrown}`;
+}
+
+/** Says how a converted loop gets back what it had: another try for one call, or one call at a time. */
+function hints(failure: Failure, { isInStream }: ReportContext): string[] {
+  if (!isUserError(failure)) return [];
+  const { isCall, isPermanent, isParallel } = failure.details;
+  const lines: string[] = [];
+  if (isCall === true && isPermanent !== true) lines.push("  To repeat a call that fails, pass the option retry.");
+  // A stream has no `coalesce`.
+  if (isParallel === true && isInStream !== true) {
+    const remedy = isCall === true ? "coalesce(1) first, and pass concurrency: 1" : "coalesce(1) first";
+    lines.push(`  The stage ran on several threads. If its calls must not overlap, call ${remedy}.`);
+  }
+  return lines;
 }
 
 function listed(suspects: readonly { readonly operator: string; readonly place: UserPlace }[]): string {

@@ -17,6 +17,7 @@ export interface JobLabels {
   /** The text that the user or a library has put before the names of its jobs. */
   readonly description?: string | undefined;
   readonly computationId?: number | undefined;
+  readonly isInStream?: boolean | undefined;
 }
 
 /** One call of an action, or one round of an action that runs several jobs. */

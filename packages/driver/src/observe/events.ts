@@ -93,6 +93,8 @@ export const EventSchema = z.discriminatedUnion("kind", [
     tasks: count,
     jobIds: z.array(count),
     shuffleId: count.optional(),
+    /** Whether its tasks call functions of the user or of a library. */
+    callsFunctions: z.boolean().optional(),
   }),
   z.object({
     ...base,

@@ -5,16 +5,15 @@ import { JobLog } from "./job-log.js";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function startStage() {
+function startStage({ isLocal = false, callsFunctions = false } = {}) {
   const lines: string[] = [];
-  const log = new JobLog({ isLocal: false, maxTaskAttempts: 4 }, (kind, message) =>
-    lines.push(`${kind === "info" ? kind : "warn"} ${message}`),
-  );
+  const write = (kind: string, message: string) => void lines.push(`${kind === "info" ? kind : "warn"} ${message}`);
+  const log = new JobLog({ isLocal, maxTaskAttempts: 4 }, write, write);
   const post = (kind: VolleyEvent["kind"], fields: object) =>
     log.add({ kind, timeMs: Date.now(), stageId: 3, executorId: "7", metrics: {}, ...fields } as VolleyEvent);
   post("applicationStart", {});
   post("executorAdded", { host: "node-4", slots: 1 });
-  post("stageSubmitted", { name: "join at main.ts:10", tasks: 4 });
+  post("stageSubmitted", { name: "join at main.ts:10", tasks: 4, callsFunctions });
   lines.length = 0;
   return { lines, post, log };
 }
@@ -59,6 +58,28 @@ it("logs five failed attempts of a stage, and counts the others", () => {
     "warn stage 3, partition 4, executor 7 on node-4, attempt 1 of 4 failed at main.ts:12: too many connections",
     "warn stage 3: 3 more attempts failed",
   ]);
+});
+
+it.each([true, false])("warns once when a task's functions run again, with isLocal %s", (isLocal) => {
+  const { lines, post } = startStage({ isLocal, callsFunctions: true });
+  const unread = { code: "FILE_UNREADABLE", message: "503", metrics: { rowsRead: 0 } };
+  const attempts = [unread, { code: "USER_FUNCTION_FAILED", message: "locked" }, unread];
+  for (const [taskId, failure] of attempts.entries()) {
+    post("taskStart", { taskId, partition: 1 });
+    post("taskEnd", { taskId, partition: 1, outcome: "failed", ...failure });
+  }
+  post("taskStart", { taskId: 3, partition: 1 });
+  expect(lines.filter((line) => line.includes("side effects"))).toEqual([
+    expect.stringMatching(/^warn stage 3 .*partition 1 starts again.*attempt 2 of 4 failed: locked$/),
+  ]);
+});
+
+it("warns of the task that a lost executor was running, and not of the one that was queued", () => {
+  const { lines, post } = startStage({ callsFunctions: true });
+  for (const taskId of [0, 1]) post("taskStart", { taskId, partition: taskId });
+  post("executorRemoved", { reason: "exited", detail: "" });
+  for (const partition of [0, 1]) post("taskStart", { taskId: 2 + partition, partition, executorId: "8" });
+  expect(lines).toEqual([expect.stringMatching(/partition 0 starts again.*executor 7 on node-4 was lost$/)]);
 });
 
 it("says what the loss of an executor costs", async () => {

@@ -3,7 +3,7 @@
  * It prints only fields of events, which have already been redacted.
  */
 
-import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
+import type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { DEFAULT_LIMITS } from "../core/limits.js";
 import { Runtimes } from "../core/speculation.js";
 import type { EventOf, VolleyEvent } from "./events.js";
@@ -30,7 +30,7 @@ const MESSAGE_LENGTH_MAX = 400;
 const PLANNED_REMOVALS = ["stopped", "decommissioned"];
 
 export interface JobLogOptions {
-  /** With a local master, failed attempts are no warnings, so that a plain bug prints only its error. */
+  /** With a local master, a failed attempt is no warning unless its functions run again, so that a bug prints only its error. */
   readonly isLocal: boolean;
   readonly maxTaskAttempts: number | undefined;
   readonly eventLogDir?: string | undefined;
@@ -42,6 +42,10 @@ interface LoggedStage {
   readonly progress: StageProgress;
   readonly runtimes: Runtimes;
   readonly partitionToFailures: Map<number, number>;
+  /** The partitions whose next attempt repeats calls of the user's functions, and what has happened to the last one. */
+  readonly partitionToInterruption: Map<number, string>;
+  readonly retriedPartitions: Set<number>;
+  readonly callsFunctions: boolean;
   isAnnounced: boolean;
   reportedMs: number;
   failures: number;
@@ -63,6 +67,7 @@ export class JobLog {
   describeTask: ((taskId: number) => Promise<string | undefined>) | undefined;
   readonly #options: JobLogOptions;
   readonly #write: WriteLine;
+  readonly #warn: Warn;
   readonly #stages = new Map<number, LoggedStage>();
   readonly #executors = new Map<string, LoggedExecutor>();
   /** The loss of an executor is followed, in the same turn, by events about what it held. */
@@ -71,7 +76,9 @@ export class JobLog {
   #timer: NodeJS.Timeout | undefined;
   #isStopping = false;
 
-  constructor(options: JobLogOptions, write: WriteLine) {
+  /** `write` only prints a line, while `warn` also adds an event to the log. */
+  constructor(options: JobLogOptions, write: WriteLine, warn: Warn) {
+    this.#warn = warn;
     this.#options = options;
     this.#write = write;
   }
@@ -120,9 +127,12 @@ export class JobLog {
   }
 
   #onExecutorRemoved({ executorId, reason, detail }: EventOf<"executorRemoved">): void {
-    const name = `executor ${executorId} on ${this.#executors.get(executorId)?.host}`;
+    const executor = this.#executors.get(executorId);
+    const name = `executor ${executorId} on ${executor?.host}`;
     this.#executors.delete(executorId);
     if (this.#isStopping) return;
+    for (const { start } of [...(executor?.tasks.values() ?? [])].slice(0, executor?.slots))
+      this.#noteInterruption(start, `${name} was lost`);
     const loss = { tasks: 0, outputs: 0 };
     this.#loss = loss;
     queueMicrotask(() => {
@@ -139,6 +149,9 @@ export class JobLog {
       progress: new StageProgress(event),
       runtimes: new Runtimes(),
       partitionToFailures: new Map(),
+      partitionToInterruption: new Map(),
+      retriedPartitions: new Set(),
+      callsFunctions: event.callsFunctions === true,
       isAnnounced: false,
       reportedMs: event.timeMs,
       failures: 0,
@@ -176,6 +189,7 @@ export class JobLog {
     const tasks = this.#executors.get(event.executorId)?.tasks;
     if (event.kind === "taskStart") {
       tasks?.set(event.taskId, { start: event });
+      if (stage !== undefined) this.#warnOfRetry(stage, event.partition);
       return;
     }
     tasks?.delete(event.taskId);
@@ -188,7 +202,6 @@ export class JobLog {
   #onFailure(stage: LoggedStage, event: EventOf<"taskEnd">): void {
     const { stageId, partition, executorId, code, place, message = "" } = event;
     stage.failures++;
-    if (stage.failures > LINES_PER_STAGE_MAX) return;
     let what = "could not read its input";
     // Such a failure does not use up one of the task's attempts.
     if (code !== "FETCH_FAILED") {
@@ -200,10 +213,28 @@ export class JobLog {
       what = `attempt ${failures}${limit} failed${place === undefined ? "" : ` at ${place}`}`;
     }
     const where = `executor ${executorId} on ${this.#executors.get(executorId)?.host}`;
-    this.#write(
-      this.#failureKind,
-      `stage ${stageId}, partition ${partition}, ${where}, ${what}: ${firstLine(message)}`,
-    );
+    const cause = `${where}, ${what}: ${firstLine(message)}`;
+    const warnsAtRetry = hasBegunFunctions(event) && this.#noteInterruption(event, cause);
+    if (stage.failures > LINES_PER_STAGE_MAX) return;
+    this.#write(warnsAtRetry ? "info" : this.#failureKind, `stage ${stageId}, partition ${partition}, ${cause}`);
+  }
+
+  /** Returns whether a retry of the task will cause a warning. */
+  #noteInterruption({ stageId, partition }: EventOf<"taskStart" | "taskEnd">, cause: string): boolean {
+    const stage = this.#stages.get(stageId);
+    if (stage === undefined || !stage.callsFunctions || stage.retriedPartitions.has(partition)) return false;
+    stage.partitionToInterruption.set(partition, cause);
+    return true;
+  }
+
+  #warnOfRetry(stage: LoggedStage, partition: number): void {
+    const cause = stage.partitionToInterruption.get(partition);
+    if (cause === undefined) return;
+    stage.partitionToInterruption.delete(partition);
+    stage.retriedPartitions.add(partition);
+    if (stage.retriedPartitions.size > LINES_PER_STAGE_MAX) return;
+    const retry = `${nameOf(stage)}, partition ${partition} starts again, which repeats any side effects of its functions`;
+    this.#warn("RETRYING", `${retry}: ${cause}`);
   }
 
   get #failureKind(): "info" | "RETRYING" {
@@ -263,6 +294,13 @@ export class JobLog {
       );
     }
   }
+}
+
+/** A task that has reported its counts, and has read nothing, has not called a function with any row. */
+function hasBegunFunctions({ code, place, metrics }: EventOf<"taskEnd">): boolean {
+  if (code !== "FETCH_FAILED" && code !== "FILE_UNREADABLE") return true;
+  const { rowsRead = 1, shuffleRowsRead = 0, rowsDone = 0 } = metrics;
+  return place !== undefined || rowsRead + shuffleRowsRead + rowsDone > 0;
 }
 
 function nameOf({ progress: { stageId, name } }: LoggedStage): string {

@@ -86,11 +86,16 @@ export class Observers {
     this.#uploader = options.uploader;
     this.logLevel = options.logLevel;
     this.recordsDetails = options.recordsDetails ?? false;
-    this.jobLog = new JobLog(options.jobLog ?? { isLocal: true, maxTaskAttempts: 1 }, (kind, message) => {
-      const text = this.log.redactor.redact(message, "message");
-      if (kind === "info") this.#print(kind, text, true);
-      else this.printWarning(kind, text, true);
-    });
+    this.jobLog = new JobLog(
+      options.jobLog ?? { isLocal: true, maxTaskAttempts: 1 },
+      (kind, message) => {
+        const text = this.log.redactor.redact(message, "message");
+        if (kind === "info") this.#print(kind, text, true);
+        else this.printWarning(kind, text, true);
+      },
+      // Appending from inside a subscriber would deliver the events out of order to the other subscribers.
+      (code, message) => queueMicrotask(() => this.warnings.always(code, message)),
+    );
     this.log.subscribe((event) => {
       // At the default level, a warning stands among the script's own output, and must name its source instead.
       if (event.kind === "log") this.#print(event.level, event.message, this.#prints("info"), event.code);

@@ -1,11 +1,18 @@
-/**
- * Writes Volley's own output to stderr. Write errors (a closed terminal, a pipe to `head`) must not crash the user's
- * script.
- */
-export function writeStderr(text: string | Uint8Array, stream: NodeJS.WritableStream = process.stderr): void {
+/** Writes Volley's own output to stderr. */
+export function writeStderr(text: string | Uint8Array): void {
+  writeIgnoringErrors(process.stderr, text);
+}
+
+/** A write error (a closed terminal, a pipe to `head`) must not crash the user's script. `onDone` is called in either case. */
+export function writeIgnoringErrors(
+  stream: NodeJS.WritableStream,
+  text: string | Uint8Array,
+  onDone?: () => void,
+): void {
   stream.write(text, (error) => {
     // This callback runs before the stream emits the error. A script with its own listener still receives it.
     if (error && stream.listenerCount("error") === 0) stream.once("error", ignore);
+    onDone?.();
   });
 }
 

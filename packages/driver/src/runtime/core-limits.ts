@@ -26,7 +26,7 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
   return {
     queueTargetMs: QUEUE_TARGET_MS,
     taskFailuresMax: options.maxTaskAttempts ?? DEFAULT_LIMITS.taskFailuresMax,
-    failsOnRepeatableError: isLocal && options.maxTaskAttempts === undefined,
+    failsOnUserError: isLocal && options.maxTaskAttempts === undefined,
     hasKnownCapacity: isLocal,
     // A run reveals the losses of one executor, and a deleted temporary directory affects all local executors.
     stageFetchFailuresMax:

@@ -118,7 +118,12 @@ export class JobTable {
     const stage = stageId === undefined ? undefined : job.stage(stageId);
     return (
       job.cancellationError ??
-      failureReport(failure, { action: job.plan.description, stage, mapLocation: this.#host.mapLocation })
+      failureReport(failure, {
+        action: job.plan.description,
+        stage,
+        isInStream: job.options.isInStream,
+        mapLocation: this.#host.mapLocation,
+      })
     );
   }
 

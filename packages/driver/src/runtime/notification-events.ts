@@ -1,5 +1,6 @@
 import { fileNameOf } from "@volley/engine/lib/call-sites/call-site.js";
 import type { Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { CoreNotification } from "../core/events.js";
 import { reportOf } from "../errors/print-failure.js";
 import type { EventBody } from "../observe/events.js";
@@ -12,7 +13,7 @@ export interface NotificationContext {
   readonly stage: (
     stageId: number,
     jobIds: readonly number[],
-  ) => { readonly name: string; readonly shuffleId?: number | undefined } | undefined;
+  ) => Pick<PlannedStage, "name" | "shuffleId" | "callsFunctions"> | undefined;
   readonly job: (jobId: number) =>
     | {
         readonly description: string;
@@ -115,7 +116,7 @@ function jobEnd({ jobId, failure }: JobNotification, context: NotificationContex
 }
 
 function stageSubmitted({ stageId, run, tasks, jobIds }: StageNotification, context: NotificationContext): EventBody {
-  const { name = "", shuffleId } = context.stage(stageId, jobIds) ?? {};
+  const { name = "", shuffleId, callsFunctions } = context.stage(stageId, jobIds) ?? {};
   return {
     kind: "stageSubmitted",
     stageId,
@@ -124,6 +125,7 @@ function stageSubmitted({ stageId, run, tasks, jobIds }: StageNotification, cont
     tasks,
     jobIds: [...jobIds],
     ...(shuffleId === undefined ? {} : { shuffleId }),
+    ...(callsFunctions === true && { callsFunctions }),
   };
 }
 

@@ -18,6 +18,7 @@ export interface RunJobOptions {
   readonly group: string | undefined;
   readonly tags: readonly string[];
   readonly computationId?: number | undefined;
+  readonly isInStream?: boolean | undefined;
   /**
    * Called for each requested partition, in order of arrival. An exception fails the job. Unless `isFinal` is set, a
    * partition may be delivered again, and the last delivery wins.
@@ -130,7 +131,7 @@ export class RunningJob {
 
   /** Returns the description of the job that is passed to the scheduler core. */
   shape(): JobShape {
-    const { pool, group, tags, isFinal } = this.options;
+    const { pool, group, tags, isFinal, isInStream } = this.options;
     return {
       jobId: this.jobId,
       stages: this.plan.stages.map(stageShape),
@@ -139,6 +140,7 @@ export class RunningJob {
       tags,
       description: this.plan.description,
       isFinal,
+      isInStream,
     };
   }
 }

@@ -19,7 +19,11 @@ export interface ErrorRow {
 }
 
 export const ERRORS = {
-  USER_FUNCTION_FAILED: { blame: "user", retry: true, doc: "A user function threw. `cause` is the original error." },
+  USER_FUNCTION_FAILED: {
+    blame: "user",
+    retry: true,
+    doc: "A user function threw. `cause` is the original error. A local master does not retry the task by default.",
+  },
   CALL_TIMED_OUT: {
     blame: "environment",
     retry: true,
@@ -178,7 +182,7 @@ export const ERRORS = {
   PACKAGE_UNAVAILABLE: {
     blame: "environment",
     retry: false,
-    doc: "A package that the feature needs is not installed or cannot be loaded. The message has the install command.",
+    doc: "A package that the feature needs is not installed or cannot be loaded. The message says what to do.",
   },
   DRIVER_UNREACHABLE: {
     blame: "environment",
@@ -327,8 +331,10 @@ export interface ErrorDetails {
   readonly operation?: string | undefined;
   /** @internal True if a retry cannot succeed, although errors with this code are normally retried. */
   readonly isPermanent?: boolean | undefined;
-  /** @internal True if a synchronous function threw an error that the same row will most likely cause again. */
-  readonly isRepeatable?: boolean | undefined;
+  /** @internal True if a call of an operator such as `mapAsync` has failed. */
+  readonly isCall?: boolean | undefined;
+  /** @internal True if several threads ran the functions of the failed stage. */
+  readonly isParallel?: boolean | undefined;
   /** @internal True if a native addon was built for another platform than the executor's, so that another executor may succeed. */
   readonly isOtherPlatform?: boolean | undefined;
 }
@@ -441,4 +447,9 @@ export interface FailedFetch {
   readonly executorId: string;
   /** The executor did not answer, so the fault may be in the network of either end. */
   readonly isUnreachable?: boolean | undefined;
+}
+
+/** Whether the user's own function has failed, rather than Volley, its readers and writers, or a machine. */
+export function isUserError({ code }: Pick<Failure, "code">): boolean {
+  return code === "USER_FUNCTION_FAILED" || code === "CALL_TIMED_OUT";
 }

@@ -124,6 +124,7 @@ function planStage(
     allocatingSite,
     fanOutSite: fanOutOf(nodes, end.kind === "sink" ? site : undefined)?.site.toString(),
     barrier: barriers.length > 0,
+    callsFunctions: sites.length > 0,
     task: (partition: number) => planner.task(partition),
     rddIds: nodes.map((node) => node.id),
     operators: request.listsOperators ? [...new Set(nodes.map((node) => String(node.site)))] : undefined,

@@ -24,6 +24,8 @@ export interface PlannedStage {
   /** Partitions to compute. */
   readonly partitions: readonly number[];
   readonly barrier: boolean;
+  /** Whether its tasks call functions or programs, whose side effects a retry would repeat. */
+  readonly callsFunctions?: boolean | undefined;
   readonly task: (partition: number) => PlannedTask;
   /** The RDDs whose cached blocks or sources the stage uses. */
   readonly rddIds: readonly number[];

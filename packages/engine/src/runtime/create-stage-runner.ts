@@ -205,7 +205,6 @@ function prepareTask(
       firstSite: pipeline.firstSite,
       stealing: pipeline.stealing,
       chunk,
-      isAsync: compiledOf(pipeline).constructor.name.startsWith("Async"),
     });
   };
   const compute: StealingTask["compute"] = (work, rows, run) => {

@@ -10,7 +10,6 @@ import { encodeRows } from "../columnar/block-writer.js";
 import type { ClassRegistry } from "../columnar/types.js";
 import type { RewrittenSources } from "../lib/memory/pooled-arrays.js";
 import { builtinsAreUnmodified } from "../lib/values/builtins.js";
-import { isRepeatableError } from "./calls/repeatable-error.js";
 import { TaskBatches } from "./modules/batches.js";
 import { TaskBlocks } from "./modules/blocks.js";
 import { RowChecks } from "./modules/checks.js";
@@ -38,7 +37,6 @@ export interface RunningPipeline {
   readonly stealing?: StealingSpec | undefined;
   /** The input of a pipeline that computes offered rows. */
   readonly chunk?: { readonly rows: Rows; readonly run: RowRun } | undefined;
-  readonly isAsync: boolean;
 }
 
 export class TaskRuntime {
@@ -95,10 +93,7 @@ export class TaskRuntime {
   /** Returns the error to report for something that was thrown at an error site of a pipeline. */
   failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown): unknown {
     const at = site === 0 ? undefined : pipeline.firstSite + site - 1;
-    return RowFailure.is(error)
-      ? userFailure(error.error, this.io, at, error.row, { isPermanent: error.isPermanent })
-      : userFailure(error, this.io, at, record, {
-          isRepeatable: isRepeatableError(error, pipeline.isAsync, record !== undefined),
-        });
+    if (RowFailure.is(error)) return userFailure(error.error, this.io, at, error.row, error.details);
+    return userFailure(error, this.io, at, record);
   }
 }

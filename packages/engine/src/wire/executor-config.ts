@@ -7,9 +7,11 @@
  * - `{ type: "stop", reason, timeoutMs }`: shut down cleanly, after waiting at most `timeoutMs` for work that tasks
  *   left pending.
  * - `{ type: "leave" }`: decommission, as on SIGTERM, which on Windows would end the process at once.
+ * - `{ type: "outputWritten" }`: the last `output` has been written, so the next one may follow.
  *
  * Child to parent:
  * - `{ type: "failed", code, message }`: the executor cannot start or continue, and is about to exit.
+ * - `{ type: "output", chunks }`: what tasks have printed, for the driver's stdout and stderr.
  * - `{ type: "draining" }`: the executor has received `stop` and is waiting for pending work.
  * - `{ type: "drained", warnings }`: that wait is over. The warnings describe work that was cut off.
  *
@@ -22,6 +24,15 @@ import { TlsSchema } from "./tls.js";
 
 const text = z.string().min(1).max(4096);
 const codes = Object.keys(ERRORS) as [ErrorCode, ...ErrorCode[]];
+
+const TerminalSchema = z.strictObject({ columns: z.number().optional(), rows: z.number().optional() });
+const TerminalsSchema = z.strictObject({ stdout: TerminalSchema.optional(), stderr: TerminalSchema.optional() });
+/** The sizes of those of the driver's streams that are terminals. */
+export type Terminals = z.infer<typeof TerminalsSchema>;
+
+const OutputChunkSchema = z.strictObject({ stream: z.enum(["stdout", "stderr"]), latin1: z.string() });
+/** Printed bytes, each as one character, because the channel carries JSON. */
+export type OutputChunk = z.infer<typeof OutputChunkSchema>;
 
 export const ExecutorConfigSchema = z.strictObject({
   /** `http://127.0.0.1:4040` (`https:` with `tls`), no path. */
@@ -54,6 +65,8 @@ export const ExecutorConfigSchema = z.strictObject({
       root: text,
     })
     .optional(),
+  /** Set if the parent process is the driver, which then writes what tasks print. */
+  terminals: TerminalsSchema.optional(),
   /** Enables TLS on both ends of each connection. */
   tls: TlsSchema.optional(),
   /** Allows a non-loopback `host` without TLS. */
@@ -91,11 +104,13 @@ export const ToExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("config"), config: ExecutorConfigSchema }),
   z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096), timeoutMs: z.number().min(0).optional() }),
   z.strictObject({ type: z.literal("leave") }),
+  z.strictObject({ type: z.literal("outputWritten") }),
 ]);
 export type ToExecutor = z.infer<typeof ToExecutorSchema>;
 
 export const FromExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("failed"), code: z.enum(codes), message: z.string().max(1 << 16) }),
+  z.strictObject({ type: z.literal("output"), chunks: z.array(OutputChunkSchema) }),
   z.strictObject({ type: z.literal("draining") }),
   z.strictObject({ type: z.literal("drained"), warnings: z.array(z.string()) }),
 ]);

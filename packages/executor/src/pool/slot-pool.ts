@@ -372,14 +372,18 @@ export class SlotPool {
     const task = slot.task;
     if (task === undefined) return;
     if (slot.theft !== undefined) return this.#endTheft(slot, slot.theft, ending);
+    const isShared = this.#stealing.statusOf(task.taskId).thieves > 0;
     this.#cancelThieves(task.taskId, "the task has ended");
     const wasCancelled = this.#tasks.stateOf(task.taskId)?.kind === "stopping";
     slot.task = undefined;
     this.#tasks.move(task.taskId, { kind: "ended" });
     slot.onTaskEnd?.();
     this.#host?.release(slot.thread.id);
+    if (ending.outcome !== "failed") return this.#host?.taskEnded(task, ending);
     // An error from a cancelled task does not count as a failure.
-    this.#host?.taskEnded(task, wasCancelled && ending.outcome === "failed" ? { outcome: "killed" } : ending);
+    if (wasCancelled) return this.#host?.taskEnded(task, { outcome: "killed" });
+    const details = { ...ending.failure.details, ...(isShared && { isParallel: true }) };
+    this.#host?.taskEnded(task, { ...ending, failure: { ...ending.failure, details } });
   }
 
   #endTheft(slot: Slot, theft: Theft, ending: TaskEnding): void {

@@ -7,6 +7,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
+import type { OutputChunk } from "@volley/engine/wire/executor-config.js";
 import { isDebugged } from "../shared/debugging.js";
 import { failureOf } from "../shared/failure.js";
 import { type HeapSample, readSample } from "../shared/heap-sample.js";
@@ -22,6 +23,7 @@ import {
 } from "../shared/slot-messages.js";
 import { ensureWorkingDirectory } from "../shared/working-directory.js";
 import { releaseExecutionMemory } from "../slot/slot-memory.js";
+import type { OutputRelay } from "./output-relay.js";
 import { ProgressReader } from "./progress-reader.js";
 
 export interface SlotOptions {
@@ -33,6 +35,8 @@ export interface SlotOptions {
   readonly localDir: string;
   /** On a cluster host, the directory under which the driver's files are unpacked. */
   readonly remoteRoot?: string | undefined;
+  /** Set if the driver writes what tasks print. */
+  readonly output?: OutputRelay | undefined;
   readonly memory: Int32Array;
   /** V8's heap limit for the slot. Blocks do not count toward it. */
   readonly heapMiB: number;
@@ -41,7 +45,7 @@ export interface SlotOptions {
 }
 
 /** The messages that a SlotThread does not handle itself. */
-export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" | "childProcess" }>;
+export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" | "childProcess" | "output" }>;
 
 export interface SlotEvents {
   message(slot: SlotThread, message: SlotMessage): void;
@@ -70,6 +74,7 @@ export class SlotThread {
   readonly #control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
   readonly #memory: Int32Array;
   readonly #events: SlotEvents;
+  readonly #output: OutputRelay | undefined;
   readonly #stagesSent = new Set<number>();
   readonly #envelopesSent = new Set<number>();
   /** The running processes that user code has started in this thread. */
@@ -91,6 +96,7 @@ export class SlotThread {
       executorId: options.executorId,
       localDir: options.localDir,
       remoteRoot: options.remoteRoot,
+      terminals: options.output?.terminals,
       answers: port2,
       control: this.#control,
       memory: options.memory,
@@ -99,6 +105,7 @@ export class SlotThread {
     this.#replyPort = port1;
     this.#memory = options.memory;
     this.#events = events;
+    this.#output = options.output;
     port1.unref();
     ensureWorkingDirectory();
     // Node would pause a debugger at the first line of a thread's entry file.
@@ -252,6 +259,7 @@ export class SlotThread {
 
   #receive(message: FromSlot): void {
     if (message.type === "call") return this.#serve(message.call, message.request);
+    if (message.type === "output") return this.#relay(message.chunk);
     if (message.type === "childProcess") {
       if (message.isRunning) this.#childPids.add(message.pid);
       else this.#childPids.delete(message.pid);
@@ -261,6 +269,14 @@ export class SlotThread {
       return this.#onDrained?.(`still active: ${message.resources.join(", ") || "background work"}`);
     if (message.type === "exiting" || message.type === "lateError") this.#exitFailure ??= message.failure;
     this.#events.message(this, message);
+  }
+
+  #relay(chunk: OutputChunk): void {
+    const bytes = chunk.latin1.length;
+    this.#output?.write(chunk, () => {
+      Atomics.sub(this.#control, CONTROL.unwrittenBytes, bytes);
+      Atomics.notify(this.#control, CONTROL.unwrittenBytes);
+    });
   }
 
   #serve(call: number, request: SlotRequest): void {

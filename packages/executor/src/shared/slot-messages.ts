@@ -16,6 +16,7 @@ import type { ChunkResult, EncodedRows, Offer, Reading, Theft } from "@volley/en
 import type { FileSplit, MapOutput, SegmentChunks, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec, TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CodeReply, FileRequest } from "@volley/engine/wire/cluster.js";
+import type { OutputChunk, Terminals } from "@volley/engine/wire/executor-config.js";
 import type {
   CallsReply,
   CallsRequest,
@@ -49,6 +50,8 @@ export const CONTROL = {
   nativeCalls: 12,
   /** 1 once the thread has made such a call. */
   hasCalledNative: 13,
+  /** The bytes that the slot has printed and the driver has not written yet. The slot waits on this cell. */
+  unwrittenBytes: 14,
 } as const;
 export const CONTROL_BYTES = 64;
 
@@ -88,6 +91,8 @@ export interface SlotData {
   readonly localDir: string;
   /** On a cluster host, the directory under which the driver's files are unpacked. */
   readonly remoteRoot?: string | undefined;
+  /** Set if the driver writes what tasks print. */
+  readonly terminals?: Terminals | undefined;
   readonly answers: MessagePort;
   readonly control: Int32Array;
   readonly memory: Int32Array;
@@ -173,6 +178,8 @@ export type FromSlot =
   | { readonly type: "call"; readonly call: number; readonly request: SlotRequest }
   /** On a cluster host, output of user code for the driver. No reply is sent. */
   | { readonly type: "printed"; readonly text: string }
+  /** On a local master, whole lines for the driver's stdout or stderr. See `CONTROL.unwrittenBytes`. */
+  | { readonly type: "output"; readonly chunk: OutputChunk }
   | { readonly type: "profiled"; readonly stageId: number; readonly nodes: readonly CallNode[] }
   /** A cached partition's file cannot be read. No reply is sent. */
   | { readonly type: "lostBlock"; readonly name: string }

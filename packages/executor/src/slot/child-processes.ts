@@ -1,11 +1,13 @@
-/** Tells the main thread of the processes that user code starts, because Node leaves them running when their thread ends. */
+/** Watches the processes that user code starts. */
 
-import type { ChildProcess } from "node:child_process";
+import childProcess, { type ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
+import { syncBuiltinESMExports } from "node:module";
 import type { FromSlot } from "../shared/slot-messages.js";
 
 type Spawning = ChildProcess & { spawn(options: { readonly detached?: boolean }): unknown };
 
+/** Tells the main thread of each process, because Node leaves them running when their thread ends. */
 export function reportChildProcesses(post: (message: FromSlot) => void): void {
   subscribe("child_process", (message) => {
     const child = (message as { process: Spawning }).process;
@@ -20,4 +22,17 @@ export function reportChildProcesses(post: (message: FromSlot) => void): void {
       return result;
     };
   });
+}
+
+/** Calls `listener` before each process starts. Node publishes no event for the synchronous functions. */
+export function beforeChildProcesses(listener: () => void): void {
+  subscribe("child_process", listener);
+  for (const name of ["spawnSync", "execSync", "execFileSync"] as const) {
+    const apply = (start: (...args: never[]) => unknown, self: unknown, args: unknown[]) => {
+      listener();
+      return Reflect.apply(start, self, args);
+    };
+    Object.assign(childProcess, { [name]: new Proxy(childProcess[name], { apply }) });
+  }
+  syncBuiltinESMExports();
 }

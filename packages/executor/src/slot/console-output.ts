@@ -9,14 +9,13 @@ const RETRY_AFTER_MS = 1;
 const FORWARDED_BURST = 256 << 10;
 
 /**
- * Writes stdout and stderr directly to the file descriptors, so output is immediate and a slow reader applies
+ * On a cluster host, writes stdout and stderr directly to the file descriptors, so output is immediate and a slow reader applies
  * backpressure. By default, a worker's output goes through the main thread only when the worker is idle, so a long task
  * would print nothing, buffer everything in memory, and lose it if the slot were terminated.
  */
 export function writeThrough(): void {
-  // Two pipes to the same terminal would not keep the order of the lines.
-  replaceWrite(process.stdout, process.env["VOLLEY_RELAYED_OUTPUT"] === undefined ? 1 : 2);
-  replaceWrite(process.stderr, 2);
+  replaceWrite(process.stdout, (bytes) => writeAll(1, bytes));
+  replaceWrite(process.stderr, (bytes) => writeAll(2, bytes));
 }
 
 /** Also passes the output to `forward`, at a limited rate, so that a loop cannot flood the main thread with messages. */
@@ -31,28 +30,31 @@ export function forwardOutput(forward: (text: string) => void): void {
   copyWrites(process.stderr, copy);
 }
 
-function replaceWrite(stream: NodeJS.WriteStream, descriptor: number): void {
-  const sleep = new Int32Array(new SharedArrayBuffer(4));
-  const wait = Atomics.wait;
-  const writeAll = (bytes: Uint8Array) => {
-    let at = 0;
-    while (at < bytes.byteLength) {
-      try {
-        at += writeSync(descriptor, bytes, at);
-      } catch (error) {
-        const code = (error as NodeJS.ErrnoException).code;
-        // The reader has exited or the terminal was closed. Printing must not fail a task.
-        if (code === "EPIPE" || code === "ECONNRESET" || code === "EIO" || code === "EBADF") return;
-        if (code !== "EAGAIN") throw error;
-        wait(sleep, 0, 0, RETRY_AFTER_MS);
-      }
+const sleep = new Int32Array(new SharedArrayBuffer(4));
+const { wait } = Atomics;
+
+function writeAll(descriptor: number, bytes: Uint8Array): void {
+  let at = 0;
+  while (at < bytes.byteLength) {
+    try {
+      at += writeSync(descriptor, bytes, at);
+    } catch (error) {
+      const code = (error as NodeJS.ErrnoException).code;
+      // The reader has exited or the terminal was closed. Printing must not fail a task.
+      if (code === "EPIPE" || code === "ECONNRESET" || code === "EIO" || code === "EBADF") return;
+      if (code !== "EAGAIN") throw error;
+      wait(sleep, 0, 0, RETRY_AFTER_MS);
     }
-  };
+  }
+}
+
+/** Makes every write to the stream a synchronous call of `write`. */
+export function replaceWrite(stream: NodeJS.WriteStream, write: (bytes: Buffer) => void): void {
   stream.write = ((chunk: string | Uint8Array, encoding?: unknown, done?: unknown): boolean => {
-    writeAll(
+    write(
       typeof chunk === "string"
         ? Buffer.from(chunk, typeof encoding === "string" ? (encoding as BufferEncoding) : "utf8")
-        : chunk,
+        : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength),
     );
     const callback = typeof encoding === "function" ? encoding : done;
     if (typeof callback === "function") queueMicrotask(() => (callback as () => void)());

@@ -34,13 +34,15 @@ import {
 import { ThreadVariables } from "../shared/task-environment.js";
 import { OutputCache } from "../shuffle/output-cache.js";
 import { refuseCapturedConnections } from "./captured-connections.js";
-import { reportChildProcesses } from "./child-processes.js";
+import { beforeChildProcesses, reportChildProcesses } from "./child-processes.js";
 import { createCodeHost } from "./code-host.js";
 import { forwardOutput, writeThrough } from "./console-output.js";
 import { watchIntrinsics } from "./intrinsics.js";
+import { LocalOutput } from "./local-output.js";
 import { OpenHandles } from "./open-handles.js";
 import { exitWhenIdle } from "./pending-work.js";
 import { RemoteCode } from "./remote-code.js";
+import { singleThreadAddonError } from "./single-thread-addon.js";
 import type { SlotCancellation } from "./slot-cancellation.js";
 import { SlotIo } from "./slot-io.js";
 import { TaskProfiler } from "./task-profiler.js";
@@ -62,7 +64,13 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   const post = port.postMessage.bind(port) as (message: FromSlot) => void;
   const data = workerData as SlotData;
   const slot = new Slot(data, post, createStageRunner);
-  writeThrough();
+  if (data.terminals === undefined) {
+    writeThrough();
+  } else {
+    slot.output.install(data.terminals);
+    // A child process writes to the terminal or the file by itself, and must not overtake earlier lines.
+    beforeChildProcesses(() => slot.output.awaitWritten());
+  }
   if (data.remoteRoot !== undefined) slot.forwardOutput();
   useHiddenClasses(true);
   watchExits(post, slot);
@@ -77,6 +85,7 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
 }
 
 class Slot {
+  readonly output: LocalOutput;
   readonly #data: SlotData;
   readonly #channel: SlotChannel;
   readonly #outputs: OutputCache;
@@ -117,6 +126,7 @@ class Slot {
 
   constructor(data: SlotData, post: (message: FromSlot) => void, createStageRunner: CreateStageRunner) {
     this.#data = data;
+    this.output = new LocalOutput(data.control, post);
     const { remoteRoot } = data;
     const codeHost = createCodeHost();
     this.#channel = new SlotChannel(post, data.answers, data.control);
@@ -228,6 +238,7 @@ class Slot {
 
   #start(message: RunTask): void {
     this.running = message;
+    this.output.beginTask();
     this.#channel.begin(message.run);
     const blocks = { outputs: this.#outputs, garbage: this.#garbage, inputBlocks: new Map(message.blocks) };
     const io = new SlotIo(this.#data, this.#channel, blocks, message.task);
@@ -279,8 +290,10 @@ class Slot {
     }
   }
 
-  /** Attributes an apparent internal error to user code if it has modified intrinsics, which Volley also relies on. */
+  /** Attributes an apparent internal error to an addon, or to user code that has modified intrinsics, which Volley relies on. */
   #attributeError(error: unknown): unknown {
+    const ofAddon = singleThreadAddonError(error);
+    if (ofAddon !== undefined) return ofAddon;
     if (VolleyError.is(error) && error.code !== "INTERNAL") return error;
     restoreImplicitMethods();
     const what = this.#intrinsicsChange();
@@ -324,6 +337,7 @@ class Slot {
   #reportOutcome(message: RunTask, outcomeMessage: FromSlot): void {
     // An uncaught error has already been reported for this run.
     if (this.running !== message) return;
+    this.output.endTask();
     this.running = undefined;
     this.#cancellation = undefined;
     // Claim the next task before reporting, because the report makes the main thread send another one ahead.
@@ -389,6 +403,7 @@ function isBytes(output: MapOutput["bytes"]): output is Uint8Array {
 /** Has the main thread fail the running task and end this thread. */
 function abort(post: (message: FromSlot) => void, slot: Slot, error: VolleyError): void {
   slot.giveUp();
+  slot.output.endTask();
   post({ type: "lateError", failure: failureOf(error) });
 }
 
@@ -405,6 +420,7 @@ function watchExits(post: (message: FromSlot) => void, slot: Slot): void {
     const exitCall = new Error("process.exit was called here");
     const status = Number(code ?? process.exitCode ?? 0);
     const lost = new VolleyError("SLOT_LOST", `user code called process.exit(${status})`, { cause: exitCall });
+    slot.output.endTask();
     post({ type: "exiting", code: status, failure: failureOf(lost) });
     exit(code);
   }) as typeof process.exit;

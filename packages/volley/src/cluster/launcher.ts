@@ -144,7 +144,7 @@ async function supervise(
 ): Promise<Ending> {
   const entry = fileURLToPath(new URL("./executor.cjs", import.meta.url));
   const size = { slots: config.slots, memoryMiB: config.memoryBytes / (1 << 20) };
-  const child = new ExecutorProcess(entry, config.applicationDir, size, variables);
+  const child = new ExecutorProcess(entry, config.applicationDir, size, { variables, isOnCluster: true });
   let failure: VolleyError | undefined;
   let killTimer: NodeJS.Timeout | undefined;
   const decommission = () => child.leave();

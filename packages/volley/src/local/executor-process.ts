@@ -8,7 +8,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { Socket } from "node:net";
-import { writeStderr } from "@volley/driver/observe/write-stderr.js";
+import { writeIgnoringErrors, writeStderr } from "@volley/driver/observe/write-stderr.js";
 import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExecutorSize, sharedPools } from "@volley/engine/lib/memory/executor-size.js";
@@ -17,6 +17,7 @@ import { executorDeath } from "./executor-death.js";
 import { ExecutorThread } from "./executor-thread.js";
 import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
 import { nodeProgram } from "./other-runtimes.js";
+import { writeTaskOutput } from "./task-output.js";
 
 const HAS_PROCESS_GROUPS = process.platform !== "win32";
 
@@ -42,28 +43,32 @@ function allocatorSettings({ slots, memoryMiB }: ExecutorSize): Readonly<Record<
   };
 }
 
-function startNode(args: readonly string[], size: ExecutorSize, variables: NodeJS.ProcessEnv): ChildProcess {
+/**
+ * Returns where an executor's file descriptor leads. Native code and the programs that tasks start write to it directly. On a
+ * terminal, that output passes through this process, which first clears its progress line.
+ */
+function destinationOf(stream: typeof process.stdout | typeof process.stderr): "pipe" | 1 | 2 {
+  if (stream.isTTY && process.stderr.isTTY) return "pipe";
+  return stream === process.stdout ? 1 : 2;
+}
+
+function startNode(
+  args: readonly string[],
+  size: ExecutorSize,
+  { variables, isOnCluster }: ProcessOptions,
+): ChildProcess {
   const { v8Threads, ioThreads } = sharedPools(size.slots);
   const defaults = { ...allocatorSettings(size), UV_THREADPOOL_SIZE: String(ioThreads) };
-  // On a terminal, output passes through this process, which first clears its progress line.
-  const isRelayed = process.stderr.isTTY === true;
-  const output = isRelayed ? "pipe" : 2;
+  const stdout = isOnCluster === true ? process.stderr : process.stdout;
   try {
     const child = spawn(nodeProgram(), [`--v8-pool-size=${v8Threads}`, ...executorNodeFlags(), ...args], {
       detached: HAS_PROCESS_GROUPS,
-      // Anything that user code prints goes to stderr, to keep it out of the script's own output.
-      stdio: ["ignore", output, output, "ipc"],
+      stdio: ["ignore", destinationOf(stdout), destinationOf(process.stderr), "ipc"],
       serialization: "json",
-      env: {
-        ...defaults,
-        ...executorEnvironment(process.env),
-        ...variables,
-        ...(isRelayed && { VOLLEY_RELAYED_OUTPUT: "1" }),
-      },
+      env: { ...defaults, ...executorEnvironment(process.env), ...variables },
     });
-    for (const pipe of [child.stdout, child.stderr]) {
-      if (pipe instanceof Socket) pipe.on("data", (bytes) => writeStderr(bytes)).unref();
-    }
+    if (child.stdout instanceof Socket) child.stdout.on("data", (bytes) => writeIgnoringErrors(stdout, bytes)).unref();
+    if (child.stderr instanceof Socket) child.stderr.on("data", (bytes) => writeStderr(bytes)).unref();
     return child;
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "ERR_ACCESS_DENIED") throw cause;
@@ -73,6 +78,15 @@ function startNode(args: readonly string[], size: ExecutorSize, variables: NodeJ
       { cause },
     );
   }
+}
+
+interface ProcessOptions {
+  /** Environment variables to add. */
+  readonly variables?: NodeJS.ProcessEnv | undefined;
+  /** Whether this process is a launcher and not the driver. All output then goes to its log, which is stderr. */
+  readonly isOnCluster?: boolean | undefined;
+  /** Whether the executor is a thread of this process, for debugging. */
+  readonly isInThread?: boolean | undefined;
 }
 
 export type ProcessListener = Pick<ExecutorListener, "exited" | "failed">;
@@ -92,18 +106,13 @@ export class ExecutorProcess {
 
   /**
    * Starts a Node process that runs `entry` and waits for its configuration. If the driver is gone before configuring
-   * it, the process removes `applicationDir`, provided that it is empty. `isInThread` is for debugging.
+   * it, the process removes `applicationDir`, provided that it is empty.
    */
-  constructor(
-    entry: string,
-    applicationDir: string,
-    size: ExecutorSize,
-    variables: NodeJS.ProcessEnv = {},
-    isInThread = false,
-  ) {
-    this.#child = isInThread
-      ? new ExecutorThread(entry, applicationDir, variables)
-      : startNode([entry, applicationDir], size, variables);
+  constructor(entry: string, applicationDir: string, size: ExecutorSize, options: ProcessOptions = {}) {
+    this.#child =
+      options.isInThread === true
+        ? new ExecutorThread(entry, applicationDir, options.variables ?? {})
+        : startNode([entry, applicationDir], size, options);
     this.#child.unref();
     this.#child.channel?.unref();
     this.ended = new Promise((resolve) => {
@@ -166,6 +175,8 @@ export class ExecutorProcess {
     if (!parsed.success) return;
     if (parsed.data.type === "failed") {
       this.#watch?.failed(parsed.data.code, parsed.data.message);
+    } else if (parsed.data.type === "output") {
+      void writeTaskOutput(parsed.data.chunks).then(() => this.#send({ type: "outputWritten" }));
     } else if (parsed.data.type === "draining") {
       this.drained = new Promise((resolve) => {
         this.#onDrained = resolve;

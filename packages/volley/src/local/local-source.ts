@@ -11,6 +11,7 @@ import {
   removeStaleDirectories,
 } from "@volley/storage/local/application-directory.js";
 import { ExecutorProcess, type ProcessListener } from "./executor-process.js";
+import { driverTerminals } from "./task-output.js";
 
 /**
  * How long an executor gets to exit after a stop request, after SIGTERM and after SIGKILL. In total, stop() takes less
@@ -64,7 +65,7 @@ export class LocalSource implements ClusterManager {
 
   #startExecutor(): ExecutorProcess {
     const { entry, slots, memoryMiB } = this.#options;
-    return new ExecutorProcess(entry, this.directory, { slots, memoryMiB }, {}, this.#options.debug === true);
+    return new ExecutorProcess(entry, this.directory, { slots, memoryMiB }, { isInThread: this.#options.debug });
   }
 
   start(request: ExecutorStartOptions, watch: ProcessListener): void {
@@ -86,6 +87,7 @@ export class LocalSource implements ClusterManager {
         host,
         ...(tls === undefined ? {} : { tls }),
         decommissionMs,
+        terminals: driverTerminals(),
         localDir: join(this.directory, `executor-${request.executorId}`),
         applicationDir: this.directory,
       },

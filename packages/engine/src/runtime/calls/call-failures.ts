@@ -57,7 +57,9 @@ export class FailuresOfTask implements CallFailures {
     const leading = this.#series.leadingLength;
     if (isBelowInTask && (this.#hasSucceeded || leading <= before || this.#reportSeries(leading))) return;
     const message = `${maxConsecutiveFailures} consecutive rows failed, most recently with ${describeThrown(error)}. If that is expected, raise maxConsecutiveFailures`;
-    throw new RowFailure(row, new VolleyError("TOO_MANY_FAILED_CALLS", message, { cause: error }), true);
+    throw new RowFailure(row, new VolleyError("TOO_MANY_FAILED_CALLS", message, { cause: error }), {
+      isPermanent: true,
+    });
   }
 
   recovered(): void {

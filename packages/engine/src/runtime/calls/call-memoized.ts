@@ -194,7 +194,7 @@ async function outputsOf(
     const entry = entries[index]!;
     const isReused = entry.state === "stored" || row !== entry.row;
     const error = isReused && entry.repeated?.length ? mismatchError(entry.repeated, argumentOf(kind, row)) : undefined;
-    if (error !== undefined) throw new RowFailure(row, error, true);
+    if (error !== undefined) throw new RowFailure(row, error, { isPermanent: true });
     const value = entry.state === "failed" ? await caller.recover(entry.value, row) : entry.value;
     if (kind !== "filter" || value) outputs.push([position, outputOf(kind, row, value)]);
   }

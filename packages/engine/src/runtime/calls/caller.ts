@@ -163,8 +163,9 @@ export class Caller {
   }
 
   #failure(row: unknown, error: unknown): RowFailure {
+    if (endsTask(error)) return new RowFailure(row, error);
     // Retrying the task would multiply the attempts, and repeat the calls that have succeeded.
-    return new RowFailure(row, error, this.#settings.retry !== undefined && !endsTask(error));
+    return new RowFailure(row, error, { isCall: true, isPermanent: this.#settings.retry !== undefined });
   }
 
   #attemptWithRetries(rows: readonly unknown[], retry: RetryPolicy): Promise<ArrayLike<unknown>> {
@@ -186,7 +187,7 @@ export class Caller {
     const { rateLimit, budget } = this.#settings;
     if (budget !== undefined && !this.session.spend(budget.operatorId, budget.maxCalls)) {
       const message = `the action has used all ${budget.maxCalls} attempts that maxCalls allows. Raise it, or run the action again if memoize has stored the results so far`;
-      throw new RowFailure(rows[0], new VolleyError("CALL_BUDGET_EXCEEDED", message), true);
+      throw new RowFailure(rows[0], new VolleyError("CALL_BUDGET_EXCEEDED", message), { isPermanent: true });
     }
     const call = () => this.#invokeWithTimeout(rows);
     if (rateLimit === undefined) return call();
@@ -221,7 +222,7 @@ export class Caller {
             `rateLimit: a call weighs at least ${weight}, which is more than its limit of ${limit.calls}. Use smaller rows or chunks`,
           );
       } catch (error) {
-        throw new RowFailure(row, error, true);
+        throw new RowFailure(row, error, { isPermanent: true });
       }
     }
     return { ...limit, weight };

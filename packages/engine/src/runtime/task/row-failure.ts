@@ -1,13 +1,16 @@
+import type { ErrorDetails } from "../../lib/errors.js";
+
+export type RowFailureDetails = Pick<ErrorDetails, "isPermanent" | "isCall">;
+
 /** Carries an error and the row that caused it, for cases where the stage's own variables do not hold that row. */
 export class RowFailure {
   readonly #brand = true;
   readonly row: unknown;
   readonly error: unknown;
-  /** Whether the task must not be retried. */
-  readonly isPermanent: boolean;
+  readonly details: RowFailureDetails;
 
-  constructor(row: unknown, error: unknown, isPermanent = false) {
-    this.isPermanent = isPermanent;
+  constructor(row: unknown, error: unknown, details: RowFailureDetails = {}) {
+    this.details = details;
     this.row = row;
     this.error = error;
   }

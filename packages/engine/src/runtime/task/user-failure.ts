@@ -6,6 +6,7 @@
 import { type ErrorCode, VolleyError } from "../../lib/errors.js";
 import { describeRecord } from "../../lib/text/show-value.js";
 import { describeThrown } from "../../lineage/describe-thrown.js";
+import type { RowFailureDetails } from "./row-failure.js";
 import type { TaskIo } from "./task-io.js";
 
 /** Errors with these codes are not caused by a user function, so they are reported unchanged. */
@@ -39,16 +40,15 @@ export function userFailure(
   io: TaskIo,
   site: number | undefined,
   record: unknown,
-  { isPermanent = false, isRepeatable = false } = {},
+  ofRow: RowFailureDetails = {},
 ): unknown {
-  const permanence = isPermanent ? { isPermanent } : {};
   if (VolleyError.is(error)) {
     if (error.details.partition !== undefined || PASSED_THROUGH.has(error.code)) return error;
     return new VolleyError(error.code, error.message, {
       ...(error.cause === undefined ? {} : { cause: error.cause }),
       details: {
         ...error.details,
-        ...permanence,
+        ...ofRow,
         ...failureDetails(io, site, record),
         inputFile: record === undefined ? undefined : io.inputFile,
       },
@@ -64,8 +64,7 @@ export function userFailure(
     cause: error,
     details: {
       ...failureDetails(io, site, record),
-      ...permanence,
-      ...(isRepeatable && { isRepeatable }),
+      ...ofRow,
       inputFile: io.inputFile,
     },
   });
