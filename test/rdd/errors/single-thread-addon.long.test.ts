@@ -32,7 +32,11 @@ it.runIf(process.platform === "linux")("an addon for one thread gets an error, w
       while (readdirSync(markers).length < 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
       return typeof createRequire(addon)(addon);
     };
-    return vc.range(0, 2, 1, 2).map(load).collect();
+    return vc
+      .range(0, 2, 1, 2)
+      .barrier()
+      .mapPartitions((rows) => Array.from(rows, load))
+      .collect();
   };
   await expect(loadInTwoSlots("local[2]")).rejects.toMatchObject({
     code: "PACKAGE_UNAVAILABLE",
