@@ -40,6 +40,7 @@ export const COMMANDS = {
         "a slow function over 13 inputs, next to a pool of 16 threads",
         "run bench/loop/slow-rows.ts",
       ),
+      "cheap-rows": command("cheap rows on busy cores, with and without work stealing", "run bench/loop/cheap-rows.ts"),
       cursor: command("a cursor of 1 GB, and a streamed result next to collect", "run bench/loop/cursor.ts"),
       "first-request": command(
         "the stall of a server's event loop in its first job",

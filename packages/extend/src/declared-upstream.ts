@@ -1,26 +1,12 @@
 /** Lets what is known about the rows of an RDD follow them through the operators that do not replace them. */
 
+import { factsOf } from "@volley/engine/compiler/operator-registry.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { nodeOf } from "./services-of.js";
 
 /** A place in the rows of a node: the rows themselves, or the indexes that lead into nested pairs, outermost first. */
 type Place = readonly [node: RddNode, path: string];
-
-/** The operators whose rows are some of the rows of their inputs. */
-const PASSES_ROWS = new Set(
-  `filter filterByRange rangePartitions coalesce repartition partitionBy union partitionerAwareUnion distinct
-  distinctLocally sample poissonSample sampleByKey sampleByKeyExact extend.mergeSmallPartitions limit keptCalls`.split(
-    /\s+/,
-  ),
-);
-/** The operators that make pairs of their rows, with the index of the row in the pair. */
-const ROW_INDEX: Readonly<Record<string, string>> = {
-  keyBy: "1",
-  rowAsKey: "0",
-  zipWithIndex: "0",
-  zipWithUniqueId: "0",
-};
 
 /**
  * Returns the entries of `nodeToFact` for the nearest nodes whose rows reach this RDD unchanged, or undefined if some rows
@@ -45,12 +31,25 @@ export function declaredUpstream<Fact>(rdd: RDD<unknown>, nodeToFact: WeakMap<Rd
 }
 
 /** Returns the places in the inputs that the values at `path` come from, or none if a function has made them. */
-function originsOf({ kind, inputs, params }: RddNode, path: string): Place[] {
-  if (kind === "durableFile") return [[(params as { origin: RddNode }).origin, path]];
-  if (PASSES_ROWS.has(kind)) return inputs.map((input) => [input, path]);
-  const first = inputs[0]!;
-  if (kind === "subtractByKey") return [[first, path]];
-  if (kind === "keys" || kind === "commonKeys") return [[first, `0${path}`]];
-  if (kind === "values") return [[first, `1${path}`]];
-  return path !== "" && ROW_INDEX[kind] === path[0] ? [[first, path.slice(1)]] : [];
+function originsOf(node: RddNode, path: string): Place[] {
+  const { rowsFrom } = factsOf(node);
+  const inFirstInput = (at: string): Place[] => node.inputs.slice(0, 1).map((input) => [input, at]);
+  switch (rowsFrom) {
+    case "nowhere":
+      return [];
+    case "inputs":
+      return node.inputs.map((input) => [input, path]);
+    case "firstInput":
+      return inFirstInput(path);
+    case "inputKeys":
+      return inFirstInput(`0${path}`);
+    case "inputValues":
+      return inFirstInput(`1${path}`);
+    case "inputAsKeys":
+      return path.startsWith("0") ? inFirstInput(path.slice(1)) : [];
+    case "inputAsValues":
+      return path.startsWith("1") ? inFirstInput(path.slice(1)) : [];
+    default:
+      return [[rowsFrom, path]];
+  }
 }

@@ -6,6 +6,7 @@
  */
 
 export type { UsedParts } from "@volley/engine/columnar/used-parts.js";
+export type { OperatorFacts } from "@volley/engine/compiler/operator-facts.js";
 export {
   type CheckOptionsSettings,
   checkOptions,
@@ -21,6 +22,7 @@ export type { LibraryEvent, QueryOperator, QueryStage } from "@volley/engine/rdd
 export type { DirectoryHandle, InputCodec, InputFile } from "@volley/engine/runtime/files/stored-files.js";
 export type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 export { type ComputationOptions, runComputation } from "./computation.js";
+export { declareFacts, type StepFacts } from "./declare-facts.js";
 export { alignCsvRanges, packRanges, splitFiles } from "./file-ranges.js";
 export { fileSystem } from "./file-system.js";
 export type { LinePosition } from "./line-positions.js";

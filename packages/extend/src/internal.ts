@@ -8,6 +8,7 @@ export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
 export { calleeOf } from "@volley/engine/analysis/member-names.js";
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
+export { adviseMinPartitions } from "@volley/engine/compiler/operator-facts.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
@@ -20,6 +21,7 @@ export { requestText } from "@volley/storage/http/request-text.js";
 export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
 export { FULLY_HASHED_BYTES, hashContents } from "@volley/storage/local/contents-hash.js";
+export { oneOf } from "@volley/engine/lib/arguments/check-options.js";
 export { collectStep } from "./collect-step.js";
 export { declaredUpstream } from "./declared-upstream.js";
 export { declareListings, listingsOfRdd } from "./input-listings.js";
@@ -27,12 +29,13 @@ export { keepableRows } from "./keepable-rows.js";
 export { withLinePositions } from "./line-positions.js";
 export { loadScope } from "./load-scope.js";
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
-export { mergeCachedPartitions, mergeSmallPartitions } from "./merge-small-partitions.js";
+export { joinPartitions, mergeCachedPartitions, mergeSmallPartitions } from "./merge-small-partitions.js";
 export { isOptimized } from "./optimizations.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { releaseRdd, retainRdd } from "./retain.js";
 export { copyOfValue, nodeOf } from "./services-of.js";
 export type { ShuffleSlice } from "./shuffle-blocks.js";
+export { splitsOfRdd } from "./source.js";
 export {
   addTaskMetrics,
   CsvQuotes,

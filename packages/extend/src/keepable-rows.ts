@@ -1,8 +1,9 @@
 /** Lets a library read rows twice, to infer their types and to use them, without repeating calls that cost time or money. */
 
+import { factsOf } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { take } from "@volley/engine/operators/actions/take.js";
-import { ASYNC_KINDS, keptCalls } from "@volley/engine/operators/narrow/kept-calls.js";
+import { keptCalls } from "@volley/engine/operators/narrow/kept-calls.js";
 import { recomputedFunctions } from "@volley/engine/plan/keeping-rules.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf, derive } from "@volley/engine/rdd/rdd-base.js";
@@ -27,9 +28,8 @@ export interface KeepableRows<T> {
 /** @example const { rdd, keep, release } = keepableRows(labels, "save") */
 export function keepableRows<T>(rows: RDD<T>, method: string): KeepableRows<T> {
   const { services, node: root } = baseOf(rows);
-  // Libraries, such as the readers of files, are built on `mapBatchesAsync`.
   const functions = recomputedFunctions(root, (node) => isStored(services.lineage, node)).filter(
-    ({ kind }) => kind !== "mapBatchesAsync",
+    (node) => factsOf(node).cost !== "asyncBatches",
   );
   const rdd: RDD<T> = functions.length === 0 ? rows : derive(rows, new CallSite(method), keptCalls);
   const { node } = baseOf(rdd);
@@ -37,7 +37,7 @@ export function keepableRows<T>(rows: RDD<T>, method: string): KeepableRows<T> {
   const keep: KeepableRows<T>["keep"] = (infer) => keeping?.fill(() => infer(services.defaultParallelism)) ?? infer(1);
   return {
     rdd,
-    hasCalls: functions.some(({ kind }) => ASYNC_KINDS.has(kind)),
+    hasCalls: functions.some((node) => factsOf(node).cost === "asyncCalls"),
     keep,
     take: (count, signal) => {
       const site = new CallSite("take");

@@ -1,4 +1,5 @@
 import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { HashPartitioner } from "@volley/engine/lineage/partitioner.js";
@@ -17,6 +18,7 @@ const operator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.mapWithNumPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   bindings: ({ f }) => [f],
   lateBindings: (node) => [node.params.partitioner.numPartitions],
   prepare: preparePartitioning,

@@ -5,7 +5,8 @@
 
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
 import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
-import { defineOperator, operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { REGROUPING_FACTS } from "@volley/engine/compiler/operator-facts.js";
+import { defineOperator, factsOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
@@ -24,18 +25,12 @@ import { awaitMapStage } from "./shuffle-blocks.js";
 const TASK_BYTES_MAX = 16 << 20;
 /** Writing less takes a fraction of a second, so it does not justify a file for each slot. */
 const TASK_BYTES_MIN = 4 << 20;
-/**
- * Besides those that process single rows, these operators compute a partition from the same partition of each parent.
- * `mapPartitions` and its variants are left out, because their functions often hold a resource until the task ends.
- */
-const KEEPS_PARTITIONS = new Set(
-  `mapAsync join cogroup subtractByKey commonKeys combineLocally groupLocally distinctLocally zipWithIndex
-  sampleByKeyExact`.split(/\s+/),
-);
 
 interface Params {
   /** Returns the first partition of each task, followed by the number of partitions. */
   readonly findBounds: NonNullable<PartitionOperator<unknown>["prepare"]>;
+  /** Whether functions see the index of the merged partition, instead of running as if each part had its own task. */
+  readonly isOneTask?: boolean;
 }
 
 /** The bounds are prepared once, so that retries read the same partitions. Each partition keeps its own pipeline. */
@@ -43,15 +38,16 @@ const mergeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.mergeSmallPartitions",
   label: "CoalescedRDD",
   shape: "partition",
+  facts: REGROUPING_FACTS,
   countsAtRunTime: true,
-  codeParams: () => undefined,
+  codeParams: ({ isOneTask }) => isOneTask,
   prepare: (node, tools) => node.params.findBounds(node, tools),
   partitions: (node, metadata) => metadata.prepared<number[]>(node).length - 1,
   inputs(node, task, metadata) {
     const [from = 0, until = 0] = metadata.prepared<number[]>(node).slice(task, task + 2);
     return [Array.from({ length: until - from }, (_, at) => ({ input: 0, partition: from + at }))];
   },
-  emit: (e, next) => e.scanInputAsTasks(0, next),
+  emit: (e, next) => (e.params.isOneTask === true ? e.scanInput(0, next) : e.scanInputAsTasks(0, next)),
 });
 
 /**
@@ -68,7 +64,7 @@ export function mergeSmallPartitions<T>(rdd: RDD<T>, method: string): RDD<T> {
   const exchanges = stage.filter(isExchange);
   if (exchanges.length === 0) return rdd;
   const slots = services.defaultParallelism;
-  const hasCalls = stage.some(({ kind }) => kind === "mapAsync");
+  const hasCalls = stage.some((node) => factsOf(node).cost === "asyncCalls");
   const tasksMin = hasCalls ? slots : 1;
   if ((services.lineage.knownPartitions(root) ?? Number.POSITIVE_INFINITY) <= tasksMin) return rdd;
 
@@ -101,6 +97,20 @@ export async function mergeCachedPartitions<T>(rdd: RDD<T>): Promise<RDD<T>> {
   if (bounds.length > partitions) return rdd;
   return derive(rdd, node.site, (make, parent) =>
     make(mergeOperator.kind, [parent], { findBounds: async () => bounds }),
+  );
+}
+
+/**
+ * Returns an RDD in which each partition that is marked in `continuesPrevious` is appended to the one before it.
+ *
+ * @internal
+ */
+export function joinPartitions<T>(rdd: RDD<T>, continuesPrevious: readonly boolean[]): RDD<T> {
+  const starts = [...continuesPrevious.keys()].filter((partition) => partition === 0 || !continuesPrevious[partition]);
+  if (starts.length === continuesPrevious.length) return rdd;
+  const findBounds = async () => [...starts, continuesPrevious.length];
+  return derive(rdd, baseOf(rdd).node.site, (make, parent) =>
+    make(mergeOperator.kind, [parent], { findBounds, isOneTask: true }),
   );
 }
 
@@ -138,11 +148,17 @@ function lastStage(lineage: LineageServices, root: RddNode): RddNode[] {
     if (isStored(lineage, node)) return [];
     if (isExchange(node)) {
       if (!hasDefaultCount((node.params as { partitioner?: Partitioner }).partitioner)) return [];
-    } else if (operatorOf(node).shape === "row" || KEEPS_PARTITIONS.has(node.kind)) {
+    } else if (mayShareTask(node)) {
       for (const input of node.inputs) nodes.add(input);
     } else return [];
   }
   return [...nodes];
+}
+
+/** The functions of `mapPartitions` and its variants are left alone, because they often hold a resource until the task ends. */
+function mayShareTask(node: RddNode): boolean {
+  const { partitionsFrom, yields } = factsOf(node);
+  return partitionsFrom === "same" && node.inputs.length > 0 && (yields === "inputRows" || yields === "sharedObjects");
 }
 
 function haveCount(nodes: readonly RddNode[], partitions: number, metadata: PlanMetadata): boolean {

@@ -1,3 +1,4 @@
+import { REGROUPING_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { requirePartitions, requireRdd } from "@volley/engine/rdd/arguments.js";
@@ -12,6 +13,7 @@ const replicateOperator = defineOperator<Params>({
   kind: "extend.replicate",
   label: "ReplicatedRDD",
   shape: "partition",
+  facts: { ...REGROUPING_FACTS, partitionsFrom: "mixed" },
   rereadsPartitions: true,
   codeParams: () => undefined,
   partitions: (node) => node.params.numPartitions,

@@ -1,4 +1,5 @@
 import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
@@ -41,6 +42,7 @@ const writeOperator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "extend.writeFiles",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: { ...PARTITION_FUNCTION_FACTS, reads: "serializes" },
   async: true,
   bindings: ({ write, directory }) => [write, directory, writePartition],
   codeParams: () => undefined,

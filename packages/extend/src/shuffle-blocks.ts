@@ -1,5 +1,6 @@
 import type { OperatorEmitter } from "@volley/engine/compiler/emit/operator-emitter.js";
 import type { EmitNext, ExchangeOperator, PartitionOperator } from "@volley/engine/compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS, ROW_FACTS, SHUFFLE_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { LateHashPartitioner } from "@volley/engine/lineage/late-hash-partitioner.js";
@@ -46,6 +47,7 @@ const exchangeOperator = defineOperator<Params, ExchangeOperator<Params>>({
   kind: "extend.shuffleBlocks",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: { ...SHUFFLE_FACTS, partitionCount: "default" },
   bindings: () => [checkPartition],
   lateBindings: (node) => [node.params.partitioner.numPartitions],
   prepare: preparePartitioning,
@@ -80,6 +82,7 @@ const slicesOperator = defineOperator<SlicesParams, PartitionOperator<SlicesPara
   kind: "extend.readSlices",
   label: "ShuffledRDD",
   shape: "partition",
+  facts: { ...PARTITION_FUNCTION_FACTS, partitionsFrom: "mixed" },
   codeParams: () => undefined,
   partitions: ({ params }) => params.slices.length,
   inputs: ({ params }, index) => [[{ input: 0, partition: params.slices[index]!.partition }]],
@@ -97,6 +100,7 @@ const readOperator = defineOperator<object>({
   kind: "extend.readBlocks",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: ROW_FACTS,
   lower: (_, row) => row,
 });
 
@@ -105,6 +109,7 @@ const awaitOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "extend.awaitMapStage",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   emit: (e) => void e.input(0),
 });
 

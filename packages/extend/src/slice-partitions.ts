@@ -1,3 +1,4 @@
+import { REGROUPING_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
@@ -13,6 +14,7 @@ const sliceOperator = defineOperator<Params>({
   kind: "extend.slicePartitions",
   label: "PartitionPruningRDD",
   shape: "alias",
+  facts: { ...REGROUPING_FACTS, partitionsFrom: "mixed" },
   partitions: ({ params }) => params.end - params.start,
   parent: ({ params }, partition) => ({ input: 0, partition: params.start + partition }),
 });

@@ -1,12 +1,15 @@
 import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
+import { SOURCE_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { mapBatchesOperator } from "@volley/engine/operators/narrow/map-batches.js";
 import { requireAnyFunction, throwInvalid } from "@volley/engine/rdd/arguments.js";
 import { applyToBatches, type BatchOptions, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
-import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
+import { baseOf } from "@volley/engine/rdd/rdd-base.js";
+import type { ActionOptions, ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
+import { declareFacts } from "./declare-facts.js";
 import { type Planner, plannerOf } from "./planner.js";
 import { servicesOf } from "./services-of.js";
 import { readSplit, readSplitAsync } from "./task/splits.js";
@@ -16,6 +19,8 @@ import { readSplit, readSplitAsync } from "./task/splits.js";
  * function is called on the driver when an action first needs the splits, and its result is retained.
  */
 export type Splits<S> = readonly S[] | ((planner: Planner) => readonly S[] | PromiseLike<readonly S[]>);
+
+const READER_FACTS = { yields: "newRows" } as const;
 
 interface Params {
   readonly splits: readonly unknown[] | ((planner: Planner, parallelism?: number) => unknown);
@@ -28,6 +33,7 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
   kind: "extend.splits",
   label: "SplitsRDD",
   shape: "source",
+  facts: SOURCE_FACTS,
   countsAtRunTime: true,
   codeParams: () => undefined,
   async prepare(node, tools) {
@@ -49,7 +55,7 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
 
 /**
  * Creates an RDD with one partition per split, whose rows a task produces by calling `read`. A retry calls `read`
- * again, so it should return the same rows for the same split.
+ * again, so it should return the same rows for the same split. Rows may be read ahead, so `read` must not reuse or close them.
  *
  * With `prunesFields`, `read` also receives the names of the only fields of the rows that the job reads, if they are
  * known. It may then leave out the other fields. `parts` describes the same for nested objects and lists.
@@ -78,7 +84,7 @@ export function createSource<S, T>(
   requireAnyFunction(read, name);
   const f = (readSplit<S, Iterable<T>>).bind(undefined, read);
   const source = splitsRdd(context, splits, name, internal.isStable);
-  return applyToBatches(mapBatchesOperator.kind, source, { f, prunesFields }, name, {});
+  return declareFacts(applyToBatches(mapBatchesOperator.kind, source, { f, prunesFields }, name, {}), READER_FACTS);
 }
 
 /**
@@ -94,7 +100,20 @@ export function createSourceAsync<S, T>(
 ): RDD<T> {
   requireAnyFunction(read, name);
   const f = (readSplitAsync<S, unknown>).bind(undefined, read);
-  return mapBatchesAsync(splitsRdd(context, splits, name), f as never, { name });
+  return declareFacts(mapBatchesAsync(splitsRdd(context, splits, name), f as never, { name }), READER_FACTS);
+}
+
+/**
+ * Returns the splits of the source that `rdd` is computed from without a shuffle, with one entry for each partition.
+ *
+ * @internal
+ */
+export async function splitsOfRdd(rdd: RDD<unknown>, options?: ActionOptions): Promise<readonly unknown[]> {
+  const { services, node } = baseOf(rdd);
+  let source = node;
+  for (let [input] = source.inputs; input !== undefined; [input] = source.inputs) source = input;
+  await services.plans.numPartitions(source, options);
+  return services.plans.splitsOf(source);
 }
 
 function splitsRdd(context: ContextOfRdds, splits: Splits<unknown>, name: string, isStable = false): RDD<unknown> {

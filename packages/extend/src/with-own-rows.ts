@@ -1,3 +1,4 @@
+import { ROW_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
@@ -7,6 +8,7 @@ const operator = defineOperator<object>({
   kind: "extend.ownRows",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: ROW_FACTS,
   repeats: "row",
   lower: (_, row) => row,
 });

@@ -15,6 +15,7 @@ import {
 import {
   alignCsvRanges,
   createSource,
+  declareFacts,
   type FileRange,
   fileSystem,
   type InputFile,
@@ -23,6 +24,7 @@ import {
   splitFiles,
 } from "volley/extend";
 import {
+  adviseMinPartitions,
   canonicalEncoding,
   declareListings,
   type InputListing,
@@ -195,6 +197,7 @@ function recordSource(
       isStable: true,
     },
   );
+  declareFacts(rows, { morePartitions: adviseMinPartitions });
   let type: ValueType | undefined;
   const findType = async (planner: Planner) => {
     await planner.numPartitions(rows);
@@ -320,6 +323,7 @@ function readTable(
     prunesFields: true,
     isStable: true,
   });
+  declareFacts(rows, { morePartitions: adviseMinPartitions });
   return declareRowType(
     rows,
     (planner) => planner.numPartitions(rows).then(() => type),

@@ -1,5 +1,5 @@
 import { type ActionOptions, type RDD, type SaveOptions, VolleyError } from "volley";
-import { checkOptions, compareKeys, type RddLike, userFunctionError, withRdd } from "volley/extend";
+import { checkOptions, compareKeys, declareFacts, type RddLike, userFunctionError, withRdd } from "volley/extend";
 import { copyRow, requireRdd, showValue, withArgumentCheck } from "volley/internal";
 import { type Counters, type TaskReport, totalCounters } from "./counters.js";
 import type { Compare } from "./groups.js";
@@ -93,11 +93,15 @@ export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
 /** A job is a map, a shuffle that sorts, and another map. The sort spills to disk, and the reducer streams from it. */
 function plan<K, V>(job: JobDefinition, input: RDD<Pair>, reports: Reports): RDD<[K, V]> {
   const mapped = input.mapPartitionsWithIndex((index, pairs) => mapTask(job, index, pairs, reports));
+  declareFacts(mapped, { reads: "observes" });
   if (job.numReduceTasks === 0) return mapped as RDD<[K, V]>;
   const partitioning = job.partitioner === undefined ? job.numReduceTasks : new ByAddress(job.numReduceTasks);
-  return mapped
+  const reduced = mapped
     .repartitionAndSortWithinPartitions(partitioning, { compare: shuffleOrder(job) })
-    .mapPartitionsWithIndex((index, pairs) => reduceTask(job, index, pairs, reports)) as RDD<[K, V]>;
+    .mapPartitionsWithIndex((index, pairs) => reduceTask(job, index, pairs, reports));
+  return declareFacts(reduced as RDD<[K, V]>, {
+    morePartitions: (count) => `Set the job's numReduceTasks to ${count}.`,
+  });
 }
 
 /** Returns undefined for the default order, which Volley sorts by without calling a comparator. */

@@ -1,7 +1,7 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { createSourceAsync, type Planner, type Splits } from "volley/extend";
+import { createSourceAsync, declareFacts, type Planner, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
 import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
@@ -74,6 +74,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
     });
   const schema = options.schema as ZodSchema | undefined;
   const rows = source<T>(context, splits, { url, purpose, schema }, "postgresTable");
+  declareFacts(rows, { morePartitions });
   const findType = (planner: Planner) => planner.numPartitions(rows).then(() => ({ kind: "struct", fields }) as const);
   return declareRowType(rows, findType, schema);
 }
@@ -137,4 +138,8 @@ function selectedColumns(table: Table, { columns, schema }: TableSettings): read
   const missing = names.find((name) => !existing.includes(name));
   if (missing !== undefined) throw new VolleyError("INVALID_DATA", missingColumn(table, missing));
   return names;
+}
+
+function morePartitions(count: number, site: string): string {
+  return `Pass a partitionColumn and numPartitions: ${count} to ${site}.`;
 }

@@ -1,5 +1,5 @@
 import { type RDD, VolleyError } from "volley";
-import { createSource, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
+import { createSource, declareFacts, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
 import { warnInProcess } from "volley/internal";
 import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
@@ -52,9 +52,8 @@ export async function saveRows(
   const plans = createSource(rdd.context, listPlans, (plan) => [plan], { name });
   try {
     const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined, isTable);
-    const staged = await mapBatchesAsync([rdd, plans], stage, { name, stealing: { serializesInput: true } }).collect({
-      signal: options.signal,
-    });
+    const staging = declareFacts(mapBatchesAsync([rdd, plans], stage, { name }), { reads: "serializes" });
+    const staged = await staging.collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
     await commitRows(connection, plan, () => moveRows(connection, plan, staged), options, beforeInsert);
   } finally {

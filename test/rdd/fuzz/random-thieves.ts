@@ -74,6 +74,7 @@ export class RandomThieves {
     };
     const hostOf = (slotId: number): StealingHost => ({
       idleMs: () => 0,
+      runQueueMs: () => 0,
       open: (offer) => offers.push({ rows: new RowOffer(offer, OWNER, 0), held: new Map(), delayed: [] }) - 1,
       add(offerId, batches) {
         for (const batch of batches) offers[offerId]?.rows.add(batch);

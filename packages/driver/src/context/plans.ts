@@ -50,6 +50,10 @@ export class Plans implements PlanServices {
     return this.#parts.driver.shuffleSizes(shuffleId, numPartitions);
   }
 
+  splitsOf(source: RddNode): readonly unknown[] {
+    return this.#parts.metadata.prepared<unknown[] | undefined>(source) ?? [];
+  }
+
   cachedSizes(node: RddNode): number[] {
     return this.#parts.driver.cachedBlocks(node.id).map(({ bytes }) => bytes);
   }

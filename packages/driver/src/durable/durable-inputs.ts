@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { encodeValue } from "@volley/engine/columnar/values/value-codec.js";
-import { bindingsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { bindingsOf, factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
@@ -13,7 +13,7 @@ import { errorCode } from "@volley/storage/local/file-store.js";
 import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
 import { hashOfFile } from "../fingerprint/loaded-code.js";
 import type { SourceStore } from "../sources/source-store.js";
-import { isSource, isStableSource, REGROUPING_KINDS } from "./durable-lineage.js";
+import { isSource, isStableSource } from "./durable-lineage.js";
 
 /** A presigned URL has another query in each run. */
 const IGNORED_FIELDS = [...VOLATILE_FIELDS, "url", "modifiedMs"];
@@ -115,7 +115,7 @@ export function describeSplits(nodes: readonly RddNode[], metadata: PlanMetadata
   const sources = nodes.filter(isSource).map((node) => {
     return operatorOf(node).prepare === undefined ? metadata.numPartitions(node) : metadata.prepared(node);
   });
-  const regrouping = nodes.filter(({ kind }) => REGROUPING_KINDS.includes(kind));
+  const regrouping = nodes.filter((node) => factsOf(node).partitionsFrom === "regrouped");
   return hashOfData([sources, regrouping.map((node) => [node.kind, metadata.numPartitions(node)])]);
 }
 

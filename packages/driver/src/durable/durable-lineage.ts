@@ -1,15 +1,9 @@
 /** The lineage of an RDD as `durable` sees it, and whether partitions from two runs of it fit together. */
 
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
-import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import { queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
-
-/** The operators that regroup partitions, and still pass each of them to exactly one of their own. */
-export const REGROUPING_KINDS = ["union", "coalesce", "zip", "zipPartitions"];
-
-/** The readers of records are built from these, which read the same partition of each parent. */
-const BATCH_KINDS = ["mapBatches", "mapBatchesAsync"];
 
 /** The parents of a query are the RDDs that it reads, because its own lineage is a plan that differs between runs. */
 export function parentsOf(node: RddNode): readonly RddNode[] {
@@ -52,10 +46,7 @@ export function findObstacle(nodes: readonly RddNode[]): RddNode | undefined {
 }
 
 function keepsPartitionsApart(node: RddNode): boolean {
-  const operator = operatorOf(node);
   if (queryOf(node) !== undefined) return false;
   if (isSource(node)) return isStableSource(node);
-  if (operator.prepare !== undefined) return false;
-  if (operator.shape === "row" || [...REGROUPING_KINDS, ...BATCH_KINDS].includes(node.kind)) return true;
-  return operator.shape === "partition" && operator.inputs === undefined && operator.barrier !== true;
+  return operatorOf(node).prepare === undefined && factsOf(node).partitionsFrom !== "mixed";
 }

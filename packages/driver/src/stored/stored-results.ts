@@ -8,13 +8,12 @@
  */
 
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
-import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
 import { consumerToKeptRows, type KeptRows, type RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-import { KEPT_CALLS_KIND } from "@volley/engine/operators/narrow/kept-calls.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { Driver } from "../runtime/driver.js";
 import type { SourceStore } from "../sources/source-store.js";
@@ -197,8 +196,9 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
       rddId: this.#keptIds++,
       randomStream: operatorOf(consumer).countsInput === true ? undefined : consumer.id,
       keepsAll,
-      isObserved: !keepsAll && consumer.kind !== KEPT_CALLS_KIND && consumer.kind !== "partitionBy",
+      isObserved: !keepsAll && factsOf(consumer).reads !== "serializes",
       state: "released",
+      isEmpty: false,
     };
     return {
       fill: async (run, sink) => {
@@ -207,6 +207,7 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
         this.#cachingRddIdToHandle.set(kept.rddId, undefined);
         const result = await run();
         kept.state = "filled";
+        kept.isEmpty = this.#parts.driver.cachedBlocks(kept.rddId).length === 0;
         return result;
       },
       release: () => {

@@ -1,17 +1,60 @@
-import type { AnyNode } from "acorn";
+/** Proves that a function is quick. A recursive function never is, because it does not pass as pure. */
+
+import type { AnyNode, CallExpression, NewExpression } from "acorn";
 import { hasSideEffects } from "./effects.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import { staticKeyOf } from "./function-tree.js";
 import { isLoop } from "./syntax.js";
 
 const SCALAR_FUNCTION = /^(?:Math\.\w+|Number(?:\.\w+)?|Boolean|isNaN|isFinite)$/;
+const CONVERSION = /^(?:String|parseInt|parseFloat|Date|Array\.isArray)$/;
+/** These pass over a string or an array at most once. */
+const LINEAR_METHOD =
+  /^(?:at|slice|substring|charAt|charCodeAt|concat|join|startsWith|endsWith|trim\w*|to(?:Lower|Upper)Case|toFixed|toString|toISOString|getTime|get|has)$/;
+/** So do these, if they look for a fixed text and not for a regular expression. */
+const SEARCH_METHOD = /^(?:split|includes|indexOf|lastIndexOf)$/;
 
-/** Whether a function cannot take long: it is pure, has no loop, and calls only arithmetic built-ins. Data passes too. */
+type Call = CallExpression | NewExpression;
+type BuiltinRule = (call: Call, info: FunctionInfo) => boolean;
+
+const IS_SCALAR: BuiltinRule = ({ callee }, info) => SCALAR_FUNCTION.test(info.globalPath(callee) ?? "");
+
+const IS_LINEAR: BuiltinRule = (call, info) => {
+  const { callee } = call;
+  const global = info.globalPath(callee);
+  if (global !== undefined) return IS_SCALAR(call, info) || CONVERSION.test(global);
+  if (callee.type !== "MemberExpression") return false;
+  const method = String(staticKeyOf(callee));
+  const [sought] = call.arguments;
+  if (SEARCH_METHOD.test(method)) return sought?.type === "Literal" && typeof sought.value === "string";
+  return LINEAR_METHOD.test(method);
+};
+
+const ruleToResults = new Map([IS_SCALAR, IS_LINEAR].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]));
+
+/**
+ * Whether a function cannot take long: it is pure, has no loop, and calls only arithmetic built-ins and such functions. Data
+ * passes too.
+ */
 export function takesConstantTime(value: ValueInfo): boolean {
-  if (hasSideEffects(value)) return false;
-  return value.kind !== "function" || value.tree?.nodes.every((node) => isBounded(node, value)) === true;
+  return isBounded(value, IS_SCALAR);
 }
 
-function isBounded(node: AnyNode, info: FunctionInfo): boolean {
-  if (node.type !== "CallExpression" && node.type !== "NewExpression") return !isLoop(node);
-  return SCALAR_FUNCTION.test(info.globalPath(node.callee) ?? "");
+/** Like `takesConstantTime`, but allows the built-ins whose time grows with a value as that of encoding it does. */
+export function takesLinearTime(value: ValueInfo): boolean {
+  return isBounded(value, IS_LINEAR);
+}
+
+function isBounded(value: ValueInfo, allows: BuiltinRule): boolean {
+  if (hasSideEffects(value)) return false;
+  if (value.kind !== "function") return true;
+  const isBoundedNode = (node: AnyNode) => {
+    if (node.type !== "CallExpression" && node.type !== "NewExpression") return !isLoop(node);
+    const helper = value.resolve(node.callee);
+    return helper === undefined ? allows(node, value) : isBounded(helper, allows);
+  };
+  const results = ruleToResults.get(allows);
+  const result = results?.get(value) ?? value.tree?.nodes.every(isBoundedNode) === true;
+  results?.set(value, result);
+  return result;
 }

@@ -3,8 +3,10 @@
 import { assert } from "../lib/assert.js";
 import type { RddNode } from "../lineage/node.js";
 import type { AnyOperator, Operator, Sink } from "./operator.js";
+import type { OperatorFacts } from "./operator-facts.js";
 
 const operators = new Map<string, AnyOperator>();
+const nodeToDeclaredFacts = new WeakMap<RddNode, Partial<OperatorFacts>>();
 
 /**
  * Registers an operator under its kind and returns it. The kind must be unique in the process. See
@@ -15,6 +17,7 @@ const operators = new Map<string, AnyOperator>();
  *   kind: "example.keys",
  *   label: "KeysRDD", // the name shown by toDebugString
  *   shape: "row", // processes its parent's rows one at a time
+ *   facts: { ...ROW_FACTS, rowsFrom: "inputKeys" },
  *   lower: (ir, row) => ir.unpair(row)[0],
  * });
  */
@@ -28,6 +31,19 @@ export function defineOperator<P, O extends Operator<P> = Operator<P>>(operator:
 /** Returns the user functions and values that a node or a sink binds. */
 export function bindingsOf(owner: RddNode | Sink): readonly unknown[] {
   return ("inputs" in owner ? operatorOf(owner) : owner.operator).bindings?.(owner.params) ?? [];
+}
+
+/** Returns the facts of a node's operator, with those that a library has declared for this node. */
+export function factsOf(node: RddNode): OperatorFacts {
+  const { facts } = operatorOf(node);
+  const own = typeof facts === "function" ? facts(node) : facts;
+  const declared = nodeToDeclaredFacts.get(node);
+  return declared === undefined ? own : { ...own, ...declared };
+}
+
+/** Adds to the facts of a node that no action has planned yet. */
+export function declareFactsOf(node: RddNode, facts: Partial<OperatorFacts>): void {
+  nodeToDeclaredFacts.set(node, { ...nodeToDeclaredFacts.get(node), ...facts });
 }
 
 /** Whether one object can be part of two of the node's rows before they are copied. */

@@ -17,6 +17,7 @@ import type { TaskInput } from "../runtime/task/task-spec.js";
 import type { OperatorEmitter } from "./emit/operator-emitter.js";
 import type { Expression, Variable } from "./ir/expression.js";
 import type { StepBuilder } from "./ir/step-builder.js";
+import type { OperatorFacts } from "./operator-facts.js";
 import type { PlanMetadata } from "./plan-metadata.js";
 import type { PrepareTools } from "./prepare-tools.js";
 
@@ -24,6 +25,8 @@ interface OperatorBase<P> {
   readonly kind: string;
   /** The name shown by toDebugString. Use Spark's class name where there is one. */
   readonly label: string | ((node: RddNode<P>) => string);
+  /** What the planner may assume about it. Start from one of the sets in operator-facts.ts. */
+  readonly facts: OperatorFacts | ((node: RddNode<P>) => OperatorFacts);
   /** User functions and values that the emitted code binds, in the order of `e.binding(index)`. Captured when the action is called. */
   bindings?(params: P): readonly unknown[];
   /** @internal The fields of bound objects that say how rows are computed, but not which. `durable` does not compare them. */
@@ -149,6 +152,8 @@ export interface SinkOperator<P> {
   readonly returnsRows?: boolean;
   /** Whether it uses nothing of what its `lower` returns, so that another slot can run those steps too. */
   readonly dropsRows?: boolean;
+  /** Whether it calls the user's function once for each row. */
+  readonly callsEachRow?: boolean;
   /** Whether it may stop before the last row, so that no row may be computed ahead. */
   readonly stopsEarly?: boolean;
   bindings?(params: P): readonly unknown[];

@@ -14,6 +14,8 @@ export interface KeptRows {
   /** Set if the extra job has no other purpose, so that even cheap rows are kept. */
   readonly keepsAll: boolean;
   state: "filling" | "filled" | "released";
+  /** Set once the extra job has ended without keeping a partition, because all rows were cheap. */
+  isEmpty: boolean;
 }
 
 /** The kept input of a node, or of the sink of its extra job. */

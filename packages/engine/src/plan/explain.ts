@@ -1,6 +1,7 @@
-/** Formats a planned job: its stages, the shuffles that each reads and writes, and the generated source code. */
+/** Formats a planned job: its stages, the shuffles that each reads and writes, whose rows can be shared, and the generated source code. */
 
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
+import { describeSharing } from "./sharing-notes.js";
 
 export function explainJob(job: PlannedJob): string {
   return [
@@ -26,5 +27,5 @@ function explainStage(stage: PlannedStage): string {
     const passes = [...new Set(users.flatMap((user) => stage.passes?.[user] ?? []))].join(", ") || "none";
     return `${users.length === 1 ? "pipeline" : "pipelines"} ${shown} (passes: ${passes}):\n${source}`;
   });
-  return [head, ...pipelines].join("\n");
+  return [head, ...describeSharing(stage.sharing ?? []), ...pipelines].join("\n");
 }

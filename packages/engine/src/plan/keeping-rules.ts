@@ -1,11 +1,10 @@
 /** Says whether the rows that an extra job computes may be costly, and whether a program could notice that they are kept. */
 
-import { takesConstantTime } from "../analysis/constant-time.js";
+import { takesLinearTime } from "../analysis/constant-time.js";
 import { isExchange, parentsFirst } from "../compiler/lineage-traversal.js";
-import { bindingsOf, operatorOf } from "../compiler/operator-registry.js";
+import { bindingsOf, factsOf, operatorOf } from "../compiler/operator-registry.js";
 import type { KeptRows } from "../lineage/kept-rows.js";
 import type { RddNode } from "../lineage/node.js";
-import { ASYNC_KINDS } from "../operators/narrow/kept-calls.js";
 import type { BindingScope } from "./binding-scope.js";
 import { offerableRowsOf } from "./stealing-rules.js";
 
@@ -22,14 +21,14 @@ export function recomputedFunctions(last: RddNode, isStored: (node: RddNode) => 
   const isSource = (node: RddNode) => isExchange(node) || isStored(node) || operatorOf(node).shape === "source";
   const hasFunction = (node: RddNode) => bindingsOf(node).some((value) => typeof value === "function");
   const stage = parentsFirst([last], (node) => (isSource(node) ? [] : node.inputs));
-  return stage.filter((node) => !isSource(node) && (hasFunction(node) || node.kind === "pipe"));
+  return stage.filter((node) => !isSource(node) && (hasFunction(node) || factsOf(node).cost === "program"));
 }
 
-/** Whether none of these nodes can take long for a row. */
+/** Whether computing a row again costs about as little as storing it. */
 export function areQuick(nodes: readonly RddNode[], scope: BindingScope): boolean {
   const isQuick = (node: RddNode, binding: number) => {
     const info = scope.find(node, binding)?.info;
-    return info !== undefined && takesConstantTime(info);
+    return info !== undefined && takesLinearTime(info);
   };
   return nodes.every(
     (node) => operatorOf(node).shape === "row" && bindingsOf(node).every((_, at) => isQuick(node, at)),
@@ -44,6 +43,6 @@ export function planKeeping(
 ): PlannedKeeping | undefined {
   const nodes = recomputedFunctions(input, isStored);
   if (areQuick(nodes, scope) || (rows.isObserved && offerableRowsOf(input, isStored) !== "any")) return undefined;
-  const keepsAll = rows.keepsAll || nodes.some(({ kind }) => ASYNC_KINDS.has(kind));
+  const keepsAll = rows.keepsAll || nodes.some((node) => factsOf(node).cost === "asyncCalls");
   return { rows, isFilling: rows.state === "filling", keepsAll };
 }

@@ -13,8 +13,8 @@ import { VolleyError } from "../lib/errors.js";
 import type { RddNode } from "../lineage/node.js";
 import type { BindingLocation, BindingScope } from "./binding-scope.js";
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
+import { partitionAdviceOf } from "./sharing-notes.js";
 import { type StageBinding, type StageCompiler, StagePlanner } from "./stage-planner.js";
-import { fanOutOf } from "./stealing-rules.js";
 
 export interface PlanRequest {
   readonly node: RddNode;
@@ -103,7 +103,9 @@ function planStage(
   const barriers = nodes.filter((node) => isBarrier(node) && metadata.checkpoint(node) === undefined);
   for (const node of barriers) requireAllTasks(node, partitions.length, metadata);
   const planner = new StagePlanner(root, request.scope, end, metadata, partitions, request.compiler);
-  const { sources, pipelines, bindings, sites, passes, allocatingSite, allowsStealing } = planner.takeResult();
+  const { sources, pipelines, bindings, sites, passes, allocatingSite, allowsStealing, sharing, randomStream } =
+    planner.takeResult();
+  const hasRowAction = end.kind === "sink" && end.sink.operator.callsEachRow === true;
   return Object.freeze({
     stageId: request.nextStageId(),
     name: site.toString(),
@@ -114,6 +116,7 @@ function planStage(
       bindings: resolveBindings(request, bindings),
       shuffleId: shuffle.shuffleId,
       ...(allowsStealing && { sharesRowFunctions: true }),
+      ...(randomStream !== undefined && { randomStream }),
     },
     ...shuffle,
     parentShuffleIds: nodes
@@ -122,7 +125,8 @@ function planStage(
     partitions,
     passes,
     allocatingSite,
-    fanOutSite: fanOutOf(nodes, end.kind === "sink" ? site : undefined)?.site.toString(),
+    sharing,
+    partitionAdvice: partitionAdviceOf(nodes, hasRowAction, request.compiler.stealing),
     barrier: barriers.length > 0,
     callsFunctions: sites.length > 0,
     task: (partition: number) => planner.task(partition),

@@ -2,6 +2,7 @@
 
 import type { SourceLocation } from "../lib/call-sites/call-site.js";
 import type { StageSpec, TaskInput } from "../runtime/task/task-spec.js";
+import type { PartitionAdvice, SharingNote } from "./sharing-notes.js";
 
 export interface PlannedTask {
   readonly pipeline: number;
@@ -35,8 +36,9 @@ export interface PlannedStage {
   readonly passes?: readonly (readonly string[])[] | undefined;
   /** The call whose function constructs a typed array for each row, or an empty string for the stage's action. */
   readonly allocatingSite?: string | undefined;
-  /** The call of a `flatMap` whose outputs go to another function. No slot can steal a part of those of one row. */
-  readonly fanOutSite?: string | undefined;
+  /** Whether idle slots can take the rows of each function that may be slow. */
+  readonly sharing?: readonly SharingNote[] | undefined;
+  readonly partitionAdvice?: PartitionAdvice | undefined;
   /** Maps a failed task's `details.site` to the operator and source location of the user function. */
   readonly site: (index: number) => { readonly operator: string; readonly place: SourceLocation };
   /**

@@ -16,6 +16,7 @@ import {
   runOfPipeline,
 } from "../compiler/compile-pipeline.js";
 import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
+import { inheritedFactsOf } from "../compiler/inherited-facts.js";
 import type { Owner } from "../compiler/ir/pipeline.js";
 import { narrowParents, stageNodes } from "../compiler/lineage-traversal.js";
 import type { AliasOperator, PartitionOperator } from "../compiler/operator.js";
@@ -34,9 +35,11 @@ import { type BlockId, blockName } from "../wire/block-id.js";
 import type { BindingLocation, BindingScope, CapturedBinding } from "./binding-scope.js";
 import { type PlannedKeeping, planKeeping } from "./keeping-rules.js";
 import type { PlannedTask } from "./planned-job.js";
+import { notesOf, type SharingNote } from "./sharing-notes.js";
 import {
-  hasChosenCount,
-  isSerial,
+  type Obstacle,
+  obstacleOfLazyReading,
+  obstacleOfStage,
   offerableRowsOf,
   type Reader,
   readerOf,
@@ -109,6 +112,9 @@ export interface StagePipelines {
   readonly passes: readonly (readonly OptimizationName[])[];
   readonly allocatingSite: string | undefined;
   readonly allowsStealing: boolean;
+  readonly sharing: readonly SharingNote[];
+  /** See `StageSpec`. */
+  readonly randomStream: number | undefined;
   /** Call site of each user function; undefined: the action's. */
   readonly sites: readonly (CallSite | undefined)[];
 }
@@ -123,7 +129,10 @@ export class StagePlanner {
   #compiler: StageCompiler | undefined;
   #allocatingSite: string | undefined;
   readonly #passes: (readonly OptimizationName[])[] = [];
-  readonly #allowsStealing: boolean;
+  readonly #obstacle: Obstacle | undefined;
+  readonly #lazyReading: Obstacle;
+  readonly #sharing: SharingNote[] = [];
+  readonly #randomStream: number | undefined;
   readonly #rootReader: Reader;
   readonly #rootKeeping: PlannedKeeping | undefined;
   readonly #async: ReadonlySet<RddNode>;
@@ -156,10 +165,14 @@ export class StagePlanner {
     this.#async = asyncNodes(nodes, replaced);
     this.#repeated = new Set(nodes.filter((node) => scope.isRepeated(node)));
     const stopsEarly = end.kind === "sink" && end.sink.operator.stopsEarly === true;
-    const isOn = compiler.stealing !== "never" && compiler.optimizations.has("workStealing");
-    this.#allowsStealing = isOn && !nodes.some(isSerial);
+    this.#obstacle = obstacleOfStage(nodes, compiler.stealing, compiler.optimizations.has("workStealing"));
+    this.#lazyReading = obstacleOfLazyReading(nodes, stopsEarly);
     this.#rootReader = stopsEarly ? undefined : "observes";
-    this.#rootKeeping = this.#keepingOf(ownerOfEnd(end) as Owner, root, scope);
+    const keeping = this.#keepingOf(ownerOfEnd(end) as Owner, root, scope);
+    // If no row was kept, the functions fuse with the shuffle's writer, and draw the numbers that they drew in the extra job.
+    const isFused = end.kind === "write" && keeping?.rows.isEmpty === true;
+    this.#rootKeeping = isFused ? undefined : keeping;
+    this.#randomStream = isFused ? keeping.rows.randomStream : undefined;
     const uniform = nodes.every((node) => operatorOf(node).shape !== "alias");
     for (const partition of uniform ? partitions.slice(0, 1) : partitions) this.task(partition);
     this.#end = undefined;
@@ -178,7 +191,9 @@ export class StagePlanner {
       sites: this.#sites,
       passes: this.#passes,
       allocatingSite: this.#allocatingSite,
-      allowsStealing: this.#allowsStealing && this.#rootReader !== undefined,
+      allowsStealing: this.#obstacle === undefined && this.#rootReader !== undefined,
+      sharing: this.#sharing,
+      randomStream: this.#randomStream,
     };
   }
 
@@ -356,8 +371,11 @@ export class StagePlanner {
     const describe = (owner: Owner, index: number) => captured(owner, index).info;
     const options = { optimizations: compiler.optimizations, describe };
     const own = { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(request.node) };
-    const run = this.#allowsStealing && request.reader !== undefined ? runOfPipeline(own, options) : undefined;
-    const inputs = run && this.#offerableRows(run, walk, compiler.stealing);
+    const run = runOfPipeline(own, options);
+    const offerable = run && this.#offerableRows(run, walk, request.reader, compiler.stealing);
+    const inputs = typeof offerable === "string" ? offerable : undefined;
+    for (const note of notesOf(own, run, typeof offerable === "object" ? offerable : undefined, options))
+      this.#sharing.push(note);
     const compiled = compileCached({ ...own, offersRows: inputs !== undefined }, options);
     const bindingOf = ({ owner, index, late }: BindingRef): StageBinding =>
       late && "inputs" in owner ? { node: owner, lateIndex: index } : { location: captured(owner, index).location };
@@ -384,9 +402,17 @@ export class StagePlanner {
     return index;
   }
 
-  #offerableRows({ calls, chain }: Run, walk: Walk, mode: StealingMode): StealingSpec["inputs"] | undefined {
+  #offerableRows(
+    { calls, chain }: Run,
+    walk: Walk,
+    reader: Reader,
+    mode: StealingMode,
+  ): StealingSpec["inputs"] | Obstacle {
+    if (this.#obstacle !== undefined) return this.#obstacle;
+    if (reader === undefined) return this.#lazyReading;
     const { node: head } = walk.head;
-    if (mode !== "always" && hasChosenCount(walk.checkpointed ?? head)) return undefined;
+    const { countChosenAt } = inheritedFactsOf(walk.checkpointed ?? head);
+    if (mode !== "always" && countChosenAt !== undefined) return { kind: "chosenCount", site: countChosenAt };
     const { scope } = walk.positions.get(head) as Position;
     const input = calls?.inputs[0] ?? walk.chain.at(-chain.length - 1) ?? head;
     const isStored = (node: RddNode) =>

@@ -194,7 +194,8 @@ export abstract class Collecting<T> extends RddBase {
   }
 
   /**
-   * Calls `f` for each row on the executors. Use accumulators to report results to the driver.
+   * Calls `f` for each row on the executors. Use accumulators to report results to the driver. After a sort, it gets the rows of
+   * each partition in order, one at a time. Otherwise, idle slots may call it for several rows of a partition at once.
    *
    * @example const seen = vc.longAccumulator(); await rows.foreach(() => seen.add(1))
    * @see Spark's RDD.foreach
@@ -204,7 +205,7 @@ export abstract class Collecting<T> extends RddBase {
     requireActionOptions(options, "foreach");
     await this.services.jobs.runJob({
       node: this.node,
-      sink: foreach(f),
+      sink: foreach(this.node, f),
       site: new CallSite("foreach"),
       options,
       isFinal: true,

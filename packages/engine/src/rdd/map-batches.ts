@@ -1,12 +1,7 @@
 /** Functions that process the rows of a partition in batches. `volley/extend` exports them too. */
 
 import { CallSite } from "../lib/call-sites/call-site.js";
-import {
-  type MapBatchesParams,
-  mapBatchesAsyncOperator,
-  mapBatchesOperator,
-  type StealingHints,
-} from "../operators/narrow/map-batches.js";
+import { type MapBatchesParams, mapBatchesAsyncOperator, mapBatchesOperator } from "../operators/narrow/map-batches.js";
 import type { Batch } from "../runtime/partitions/batch-functions.js";
 import { requireAnyFunction, requireRdd, requireSameContext } from "./arguments.js";
 import type { RDD } from "./rdd.js";
@@ -27,8 +22,8 @@ export interface BatchOptions {
   readonly name?: string | undefined;
   /** Keeps the first parent's partitioner. Set it only if every key stays in its partition. */
   readonly preservesPartitioning?: boolean | undefined;
-  /** @internal */
-  readonly stealing?: StealingHints;
+  /** @internal See `MapBatchesParams`. */
+  readonly rowFunctions?: MapBatchesParams["rowFunctions"];
 }
 
 /**
@@ -61,7 +56,7 @@ export function mapBatchesAsync<const P extends Parents, U>(
   return applyToBatches(
     mapBatchesAsyncOperator.kind,
     parents,
-    { f, ...options.stealing },
+    { f, rowFunctions: options.rowFunctions },
     options.name ?? "mapBatchesAsync",
     options,
   );

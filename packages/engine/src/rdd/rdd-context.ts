@@ -229,6 +229,8 @@ export interface PlanServices {
   preferredLocations(node: RddNode, partition: number): Promise<readonly string[]>;
   /** Returns the bytes of each reduce partition of a shuffle, or undefined if a map output is missing. */
   shuffleSizes(shuffleId: number, numPartitions: number): number[] | undefined;
+  /** Returns what each partition of a prepared source reads. */
+  splitsOf(source: RddNode): readonly unknown[];
   /** Returns the bytes of each partition of the node that is cached now. */
   cachedSizes(node: RddNode): number[];
   /** Whether the partitioner, as called on the driver now, has the variables with which it has placed rows. */

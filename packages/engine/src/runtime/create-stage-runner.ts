@@ -10,6 +10,7 @@ import { warnOnce } from "../lib/task-warnings.js";
 import { CapturedObjects } from "../lib/values/captured-objects.js";
 import type { OpenPipeline } from "./modules/inputs.js";
 import { mapChunk, type RowFunction, TaskRuns } from "./modules/runs.js";
+import { seedCountedInput } from "./partitions/counted-rows.js";
 import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
@@ -226,6 +227,7 @@ function prepareTask(
       // Any job that recomputes a map output must produce the same rows, so map stages use the id of their shuffle.
       const kind = spec.shuffleId === undefined ? "stage" : "shuffle";
       seedRandom(task.seed, { kind, id: spec.shuffleId ?? task.stageId, partition: task.partition });
+      if (spec.randomStream !== undefined) seedCountedInput(spec.randomStream, task.partition);
       return start(task.pipeline, task.roots, []);
     },
     closeInputs: () => {

@@ -180,6 +180,7 @@ export const StageSpecSchema = z.strictObject({
     }),
   ),
   sharesRowFunctions: z.boolean().optional(),
+  randomStream: count.optional(),
   bindings: z.array(z.tuple([count, count])),
   shuffleId: count.optional(),
   environment: z

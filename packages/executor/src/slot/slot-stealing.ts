@@ -5,6 +5,7 @@ import type { OwnerStep, StealingHost } from "@volley/engine/runtime/stealing/st
 import { errorOf, failureOf } from "../shared/failure.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { StealingRequest } from "../shared/slot-messages.js";
+import { runQueueMs } from "./run-queue-time.js";
 
 const { nodeTiming } = performance;
 
@@ -16,6 +17,7 @@ export function stealingHostOf(channel: SlotChannel): StealingHost {
   };
   return {
     idleMs: () => nodeTiming.idleTime,
+    runQueueMs,
     open: (offer) => ask({ step: "open", offer }),
     add: (offerId, rows) => ask({ step: "add", offerId, rows }),
     claim: (offerId, rowsMax) => ask({ step: "claim", offerId, rowsMax }),

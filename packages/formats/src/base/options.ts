@@ -18,7 +18,7 @@ import {
   VolleyError,
 } from "volley";
 import { checkOptions, type OptionRule } from "volley/extend";
-import { canonicalEncoding } from "volley/internal";
+import { canonicalEncoding, oneOf } from "volley/internal";
 import { isRecord, isZodSchema, ticksOfTime } from "volley/schema";
 
 type Rules<Options> = Record<keyof Options, OptionRule>;
@@ -34,11 +34,6 @@ function isSelection(value: unknown): value is PartitionSelection {
 }
 
 const SELECTION = 'an object with the values of partition columns, such as { day: "2026-01-05" }';
-
-function oneOf(...allowed: string[]): OptionRule {
-  const names = allowed.map((value) => `"${value}"`);
-  return [(value) => allowed.includes(value as string), names.length > 1 ? `one of ${names.join(", ")}` : names.join()];
-}
 
 function areNames(value: unknown): value is string[] {
   return (

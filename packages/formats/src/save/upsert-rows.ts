@@ -1,7 +1,7 @@
 /** Checks the rows of an upsert as a save does, and passes them to `volley/sql` as Parquet files. */
 
 import type { RDD } from "volley";
-import { type Batch, mapBatchesAsync } from "volley/extend";
+import { type Batch, declareFacts, mapBatchesAsync } from "volley/extend";
 import { warnOnce } from "volley/internal";
 import { type Field, fieldOf, plannerOfAction, withJsonResults } from "volley/schema";
 import { explainingUnknownFields, rowField, withJsonColumns } from "../delta/data-files.js";
@@ -91,7 +91,7 @@ export function upsertFiles(rdd: RDD<unknown>, plan: DeltaPlan, planned: DeltaCo
   const { site } = plan.target.call;
   const encode = encodeRows.bind(undefined, upsertLayout(plan, planned));
   return site.attribute(() =>
-    mapBatchesAsync(rdd, encode, { name: site.operator, stealing: { serializesInput: true } }),
+    declareFacts(mapBatchesAsync(rdd, encode, { name: site.operator }), { reads: "serializes" }),
   );
 }
 

@@ -1,7 +1,7 @@
 /** The distributed representation of a graph, and the operators that build it and replace its attributes. */
 
 import type { HashPartitioner, RDD } from "volley";
-import { mapWithNumPartitions, shuffleBlocks } from "volley/extend";
+import { declareFacts, mapWithNumPartitions, shuffleBlocks } from "volley/extend";
 import { buildEdgePartition, type EdgePartition, listMirrors } from "../partitions/edge-partition.js";
 import { type Addressed, packEdges, packVertices } from "../partitions/input-blocks.js";
 import type { Edge, VertexId } from "../partitions/types.js";
@@ -11,7 +11,7 @@ import {
   mapVertexAttrs,
   type VertexPartition,
 } from "../partitions/vertex-partition.js";
-import { flatMapPartition, zipWithBlocks } from "./partition-rdds.js";
+import { flatMapPartition, PARTITION_FACTS, zipWithBlocks } from "./partition-rdds.js";
 
 /** Both RDDs have one row per partition. */
 export interface GraphData<Id, V, E> {
@@ -31,7 +31,7 @@ function shuffleVertexRows<Id extends VertexId, V>(
   partitioner: HashPartitioner,
 ) {
   const blocks = mapWithNumPartitions(rows, partitioner, packVertices<Id, V>, { name });
-  return shuffle(name, blocks, partitioner);
+  return shuffle(name, declareFacts(blocks, PARTITION_FACTS), partitioner);
 }
 
 export function buildGraph<Id extends VertexId, V, E>(
@@ -43,7 +43,7 @@ export function buildGraph<Id extends VertexId, V, E>(
 ): GraphData<Id, V, E> {
   const edgeBlocks = shuffle(
     name,
-    mapWithNumPartitions(edgeRows, partitioner, packEdges<Id, E>, { name }),
+    declareFacts(mapWithNumPartitions(edgeRows, partitioner, packEdges<Id, E>, { name }), PARTITION_FACTS),
     partitioner,
   );
   const edges = mapWithNumPartitions(

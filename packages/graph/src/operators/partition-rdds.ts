@@ -4,7 +4,10 @@
  */
 
 import type { RDD } from "volley";
-import { type Batch, mapBatches } from "volley/extend";
+import { type Batch, declareFacts, mapBatches } from "volley/extend";
+
+/** The library reads each partition to its end, and chooses the number of partitions itself. */
+export const PARTITION_FACTS = { reads: "observes", yields: "newRows", partitionCount: "default" } as const;
 
 export function rowsOf<T>(batches: Iterable<Batch<T>>): T[] {
   return Array.from(batches, (batch) => batch.rows()).flat() as T[];
@@ -16,7 +19,8 @@ export function flatMapPartition<P, U>(
   partitions: RDD<P>,
   f: (partition: P, index: number) => Iterable<U>,
 ): RDD<U> {
-  return mapBatches(partitions as RDD<unknown>, (batches, index) => f(rowsOf(batches)[0] as P, index), { name });
+  const rows = mapBatches(partitions as RDD<unknown>, (batches, index) => f(rowsOf(batches)[0] as P, index), { name });
+  return declareFacts(rows, PARTITION_FACTS);
 }
 
 /** Like `flatMapPartition`, and also passes the blocks that were shuffled to the partition. */
@@ -26,9 +30,10 @@ export function zipWithBlocks<P, B, U>(
   blocks: RDD<B>,
   f: (partition: P, blocks: B[], index: number) => Iterable<U>,
 ): RDD<U> {
-  return mapBatches(
+  const rows = mapBatches(
     [partitions, blocks] as [RDD<unknown>, RDD<unknown>],
     (own, received, index) => f(rowsOf(own)[0] as P, rowsOf(received) as B[], index),
     { name },
   );
+  return declareFacts(rows, PARTITION_FACTS);
 }

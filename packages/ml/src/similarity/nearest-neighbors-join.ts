@@ -1,7 +1,7 @@
 /** An exact join of vectors. Both sides are cut into tiles, and each task compares some of the queries with all items. */
 
 import { RDD, TaskContext, VolleyError } from "volley";
-import { type Batch, mapBatchesAsync, replicate } from "volley/extend";
+import { type Batch, declareFacts, mapBatchesAsync, replicate } from "volley/extend";
 import { withOwnRows } from "volley/internal";
 import { z } from "zod";
 import type { VectorLike } from "../data/vector.js";
@@ -96,7 +96,7 @@ export function nearestNeighborsJoin<
   const left = tilesOf(queries as RDD<unknown>);
   const right = (items as unknown) === queries ? left : tilesOf(items as RDD<unknown>);
   const pairs = mapBatchesAsync([left, replicate(right, taskCount)], withArgs(joinTiles, settings), { name: NAME });
-  return withOwnRows(pairs) as never;
+  return withOwnRows(declareFacts(pairs, { yields: "newRows", partitionCount: "default" })) as never;
 }
 
 /** Takes as many queries at a time as fit in memory, and passes over the items for each such group. */

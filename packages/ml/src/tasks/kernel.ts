@@ -4,7 +4,7 @@
  */
 
 import { type RDD, TaskContext } from "volley";
-import { type Batch, deserialize, mapBatchesAsync, serialize, shuffleBlocks } from "volley/extend";
+import { type Batch, declareFacts, deserialize, mapBatchesAsync, serialize, shuffleBlocks } from "volley/extend";
 import { estimateSize } from "volley/internal";
 import type { FitRun } from "./run.js";
 
@@ -56,7 +56,8 @@ export function applyKernel<Args, T, Result>(
   args: Args,
 ): RDD<Result> {
   // The synchronous operator would buffer the whole partition if the user's rows come from an asynchronous one.
-  return mapBatchesAsync(rdd as RDD<unknown>, withArgs(runKernel, { kernel, args } as never), { name }) as RDD<Result>;
+  const results = mapBatchesAsync(rdd as RDD<unknown>, withArgs(runKernel, { kernel, args } as never), { name });
+  return declareFacts(results as RDD<Result>, { reads: "observes", yields: "newRows" });
 }
 
 async function* runKernel(

@@ -1,7 +1,7 @@
 /** The steps that all actions share: resolve a DataFrame, run its stages, and create the RDD of its result. */
 
 import { type RDD, type SaveMode, VolleyError } from "volley";
-import { mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
+import { declareFacts, mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
 import { findExistingTable } from "volley/formats";
 import { declareListings, type InputListing } from "volley/internal";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
@@ -281,7 +281,7 @@ export class BoundQuery {
         ? this.columns.map((column, index) => `${select(`fragment.c${index}`, column)} AS c${index}`)
         : select;
     try {
-      return await this.#runPlan(runner, distribution, { items, output }, use);
+      return await this.#runPlan(runner, distribution, { items, output, keepsRdd: reason === NEEDS_PARTITIONS }, use);
     } catch (error) {
       // Partitions bound the memory of the operators that DuckDB cannot spill.
       if (VolleyError.is(error, MUST_DISTRIBUTE)) return this.run(output, select, OUT_OF_MEMORY, use);
@@ -296,7 +296,11 @@ export class BoundQuery {
   async #runPlan<T, R>(
     runner: StageRunner,
     distribution: Distribution,
-    { items, output }: { readonly items: readonly string[]; readonly output: Output },
+    {
+      items,
+      output,
+      keepsRdd,
+    }: { readonly items: readonly string[]; readonly output: Output; readonly keepsRdd: boolean },
     use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
   ): Promise<R> {
     const id = String(nextQueryId++);
@@ -311,6 +315,8 @@ export class BoundQuery {
       }),
     );
     const rdd = runner.toRdd<T>(result.fragments, items, output);
+    // The rows of a cache or of `rdd()` may reach a `foreach`.
+    if (keepsRdd && (await this.reasonToKeepOrder()) !== undefined) declareFacts(rdd, { order: "sorts" });
     declareListings(rdd, this.#builder.listings(), this.#builder.definitionOf(this.#sql));
     const value = await site.attribute(() => use(rdd, taskCount(result)));
     if (runner.metricsOf() !== undefined) post(result);

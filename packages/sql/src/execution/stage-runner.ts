@@ -6,6 +6,7 @@ import type { QueryOperator } from "volley/extend";
 import {
   type BlockShuffle,
   createSource,
+  declareFacts,
   mapBatchesAsync,
   type QueryStage,
   replicate,
@@ -274,14 +275,10 @@ export class StageRunner {
       );
       const functions = this.#query.functions.filter((candidate) => spec.sql.includes(candidate.macro.name));
       const shared = functions.filter(({ isSerial }) => !isSerial && !hasChosenCount);
-      return mapBatchesAsync([first, ...others], runFragment.bind(undefined, spec, functions, reports) as never, {
-        name,
-        stealing: {
-          serializesInput: true,
-          hasChosenCount,
-          rowFunctions: shared.map(({ f }) => f),
-        },
-      }) as RDD<T>;
+      const run = runFragment.bind(undefined, spec, functions, reports) as never;
+      const rows = mapBatchesAsync([first, ...others], run, { name, rowFunctions: shared.map(({ f }) => f) });
+      const partitionCount = hasChosenCount ? "chosen" : "default";
+      return declareFacts(rows as RDD<T>, { reads: "serializes", yields: "newRows", partitionCount, morePartitions });
     });
     return rdds.length === 1 ? rdds[0]! : context.union(rdds);
   }
@@ -374,4 +371,8 @@ export class StageRunner {
     const rdd = input.slices === undefined ? shuffle.rdd : shuffle.slices(input.slices);
     return { name, all, ...piecesInput(rdd, columns, input.bindings) };
   }
+}
+
+function morePartitions(count: number): string {
+  return `Call repartition(${count}) on the DataFrame before the slow functions. That loses the order of the rows.`;
 }

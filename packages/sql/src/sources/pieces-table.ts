@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, mapBatchesAsync } from "volley/extend";
+import { type CallSite, declareFacts, mapBatchesAsync } from "volley/extend";
 import { withoutJsonValues } from "volley/formats";
 import { collectStep, keepableRows, listingsOfRdd, retainRdd } from "volley/internal";
 import {
@@ -153,9 +153,8 @@ export async function rowsTable(
     schema: schema?.kind === "zod" && !isValidated ? schema.schema : undefined,
   };
   const rdd = definedAt.attribute(() =>
-    mapBatchesAsync(source, ingestRows.bind(undefined, spec), {
-      name: definedAt.operator,
-      stealing: { serializesInput: true },
+    declareFacts(mapBatchesAsync(source, ingestRows.bind(undefined, spec), { name: definedAt.operator }), {
+      reads: "serializes",
     }),
   );
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;

@@ -9,7 +9,7 @@ import {
   type VolleyContext,
   VolleyError,
 } from "volley";
-import { type CallSite, withCallSite } from "volley/extend";
+import { type CallSite, declareFacts, withCallSite } from "volley/extend";
 import { copyRow, listingsOfRdd, mergeCachedPartitions, type Warn, withoutSecrets } from "volley/internal";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
@@ -28,10 +28,12 @@ import {
   isBadRecord,
   ONLY_BAD_RECORDS_MIN,
 } from "../sources/bad-records.js";
+import { type Continuations, continuationsOf } from "../sources/pieces.js";
 import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
 import { StateStore } from "../state/state-store.js";
 import { TypeCheck } from "../state/state-types.js";
+import { joinPieces } from "./join-pieces.js";
 import { LoadedTable } from "./loaded-table.js";
 import type { RowCounts } from "./progress.js";
 import { hasRowOrder, nodesWhoseOrderMatters, requireOrder } from "./row-order.js";
@@ -85,6 +87,8 @@ interface RunningBatch {
   /** For each node, the RDDs whose rows it has unchanged, and whose column types it therefore has. */
   readonly origins: Map<StreamNode, readonly RDD<unknown>[]>;
   readonly lateRows: RDD<LateRow>[];
+  /** The pieces of the sources that have cut a small input. */
+  readonly pieces: Map<StreamNode, Continuations>;
   /** For each source that can have bad records, its rows with those records, and descriptions of a few. */
   readonly checkedSources: Map<number, { rows: RDD<unknown>; examples?: CollectionAccumulator<string> }>;
 }
@@ -154,6 +158,7 @@ export class BatchRunner {
       windowed: new Set(),
       origins: new Map(),
       lateRows: [],
+      pieces: new Map(),
       checkedSources: new Map(),
     };
     const rdds = new Map<StreamNode, RDD<unknown>>();
@@ -161,6 +166,7 @@ export class BatchRunner {
       if ("tableInput" in node) requireOrder(node.tableInput, rdds);
       const parents = node.parents.map((parent) => rdds.get(parent) as RDD<unknown>);
       const rdd = await this.#evaluate(node, parents, running);
+      if (node.kind !== "stateless") declareFacts(rdd, { morePartitions: adviseInStream });
       rdds.set(node, rdd);
       this.#followTypes(node, rdd, running);
       if (hasWindowTime(node)) running.windowed.add(rdd);
@@ -176,10 +182,12 @@ export class BatchRunner {
     const badRecords = this.#badRecordsOf(running);
     const numRowsDroppedByWatermark = meters.sum("lateRows");
     const hasLateRows = numRowsDroppedByWatermark > 0 && running.lateRows.length > 0;
+    const hasOrder = hasRowOrder(last, rdds);
+    const forSink = await this.#forSink(output, hasOrder ? rdds : undefined, running);
     return {
       // The sink gets an RDD of its own, which it may persist and unpersist.
-      output: withTypesOf([rows], (await this.#forSink(output)).map(identity)),
-      isOrdered: !this.#parts.settings.isTable && hasRowOrder(last, rdds),
+      output: withTypesOf([rows], declareFacts(forSink.map(identity), { morePartitions: adviseInSink })),
+      isOrdered: !this.#parts.settings.isTable && hasOrder,
       lateRows: hasLateRows ? context.union(running.lateRows) : context.emptyRDD(),
       badRecords: badRecords.map(({ records }) => records),
       outcome: {
@@ -196,12 +204,18 @@ export class BatchRunner {
     };
   }
 
-  /** By default, the state has a partition for each slot. A small batch must not become as many files. */
-  async #forSink(output: RDD<unknown>): Promise<RDD<unknown>> {
+  /** `ordered` has the RDDs of the batch, if its rows have an order. The names of record files keep it by themselves. */
+  async #forSink(
+    output: RDD<unknown>,
+    ordered: ReadonlyMap<StreamNode, RDD<unknown>> | undefined,
+    { pieces }: RunningBatch,
+  ): Promise<RDD<unknown>> {
     const { stream, settings } = this.#parts;
+    if ((settings.sink as AttachableSink)[WRITES_RECORD_FILES] !== true)
+      return ordered === undefined || pieces.size === 0 ? output : joinPieces(output, ordered, pieces);
+    // By default, the state has a partition for each slot. A small batch must not become as many files.
     const isShuffled = stream.nodes.some(({ kind }) => kind === "stateful" || kind === "lookup");
-    const writesFiles = (settings.sink as AttachableSink)[WRITES_RECORD_FILES] === true;
-    return isShuffled && writesFiles && settings.numPartitions === undefined ? mergeCachedPartitions(output) : output;
+    return isShuffled && settings.numPartitions === undefined ? mergeCachedPartitions(output) : output;
   }
 
   /** Unpersists everything but the states that the next batch builds on. */
@@ -341,21 +355,27 @@ export class BatchRunner {
     return plan.batchId !== this.#parts.settings.skipBatch && !sameOffset(plan.start[source], plan.end[source]);
   }
 
-  async #readSource(node: SourceNode, { plan, meters, checkedSources }: RunningBatch): Promise<RDD<unknown>> {
+  async #readSource(node: SourceNode, { plan, meters, checkedSources, pieces }: RunningBatch): Promise<RDD<unknown>> {
     const { context, stream, settings, readers } = this.#parts;
     const index = stream.sources.indexOf(node);
     if (!this.#hasInput(plan, index)) return context.emptyRDD();
     const reader = readers[index]!;
     const good = meters.create(`inputRows ${index}`);
     const hasSink = settings.badRecordSink !== undefined;
+    const notePieces = (rdd: RDD<unknown>) => {
+      const continuations = continuationsOf(rdd);
+      if (continuations !== undefined) pieces.set(node, continuations);
+    };
     if (hasSink && reader.readWithBadRecords !== undefined) {
       const checked = await reader.readWithBadRecords(plan.start[index], plan.end[index]);
+      notePieces(checked.records);
       const records = checked.records.map(toBadStreamRecord.bind(undefined, plan.clockMs));
       checkedSources.set(index, { rows: records });
       const drop = dropBadRecords.bind(undefined, "skip", { good, bad: meters.create(`badRecords ${index}`) });
       return checked.withRowType(records.mapPartitionsWithIndex(drop).map(rowOf));
     }
     const rows = await reader.read(plan.start[index], plan.end[index]);
+    notePieces(rows);
     const { badRecords } = node.source;
     if (badRecords === undefined)
       return withTypesOf([rows], rows.mapPartitionsWithIndex(countRows.bind(undefined, good) as never));
@@ -470,6 +490,14 @@ export class BatchRunner {
     await this.#cache(rdd).count({ signal: this.#parts.signal });
     return rdd;
   }
+}
+
+function adviseInStream(count: number): string {
+  return `Add .transform((rdd) => rdd.repartition(${count})) just before the slow functions. That loses the order of the rows.`;
+}
+
+function adviseInSink(count: number): string {
+  return `Call repartition(${count}) on the batch in the sink. That loses the order of the rows.`;
 }
 
 function* countRows(meter: Meter, partition: number, rows: Iterable<unknown>) {

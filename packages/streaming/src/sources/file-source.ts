@@ -17,6 +17,7 @@ import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { identify, identifyAll, isSameFile, isSampled, isUntouched, type ReadFile } from "./file-identity.js";
+import { markFilePieces } from "./pieces.js";
 import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
@@ -219,22 +220,32 @@ class FileReader implements SourceReader<unknown> {
     const { format, readerOptions } = this.#settings;
     const inputs = await this.#inputsOf(end);
     if (inputs.length === 0) return context.emptyRDD();
+    const options = { ...readerOptions, minPartitions: numPartitions };
     if (format !== undefined)
-      return readRecordFiles(context, format, inputs, "fileSource", { ...readerOptions, minPartitions: numPartitions });
+      return this.#withPieces(readRecordFiles(context, format, inputs, "fileSource", options), inputs);
     const paths = inputs.map(({ path }) => escapeWildcards(path));
-    const lines = context.textFile(paths, numPartitions);
     // `textFile` lists the files itself, and must find the versions that will be logged.
-    await lines.getNumPartitions({ signal: this.#query.signal });
+    const lines = await this.#withPieces(context.textFile(paths, numPartitions), inputs);
     return (await this.hasChanged()) ? this.read(start, end) : lines;
   }
 
   async readWithBadRecords(start: Offset, end: Offset): Promise<CheckedRecords> {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
-    if (format === undefined)
-      return { records: (await this.read(start, end)).map((row) => ({ row })), withRowType: (rows) => rows };
+    const inputs = await this.#inputsOf(end);
+    if (format === undefined) {
+      const records = (await this.read(start, end)).map((row) => ({ row }));
+      return { records: await this.#withPieces(records, inputs), withRowType: (rows) => rows };
+    }
     const options = { ...readerOptions, minPartitions: numPartitions };
-    return readRecordsOrBad(context, format, await this.#inputsOf(end), "fileSource", options);
+    const checked = readRecordsOrBad(context, format, inputs, "fileSource", options);
+    await this.#withPieces(checked.records, inputs);
+    return checked;
+  }
+
+  #withPieces<T>(rows: RDD<T>, files: readonly InputFile[]): Promise<RDD<T>> {
+    const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
+    return markFilePieces(rows, totalBytes, this.#query.signal);
   }
 
   async hasChanged(): Promise<boolean> {

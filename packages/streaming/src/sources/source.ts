@@ -5,6 +5,7 @@ import type { RddLike, StorageDirectory } from "volley/extend";
 import type { CheckedRecords } from "volley/formats";
 import type { Warn } from "volley/internal";
 import type { Offset } from "../core/log-records.js";
+import { markRowPieces } from "./pieces.js";
 
 /**
  * A source of your own. Offsets are JSON values that only the source interprets. Both methods run on the driver.
@@ -135,5 +136,6 @@ export function locationOf(given: string): string {
 
 /** Distributes rows that the driver holds, without creating empty partitions. */
 export function distribute<T>({ context, numPartitions }: ReaderContext, rows: readonly T[]): RDD<T> {
-  return context.parallelize(rows as never[], Math.max(1, Math.min(numPartitions, rows.length)));
+  const slices = Math.max(1, Math.min(numPartitions, rows.length));
+  return markRowPieces<T>(context.parallelize(rows as never[], slices), rows, slices);
 }

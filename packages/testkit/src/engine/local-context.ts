@@ -331,6 +331,10 @@ export class LocalContext implements RddServices {
     throw new Error("the sizes of cached partitions need a real context");
   }
 
+  splitsOf(source: RddNode): readonly unknown[] {
+    return this.#metadata.prepared(source);
+  }
+
   shuffleSizes(): never {
     throw new VolleyError("INTERNAL", "this context does not track the sizes of shuffles");
   }

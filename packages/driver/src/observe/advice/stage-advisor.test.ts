@@ -57,17 +57,18 @@ it.each([
     name: "the rows that flatMap makes of one",
     slots: 1,
     rowsPerSecond: 0,
-    fanOutSite: "flatMap at a.ts:1",
+    hasFanOut: true,
     warnings: 1,
   },
-])("warns $warnings times while a stage runs $name", ({ slots, rowsPerSecond, isWaiting, fanOutSite, warnings }) => {
+])("warns $warnings times while a stage runs $name", ({ slots, rowsPerSecond, isWaiting, hasFanOut, warnings }) => {
   const printed: string[] = [];
   const advisor = new StageAdvisor(
     () => {},
     (message) => printed.push(message),
   );
   const base = { seq: 0, timeMs: 0, stageId: 5, executorId: "0" };
-  advisor.planned({ stageId: 5, rddIds: [], fanOutSite });
+  const remedy = (count: number) => `Add .repartition(${count}).`;
+  advisor.planned({ stageId: 5, rddIds: [], partitionAdvice: { remedy, afterFanOut: hasFanOut ? remedy : undefined } });
   advisor.add({ ...base, kind: "executorAdded", host: "", slots: 8, memoryBytes: 0 });
   advisor.add({ ...base, kind: "stageSubmitted", run: 1, name: "count at a.ts:3", tasks: 1, jobIds: [0] });
   for (let second = 0; second < 12; second++) {

@@ -32,9 +32,12 @@ const ALLOCATION_ADVICE =
 /** These actions compute only some partitions on purpose. */
 const PARTIAL_ACTION = /^(take|first|isEmpty|lookup|toLocalIterator|runJob)\b/;
 
+type StageSharing = Pick<PlannedStage, "sharing" | "partitionAdvice">;
+
 class StageTotals {
   readonly site: string;
   readonly shuffleId: number | undefined;
+  readonly plan: StageSharing | undefined;
   tasks = 0;
   runMs = 0;
   longestMs = 0;
@@ -54,9 +57,10 @@ class StageTotals {
   reducePartitions = 0;
   readonly rowsByKey = new Map<string, number>();
 
-  constructor(site: string, shuffleId: number | undefined, plannedTasks: number) {
-    this.lastingTasks = plannedTasks;
-    this.site = site;
+  constructor({ name, shuffleId, tasks }: EventOf<"stageSubmitted">, plan: StageSharing | undefined) {
+    this.lastingTasks = tasks;
+    this.site = name;
+    this.plan = plan;
     this.shuffleId = shuffleId;
   }
 
@@ -95,10 +99,10 @@ const RULES: Readonly<Record<string, (stage: StageTotals, slots: number) => stri
     if (copyMs < SLOW_COPIES_MS || copyMs * 2 < runMs) return undefined;
     return `About ${Math.min(99, Math.round((100 * copyMs) / runMs))}% of the stage's time went into copying the values that a join, cartesian, sliding or a sample repeats, because a later function may modify them. If it only reads them, broadcast the large values and look them up or loop over them in flatMap, or use cogroup. Otherwise map them to the fields that you need first.`;
   },
-  "too-few-partitions": ({ site, tasks, stealingSlots, longestMs }, slots) => {
+  "too-few-partitions": ({ site, tasks, stealingSlots, longestMs, plan }, slots) => {
     const used = tasks + stealingSlots;
     if (used * 2 > slots || longestMs < LONG_TASK_MS || PARTIAL_ACTION.test(site)) return undefined;
-    return `The stage used only ${used} of ${slots} slots, for ${formatDuration(longestMs)}. Ask for about ${slots * SUGGESTED_TASKS_PER_SLOT} partitions where its input is read or shuffled, or call repartition.`;
+    return `The stage used only ${used} of ${slots} slots, for ${formatDuration(longestMs)}. ${plan?.partitionAdvice?.remedy(slots * SUGGESTED_TASKS_PER_SLOT) ?? ""}`;
   },
   "too-many-partitions": ({ tasks, runMs }, slots) => {
     if (tasks < Math.max(MANY_TASKS, slots * MANY_TASKS_PER_SLOT) || runMs / tasks >= SHORT_TASK_MS) return undefined;
@@ -119,7 +123,7 @@ export class StageAdvisor {
   readonly #stageIdToAllocatingSite = new Map<number, string>();
   readonly #rddIdToSlowSource = new Map<number, SlowSource>();
   readonly #stageIdToSlowSource = new Map<number, SlowSource>();
-  readonly #stageIdToFanOutSite = new Map<number, string>();
+  readonly #stageIdToSharing = new Map<number, StageSharing>();
   readonly #warn: (message: string, site: string) => void;
 
   /** `warn` prints the advice that cannot wait for the end of its stage. */
@@ -143,9 +147,10 @@ export class StageAdvisor {
     stageId,
     allocatingSite,
     rddIds,
-    fanOutSite,
-  }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds" | "fanOutSite">): void {
-    if (fanOutSite !== undefined) remember(this.#stageIdToFanOutSite, stageId, fanOutSite);
+    sharing,
+    partitionAdvice,
+  }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds"> & StageSharing): void {
+    remember(this.#stageIdToSharing, stageId, { sharing, partitionAdvice });
     if (allocatingSite !== undefined) remember(this.#stageIdToAllocatingSite, stageId, allocatingSite);
     for (const rddId of rddIds) {
       const source = this.#rddIdToSlowSource.get(rddId);
@@ -164,8 +169,7 @@ export class StageAdvisor {
         break;
       case "stageSubmitted":
         // Later runs compute only lost partitions, so their totals would mislead.
-        if (event.run === 1)
-          this.#running.set(event.stageId, new StageTotals(event.name, event.shuffleId, event.tasks));
+        if (event.run === 1) this.#running.set(event.stageId, new StageTotals(event, this.#takeSharing(event.stageId)));
         break;
       case "taskProgress":
         this.#reviewRunning(event);
@@ -178,6 +182,12 @@ export class StageAdvisor {
         this.#running.delete(event.stageId);
         break;
     }
+  }
+
+  #takeSharing(stageId: number): StageSharing | undefined {
+    const sharing = this.#stageIdToSharing.get(stageId);
+    this.#stageIdToSharing.delete(stageId);
+    return sharing;
   }
 
   get #slots(): number {
@@ -208,16 +218,16 @@ export class StageAdvisor {
     // A task offers no row before its first has finished, which may have loaded a model.
     const hasSlowRows = rowsDone > 2 * used && (elapsedMs * used) / rowsDone >= SLOW_ROW_MS;
     const isFirstRowLong = rowsDone === 0 && stalledMs >= LONG_ROW_MS;
-    const fanOutSite = isFirstRowLong ? this.#stageIdToFanOutSite.get(stageId) : undefined;
-    const isSlow = fanOutSite !== undefined || (elapsedMs >= LONG_TASK_MS && hasSlowRows);
+    const { partitionAdvice, sharing = [] } = stage.plan ?? {};
+    const afterFanOut = isFirstRowLong ? partitionAdvice?.afterFanOut : undefined;
+    const isSlow = afterFanOut !== undefined || (elapsedMs >= LONG_TASK_MS && hasSlowRows);
     if (!isSlow || share > NEARLY_DONE || used * 2 > this.#slots) return;
     stage.isReported = true;
-    const call = `.repartition(${this.#slots * SUGGESTED_TASKS_PER_SLOT})`;
-    const remedy =
-      fanOutSite === undefined
-        ? `Add ${call} before its slow functions, while the rows are plain data, or ask for that many partitions where its input is read.`
-        : `If ${fanOutSite} makes many rows of one, add ${call} after it.`;
-    const message = `The stage uses only ${used} of ${this.#slots} slots, and the others cannot take its rows. ${remedy}`;
+    const remedy = (afterFanOut ?? partitionAdvice?.remedy)?.(this.#slots * SUGGESTED_TASKS_PER_SLOT) ?? "";
+    // The steps that a library adds have no line in the program.
+    const slow = sharing.findLast((note) => note.site.place.file !== "");
+    const rows = slow === undefined ? "its rows" : `the rows of ${slow.site}`;
+    const message = `The stage uses only ${used} of ${this.#slots} slots, and the others cannot take ${rows}. ${remedy}`;
     this.#advise({ rule: "too-few-partitions", message, site, stageId });
     this.#warn(`too-few-partitions for ${site}: ${message}`, site);
   }

@@ -4,13 +4,12 @@
  */
 
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
-import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { consumerToKeptRows } from "@volley/engine/lineage/kept-rows.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
-import { ASYNC_KINDS } from "@volley/engine/operators/narrow/kept-calls.js";
 import type { Warnings } from "../warnings.js";
 import type { JobListener, ObservedJob } from "./job-listeners.js";
 
@@ -37,7 +36,7 @@ export class RepeatedCalls implements JobListener {
 
   /** Applications without asynchronous operators skip the walk of the lineage. */
   onNodeCreated(node: RddNode): void {
-    this.#hasAsyncNodes ||= ASYNC_KINDS.has(node.kind);
+    this.#hasAsyncNodes ||= makesCalls(node);
     if (node.kind === "limit") this.#onTake(node.inputs[0]!, node.site, undefined);
   }
 
@@ -85,7 +84,7 @@ export class RepeatedCalls implements JobListener {
         const isPersisted = this.#metadata.storageLevel(node) !== StorageLevel.NONE;
         // A cached partition is recorded under a negative number, because it may have been computed before it was persisted.
         if (isPersisted && !isFirstTime(node, -1 - partition)) continue;
-        if (ASYNC_KINDS.has(node.kind) && !isFirstTime(node, partition)) this.#warnOfRepetition(node, action);
+        if (makesCalls(node) && !isFirstTime(node, partition)) this.#warnOfRepetition(node, action);
         if (nodeToKept.get(node)?.has(partition)) continue;
         for (const parent of parentPartitionsOf(node, partition, this.#metadata)) stack.push(parent);
       }
@@ -118,8 +117,7 @@ export class RepeatedCalls implements JobListener {
     if (!this.#hasAsyncNodes) return found;
     const isCheckpointed = (node: RddNode) => this.#metadata.checkpoint(node) !== undefined;
     for (const node of parentsFirst([root], (at) => (isCheckpointed(at) ? [] : at.inputs))) {
-      if (!isCheckpointed(node) && (ASYNC_KINDS.has(node.kind) || node.inputs.some((input) => found.has(input))))
-        found.add(node);
+      if (!isCheckpointed(node) && (makesCalls(node) || node.inputs.some((input) => found.has(input)))) found.add(node);
     }
     return found;
   }
@@ -151,4 +149,8 @@ function parentPartitionsOf(node: RddNode, partition: number, metadata: PlanMeta
       parent.partition -= metadata.numPartitions(node.inputs[parent.input++]!);
   }
   return parents.map((parent) => [node.inputs[parent.input]!, parent.partition]);
+}
+
+function makesCalls(node: RddNode): boolean {
+  return factsOf(node).cost === "asyncCalls";
 }

@@ -50,3 +50,9 @@ export function checkOptions(
 }
 
 export const SIGNAL_RULE: OptionRule = [(value) => value instanceof AbortSignal, "an AbortSignal"];
+
+/** Returns the rule of an option that has one of a few names. */
+export function oneOf(...allowed: string[]): OptionRule {
+  const names = allowed.map((value) => `"${value}"`);
+  return [(value) => allowed.includes(value as string), names.length > 1 ? `one of ${names.join(", ")}` : names.join()];
+}

@@ -1,19 +1,35 @@
 import { UNUSED } from "../../analysis/uses.js";
-import type { Sink, SinkOperator } from "../../compiler/operator.js";
+import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
+import type { Sink, SinkFragments, SinkOperator } from "../../compiler/operator.js";
+import type { RddNode } from "../../lineage/node.js";
 
 interface ForeachParams {
   readonly f: (row: never) => unknown;
 }
 
-const foreachOperator: SinkOperator<ForeachParams> = {
-  kind: "foreach",
-  shape: "sink",
-  dropsRows: true,
-  bindings: ({ f }) => [f],
-  emit: () => ({ use: UNUSED, lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
+const CALL_EACH: SinkFragments = {
+  lower: (ir, row) => ir.call(0, [row]),
+  row: () => undefined,
+  end: () => "t.block([])",
 };
 
-/** Calls `f` for each row and returns no rows. */
-export function foreach(f: (row: never) => unknown): Sink<ForeachParams> {
-  return { operator: foreachOperator, params: { f } };
+/** Only the task itself calls the function, one row after the other. Other slots may still compute the rows. */
+const foreachInOrderOperator: SinkOperator<ForeachParams> = {
+  kind: "foreachInOrder",
+  shape: "sink",
+  callsEachRow: true,
+  bindings: ({ f }) => [f],
+  emit: () => CALL_EACH,
+};
+
+const foreachOperator: SinkOperator<ForeachParams> = {
+  ...foreachInOrderOperator,
+  kind: "foreach",
+  dropsRows: true,
+  emit: () => ({ ...CALL_EACH, use: UNUSED }),
+};
+
+/** Calls `f` for each row of `input` and returns no rows. If they are sorted, the calls of a partition keep that order. */
+export function foreach(input: RddNode, f: (row: never) => unknown): Sink<ForeachParams> {
+  return { operator: inheritedFactsOf(input).isSorted ? foreachInOrderOperator : foreachOperator, params: { f } };
 }

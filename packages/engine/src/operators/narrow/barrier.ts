@@ -1,4 +1,5 @@
 import type { PartitionOperator } from "../../compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -12,6 +13,7 @@ const barrierOperator = defineOperator<BarrierParams, PartitionOperator<BarrierP
   kind: "barrierMapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: { ...PARTITION_FUNCTION_FACTS, isSerial: true, partitionsFrom: "mixed" },
   barrier: true,
   bindings: ({ f }) => [f],
   emit(e, next) {

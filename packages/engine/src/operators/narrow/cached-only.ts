@@ -1,3 +1,4 @@
+import { SOURCE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -12,6 +13,7 @@ const cachedOnlyOperator = defineOperator<CachedOnlyParams>({
   kind: "cachedOnly",
   label: "LocalCheckpointRDD",
   shape: "source",
+  facts: SOURCE_FACTS,
   mayRunAhead: true,
   partitions: (node) => node.params.numPartitions,
   input: ({ params: { rddId, version } }, partition) => ({

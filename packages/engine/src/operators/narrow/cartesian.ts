@@ -1,4 +1,5 @@
 import { tuple, variable } from "../../compiler/ir/expression.js";
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -6,6 +7,7 @@ const cartesianOperator = defineOperator<object>({
   kind: "cartesian",
   label: "CartesianRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, partitionsFrom: "mixed" },
   repeats: "row",
   rereadsPartitions: true,
   partitions: (node, metadata) => metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),

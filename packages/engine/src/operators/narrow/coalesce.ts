@@ -1,3 +1,4 @@
+import { REGROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -5,10 +6,24 @@ interface CoalesceParams {
   readonly numPartitions: number;
 }
 
+function adviseAfterCoalesce(count: number, site: string): string {
+  return `${site} runs the steps before and after it in its own few tasks. Remove it, or ask it for ${count} partitions.`;
+}
+
+function adviseAfterOnePartition(_: number, site: string): string {
+  return `${site} runs the steps before and after it in one task. Remove it. To save one file, pass singleFile: true instead, and to handle the rows in order, loop over toLocalIterator().`;
+}
+
 const coalesceOperator = defineOperator<CoalesceParams>({
   kind: "coalesce",
   label: "CoalescedRDD",
   shape: "partition",
+  facts: ({ params }) => ({
+    ...REGROUPING_FACTS,
+    partitionCount: "chosen",
+    isSerial: true,
+    morePartitions: params.numPartitions === 1 ? adviseAfterOnePartition : adviseAfterCoalesce,
+  }),
   partitions: (node, metadata) => Math.min(node.params.numPartitions, metadata.numPartitions(node.inputs[0]!)),
   inputs(node, partition, metadata) {
     const parents = metadata.numPartitions(node.inputs[0]!);

@@ -1,4 +1,5 @@
 import { tuple } from "../../compiler/ir/expression.js";
+import { REGROUPING_FACTS, SUBSET_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { Compare, RangePartitioner } from "../../lineage/partitioner.js";
@@ -13,6 +14,7 @@ const filterByRangeOperator = defineOperator<FilterByRangeParams>({
   kind: "filterByRange",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: SUBSET_FACTS,
   bindings: ({ lower, upper, compare }) => [lower, upper, compare],
   emit(e) {
     const compare =
@@ -48,6 +50,7 @@ const rangePartitionsOperator = defineOperator<RangePartitionsParams>({
   kind: "rangePartitions",
   label: "PartitionPruningRDD",
   shape: "alias",
+  facts: { ...REGROUPING_FACTS, partitionsFrom: "mixed" },
   // The parent's bounds are sampled when it is prepared.
   countsAtRunTime: true,
   partitions(node) {

@@ -1,3 +1,4 @@
+import { SUBSET_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -9,6 +10,7 @@ const filterOperator = defineOperator<FilterParams>({
   kind: "filter",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: SUBSET_FACTS,
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

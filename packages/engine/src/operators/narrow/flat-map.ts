@@ -1,3 +1,4 @@
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -9,6 +10,7 @@ const flatMapOperator = defineOperator<FlatMapParams>({
   kind: "flatMap",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...ROW_FACTS, yields: "sharedObjects" },
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

@@ -1,8 +1,6 @@
+import { SUBSET_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-
-/** The operators that call the user's asynchronous functions each time that they are evaluated. */
-export const ASYNC_KINDS: ReadonlySet<string> = new Set(["mapAsync", "mapPartitionsAsync"]);
 
 export const KEPT_CALLS_KIND = "keptCalls";
 
@@ -10,6 +8,7 @@ const keptCallsOperator = defineOperator<object>({
   kind: KEPT_CALLS_KIND,
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...SUBSET_FACTS, reads: "serializes" },
   lower: (_, row) => row,
 });
 

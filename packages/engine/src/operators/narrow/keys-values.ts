@@ -1,4 +1,5 @@
 import { tuple } from "../../compiler/ir/expression.js";
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -6,6 +7,7 @@ const keysOperator = defineOperator<object>({
   kind: "keys",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...ROW_FACTS, rowsFrom: "inputKeys" },
   lower: (ir, row) => ir.unpair(row)[0],
 });
 
@@ -13,6 +15,7 @@ const valuesOperator = defineOperator<object>({
   kind: "values",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...ROW_FACTS, rowsFrom: "inputValues" },
   lower: (ir, row) => ir.unpair(row)[1],
 });
 
@@ -24,6 +27,7 @@ const keyByOperator = defineOperator<KeyByParams>({
   kind: "keyBy",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...ROW_FACTS, rowsFrom: "inputAsValues" },
   bindings: ({ f }) => [f],
   lower(ir, input) {
     const row = ir.materialize(input);

@@ -1,4 +1,5 @@
 import type { PartitionOperator } from "../../compiler/operator.js";
+import { repartitionAdvice, SUBSET_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import { coalesce } from "./coalesce.js";
@@ -8,11 +9,18 @@ interface LimitParams {
   readonly n: number;
 }
 
+const LIMIT_FACTS = { ...SUBSET_FACTS, reads: "lazily", isSerial: true, morePartitions: adviseAfterLimit } as const;
+
+function adviseAfterLimit(count: number, site: string): string {
+  return `${site} leaves one partition, so after it, ${repartitionAdvice(count)}`;
+}
+
 /** It is asynchronous, because a synchronous operator would first gather all rows of an asynchronous input. */
 const limitOperator = defineOperator<LimitParams, PartitionOperator<LimitParams>>({
   kind: "limit",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: LIMIT_FACTS,
   async: true,
   bindings: ({ n }) => [n],
   codeParams: () => undefined,

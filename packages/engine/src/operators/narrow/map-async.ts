@@ -1,6 +1,7 @@
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import type { Expression } from "../../compiler/ir/expression.js";
 import type { EmitNext, PartitionOperator } from "../../compiler/operator.js";
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { CallKind, CallSettings } from "../../runtime/calls/caller.js";
@@ -26,6 +27,11 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
   kind: "mapAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: ({ params: { settings } }) => ({
+    ...ROW_FACTS,
+    yields: settings.kind === "flatMap" || settings.chunkSize !== undefined ? "sharedObjects" : "inputRows",
+    cost: "asyncCalls",
+  }),
   async: true,
   countsRows: true,
   bindings: ({ f, settings }) => [f, settings],

@@ -1,20 +1,13 @@
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import type { PartitionOperator } from "../../compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { sharedPartitions } from "./zip-partitions.js";
 
-/** What a library tells work stealing about its function. */
-export interface StealingHints {
-  /** It reads all input rows, and only serializes them. */
-  readonly serializesInput?: boolean | undefined;
-  /** The user has chosen the number of partitions, which then limits the concurrency of later functions. */
-  readonly hasChosenCount?: boolean | undefined;
-  /** The functions that it passes to `rowMapper`. */
-  readonly rowFunctions?: readonly unknown[] | undefined;
-}
-
-export interface MapBatchesParams extends StealingHints {
+export interface MapBatchesParams {
   readonly f: unknown;
+  /** The functions that `f` passes to `rowMapper`, which other slots may call. */
+  readonly rowFunctions?: readonly unknown[] | undefined;
   /** `f` receives the fields that later steps read, after the partition index. See `OperatorEmitter.iterateRecords`. */
   readonly prunesFields?: boolean | undefined;
 }
@@ -30,6 +23,7 @@ const COMMON = {
 export const mapBatchesOperator = defineOperator<MapBatchesParams, PartitionOperator<MapBatchesParams>>({
   ...COMMON,
   kind: "mapBatches",
+  facts: PARTITION_FUNCTION_FACTS,
   emit(e, next) {
     const runner = e.isAsync ? "t.batchFunctions.runBuffered" : "t.batchFunctions.runBatches";
     const args = argumentsCode(e);
@@ -41,6 +35,7 @@ export const mapBatchesOperator = defineOperator<MapBatchesParams, PartitionOper
 export const mapBatchesAsyncOperator = defineOperator<MapBatchesParams, PartitionOperator<MapBatchesParams>>({
   ...COMMON,
   kind: "mapBatchesAsync",
+  facts: { ...PARTITION_FUNCTION_FACTS, cost: "asyncBatches" },
   async: true,
   emit: (e, next) => e.iterate(`t.batchFunctions.runBatchesAsync(${argumentsCode(e)})`, next),
 });

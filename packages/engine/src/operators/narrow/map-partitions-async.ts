@@ -2,6 +2,7 @@ import type { AnyNode } from "acorn";
 import { parseFunctionSource } from "../../analysis/parse-function.js";
 import { childrenOf, isFunctionNode } from "../../analysis/syntax.js";
 import type { PartitionOperator } from "../../compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { AsyncPartitionOptions } from "../../runtime/partitions/async-partition.js";
@@ -17,6 +18,7 @@ const operator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "mapPartitionsAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: { ...PARTITION_FUNCTION_FACTS, cost: "asyncCalls" },
   async: true,
   bindings: ({ f, options }) => [f, options],
   emit: (e, next) => e.iterate(`t.rows.mapPartitionAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, t.io)`, next),

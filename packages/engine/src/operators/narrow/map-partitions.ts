@@ -1,3 +1,4 @@
+import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -9,6 +10,7 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -22,6 +24,7 @@ const mapPartitionsWithIndexOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitionsWithIndex",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -35,6 +38,7 @@ const glomOperator = defineOperator<object>({
   kind: "glom",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: ROW_FACTS,
   emit: (e, next) => next(e.assign(`[...${e.syncInput(0)}]`)),
 });
 
@@ -42,6 +46,7 @@ const onePerPartitionOperator = defineOperator<MapPartitionsParams>({
   kind: "onePerPartition",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);

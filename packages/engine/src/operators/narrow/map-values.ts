@@ -1,4 +1,5 @@
 import { tuple } from "../../compiler/ir/expression.js";
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -10,6 +11,7 @@ const mapValuesOperator = defineOperator<MapValuesParams>({
   kind: "mapValues",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: ROW_FACTS,
   bindings: ({ f }) => [f],
   lower(ir, row) {
     const [key, value] = ir.unpair(row);
@@ -21,6 +23,7 @@ const flatMapValuesOperator = defineOperator<MapValuesParams>({
   kind: "flatMapValues",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...ROW_FACTS, yields: "sharedObjects" },
   repeats: "key",
   bindings: ({ f }) => [f],
   lower(ir, row) {

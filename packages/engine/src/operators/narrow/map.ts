@@ -1,3 +1,4 @@
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -9,6 +10,7 @@ const mapOperator = defineOperator<MapParams>({
   kind: "map",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: ROW_FACTS,
   bindings: ({ f }) => [f],
   lower: (ir, row) => ir.call(0, [row]),
 });

@@ -1,3 +1,4 @@
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -5,6 +6,7 @@ const packVectorsOperator = defineOperator<object>({
   kind: "packVectors",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, yields: "newRows" },
   emit(e, next) {
     const packer = e.let("packer", "t.batches.vectorPacker()");
     const emitBlock = () => next(e.assign(`${packer}.take()`));

@@ -1,3 +1,4 @@
+import { PARTITION_FUNCTION_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -10,6 +11,7 @@ const pipeOperator = defineOperator<PipeParams>({
   kind: "pipe",
   label: "PipedRDD",
   shape: "partition",
+  facts: { ...PARTITION_FUNCTION_FACTS, cost: "program" },
   bindings: ({ command, env }) => [command, env],
   emit(e, next) {
     e.iterate(`t.files.pipe(${e.syncInput(0)}, ${e.binding(0)}, ${e.binding(1)})`, next);

@@ -4,6 +4,7 @@
  */
 
 import type { PartitionOperator } from "../../compiler/operator.js";
+import { SUBSET_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { assert } from "../../lib/assert.js";
 import { VolleyError } from "../../lib/errors.js";
@@ -29,6 +30,7 @@ const sampleByKeyExactOperator = defineOperator<SampleByKeyExactParams, Partitio
   kind: "sampleByKeyExact",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: SUBSET_FACTS,
   repeats: "row",
   countsInput: true,
   bindings: ({ seed }) => [seed],

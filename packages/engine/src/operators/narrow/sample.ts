@@ -1,3 +1,4 @@
+import { SUBSET_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -12,6 +13,7 @@ const sampleOperator = defineOperator<SampleParams>({
   kind: "sample",
   label: "PartitionwiseSampledRDD",
   shape: "row",
+  facts: SUBSET_FACTS,
   bindings: ({ seed, from, until }) => [seed, from, until],
   emit(e) {
     const random = e.let("random");
@@ -35,6 +37,7 @@ const poissonSampleOperator = defineOperator<PoissonParams>({
   kind: "poissonSample",
   label: "PartitionwiseSampledRDD",
   shape: "row",
+  facts: SUBSET_FACTS,
   repeats: "row",
   bindings: ({ seed, mean }) => [seed, mean],
   emit(e) {
@@ -62,6 +65,7 @@ const sampleByKeyOperator = defineOperator<SampleByKeyParams>({
   kind: "sampleByKey",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: SUBSET_FACTS,
   repeats: "row",
   bindings: ({ seed, fractions }) => [seed, fractions],
   emit(e) {

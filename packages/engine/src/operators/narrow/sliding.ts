@@ -1,3 +1,4 @@
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { CountedInput } from "../../runtime/partitions/counted-rows.js";
@@ -25,6 +26,7 @@ const slidingOperator = defineOperator<SlidingParams>({
   kind: "sliding",
   label: "SlidingRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, partitionsFrom: "mixed" },
   repeats: "row",
   countsInput: true,
   bindings: ({ size, step }) => [size, step],

@@ -1,3 +1,4 @@
+import { REGROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -5,6 +6,7 @@ const unionOperator = defineOperator<object>({
   kind: "union",
   label: "UnionRDD",
   shape: "alias",
+  facts: REGROUPING_FACTS,
   partitions: (node, metadata) => node.inputs.reduce((sum, parent) => sum + metadata.numPartitions(parent), 0),
 });
 
@@ -17,6 +19,7 @@ const partitionerAwareUnionOperator = defineOperator<object>({
   kind: "partitionerAwareUnion",
   label: "PartitionerAwareUnionRDD",
   shape: "partition",
+  facts: { ...REGROUPING_FACTS, partitionsFrom: "same" },
   inputs: (node, partition) => [node.inputs.map((_, input) => ({ input, partition }))],
   emit: (e, next) => e.scanInput(0, next),
 });

@@ -1,4 +1,5 @@
 import { tuple } from "../../compiler/ir/expression.js";
+import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { PlanMetadata } from "../../compiler/plan-metadata.js";
 import { VolleyError } from "../../lib/errors.js";
@@ -27,6 +28,7 @@ const zipPartitionsOperator = defineOperator<ZipPartitionsParams>({
   kind: "zipPartitions",
   label: labelOfZip,
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   bindings: ({ f }) => [f],
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
@@ -42,6 +44,7 @@ const zipOperator = defineOperator<object>({
   kind: "zip",
   label: labelOfZip,
   shape: "partition",
+  facts: ROW_FACTS,
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {

@@ -1,5 +1,6 @@
 import { tuple } from "../../compiler/ir/expression.js";
 import type { PartitionOperator } from "../../compiler/operator.js";
+import { ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { CountedInput } from "../../runtime/partitions/counted-rows.js";
@@ -10,6 +11,7 @@ const zipWithIndexOperator = defineOperator<object, PartitionOperator<object>>({
   kind: "zipWithIndex",
   label: "ZippedWithIndexRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, rowsFrom: "inputAsKeys" },
   countsInput: true,
   /** Counts every partition but the last to find each partition's starting index. */
   async prepare(node, tools): Promise<readonly [CountedInput, number[]]> {
@@ -34,6 +36,7 @@ const zipWithUniqueIdOperator = defineOperator<object>({
   kind: "zipWithUniqueId",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: { ...ROW_FACTS, rowsFrom: "inputAsKeys" },
   lateBindings: (node, metadata) => [metadata.numPartitions(node)],
   emit(e) {
     const at = e.let("at");

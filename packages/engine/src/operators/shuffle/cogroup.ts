@@ -7,6 +7,7 @@ import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { tuple, type Variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, PartitionOperator } from "../../compiler/operator.js";
+import { GROUPING_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import { HashPartitioner, type Partitioner } from "../../lineage/partitioner.js";
@@ -46,6 +47,7 @@ const cogroupOperator = defineOperator<CogroupParams>({
   kind: "cogroup",
   label: "CoGroupedRDD",
   shape: "partition",
+  facts: GROUPING_FACTS,
   partitions,
   inputs,
   emit: (e, next) =>
@@ -64,6 +66,7 @@ const joinOperator = defineOperator<JoinParams>({
   kind: "join",
   label: "CoGroupedRDD",
   shape: "partition",
+  facts: ROW_FACTS,
   repeats: "row",
   partitions,
   inputs,
@@ -75,6 +78,7 @@ const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, partitionCount: "ofFirstInput", partitionsFrom: "mixed" },
   repeats: "row",
   inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
   emit: emitHashJoin,
@@ -137,6 +141,7 @@ const subtractByKeyOperator = defineOperator<CogroupParams>({
   kind: "subtractByKey",
   label: "SubtractedRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, rowsFrom: "firstInput" },
   partitions,
   inputs,
   emit: (e, next) =>
@@ -149,6 +154,7 @@ const commonKeysOperator = defineOperator<CogroupParams>({
   kind: "commonKeys",
   label: "CoGroupedRDD",
   shape: "partition",
+  facts: { ...ROW_FACTS, rowsFrom: "inputKeys" },
   partitions,
   inputs,
   emit: (e, next) =>

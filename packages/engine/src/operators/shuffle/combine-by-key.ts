@@ -9,6 +9,7 @@ import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { type Expression, tuple, type Variable } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
+import { GROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { Partitioner } from "../../lineage/partitioner.js";
@@ -21,6 +22,7 @@ import {
   PARTITIONING_BINDINGS,
   partitioningBindings,
   partitioningCount,
+  partitioningFacts,
   partitioningLateBindings,
   preparePartitioning,
 } from "./partitioning.js";
@@ -92,6 +94,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   kind: "combineByKey",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: partitioningFacts,
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), ...aggregatorBindings(params)],
   codeParams,
@@ -141,6 +144,7 @@ const combineLocallyOperator = defineOperator<CombineParams>({
   kind: "combineLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: GROUPING_FACTS,
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
   codeParams,
   emit(e, next) {

@@ -3,6 +3,7 @@ import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { constant, type Expression } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
+import { GROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { Partitioner } from "../../lineage/partitioner.js";
@@ -13,6 +14,7 @@ import {
   type KeyedParams,
   partitioningBindings,
   partitioningCount,
+  partitioningFacts,
   partitioningLateBindings,
   preparePartitioning,
 } from "./partitioning.js";
@@ -28,6 +30,7 @@ const distinctOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedParam
   kind: "distinct",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: (node) => ({ ...partitioningFacts(node), rowsFrom: "inputs" }),
   mayRunAhead: true,
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
@@ -67,6 +70,7 @@ const distinctLocallyOperator = defineOperator<object>({
   kind: "distinctLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: { ...GROUPING_FACTS, rowsFrom: "inputs" },
   emit(e, next) {
     const set = emitKeySet(e);
     e.iterate(e.input(0), (row) => set.add(row, NO_VALUE, row));

@@ -7,6 +7,7 @@
 import { emitFold } from "../../compiler/emit/fold.js";
 import { variable } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
+import { SHUFFLE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -35,6 +36,7 @@ const foldByPartitionOperator = defineOperator<FoldByPartitionParams, ExchangeOp
   kind: "foldByPartition",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: SHUFFLE_FACTS,
   bindings: ({ numPartitions, merge, rows }) => [numPartitions, merge.f, merge.zero?.value, rows?.f, rows?.zero?.value],
   partitions: (node) => node.params.numPartitions,
   emitWrite(e) {

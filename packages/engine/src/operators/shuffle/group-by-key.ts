@@ -2,6 +2,7 @@ import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { tuple } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
+import { GROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { Partitioner } from "../../lineage/partitioner.js";
@@ -10,6 +11,7 @@ import {
   type KeyedParams,
   partitioningBindings,
   partitioningCount,
+  partitioningFacts,
   partitioningLateBindings,
   preparePartitioning,
 } from "./partitioning.js";
@@ -27,6 +29,7 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
   kind: "groupByKey",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: partitioningFacts,
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,
@@ -50,6 +53,7 @@ const groupLocallyOperator = defineOperator<KeyedParams>({
   kind: "groupLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: GROUPING_FACTS,
   emit(e, next) {
     const groups = emitGroups(e);
     e.iterate(e.input(0), (row) => groups.add(...e.pair(row)));

@@ -3,8 +3,10 @@
  * calls, and a second shuffle returns the results to the positions of their rows.
  */
 
+import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
 import { tuple } from "../../compiler/ir/expression.js";
 import type { CustomRowOperator, PartitionOperator } from "../../compiler/operator.js";
+import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { markDefaultCount } from "../../lineage/default-count.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
@@ -36,12 +38,16 @@ interface MemoizedParams extends CallParams {
   readonly open: () => Promise<Memo>;
 }
 
-type RestoreParams = Omit<KeyParams, "key">;
+interface RestoreParams extends Omit<KeyParams, "key"> {
+  /** Whether the input was sorted. The shuffles sort only to restore its order. */
+  readonly wasSorted: boolean;
+}
 
 const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
   kind: "memoize.key",
   label: "MapPartitionsRDD",
   shape: "row",
+  facts: ROW_FACTS,
   bindings: ({ key }) => (key === undefined ? [] : [key]),
   codeParams: ({ kind, key }) => (key === undefined ? `${kind} by row` : kind),
   async prepare({ inputs, params: { layout } }, tools) {
@@ -71,6 +77,7 @@ const callOperator = defineOperator<MemoizedParams, PartitionOperator<MemoizedPa
   kind: "memoize.call",
   label: "MemoizedRDD",
   shape: "partition",
+  facts: PARTITION_FUNCTION_FACTS,
   async: true,
   countsRows: true,
   bindings: ({ f, settings }) => [f, settings],
@@ -86,6 +93,12 @@ const restoreOperator = defineOperator<RestoreParams, PartitionOperator<RestoreP
   kind: "memoize.restore",
   label: "MapPartitionsRDD",
   shape: "partition",
+  facts: ({ params }) => ({
+    ...ROW_FACTS,
+    yields: params.kind === "flatMap" ? "sharedObjects" : "inputRows",
+    order: params.wasSorted ? "sorts" : "loses",
+    partitionsFrom: "mixed",
+  }),
   codeParams: ({ kind }) => kind,
   // A range partitioner has one partition even if the input has none.
   partitions: (node) => node.params.layout.numPartitions,
@@ -105,7 +118,7 @@ export function memoized(make: NodeFactory, parent: RddNode, key: KeyParams["key
   return make(
     restoreOperator.kind,
     [restored],
-    { kind, layout },
+    { kind, layout, wasSorted: inheritedFactsOf(parent).isSorted },
     kind === "filter" ? { partitioner: parent.partitioner } : {},
   );
 }

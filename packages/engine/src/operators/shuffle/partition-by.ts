@@ -8,6 +8,7 @@ import {
   PARTITIONING_BINDINGS,
   partitioningBindings,
   partitioningCount,
+  partitioningFacts,
   partitioningLateBindings,
   preparePartitioning,
 } from "./partitioning.js";
@@ -26,6 +27,12 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   kind: "partitionBy",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: (node) => ({
+    ...partitioningFacts(node),
+    reads: "serializes",
+    order: node.params.order === undefined ? "loses" : "sorts",
+    rowsFrom: "inputs",
+  }),
   mayRunAhead: true,
   bindings: (params) => [...partitioningBindings(params), params.order?.compare],
   lateBindings: partitioningLateBindings,

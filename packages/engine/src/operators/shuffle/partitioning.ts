@@ -2,8 +2,11 @@
 
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { isExchange } from "../../compiler/lineage-traversal.js";
+import type { OperatorFacts } from "../../compiler/operator-facts.js";
+import { SHUFFLE_FACTS, withChosenCount } from "../../compiler/operator-facts.js";
 import type { PlanMetadata } from "../../compiler/plan-metadata.js";
 import type { PrepareTools } from "../../compiler/prepare-tools.js";
+import { hasDefaultCount } from "../../lineage/default-count.js";
 import { LateHashPartitioner } from "../../lineage/late-hash-partitioner.js";
 import type { RddNode } from "../../lineage/node.js";
 import { type Partitioner, partitionsByHash, RangePartitioner } from "../../lineage/partitioner.js";
@@ -80,4 +83,9 @@ export function emitNumPartitions<P extends KeyedParams>(e: OperatorEmitter<P>):
   const { partitioner } = e.params;
   if (partitioner instanceof LateHashPartitioner) return e.late(0);
   return partitioner instanceof RangePartitioner ? `${e.late(0)}.length + 1` : e.binding(0);
+}
+
+/** The facts of a shuffle by key. */
+export function partitioningFacts({ params }: RddNode<KeyedParams>): OperatorFacts {
+  return withChosenCount(SHUFFLE_FACTS, !hasDefaultCount(params.partitioner));
 }

@@ -1,5 +1,6 @@
 import { UNUSED } from "../../analysis/uses.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
+import { SHUFFLE_FACTS, withChosenCount } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -11,6 +12,7 @@ const repartitionOperator = defineOperator<RepartitionParams, ExchangeOperator<R
   kind: "repartition",
   label: "ShuffledRDD",
   shape: "exchange",
+  facts: withChosenCount({ ...SHUFFLE_FACTS, reads: "serializes", rowsFrom: "inputs" }, true),
   mayRunAhead: true,
   bindings: ({ numPartitions }) => [numPartitions],
   partitions: (node) => node.params.numPartitions,

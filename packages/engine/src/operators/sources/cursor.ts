@@ -1,4 +1,5 @@
 import type { SourceOperator } from "../../compiler/operator.js";
+import { SOURCE_FACTS, withChosenCount } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -13,6 +14,7 @@ const cursorOperator = defineOperator<CursorParams, SourceOperator<CursorParams>
   kind: "cursor",
   label: "ParallelCollectionRDD",
   shape: "source",
+  facts: ({ params }) => withChosenCount(SOURCE_FACTS, params.numSlices !== undefined),
   mayRunAhead: true,
   codeParams: () => undefined,
   prepare: (node, tools) => node.params.read(node.id, tools.signal),

@@ -1,8 +1,10 @@
 /** File sources other than UTF-8 lines. They only describe what to read; the host opens the files. */
 
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
+import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
 import { variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, SourceOperator } from "../../compiler/operator.js";
+import { FILE_SOURCE_FACTS, SOURCE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { type ListOptions, type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
@@ -24,6 +26,7 @@ function filesSource<P extends FilesParams>(
 ): Omit<SourceOperator<P>, "kind" | "label" | "emit"> {
   return {
     shape: "source",
+    facts: FILE_SOURCE_FACTS,
     countsAtRunTime: true,
     withParallelism: withSlots,
     prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
@@ -84,6 +87,7 @@ function objectFileOperator(kind: string, label: string, keepsClasses: boolean) 
     ...filesSource<FilesParams>({ raw: true, minPartitions: 0 }),
     kind,
     label,
+    facts: SOURCE_FACTS,
     codeParams: () => undefined,
     // Each application has its own checkpoints.
     withParallelism: (params) => (keepsClasses ? undefined : params),
@@ -96,12 +100,17 @@ const savedObjects = objectFileOperator("objectFile", "MapPartitionsRDD", false)
 /** A checkpoint is read by the application that wrote it, so the classes of its rows are known. */
 const checkpointed = objectFileOperator("checkpointFile", "ReliableCheckpointRDD", true);
 
-type DurableParams = FilesParams & { readonly label: string };
+type DurableParams = FilesParams & { readonly label: string; readonly origin: RddNode };
 
 const durable = defineOperator<DurableParams>({
   ...filesSource<DurableParams>({ raw: true, minPartitions: 0 }),
   kind: "durableFile",
   label: "DurableRDD",
+  facts: ({ params: { origin } }) => ({
+    ...SOURCE_FACTS,
+    order: inheritedFactsOf(origin).isSorted ? "sorts" : "loses",
+    rowsFrom: origin,
+  }),
   bindings: ({ label }) => [label],
   codeParams: () => undefined,
   withParallelism: (params) => params,

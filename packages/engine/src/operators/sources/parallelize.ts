@@ -1,3 +1,4 @@
+import { SOURCE_FACTS, withChosenCount } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -12,6 +13,7 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   kind: "parallelize",
   label: ({ params }) => (params.numSlices === 0 ? "EmptyRDD" : "ParallelCollectionRDD"),
   shape: "source",
+  facts: ({ params }) => withChosenCount(SOURCE_FACTS, !params.hasDefaultSlices),
   mayRunAhead: true,
   codeParams: () => undefined,
   withParallelism: (params, numSlices) => (params.hasDefaultSlices ? { ...params, numSlices } : params),

@@ -1,3 +1,4 @@
+import { SOURCE_FACTS, withChosenCount } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -18,6 +19,7 @@ const rangeOperator = defineOperator<RangeParams>({
   kind: "range",
   label: "RangeRDD",
   shape: "source",
+  facts: ({ params }) => withChosenCount(SOURCE_FACTS, params.hasDefaultSlices !== true),
   mayRunAhead: true,
   bindings: ({ start, step, count, numSlices }) => [start, step, count, numSlices],
   codeParams: isCount,

@@ -1,4 +1,5 @@
 import type { SourceOperator } from "../../compiler/operator.js";
+import { FILE_SOURCE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
@@ -13,6 +14,7 @@ export interface TextFileParams {
 const COMMON = {
   label: "HadoopRDD",
   shape: "source",
+  facts: FILE_SOURCE_FACTS,
   mayRunAhead: true,
   countsAtRunTime: true,
   withParallelism: withSlots,

@@ -115,7 +115,7 @@ export class RunningChunk {
   sinkMs = 0;
   decodeMs = 0;
   readonly #worker: ChunkWorker;
-  readonly #start: { readonly ms: number; readonly idleMs: number; readonly inputFile: string | undefined };
+  readonly #start: { readonly ms: number; readonly idleMs: number; readonly runQueueMs: number; readonly inputFile: string | undefined };
   #rows = 0;
 
   constructor(worker: ChunkWorker, chunk: Chunk, failures: CallFailures | undefined) {
@@ -126,7 +126,7 @@ export class RunningChunk {
     run.calls = { failures, concurrency: chunk.concurrency, scan: new TaskProgress().startScan() };
     this.outputs = task.compute(work, this.#decode(chunk), run);
     this.#worker = worker;
-    this.#start = { ms: io.now(), idleMs: host.idleMs(), inputFile: io.inputFile };
+    this.#start = { ms: io.now(), idleMs: host.idleMs(), runQueueMs: host.runQueueMs(), inputFile: io.inputFile };
     io.inputFile = chunk.inputFile;
   }
 
@@ -164,7 +164,8 @@ export class RunningChunk {
   #times(): { busyMs: number; targetMs: number } {
     const { task, host } = this.#worker;
     const idleMs = host.idleMs() - this.#start.idleMs;
-    return { busyMs: task.io.now() - this.#start.ms - idleMs, targetMs: Math.max(CHUNK_MS, BUSY_PER_IDLE * idleMs) };
+    const queuedMs = host.runQueueMs() - this.#start.runQueueMs;
+    return { busyMs: task.io.now() - this.#start.ms - idleMs - queuedMs, targetMs: Math.max(CHUNK_MS, BUSY_PER_IDLE * idleMs) };
   }
 }
 

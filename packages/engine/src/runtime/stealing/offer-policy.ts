@@ -4,6 +4,9 @@
 const WINDOW_MS = 40;
 /** Quicker rows cost more to hand over than they gain. */
 const ROW_MS_MIN = 0.02;
+/** A thread that waits for a core for a larger share of its own time would only compete with its thieves, so the limit rises. */
+const QUEUED_SHARE_MAX = 0.5;
+const CONTENDED_ROW_MS_MIN = 0.2;
 /** Slower rows are offered even while no slot is free, because one may become free while the owner is inside a row. */
 const SLOW_ROW_MS = 1;
 /** An asynchronous operator whose thread waits for more of its time needs more calls, and not more threads. */
@@ -19,6 +22,7 @@ const PAUSE_MS = 500;
 export interface Moment {
   readonly ms: number;
   readonly idleMs: number;
+  readonly runQueueMs: number;
   /** The rows before this moment. */
   readonly rows: number;
 }
@@ -35,14 +39,17 @@ export class OfferPolicy {
   /** Call it before the first row, and then now and again while the task computes its rows itself. */
   shouldOffer(now: Moment, hasFreeSlot: boolean): boolean {
     this.#start ??= now;
-    const ms = now.ms - this.#start.ms;
+    const queuedMs = now.runQueueMs - this.#start.runQueueMs;
+    // Waiting for a core says nothing about the rows.
+    const ms = now.ms - this.#start.ms - queuedMs;
     const rows = now.rows - this.#start.rows;
     if (ms < WINDOW_MS) return false;
     const isBusy = now.idleMs - this.#start.idleMs <= IDLE_SHARE_MAX * ms;
     this.#start = now;
     this.warmUp ??= { ms, rows };
     this.rowMs = ms / rows;
-    return isBusy && now.ms >= this.#pausedUntilMs && this.rowMs >= (hasFreeSlot ? ROW_MS_MIN : SLOW_ROW_MS);
+    const rowMsMin = queuedMs > QUEUED_SHARE_MAX * ms ? CONTENDED_ROW_MS_MIN : ROW_MS_MIN;
+    return isBusy && now.ms >= this.#pausedUntilMs && this.rowMs >= (hasFreeSlot ? rowMsMin : SLOW_ROW_MS);
   }
 
   /** Returns whether offering still pays after this chunk. It does not if a slow source or sink has made the rows look slow. */

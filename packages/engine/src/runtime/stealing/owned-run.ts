@@ -186,7 +186,7 @@ export class OwnedRun extends RowRun {
     const { concurrency, failures } = this.calls;
     if (host === undefined || concurrency === 1) return false;
     const policy = this.#policy;
-    const moment = { ms: now(), idleMs: host.idleMs(), rows: position };
+    const moment = { ms: now(), idleMs: host.idleMs(), runQueueMs: host.runQueueMs(), rows: position };
     if (!policy.shouldOffer(moment, this.#cells[PROGRESS.freeSlots] !== 0)) return false;
     if (this.#task.hasModifiedState() || this.#task.mayKeepFirstRow()) {
       policy.giveUp();

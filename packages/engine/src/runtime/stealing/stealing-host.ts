@@ -84,6 +84,8 @@ export interface ThiefReport {
 export interface StealingHost {
   /** Returns the time for which this thread's event loop has had nothing to do. */
   idleMs(): number;
+  /** Returns the time for which this thread has waited for a core, or 0 if that is not known. */
+  runQueueMs(): number;
   /** Returns the id of the offer. */
   open(offer: Offer): number;
   add(offerId: number, rows: readonly EncodedRows[]): void;

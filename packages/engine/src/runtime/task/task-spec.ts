@@ -96,6 +96,8 @@ export interface StageSpec {
   readonly bindings: readonly (readonly [number, number])[];
   /** Whether other slots may call the `rowFunctions` of a library. */
   readonly sharesRowFunctions?: boolean | undefined;
+  /** Set if tasks must draw the random numbers of an extra job, instead of their own. See `KeptRows`. */
+  readonly randomStream?: number | undefined;
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
   readonly environment?: StageEnvironment | undefined;

@@ -1,0 +1,124 @@
+/**
+ * What an operator declares about itself. Work stealing, kept rows, the order of `foreach`, column types, small saves and
+ * `durable` read only these facts, and never an operator's name.
+ */
+
+import type { RddNode } from "../lineage/node.js";
+
+/** The facts of one step of a lineage. See docs/internals/stage-compiler.md. */
+export interface OperatorFacts {
+  /**
+   * How it reads its input. Idle slots compute rows ahead of time only for a step that reads all of them.
+   * - `serializes`: it reads all rows, and only encodes them.
+   * - `observes`: it reads all rows, and a function may receive them.
+   * - `forwards`: it passes on the rows that its own consumer asks for.
+   * - `lazily`: it may stop at any row, or may depend on when each row is computed.
+   */
+  readonly reads: "serializes" | "observes" | "forwards" | "lazily";
+  /**
+   * Whether its rows may be read ahead and copied to another slot.
+   * - `newRows`: they may, whatever its input is.
+   * - `inputRows`: they may if the rows of its input may.
+   * - `sharedObjects`: two rows may have an object in common, which a copy would separate.
+   * - `borrowedRows`: a row may be valid only until the next is asked for, as with a generator that holds a resource.
+   */
+  readonly yields: "newRows" | "inputRows" | "sharedObjects" | "borrowedRows";
+  /** Whether its partitions are sorted, in which case `foreach` gets their rows in order. */
+  readonly order: "sorts" | "keeps" | "loses";
+  /** Where its number of partitions comes from. One that the user has `chosen` limits the concurrency of later functions. */
+  readonly partitionCount: "chosen" | "default" | "inherited" | "ofFirstInput";
+  /** Returns the sentence that tells the user how to get `count` partitions here. By default, its input is asked. */
+  readonly morePartitions?: ((count: number, site: string) => string) | undefined;
+  /** @internal Whether its stage must run no more functions at a time than it has tasks. */
+  readonly isSerial: boolean;
+  /**
+   * @internal Which partitions of its parents a partition is computed from.
+   * - `same`: those with the same index.
+   * - `regrouped`: others, but each of them goes into exactly one.
+   * - `mixed`: any.
+   */
+  readonly partitionsFrom: "same" | "regrouped" | "mixed";
+  /**
+   * @internal What evaluating it again costs.
+   * - `functions`: the time of the functions that it binds.
+   * - `program`: the time of another program.
+   * - `asyncCalls`: calls that may cost money, whose results are therefore always kept.
+   * - `asyncBatches`: reading a library's input, which the inference of columns repeats rather than keeps.
+   */
+  readonly cost: "functions" | "program" | "asyncCalls" | "asyncBatches";
+  /** @internal Where its rows have been unchanged before, and so have their column types from. */
+  readonly rowsFrom: RowOrigin;
+}
+
+/**
+ * - `nowhere`: it makes them.
+ * - `inputs`, `firstInput` or a node: they are rows of those.
+ * - `inputKeys`, `inputValues`: they are that part of its first input's pairs.
+ * - `inputAsKeys`, `inputAsValues`: they are pairs, and that part of them is a row of its input.
+ */
+export type RowOrigin =
+  | "nowhere"
+  | "inputs"
+  | "firstInput"
+  | "inputKeys"
+  | "inputValues"
+  | "inputAsKeys"
+  | "inputAsValues"
+  | RddNode;
+
+/** The facts of a function that gets a partition as an iterator. They are safe for any operator that keeps its partitions. */
+export const PARTITION_FUNCTION_FACTS: OperatorFacts = {
+  reads: "lazily",
+  yields: "borrowedRows",
+  order: "keeps",
+  partitionCount: "inherited",
+  isSerial: false,
+  partitionsFrom: "same",
+  cost: "functions",
+  rowsFrom: "nowhere",
+};
+
+/** The facts of an operator that turns each row into at most one row, such as `map`. */
+export const ROW_FACTS: OperatorFacts = { ...PARTITION_FUNCTION_FACTS, reads: "observes", yields: "inputRows" };
+
+/** The facts of an operator that passes on some or all of its input's rows, such as `filter`. */
+export const SUBSET_FACTS: OperatorFacts = { ...ROW_FACTS, rowsFrom: "inputs" };
+
+/** The facts of an operator that groups the rows of a partition by key, in a hash table. */
+export const GROUPING_FACTS: OperatorFacts = { ...ROW_FACTS, order: "loses" };
+
+/** The facts of an operator that puts whole partitions of its parents together, such as `union`. */
+export const REGROUPING_FACTS: OperatorFacts = { ...SUBSET_FACTS, reads: "forwards", partitionsFrom: "regrouped" };
+
+export const SOURCE_FACTS: OperatorFacts = {
+  ...PARTITION_FUNCTION_FACTS,
+  yields: "newRows",
+  order: "loses",
+  partitionCount: "default",
+};
+
+export const FILE_SOURCE_FACTS: OperatorFacts = { ...SOURCE_FACTS, morePartitions: adviseMinPartitions };
+
+export const SHUFFLE_FACTS: OperatorFacts = {
+  ...GROUPING_FACTS,
+  yields: "newRows",
+  partitionsFrom: "mixed",
+};
+
+/** Returns the facts of a source or a shuffle whose number of partitions the user may have given. */
+export function withChosenCount(facts: OperatorFacts, isChosen: boolean): OperatorFacts {
+  return isChosen ? { ...facts, partitionCount: "chosen", morePartitions: adviseHigherCount } : facts;
+}
+
+function adviseHigherCount(count: number, site: string): string {
+  return `Ask ${site} for ${count} partitions, unless its functions must not run at the same time.`;
+}
+
+export function adviseMinPartitions(count: number, site: string): string {
+  return `Pass minPartitions: ${count} to ${site}. If its files cannot be split, as with gzip, ${repartitionAdvice(count)}`;
+}
+
+/** Returns the end of a sentence. It is the remedy that works for any RDD. */
+export function repartitionAdvice(count: number): string {
+  return `add .repartition(${count}) before the slow functions, while the rows are plain data. That loses the order of the rows.`;
+}
