@@ -1,6 +1,9 @@
 import type { Workload } from "../kit/workload.ts";
 import { rounded, sized } from "../kit/workload.ts";
 
+/** A helper, as programs have them. It must cost no more than its inlined code. */
+const scramble = (i: number) => (i * 7919) % 2_000_003;
+
 /** W6a: sorts doubles. */
 export const sortBy: Workload = {
   id: "w6a",
@@ -11,7 +14,7 @@ export const sortBy: Workload = {
     const size = sized(2_000_000, scale);
     const ends = await vc
       .range(0, size, 1, partitions)
-      .map((i) => ((i * 7919) % 2_000_003) / 7)
+      .map((i) => scramble(i) / 7)
       .sortBy((x) => x)
       .mapPartitions((rows) => {
         let [count, last, falls, first] = [0, -1, 0, -1];

@@ -1,6 +1,7 @@
 /** Runs one program on the oracle and on Volley, and finds the first difference. */
 
 import type { Engine, EngineOutcome } from "./engines.ts";
+import { SORTED_TAG } from "./generator/actions.ts";
 import { PlainRun, type Segment } from "./oracle/plain-run.ts";
 import { compile, type Outcome } from "./program.ts";
 
@@ -103,9 +104,12 @@ export function compareLists(
 
 /** Every effect must happen as often as in the oracle and, within one segment and task, in the same order. */
 function compareTraces({ traces, stealing }: EngineOutcome, { tasks, tagToSegment }: PlainRun): Difference | undefined {
-  const all = tasks.flatMap((task) => [...task.traces.values()].flat());
-  const found = compareLists("wrong side effects", traces.flat().sort(), all.sort());
-  // Slots compute their rows in any order, and warn if they have computed some twice.
+  const inOrder = tasks.flatMap((task) => [...task.traces.values()].flat());
+  const found = compareLists("wrong side effects", traces.flat().sort(), inOrder.toSorted());
+  const afterSort = (events: readonly string[]) => events.filter((event) => event.startsWith(`${SORTED_TAG} `));
+  const unsorted = compareLists("foreach out of order after a sort", afterSort(traces.flat()), afterSort(inOrder));
+  if (unsorted !== undefined) return unsorted;
+  // Slots compute any other rows in any order, and warn if they have computed some twice.
   if (stealing !== undefined) return stealing.hasRepeatedRows ? undefined : found;
   if (found !== undefined) return found;
   for (const segment of new Set<Segment>(tagToSegment.values())) {

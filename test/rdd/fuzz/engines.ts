@@ -22,6 +22,8 @@ export interface EngineOutcome extends Outcome {
   /** The optimizations that were applied, if the engine can tell. */
   readonly applied?: readonly string[];
   readonly stealing?: RandomThieves | undefined;
+  /** The partitions that extra jobs have kept. */
+  readonly keptBlocks?: number;
 }
 
 export interface Engine {
@@ -80,6 +82,7 @@ export function inProcess(optimize: OptimizeOption, newThieves?: () => RandomThi
     });
     const thieves = newThieves?.();
     vc.runWithThieves = thieves?.run;
+    vc.losesKeptRows = thieves?.losesKeptRows;
     const { store } = vc;
     store.chunkBytes = 1000;
     store.list = (paths, { minPartitions }) =>
@@ -93,9 +96,9 @@ export function inProcess(optimize: OptimizeOption, newThieves?: () => RandomThi
     };
     events = [];
     const outcome = await outcomeOf(program, { vc, generate, file, trace: traceInMemory });
-    return { ...outcome, traces: [events], applied: [...vc.applied], stealing: thieves };
+    return { ...outcome, traces: [events], applied: [...vc.applied], stealing: thieves, keptBlocks: vc.keptBlocks };
   };
-  return { name: `${modeName(optimize)} in process${newThieves ? " with stealing" : ""}`, run };
+  return { name: `${modeName(optimize)} in process${newThieves ? " with stealing and kept rows" : ""}`, run };
 }
 
 /** Appends each event to a file of the calling thread. */

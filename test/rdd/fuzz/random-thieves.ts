@@ -33,6 +33,9 @@ export class RandomThieves {
     this.#fault = fault;
   }
 
+  /** Like rows that prove cheap, a lost block makes the next job compute its partition again. */
+  readonly losesKeptRows = () => this.#random.nextInt(3) === 0;
+
   readonly run = async (runner: StageRunner, task: TaskSpec, newIo: () => TaskIo) => {
     const offers: { rows: RowOffer; held: Map<number, Chunk>; delayed: OwnerStep[] }[] = [];
     const ios: TaskIo[] = [];

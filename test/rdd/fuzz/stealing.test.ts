@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { chooseSeeds } from "../../kit/seeds.ts";
-import { inProcess } from "./engines.ts";
+import { type Engine, inProcess } from "./engines.ts";
 import { firstFailure } from "./fuzz.ts";
 import { smallProgram } from "./generator/program.ts";
 import { compile } from "./program.ts";
@@ -14,14 +14,25 @@ function stealing(fault?: Fault) {
     all.push(new RandomThieves(all.length + 1, fault));
     return all.at(-1)!;
   });
-  return { engine, runsWithTheft: () => all.filter(({ stolenRows }) => stolenRows > 0).length };
+  let runsWithKeptRows = 0;
+  const run: Engine["run"] = async (program) => {
+    const outcome = await engine.run(program);
+    if (outcome.keptBlocks !== 0) runsWithKeptRows++;
+    return outcome;
+  };
+  return {
+    engine: { ...engine, run },
+    runsWithKeptRows: () => runsWithKeptRows,
+    runsWithTheft: () => all.filter(({ stolenRows }) => stolenRows > 0).length,
+  };
 }
 
 it("random programs agree with plain arrays", { timeout: 1_800_000 }, async () => {
   const seeds = chooseSeeds("1-150");
-  const { engine, runsWithTheft } = stealing();
+  const { engine, runsWithTheft, runsWithKeptRows } = stealing();
   expect(await firstFailure(smallProgram, [engine], seeds[0], seeds.length)).toBeUndefined();
   expect(runsWithTheft()).toBeGreaterThanOrEqual(Math.floor(seeds.length / 5));
+  expect(runsWithKeptRows()).toBeGreaterThanOrEqual(Math.floor(seeds.length / 100));
 });
 
 it.each<Fault>(["lost", "doubled", "swapped"])("notices a chunk that is %s", async (fault) => {
@@ -45,4 +56,17 @@ it.each([
     expect([stolen.results, stolen.error?.message]).toEqual([results, error?.message]);
   }
   expect(runsWithTheft()).toBeGreaterThan(0);
+});
+
+it.each([
+  "map(() => Math.random()).sortBy((x) => x + Math.random()).glom().collect()",
+  "mapPartitions((rows) => [...rows].map(() => Math.random())).map((x) => [x, Math.random()]).sortByKey().collect()",
+  "mapAsync(async () => Math.random()).sortBy((x) => x).collect()",
+])("draws the same random numbers in %s, whether all, some or none of its rows are kept", async (steps) => {
+  const program = compile(`return [() => vc.range(0, 300, 1, 2).${steps}];`);
+  const { engine, runsWithKeptRows } = stealing();
+  const { results } = await engine.run(program);
+  expect(results).toHaveLength(1);
+  for (let run = 0; run < 30; run++) expect((await engine.run(program)).results).toEqual(results);
+  expect(runsWithKeptRows()).toBe(31);
 });

@@ -1,10 +1,15 @@
 /** Slow rows that no slot can steal cause a warning while their stage runs. */
 
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
 import { type RDD, VolleyContext } from "volley";
+import { mapReduce } from "volley/mapreduce";
+import { fileSource, memorySink, readStream } from "volley/streaming";
 import { warningsOf } from "../../kit/warnings.ts";
-import { block, upTo } from "./call-log.ts";
+import { block, newDirectory, upTo } from "./call-log.ts";
 
 const withMethods = (vc: VolleyContext) => vc.parallelize([150]).flatMap((rows) => upTo(rows).map((id) => () => id));
 
@@ -17,4 +22,56 @@ it.each<[string, (vc: VolleyContext) => RDD<unknown>, string[]]>([
   const warnings = warningsOf(vc);
   await rows(vc).count();
   expect(warnings).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+const slowLines = (vc: VolleyContext) => {
+  const path = join(newDirectory(), "lines.txt");
+  writeFileSync(path, "line\n".repeat(240));
+  return vc.textFile(path, 1);
+};
+function* eachSlowly<T>(rows: Iterable<T>): Generator<T> {
+  for (const row of rows) {
+    block(50);
+    yield row;
+  }
+}
+
+it.each<[string, (vc: VolleyContext) => Promise<unknown>, RegExp]>([
+  ["a file", (vc) => slowLines(vc).mapPartitions(eachSlowly).count(), /minPartitions: 12 to textFile.*loses the order/],
+  [
+    "coalesce(1)",
+    (vc) =>
+      slowLines(vc)
+        .map(() => block(50))
+        .coalesce(1)
+        .count(),
+    /singleFile.*toLocalIterator/,
+  ],
+  [
+    "a reducer",
+    (vc) => {
+      const job = mapReduce({
+        mapper: (key: number, value: number) => [[key, value]] as [number, number][],
+        reducer: (key: number) => [[key, Array.from(eachSlowly([1])).length]] as [number, number][],
+        numReduceTasks: 1,
+      });
+      return job.transform(vc.range(0, 240).map((n): [number, number] => [n, n])).count();
+    },
+    /numReduceTasks to 12/,
+  ],
+  [
+    "a stream",
+    async (vc) => {
+      const directory = newDirectory();
+      writeFileSync(join(directory, "1.gz"), gzipSync("line\n".repeat(240)));
+      const lengths = readStream(vc, fileSource(directory)).map(() => block(50) ?? 0);
+      await (await lengths.writeStream({ sink: memorySink(), trigger: { availableNow: true } })).awaitTermination();
+    },
+    /map at advice\S+:\d+\. Add \.transform\(/,
+  ],
+])("names the remedy of %s", async (_, run, expected) => {
+  await using vc = await VolleyContext.create({ master: "local[4]", logLevel: "silent" });
+  const warnings = warningsOf(vc);
+  await run(vc);
+  expect(warnings).toEqual([expect.stringMatching(expected)]);
 });

@@ -6,6 +6,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RDD, TaskContext, VolleyContext } from "volley";
+import { Graph } from "volley/graph";
+import { kMeans } from "volley/ml";
 import { rand, SqlSession, udf } from "volley/sql";
 import { warningsOf } from "../../kit/warnings.ts";
 import { block, callLog, newDirectory, upTo } from "./call-log.ts";
@@ -106,6 +108,20 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
       150,
     ],
     ["a function in SQL", query, IDS],
+    [
+      "the features of a model",
+      async (slow) => (await kMeans({ k: 1 }).fit(ids().map((id) => ({ features: [slow(id)] })))).clusterCenters.length,
+      1,
+    ],
+    [
+      "the edges of a graph",
+      (slow) =>
+        Graph.fromEdges(
+          ids().map((id) => ({ srcId: slow(id), dstId: 0, attr: 1 })),
+          0,
+        ).numEdges(),
+      150,
+    ],
   ])("shares the rows of %s, and computes each once", async (_, run, expected) => {
     const log = callLog();
     expect(await run(log.shared)).toEqual(expected);

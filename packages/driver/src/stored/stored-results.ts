@@ -8,13 +8,14 @@
  */
 
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";
-import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import { operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import { assert, unreachable } from "@volley/engine/lib/assert.js";
-import { consumerToKeptRows, type KeptRows, type RowKeeping } from "@volley/engine/lineage/kept-rows.js";
+import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
+import { keepInputOf } from "@volley/engine/plan/row-keeping.js";
 import type { Driver } from "../runtime/driver.js";
 import type { SourceStore } from "../sources/source-store.js";
 import type { GcScheduler } from "./gc-scheduler.js";
@@ -192,33 +193,17 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
   }
 
   keepInputOf(consumer: RddNode, { keepsAll = false } = {}): RowKeeping {
-    const kept: KeptRows = {
-      rddId: this.#keptIds++,
-      randomStream: operatorOf(consumer).countsInput === true ? undefined : consumer.id,
-      keepsAll,
-      isObserved: !keepsAll && factsOf(consumer).reads !== "serializes",
-      state: "released",
-      isEmpty: false,
-    };
-    return {
-      fill: async (run, sink) => {
-        kept.state = "filling";
-        consumerToKeptRows.set(consumer, kept).set(sink ?? consumer, kept);
-        this.#cachingRddIdToHandle.set(kept.rddId, undefined);
-        const result = await run();
-        kept.state = "filled";
-        kept.isEmpty = this.#parts.driver.cachedBlocks(kept.rddId).length === 0;
-        return result;
-      },
-      release: () => {
-        if (kept.state === "released") return;
-        kept.state = "released";
-        // A map stage that is planned again must draw the same random numbers.
-        if (!isExchange(consumer)) consumerToKeptRows.delete(consumer);
-        this.#cachingRddIdToHandle.delete(kept.rddId);
-        void this.#dropBlocks(kept.rddId);
+    const rddId = this.#keptIds++;
+    const blocks = {
+      rddId,
+      open: () => void this.#cachingRddIdToHandle.set(rddId, undefined),
+      isEmpty: () => this.#parts.driver.cachedBlocks(rddId).length === 0,
+      drop: () => {
+        this.#cachingRddIdToHandle.delete(rddId);
+        void this.#dropBlocks(rddId);
       },
     };
+    return keepInputOf(consumer, blocks, keepsAll);
   }
 
   /** A partition of any other RDD comes from a task that began before `unpersist`, and must be removed. */

@@ -30,6 +30,7 @@ import { explainJob } from "@volley/engine/plan/explain.js";
 import { knownPartitions } from "@volley/engine/plan/known-partitions.js";
 import { planJob } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
+import { keepInputOf } from "@volley/engine/plan/row-keeping.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import {
   defaultRddSettings,
@@ -72,6 +73,8 @@ const DIRECT: Transport = {
   },
 };
 
+const FIRST_KEPT_ID = 2 ** 30;
+
 interface PreparedNode {
   readonly numPartitions: number;
   readonly prepared: unknown;
@@ -93,6 +96,10 @@ export class LocalContext implements RddServices {
   runWithThieves:
     | ((runner: StageRunner, task: TaskSpec, newIo: () => TaskIo) => ReturnType<StageRunner["run"]>)
     | undefined;
+
+  /** If it is set, extra jobs keep their rows. It says of each block whether it is lost when its job ends. */
+  losesKeptRows: (() => boolean) | undefined;
+  keptBlocks = 0;
 
   /** Nothing is checkpointed here: files and cached blocks belong to executors. */
   onCheckpointRequested(): void {}
@@ -194,8 +201,17 @@ export class LocalContext implements RddServices {
 
   // --- methods that RDDs call -----------------------------------------------------------------------------------------------------
 
-  keepInputOf(): RowKeeping {
-    return { fill: (run) => run(), release() {} };
+  keepInputOf(consumer: RddNode): RowKeeping {
+    const { losesKeptRows } = this;
+    if (losesKeptRows === undefined) return { fill: (run) => run(), release() {} };
+    const rddId = FIRST_KEPT_ID + consumer.id;
+    const names = () => [...this.store.blocks.keys()].filter((name) => name.startsWith(`rdd_${rddId}_`));
+    const isEmpty = () => {
+      this.keptBlocks += names().length;
+      for (const name of names().filter(() => losesKeptRows())) this.store.blocks.delete(name);
+      return names().length === 0;
+    };
+    return keepInputOf(consumer, { rddId, open() {}, isEmpty, drop: () => this.store.removeRdd(rddId) });
   }
 
   nodeFactoryAt(site: CallSite): NodeFactory {
@@ -351,21 +367,27 @@ export class LocalContext implements RddServices {
     return Array.from({ length: await this.numPartitions(node) }, (_, index) => index);
   }
 
-  async #prepare(root: RddNode): Promise<void> {
-    const tools: PrepareTools = {
+  async #prepare(root: RddNode, keepings: RowKeeping[] = []): Promise<void> {
+    const toolsFor = (consumer: RddNode): PrepareTools => ({
       metadata: this.#metadata,
       prepared: (node) => this.numPartitions(node),
       listFiles: async (paths, options) => this.store.list(paths, options),
-      run: (node, sink, partitions) => this.runJob({ node, sink, partitions, site: new CallSite("prepare") }),
+      run: (node, sink, partitions) => {
+        const run = () => this.runJob({ node, sink, partitions, site: new CallSite("prepare") });
+        if (sink.keepsRows !== true || node !== consumer.inputs[0]) return run();
+        const keeping = this.keepInputOf(consumer);
+        keepings.push(keeping);
+        return keeping.fill(run, sink);
+      },
       putSource: (node, slices) =>
         slices.forEach(
           (rows, partition) => void this.store.putSource(node.id, partition, encodeRows(rows, this.#transport.classes)),
         ),
-    };
+    });
     for (const node of parentsFirst([root], (at) => (this.#preparedNodes.has(at) ? [] : at.inputs))) {
       if (this.#preparedNodes.has(node)) continue;
       const operator = operatorOf(node);
-      const prepared = await operator.prepare?.(node, tools);
+      const prepared = await operator.prepare?.(node, toolsFor(node));
       // `partitions` reads the prepared value, so it is stored first.
       this.#preparedNodes.set(node, { numPartitions: Number.NaN, prepared });
       const numPartitions =
@@ -376,7 +398,8 @@ export class LocalContext implements RddServices {
 
   async #run(request: JobRequest, onResult: (partition: number, block: Uint8Array) => void): Promise<void> {
     if (request.options?.signal?.aborted === true) throw new VolleyError("CANCELLED", "cancelled by its signal");
-    await this.#prepare(request.node);
+    const keepings: RowKeeping[] = [];
+    await this.#prepare(request.node, keepings);
     const all = await this.#all(request.node);
     const partitions =
       typeof request.partitions === "function" ? request.partitions(all.length) : (request.partitions ?? all);
@@ -388,6 +411,9 @@ export class LocalContext implements RddServices {
       if (stage.shuffleId !== undefined && this.#mapOutputs.has(stage.shuffleId)) continue;
       await this.#runStage(stage, stage.shuffleId === undefined ? partitions : stage.partitions, envelopes, onResult);
     }
+    // An extra job leaves the rows to the action that it prepares.
+    if (request.site.operator === "prepare") return;
+    for (const keeping of keepings) keeping.release();
   }
 
   #plan(request: JobRequest, partitions: readonly number[], envelopes: Map<number, Uint8Array>): PlannedJob {

@@ -1,10 +1,10 @@
 /** Generates the action that ends a chain of steps. */
 
-import { chain, computedOnce, type Dataset, prepared, pure } from "./dataset.ts";
+import { cache, chain, computedOnce, type Dataset, filter, map, mapTo, prepared, pure } from "./dataset.ts";
 import type { Functions } from "./functions.ts";
 import { mergeFunction, zeroOf } from "./merges.ts";
 import { aggregateShape, keyShape, NUMBER, type Shape, STRING, termsIn, tuple } from "./shapes.ts";
-import { aggregation, combine, distinct, group, maxBy } from "./shuffle-steps.ts";
+import { aggregation, combine, distinct, group, maxBy, sortIntoOne } from "./shuffle-steps.ts";
 
 /** Any function of two aggregates. It need not be associative, so it is only used on sequential rows. */
 function arbitraryMerge(f: Functions, shape: Shape): string {
@@ -53,8 +53,21 @@ function orderIndependent(f: Functions, rdd: Dataset): string {
   );
 }
 
+/** The tag of the calls that must keep their order, even if slots steal the rows. */
+export const SORTED_TAG = "sorted";
+
+function foreachAfterSort(f: Functions, rdd: Dataset): string {
+  let sorted = sortIntoOne(f, rdd);
+  f.boundary();
+  f.choices.list(f.choices.pick(0, 1, 2), () => {
+    sorted = f.choices.pick(map, filter, cache)(f, sorted);
+  });
+  return chain(mapTo(f, sorted, NUMBER).code, `foreach((row) => trace("${SORTED_TAG}", row))`);
+}
+
 export function action(f: Functions, rdd: Dataset): string {
   const { choices } = f;
+  if (!choices.has("irregularRows") && choices.oneIn(8)) return foreachAfterSort(f, rdd);
   if (choices.below(5) < 2) return chain(rdd.code, "collect()");
   if (choices.oneIn(5))
     return chain(rdd.code, choices.has("traces") && choices.oneIn(2) ? `foreach(${f.unary(rdd, NUMBER)})` : "count()");

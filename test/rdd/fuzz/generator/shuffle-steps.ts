@@ -85,7 +85,7 @@ const reorder: Step = (f, rdd) => {
 };
 
 /** Restores a specified order, so that stateful functions can follow a shuffle. */
-const sortIntoOne: Step = (f, input) => {
+export const sortIntoOne: Step = (f, input) => {
   const rdd = computedOnce(f, mapTo(f, input, f.choices.pick(NUMBER, STRING)));
   return { ...narrow(rdd, rdd.shape, "sortBy(same, { numPartitions: 1 })"), effects: "state", isSequential: true };
 };

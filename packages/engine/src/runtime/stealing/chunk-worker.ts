@@ -115,7 +115,12 @@ export class RunningChunk {
   sinkMs = 0;
   decodeMs = 0;
   readonly #worker: ChunkWorker;
-  readonly #start: { readonly ms: number; readonly idleMs: number; readonly runQueueMs: number; readonly inputFile: string | undefined };
+  readonly #start: {
+    readonly ms: number;
+    readonly idleMs: number;
+    readonly runQueueMs: number;
+    readonly inputFile: string | undefined;
+  };
   #rows = 0;
 
   constructor(worker: ChunkWorker, chunk: Chunk, failures: CallFailures | undefined) {
@@ -165,7 +170,10 @@ export class RunningChunk {
     const { task, host } = this.#worker;
     const idleMs = host.idleMs() - this.#start.idleMs;
     const queuedMs = host.runQueueMs() - this.#start.runQueueMs;
-    return { busyMs: task.io.now() - this.#start.ms - idleMs - queuedMs, targetMs: Math.max(CHUNK_MS, BUSY_PER_IDLE * idleMs) };
+    return {
+      busyMs: task.io.now() - this.#start.ms - idleMs - queuedMs,
+      targetMs: Math.max(CHUNK_MS, BUSY_PER_IDLE * idleMs),
+    };
   }
 }
 

@@ -4,9 +4,14 @@
 const WINDOW_MS = 40;
 /** Quicker rows cost more to hand over than they gain. */
 const ROW_MS_MIN = 0.02;
-/** A thread that waits for a core for a larger share of its own time would only compete with its thieves, so the limit rises. */
-const QUEUED_SHARE_MAX = 0.5;
+/**
+ * A thread that waits for a core for a larger share of its own time would compete with its thieves, and its code stays cold for
+ * longer. Its rows are judged by the quickest of several windows and by a higher limit, unless they are plainly slow.
+ */
+const QUEUED_SHARE_MAX = 0.25;
+const CONTENDED_WINDOWS = 3;
 const CONTENDED_ROW_MS_MIN = 0.2;
+const PLAINLY_SLOW_ROW_MS = 100;
 /** Slower rows are offered even while no slot is free, because one may become free while the owner is inside a row. */
 const SLOW_ROW_MS = 1;
 /** An asynchronous operator whose thread waits for more of its time needs more calls, and not more threads. */
@@ -32,6 +37,7 @@ export class OfferPolicy {
   warmUp: { readonly ms: number; readonly rows: number } | undefined;
   rowMs = 0;
   #start: Moment | undefined;
+  #recentRowMs = new Array<number>(CONTENDED_WINDOWS).fill(0);
   #creditMs = CREDIT_MS;
   #pauseMs = PAUSE_MS;
   #pausedUntilMs = 0;
@@ -48,8 +54,11 @@ export class OfferPolicy {
     this.#start = now;
     this.warmUp ??= { ms, rows };
     this.rowMs = ms / rows;
-    const rowMsMin = queuedMs > QUEUED_SHARE_MAX * ms ? CONTENDED_ROW_MS_MIN : ROW_MS_MIN;
-    return isBusy && now.ms >= this.#pausedUntilMs && this.rowMs >= (hasFreeSlot ? rowMsMin : SLOW_ROW_MS);
+    this.#recentRowMs = [...this.#recentRowMs.slice(1), this.rowMs];
+    if (!isBusy || now.ms < this.#pausedUntilMs) return false;
+    const rowMsMin = hasFreeSlot ? ROW_MS_MIN : SLOW_ROW_MS;
+    if (queuedMs <= QUEUED_SHARE_MAX * ms || this.rowMs >= PLAINLY_SLOW_ROW_MS) return this.rowMs >= rowMsMin;
+    return Math.min(...this.#recentRowMs) >= Math.max(rowMsMin, CONTENDED_ROW_MS_MIN);
   }
 
   /** Returns whether offering still pays after this chunk. It does not if a slow source or sink has made the rows look slow. */
