@@ -19,8 +19,6 @@ import { withoutExceptionPauses } from "./inspector/exception-pauses.js";
 import { implicitChanges, warnOfUnsentChanges } from "./warnings/builtin-changes.js";
 import { costWarnings } from "./warnings/capture-cost.js";
 import { type CaptureWarning, captureWarnings } from "./warnings/capture-warnings.js";
-import { comparedVariables, type Originals } from "./warnings/compared-results.js";
-import { repeatedSequences } from "./warnings/repeated-sequences.js";
 import { watchedVariables } from "./warnings/watched-variables.js";
 
 export interface CapturedEnvelope {
@@ -36,7 +34,6 @@ export interface CapturedEnvelope {
   readonly driverCopier: () => () => unknown;
   /** Warnings about code that runs but may surprise its author, such as shared memory that is copied. */
   readonly warnings: readonly CaptureWarning[];
-  readonly comparedVariables: Originals;
 }
 
 /**
@@ -103,10 +100,8 @@ function encodeAndCheck(roots: readonly unknown[], run: CaptureRun, beganAt: num
     rootCount: roots.length,
     describeRoots: () => describeValues(roots, graph),
     describeClosures: () => closureContents(roots, graph, nodeBytes),
-    comparedVariables: comparedVariables(order, roots.length, options),
     warnings: [
       ...captureWarnings(order, options),
-      ...repeatedSequences(run, order),
       ...costWarnings(order, options, performance.now() - beganAt),
     ],
   };

@@ -119,7 +119,7 @@ export class ContextServices implements RddServices, DriverOwner {
       scope,
       listeners,
     });
-    const actions = new Actions({ driver, runner, checkpoints, closures, fileSystem, modules });
+    const actions = new Actions({ driver, runner, checkpoints, classes, fileSystem, modules });
 
     this.context = context;
     this.defaultParallelism = defaultParallelism;

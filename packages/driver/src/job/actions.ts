@@ -4,6 +4,7 @@
  */
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
+import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { checkedAt } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
@@ -11,7 +12,6 @@ import type { JobRequest, JobServices, SaveRequest } from "@volley/engine/rdd/rd
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import type * as Arrow from "apache-arrow";
 import type { Driver } from "../runtime/driver.js";
-import type { Closures } from "../shared/closures.js";
 import type { CheckpointJobs, Checkpoints } from "../stored/checkpoints.js";
 import type { JobRunner } from "./job-runner.js";
 import { ResultDecoder } from "./result-decoder.js";
@@ -28,7 +28,7 @@ interface ActionParts {
   readonly driver: Driver;
   readonly runner: JobRunner;
   readonly checkpoints: Checkpoints;
-  readonly closures: Closures;
+  readonly classes: ClassRegistry;
   readonly fileSystem: DriverFileSystem;
   readonly modules: LazyModules;
 }
@@ -62,10 +62,7 @@ export class Actions implements JobServices, CheckpointJobs {
   }
 
   decodeResult(bytes: Uint8Array, site: CallSite): unknown[] {
-    const { closures } = this.#parts;
-    const rows = checkedAt(site, () => decodeRows(bytes, closures.classes));
-    closures.warnOfComparedCopies(rows, site);
-    return rows;
+    return checkedAt(site, () => decodeRows(bytes, this.#parts.classes));
   }
 
   async runJobBlocks(request: JobRequest): Promise<readonly Uint8Array[]> {

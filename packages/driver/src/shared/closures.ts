@@ -10,7 +10,6 @@ import type { Optimizations } from "@volley/engine/lib/optimizations.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import { registeredNameOf } from "@volley/engine/runtime/slot/known-classes.js";
 import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
-import { ComparedResults } from "../capture/warnings/compared-results.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
 import { LargeValues } from "../runtime/blocks/large-values.js";
 import type { Driver } from "../runtime/driver.js";
@@ -51,7 +50,6 @@ export class Closures {
   readonly classes: ClassTable;
   readonly shared: SharedVariables;
   readonly setups: Setups;
-  readonly comparedResults = new ComparedResults();
   readonly #parts: ClosureParts;
   readonly #largeValues: LargeValues;
   /** Broadcasts used by classes or by other broadcasts, which must never be garbage-collected. */
@@ -135,13 +133,6 @@ export class Closures {
     }
   }
 
-  /** Warns if the driver is going to compare a copy in the result of an action with its original. */
-  warnOfComparedCopies(rows: readonly unknown[], site: CallSite): void {
-    for (const message of this.comparedResults.missedCopies(rows, site))
-      this.#parts.driver.observers.warnings.once("COPY_COMPARED", message);
-    this.comparedResults.addRows(rows, site);
-  }
-
   /** Called when the classes of rows could not be captured again. */
   warnOfEarlierClasses({ message }: VolleyError): void {
     this.#parts.driver.observers.warnings.once(
@@ -187,7 +178,6 @@ export class Closures {
       rewritesSpread: optimizations.has("spreadRewrite"),
     });
     for (const type of captured.classes) this.classes.own.add(type);
-    this.comparedResults.addVariables(captured.comparedVariables);
     driver.config.cluster?.captured(captured.bytes);
     if (usesSetup && ofSetup === undefined) this.setups.warnOfChanges();
     for (const { code, message, place, variable } of captured.warnings) {

@@ -8,7 +8,6 @@ import { Accumulator } from "@volley/engine/lineage/accumulator.js";
 import { Broadcast } from "@volley/engine/lineage/broadcast.js";
 import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
 import type { CapturedEnvelope } from "../capture/capture.js";
-import { recordBroadcastKeys } from "../capture/functions/captured-operands.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
 
@@ -99,7 +98,6 @@ export class SharedVariables {
         await this.#store.removeBroadcast(id, true);
       },
     });
-    recordBroadcastKeys(broadcast, value);
     this.#broadcastToCheck.set(broadcast, alive);
     this.#unreachable.register(broadcast, id, broadcast);
     return broadcast;

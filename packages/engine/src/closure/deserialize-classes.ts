@@ -91,25 +91,14 @@ export function privateValuesOf(object: object): unknown[] {
   const prototype = Object.getPrototypeOf(object) as object | null;
   let type: unknown = prototype && Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
   for (; typeof type === "function"; type = Object.getPrototypeOf(type)) {
-    values.push(...declaredValuesOf(object, deserializedClasses.get(type)));
+    try {
+      values.push(...(deserializedClasses.get(type)?.getPrivate?.(object) ?? []));
+    } catch (error) {
+      // An object that the constructor has not created, such as the prototype of a subclass, has no such fields.
+      if (!(error instanceof TypeError)) throw error;
+    }
   }
   return values;
-}
-
-/** One private field, such as `#names`, of those that `type` itself declares. Undefined unless that class was deserialized. */
-export function privateValueOf(object: object, type: unknown, name: string): unknown {
-  const owner = typeof type === "function" ? deserializedClasses.get(type) : undefined;
-  return owner === undefined ? undefined : declaredValuesOf(object, owner)[owner.privateNames.indexOf(name)];
-}
-
-function declaredValuesOf(object: object, owner: DeserializedClass | undefined): unknown[] {
-  try {
-    return owner?.getPrivate?.(object) ?? [];
-  } catch (error) {
-    // An object that the constructor has not created, such as the prototype of a subclass, has no such fields.
-    if (!(error instanceof TypeError)) throw error;
-    return [];
-  }
 }
 
 function valuesOf({ made, getPrivate }: DeserializedClass, instance: object): unknown[] {

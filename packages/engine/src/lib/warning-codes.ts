@@ -20,12 +20,10 @@ export interface WarningRow {
 export const WARNINGS = {
   CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, so the change is lost. Use an accumulator or `vc.resource`." },
   SHARED_DATA_MODIFIED: { kind: "answer", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
-  SEQUENCE_REPEATED: { kind: "answer", doc: "Every slot has the same counter or seeded generator, so ids or random rows repeat. Use `zipWithIndex`, or a seed for each row." },
   ROWS_COMPUTED_AGAIN: { kind: "answer", doc: "The output of a stolen row could not pass between threads, so its function ran twice. If that has side effects, call `repartition` first." },
   DRIVER_ONLY_CHANGE: { kind: "answer", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
   SHARED_MEMORY_COPIED: { kind: "answer", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },
   STALE_VARIABLES: { kind: "answer", doc: "A cache, a checkpoint or the class of a row mixes the variables of two actions. Keep them constant, or build the RDD again." },
-  COPY_COMPARED: { kind: "answer", doc: "An object is compared by identity with its copy in a row, so they do not match. Compare a field such as an id or a name." },
   SOURCE_REUSES_OBJECT: { kind: "answer", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
   MERGE_DEPENDS_ON_PARTITIONS: { kind: "answer", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
   STRING_FLATTENED: { kind: "answer", doc: "A function of `flatMap` returned a string, whose characters become rows. Return an array." },

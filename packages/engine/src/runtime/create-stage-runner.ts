@@ -15,7 +15,6 @@ import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { ChunkWorker, type Rows, type StealingTask } from "./stealing/chunk-worker.js";
 import type { Theft } from "./stealing/stealing-host.js";
-import { CopyChecks } from "./task/comparison-watch.js";
 import { EnumWatch } from "./task/enum-watch.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
 import { StateWatch } from "./task/state-watch.js";
@@ -135,9 +134,8 @@ function prepareTask(
   const enums = new EnumWatch();
   io.onEnumMember = enums.onMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
-  io.copyChecks = new CopyChecks(captured);
   const handles = new TaskHandles(io, (id, copy) => {
-    captured.add([copy.value], "broadcast");
+    captured.add([copy.value]);
     watch.onBroadcast(id, copy);
   });
   io.countForBlock = (block) => handles.accumulators.countForBlock(block);

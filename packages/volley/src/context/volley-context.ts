@@ -220,9 +220,7 @@ export class VolleyContext {
       );
     }
     const rdd = this.#source<T>("parallelize", (make) => parallelize(make, slices, hasDefaultSlices));
-    const rows = Array.isArray(data) ? data : Array.from(data);
-    this.services.sources.copy(rdd.node.id, rows, slices, rdd.node.site);
-    this.services.closures.comparedResults.addRows(rows, rdd.node.site);
+    this.services.sources.copy(rdd.node.id, Array.isArray(data) ? data : Array.from(data), slices, rdd.node.site);
     return rdd;
   }
 

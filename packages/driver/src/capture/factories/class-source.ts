@@ -101,7 +101,7 @@ function afterStatic(text: string, start: number): number {
 }
 
 export interface ClassRequest
-  extends Pick<FactoryRequest, "analysis" | "text" | "name" | "early" | "late" | "selfNames" | "cells" | "watchEdits"> {
+  extends Pick<FactoryRequest, "analysis" | "text" | "name" | "early" | "late" | "selfNames" | "cells"> {
   readonly outline: ClassOutline;
   /** Maps each member with a computed name to the parameter that supplies the name. */
   readonly computedKeys: ReadonlyMap<ClassMember, string>;
@@ -125,7 +125,7 @@ export function classFactory(request: ClassRequest): FactorySource {
   const nested = request.nested.length === 0 ? "" : `;static{$volleyNested=[${request.nested.join(",")}];}`;
   const blocks = setters(outline) + nested;
   if (blocks !== "") edits.push({ start: closing, end: closing, text: blocks });
-  const body = applyEdits(text, [...edits, ...request.watchEdits]);
+  const body = applyEdits(text, edits);
   const [open, close] = node.id === null ? anonymousClassWrapper(request.name) : ["(", ")"];
   const image = `{quiet:$volleyQuiet,setPrivate:$volleySet,getPrivate:$volleyGet,setStaticPrivate:$volleySetStatic,nested:$volleyNested,setLate:$volleyLate,stamps:${outline.hasPrivateMembers},privateNames:${JSON.stringify(outline.privateFields)},made:`;
   return assembleClass(request, { before: open, body, after: close }, image);

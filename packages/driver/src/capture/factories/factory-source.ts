@@ -43,8 +43,6 @@ export interface FactoryRequest {
   readonly cells: ReadonlySet<string>;
   /** The function's name refers to an outer variable that has been reassigned, not to the function itself. */
   readonly dropOwnName: boolean;
-  /** See `watched-comparisons.ts`. */
-  readonly watchEdits: readonly Edit[];
 }
 
 export interface FactorySource {
@@ -58,7 +56,7 @@ export function functionFactory(request: FactoryRequest, rewritesSpread = false)
     ? spreadRewriteOffset(analysis.parsed?.node as FunctionNode | undefined, text)
     : undefined;
   const spread = offset === undefined ? [] : [{ start: offset, end: offset, text: SPREAD_PREFIX }];
-  const body = applyEdits(text, [...functionEdits(request), ...spread, ...request.watchEdits]);
+  const body = applyEdits(text, [...functionEdits(request), ...spread]);
   const [before, after] = wrapFunction(request, analysis);
   const factory = assemble(request, { before, body, after });
   return { ...factory, bodyStart: factory.bodyStart + spread.length * SPREAD_PREFIX.length };

@@ -256,7 +256,6 @@ function requestOf(capture: FunctionCapture, inputs: FactoryInputs, strict: bool
     name: nameOf(fn),
     strict,
     dropOwnName,
-    watchEdits: capture.watchEdits,
     early: inputs.early.map(({ name }) => name),
     late: inputs.late.map(({ name }) => name),
     selfNames: inputs.selfNames,

@@ -29,7 +29,6 @@ import { isFunctionPrototype, isUnchanged, parentOf, type SourceMember, sourceMe
 import { type ClassDetails, describeFunction, type FunctionExtras, setDependencies } from "./function-descriptions.js";
 import { enclosingClass, homeOf } from "./function-homes.js";
 import { inspectWithCache, isOwnNameReassigned } from "./function-inspection.js";
-import { watchComparisons } from "./watched-comparisons.js";
 
 const functionToString = Function.prototype.toString;
 
@@ -70,7 +69,6 @@ export class FunctionCapturer {
       analysis: inspection.strict ? analysis : inSloppyCode(text, analysis),
       ...inspection,
       bindings: [],
-      watchEdits: [],
       dropOwnName: false,
       home: undefined,
       member: undefined,
@@ -80,7 +78,6 @@ export class FunctionCapturer {
     node.fn = capture;
     capture.dropOwnName = isOwnNameReassigned(capture);
     bindNames(this.#run, node, capture);
-    capture.watchEdits = watchComparisons(this.#run, node, capture);
     this.#expandParts(node, capture);
   }
 

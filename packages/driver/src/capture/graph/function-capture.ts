@@ -2,7 +2,6 @@
 
 import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis.js";
 import { isOwnFile, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
-import type { Edit } from "../factories/source-edits.js";
 import type { FunctionSnapshot, ScopeSnapshot } from "../inspector/inspector.js";
 import type { Script, SourceLocation } from "../inspector/scripts.js";
 import { scriptPath } from "../inspector/scripts.js";
@@ -37,8 +36,6 @@ export interface FunctionCapture {
   readonly definedAt: SourceLocation;
   readonly strict: boolean;
   readonly bindings: Binding[];
-  /** The insertions in its source that let tasks observe comparisons. */
-  watchEdits: readonly Edit[];
   dropOwnName: boolean;
   /** The method's home object, once it has been reached. Only needed if the method uses `super`. */
   home: object | undefined;

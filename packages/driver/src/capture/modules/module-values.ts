@@ -38,7 +38,7 @@ export function isInstance(value: object): boolean {
   return prototype !== null && prototype !== Object.prototype && !isMarkedModule(value);
 }
 
-export function isMarkedModule(value: object): boolean {
+function isMarkedModule(value: object): boolean {
   return Object.getOwnPropertyDescriptor(value, "__esModule")?.value === true || isInteropNamespace(value);
 }
 

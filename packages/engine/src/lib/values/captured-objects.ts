@@ -9,42 +9,36 @@ import { types } from "node:util";
 /** Marking takes about 10 ms for this many values. What lies beyond them, in a large table, is copied like a row. */
 const VALUES_MAX = 100_000;
 
-type Holder = "closure" | "broadcast";
-
 /** A broadcast belongs to the slot, so it is searched only for the first task. */
-const marked = new WeakMap<object, Holder>();
+const marked = new WeakSet<object>();
 
 export class CapturedObjects {
   readonly #isOpaque: (value: object) => boolean;
   /** Most tasks copy nothing, so values are searched only when the first question is asked. */
-  #unsearched: [Iterable<unknown>, Holder][] = [];
+  #unsearched: Iterable<unknown>[] = [];
 
   /** The members of an opaque value, such as a module, are not searched. */
   constructor(isOpaque: (value: object) => boolean) {
     this.#isOpaque = isOpaque;
   }
 
-  add(values: Iterable<unknown>, holder: Holder = "closure"): void {
-    this.#unsearched.push([values, holder]);
+  add(values: Iterable<unknown>): void {
+    this.#unsearched.push(values);
   }
 
   has(value: object): boolean {
-    return this.holderOf(value) !== undefined;
-  }
-
-  holderOf(value: object): Holder | undefined {
     if (this.#unsearched.length > 0) {
-      for (const [values, holder] of this.#unsearched) this.#mark(values, holder);
+      for (const values of this.#unsearched) this.#mark(values);
       this.#unsearched = [];
     }
-    return marked.get(value);
+    return marked.has(value);
   }
 
-  #mark(roots: Iterable<unknown>, holder: Holder): void {
+  #mark(roots: Iterable<unknown>): void {
     const found = [...roots];
     for (const value of found) {
       if (typeof value !== "object" || value === null || marked.has(value)) continue;
-      marked.set(value, holder);
+      marked.add(value);
       if (found.length >= VALUES_MAX || types.isProxy(value) || this.#isOpaque(value)) continue;
       for (const member of membersOf(value)) {
         if (found.push(member) >= VALUES_MAX) break;
@@ -54,7 +48,7 @@ export class CapturedObjects {
 }
 
 /** Calls no getter. */
-export function* membersOf(object: object): Iterable<unknown> {
+function* membersOf(object: object): Iterable<unknown> {
   // The prototype of a subclass would pass `instanceof`.
   if (types.isMap(object)) {
     for (const entry of Map.prototype.entries.call(object)) yield* entry;

@@ -15,7 +15,6 @@ import { LateHashPartitioner } from "../../lineage/late-hash-partitioner.js";
 import { HashPartitioner, Partitioner, RangePartitioner } from "../../lineage/partitioner.js";
 import { StatCounter } from "../../lineage/stat-counter.js";
 import { StorageLevel } from "../../lineage/storage-level.js";
-import { comparisonWatch } from "../task/comparison-watch.js";
 import { TaskContext } from "../task/task-context.js";
 import { Resource } from "./resource.js";
 
@@ -39,7 +38,6 @@ const REGISTERED: Readonly<Record<string, object>> = {
   Resource,
   VolleyError,
   StorageLevel,
-  comparisonWatch,
   TaskContext,
   "TaskContext.get": TaskContext.get,
 };

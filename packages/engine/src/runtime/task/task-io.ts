@@ -19,7 +19,6 @@ import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";
 import type { RowMapper, StealingHost } from "../stealing/stealing-host.js";
-import type { CopyChecks } from "./comparison-watch.js";
 import type { TaskProgress } from "./task-progress.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
@@ -211,8 +210,6 @@ export interface TaskIo {
   checkConnection?: ((socket: object) => VolleyError | undefined) | undefined;
   /** Set by the task. It is called when a row gets the member of an enum, which other rows share. */
   onEnumMember?: ((member: object) => void) | undefined;
-  /** Set by the task. It checks the objects that the task's functions compare by identity. */
-  copyChecks?: CopyChecks | undefined;
 
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
