@@ -8,6 +8,7 @@ import { types } from "node:util";
 import { hashDouble } from "../lib/keys/hash.js";
 import { isReference } from "../lib/values/plain-object.js";
 import { RecordTest } from "../lib/values/record-test.js";
+import { isSparseArray } from "../lib/values/sparse-arrays.js";
 import { privateValuesOf } from "./deserialize-classes.js";
 import { targetOfProxy } from "./value-origins.js";
 
@@ -118,6 +119,7 @@ function compact(value: unknown): unknown {
 /** A vector of numbers has its checksum as its only member, so that a matrix does not take its memory twice. */
 function membersOf(object: object, records: RecordTest): readonly unknown[] {
   if (Array.isArray(object)) {
+    if (isSparseArray(object)) return [object.length, ...Object.entries(object).flat()];
     const isVector = object.length > 1 && Array.prototype.every.call(object, (item) => typeof item === "number");
     if (isVector) return [checksumOf(object)];
     // An array may have another prototype, or none.

@@ -5,6 +5,7 @@ import { ATTRIBUTE, ATTRIBUTE_PLAIN, INTEGRITY_LEVEL, NODE } from "@volley/engin
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
 import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
+import { isSparseArray } from "@volley/engine/lib/values/sparse-arrays.js";
 import { DURATION_UNITS } from "@volley/engine/lib/values/temporal.js";
 import type { Step } from "../graph/graph.js";
 import { foreignPath } from "../modules/globals.js";
@@ -47,7 +48,7 @@ function arrayKind(array: unknown[], reach: Reach, namedProperties: (value: obje
   const isBuiltIn = (key: OwnKey): boolean => key === "length" || isIndex(key);
   if (length > BIG_ARRAY) {
     const named = namedProperties(array).filter((key) => !isBuiltIn(key));
-    if (isSparse(array)) return { own: sparse(array, reach), prototype: Array.prototype, keys: named };
+    if (isSparseArray(array)) return { own: sparse(array, reach), prototype: Array.prototype, keys: named };
     const numbers = numbersOf(array);
     if (numbers !== undefined)
       return { own: { kind: NODE.numbers, bytes: numbers }, prototype: Array.prototype, keys: named };
@@ -65,16 +66,6 @@ function numbersOf(array: readonly unknown[]): Uint8Array | undefined {
     numbers[index] = value;
   }
   return new Uint8Array(numbers.buffer);
-}
-
-/** Samples a long array to see whether it is mostly holes. Scanning a length of a billion would take too long. */
-export function isSparse(array: readonly unknown[]): boolean {
-  if (array.length < 100_000) return false;
-  let present = 0;
-  for (let probe = 0; probe < 64; probe++) {
-    if (Math.floor((probe * array.length) / 64) in array) present++;
-  }
-  return present < 16;
 }
 
 function sparse(array: readonly unknown[], reach: Reach): NodeDescription {

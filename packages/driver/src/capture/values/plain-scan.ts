@@ -8,7 +8,7 @@ import { types } from "node:util";
 import { VIEW_CLASSES } from "@volley/engine/columnar/values/value-tags.js";
 import { KeyMap } from "@volley/engine/lib/keys/key-map.js";
 import { isBareArray, keysBesideElements } from "@volley/engine/lib/values/own-properties.js";
-import { isSparse } from "./data-nodes.js";
+import { isSparseArray } from "@volley/engine/lib/values/sparse-arrays.js";
 
 /** Larger typed arrays get their own nodes and are serialized as raw bytes. */
 const VIEW_BYTES_MAX = 1 << 16;
@@ -83,7 +83,7 @@ function scanObject(value: object, children: object[]): number | undefined {
 }
 
 function scanArray(array: readonly unknown[], children: object[], named: NamedProperties): boolean {
-  if (!Object.isExtensible(array) || isSparse(array)) return false;
+  if (!Object.isExtensible(array) || isSparseArray(array)) return false;
   for (let index = 0; index < array.length; index++) {
     if (!addChild(array[index], children)) return false;
   }

@@ -11,6 +11,7 @@ import { VolleyError } from "../../lib/errors.js";
 import { enumClassOf, enumNameOf } from "../../lib/values/enum-members.js";
 import { isBareArray, someHaveHiddenProperties } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
+import { isSparseArray } from "../../lib/values/sparse-arrays.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
 import { type NullKind, STRUCT_FIELDS_MAX, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
@@ -233,6 +234,7 @@ class Analyzer {
     for (let i = 0; i < count; i++) {
       const row = values[i];
       if (Array.isArray(row)) {
+        if (isSparseArray(row)) return undefined;
         total += row.length;
         if (total > LIST_ITEMS_MAX && this.#budget.rowCount > 1) throw new BatchTooLarge();
         if (total > LIST_ROW_MAX) return undefined;

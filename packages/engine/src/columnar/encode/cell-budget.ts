@@ -4,6 +4,7 @@
  * more cells than ordinary records do, its rows are measured, and it may take only a multiple of their real size.
  */
 
+import { entriesOf } from "../../lib/values/sparse-arrays.js";
 import { TYPE_DEPTH_MAX } from "../column-type.js";
 
 const FIRST_CELLS_PER_ROW = 256;
@@ -67,6 +68,7 @@ function valuesIn(value: unknown, seen: Set<object>, depth: number): number {
   if (seen.has(value)) throw new NotATable();
   seen.add(value);
   let count = 1;
-  for (const part of Array.isArray(value) ? value : Object.values(value)) count += valuesIn(part, seen, depth + 1);
+  for (const part of Array.isArray(value) ? entriesOf(value) : Object.values(value))
+    count += valuesIn(part, seen, depth + 1);
   return count;
 }

@@ -14,6 +14,7 @@ import { enumNameOf, shareEnumMember } from "../../lib/values/enum-members.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isReference } from "../../lib/values/plain-object.js";
 import { RecordTest } from "../../lib/values/record-test.js";
+import { isSparseArray } from "../../lib/values/sparse-arrays.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
 import { TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
 import type { Use } from "../../lib/values/use.js";
@@ -309,7 +310,7 @@ class Decoded {
 }
 
 function isPlainArray(value: object): value is unknown[] {
-  return Array.isArray(value) && isBareArray(value);
+  return Array.isArray(value) && isBareArray(value) && !isSparseArray(value);
 }
 
 function isBare(value: object): boolean {

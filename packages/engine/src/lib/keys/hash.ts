@@ -6,6 +6,8 @@
  * column type (`hashInt32`, `hashDouble`). Strings are hashed as UTF-16 code units, which for an ASCII column are its
  * bytes (`hashAscii`).
  */
+
+import { indicesOf, isSparseArray } from "../values/sparse-arrays.js";
 import { temporalKey } from "../values/temporal.js";
 import { compositeKind, unsupportedPrimitive } from "./key-kind.js";
 
@@ -164,6 +166,7 @@ function hashBytes(bytes: Uint8Array): number {
 }
 
 function hashArray(items: readonly unknown[], depth: number): number {
+  if (isSparseArray(items)) return hashObject(Object.fromEntries(indicesOf(items).map((i) => [i, items[i]])), depth);
   let hash = SEED_ARRAY;
   for (let i = 0; i < items.length; i++) {
     const item = items[i];

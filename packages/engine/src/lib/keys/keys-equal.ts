@@ -1,4 +1,6 @@
 /** Equality of keys by value. */
+
+import { indicesOf, isSparseArray } from "../values/sparse-arrays.js";
 import { temporalKey } from "../values/temporal.js";
 import { compositeKind, hashedKind } from "./key-kind.js";
 import { compareBytes } from "./ordering.js";
@@ -37,6 +39,7 @@ function equalAt(a: unknown, b: unknown, depth: number, kindOf: KindOf): boolean
 
 function arraysEqual(a: readonly unknown[], b: readonly unknown[], depth: number, kindOf: KindOf): boolean {
   if (a.length !== b.length) return false;
+  if (isSparseArray(a)) return indicesOf(a, b).every((i) => i in a && i in b && equalAt(a[i], b[i], depth, kindOf));
   for (let i = 0; i < a.length; i++) {
     if (!equalAt(a[i], b[i], depth, kindOf)) return false;
     if (a[i] === undefined && i in a !== i in b) return false;

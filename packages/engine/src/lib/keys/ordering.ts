@@ -7,6 +7,8 @@
  * their sorted entries. Different types are ordered by a fixed rank: null, boolean, number or bigint, string, Date,
  * Temporal, bytes, array, object, undefined. An array hole sorts before undefined.
  */
+
+import { indicesOf, isSparseArray } from "../values/sparse-arrays.js";
 import { compareTemporals } from "../values/temporal.js";
 import { compositeKind, unsupportedKey } from "./key-kind.js";
 
@@ -112,7 +114,10 @@ function rankOf(value: unknown, depth: number): number {
 
 function compareArrays(a: readonly unknown[], b: readonly unknown[], depth: number): number {
   const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i++) {
+  const indices = isSparseArray(a) && isSparseArray(b) ? indicesOf(a, b).filter((i) => i < shared) : undefined;
+  const count = indices?.length ?? shared;
+  for (let at = 0; at < count; at++) {
+    const i = indices?.[at] ?? at;
     const order = compareAt(a[i], b[i], depth);
     if (order !== 0) return order;
     if (a[i] === undefined && i in a !== i in b) return i in a ? 1 : -1;

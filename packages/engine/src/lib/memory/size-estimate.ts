@@ -3,6 +3,8 @@
  * the value instead of traversing all of it, so it stays cheap for large values.
  */
 
+import { isSparseArray } from "../values/sparse-arrays.js";
+
 const ITEMS_MAX = 24;
 const DEPTH_MAX = 5;
 const POINTER = 8;
@@ -25,6 +27,7 @@ export function estimateSize(value: unknown, depth = 0): number {
 }
 
 function objectSize(value: object, depth: number): number {
+  if (Array.isArray(value) && isSparseArray(value)) return largeObjectSize(value, depth);
   if (Array.isArray(value)) return 32 + value.length * POINTER + sampled(value, value.length, depth);
   if (ArrayBuffer.isView(value)) return 128 + value.byteLength;
   if (value instanceof ArrayBuffer) return 96 + value.byteLength;

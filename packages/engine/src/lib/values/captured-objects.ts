@@ -5,6 +5,7 @@
 
 // biome-ignore lint/correctness/noNodejsModules: it is a pure test, and the language has none for a proxy
 import { types } from "node:util";
+import { entriesOf } from "./sparse-arrays.js";
 
 /** Marking takes about 10 ms for this many values. What lies beyond them, in a large table, is copied like a row. */
 const VALUES_MAX = 100_000;
@@ -55,7 +56,7 @@ function* membersOf(object: object): Iterable<unknown> {
   } else if (types.isSet(object)) {
     yield* Set.prototype.values.call(object);
   } else if (Array.isArray(object)) {
-    yield* Array.prototype.values.call(object);
+    yield* Array.prototype.values.call(entriesOf(object));
   } else if (!ArrayBuffer.isView(object)) {
     for (const key of Object.keys(object)) yield Object.getOwnPropertyDescriptor(object, key)?.value;
   }

@@ -7,6 +7,7 @@ import { isLeaf } from "../../columnar/values/encoded-kinds.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
+import { isSparseArray } from "../../lib/values/sparse-arrays.js";
 
 /**
  * The most objects in a value that is copied directly. Larger values are copied through the row format, which also
@@ -49,7 +50,8 @@ function isSimple(value: unknown, seen: Set<object>): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function" && typeof value !== "symbol";
   if (seen.has(value) || seen.size >= SIMPLE_PARTS_MAX) return false;
   seen.add(value);
-  if (Array.isArray(value)) return isBareArray(value) && value.every((item) => isSimple(item, seen));
+  if (Array.isArray(value))
+    return isBareArray(value) && !isSparseArray(value) && value.every((item) => isSimple(item, seen));
   if (isTypedArray(value)) return extraKeys(value).length === 0;
   const prototype = Object.getPrototypeOf(value) as object;
   if (Object.getOwnPropertySymbols(value).length > 0) return false;
