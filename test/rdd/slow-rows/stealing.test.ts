@@ -106,6 +106,30 @@ describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
       150,
     ],
     ["a function in SQL", query, IDS],
+    [
+      "a function that creates a client on first use",
+      (slow) => {
+        let format: Intl.NumberFormat | undefined;
+        return ids()
+          .map((id) => {
+            if (format === undefined) format = new Intl.NumberFormat("en");
+            return Number(format.format(slow(id)));
+          })
+          .collect();
+      },
+      IDS,
+    ],
+    [
+      "a function that fills a table in a package's object, if there are several partitions",
+      (slow) => {
+        const emitter = new EventEmitter();
+        return ids()
+          .union(vc.parallelize<number>([]))
+          .map((id) => Number(emitter.on(String(id), String).eventNames().includes(String(id))) * slow(id))
+          .collect();
+      },
+      IDS,
+    ],
   ])("shares the rows of %s, and computes each once", async (_, run, expected) => {
     const log = callLog();
     expect(await run(log.shared)).toEqual(expected);

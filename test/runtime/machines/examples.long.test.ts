@@ -4,6 +4,9 @@ import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runOnMachine } from "../../kit/run-on-machine.ts";
+import { useStrictWarnings } from "../../kit/warnings.ts";
+
+useStrictWarnings();
 
 const EXAMPLES = resolve(import.meta.dirname, "../../../examples");
 /** These need a server, a model or arguments. Their own tests provide those. */

@@ -27,16 +27,6 @@ export function childrenOf(node: AnyNode): AnyNode[] {
   return found;
 }
 
-/** The children of a node, except for the name of a member or a property. */
-export function operandsOf(node: AnyNode): AnyNode[] {
-  if (node.type === "MemberExpression" && !node.computed) return [node.object];
-  return node.type === "Property" && !node.computed ? [node.value] : childrenOf(node);
-}
-
-export function contains(outer: AnyNode | undefined, inner: AnyNode | undefined): boolean {
-  return outer !== undefined && inner !== undefined && outer.start <= inner.start && inner.end <= outer.end;
-}
-
 export function isFunctionNode(node: AnyNode): node is FunctionNode {
   return (
     node.type === "FunctionExpression" || node.type === "FunctionDeclaration" || node.type === "ArrowFunctionExpression"

@@ -23,14 +23,14 @@ import { resolveGlobalPath } from "./global-paths.js";
 import { rememberImplicitMethod } from "./implicit-methods.js";
 import { ReusedCode } from "./reused-code.js";
 import type { DeserializeHost } from "./types.js";
-import { recordOrigin } from "./value-origins.js";
+import { isProgramFile, originOf, recordOrigin } from "./value-origins.js";
 import type { UnfinishedSchemas } from "./zod-schemas.js";
 import { finishSchema } from "./zod-schemas.js";
 
 type SetLate = (values: readonly unknown[]) => void;
 
-/** Receives each watched variable when a copy first has it, and a function that returns the value of a node. */
-export type OnVariable = (variable: WatchedVariable, valueOf: (node: number) => unknown) => void;
+/** Receives each watched variable when a copy first has it, a function that returns the value of a node, and its envelope. */
+export type OnVariable = (variable: WatchedVariable, valueOf: (node: number) => unknown, envelope: Envelope) => void;
 
 /** Holds a captured variable that some function assigns to. All functions that capture the variable share one cell. */
 export class Cell {
@@ -63,6 +63,13 @@ export class Envelope {
     return this.#hasWasmLoader;
   }
 
+  /** Whether a function or a class is the program's own: one of the envelope, or one that those have created since. */
+  readonly isOfProgram = (code: Function): boolean => {
+    if (originOf(code) !== undefined) return originOf(code) === "program";
+    const source = Function.prototype.toString.call(code);
+    return this.#reader.templates.some(({ file, text }) => isProgramFile(file) && text.includes(source));
+  };
+
   get rootCount(): number {
     return this.#reader.roots.length;
   }
@@ -84,7 +91,7 @@ export class Envelope {
       for (const variable of unseen) {
         if (run.valueOf(variable.node ?? variable.packageNodes[0]!) === undefined) continue;
         unseen.delete(variable);
-        onVariable?.(variable, (node) => run.valueOf(node));
+        onVariable?.(variable, (node) => run.valueOf(node), this);
       }
       return rootIndexes.map((index) => {
         assert(index < this.rootCount, `root ${index} is in the envelope`);

@@ -133,8 +133,6 @@ export interface WatchedVariable {
   readonly label: string;
   /** Where it is used, as `file:line:column` of the running script. */
   readonly place: string;
-  /** What it is probably for, which chooses the advice. */
-  readonly purpose: "first" | "total" | "generator" | "table";
   /** The node of its value or cell. Undefined for a function of a package, whose state is all in `packageNodes`. */
   readonly node: number | undefined;
   /** The nodes of the variables of the package functions that it holds. */
@@ -143,10 +141,6 @@ export interface WatchedVariable {
   readonly isWritten: boolean;
   /** The program both writes and reads it, so a row may depend on the rows before it. */
   readonly linksRows?: true;
-  /** It is assigned on first use. That does not count as a change, but what then happens inside its value may. */
-  readonly isLazy?: true;
-  /** The assigned value is made of the arguments of a call. If it is plain data, it may be a row, and then does count. */
-  readonly isFromCall?: true;
   /** The variable is this property of the global object, which `node` is. */
   readonly globalKey?: string;
 }

@@ -18,20 +18,21 @@ export interface Contents {
 
 export type Change = "number" | "fill" | "other";
 
-export function changesOf(object: object, before: Contents): Change[] {
+/** Returns each change, with the new value if it has one. */
+export function changesOf(object: object, before: Contents): [change: Change, value?: unknown][] {
   const now = contentsOf(object, true) ?? before;
-  if (now.size !== before.size) return ["other"];
-  const changes: Change[] = [];
+  if (now.size !== before.size) return [["other"]];
+  const changes: [Change, unknown?][] = [];
   for (const [key, value] of now.members) {
     const old = before.members.get(key);
     if (Object.is(old, value)) continue;
     const isNewEntry = now.size !== undefined || (!before.members.has(key) && Object.getPrototypeOf(object) === null);
     // A function often remembers an object in a property, but a new number there is a counter.
-    if (typeof object === "function" && isNumeric(value)) changes.push("number");
-    else if (old === undefined || old === null) changes.push(isNewEntry ? "other" : "fill");
-    else changes.push(isNumeric(old) && isNumeric(value) ? "number" : "other");
+    if (typeof object === "function" && isNumeric(value)) changes.push(["number", value]);
+    else if (old === undefined || old === null) changes.push([isNewEntry ? "other" : "fill", value]);
+    else changes.push([isNumeric(old) && isNumeric(value) ? "number" : "other", value]);
   }
-  if (now.members.size < before.members.size) changes.push("other");
+  if (now.members.size < before.members.size) changes.push(["other"]);
   return changes;
 }
 

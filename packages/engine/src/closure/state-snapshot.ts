@@ -24,13 +24,14 @@ interface Entry {
   readonly isOfPackage: boolean;
 }
 
+export type StateChange = "program" | "package" | "filled";
+
 export class StateSnapshot {
   /** The shared objects at which the snapshot has stopped, such as broadcasts. */
   readonly shared: object[] = [];
   readonly #data: DataSnapshot;
   readonly #entries: Entry[] = [];
   readonly #names: NameCounts;
-  #hasInstances = false;
 
   /** Objects in `seen` belong to another snapshot, and this one adds its own. */
   constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
@@ -41,11 +42,7 @@ export class StateSnapshot {
       return false;
     };
     this.#data = new DataSnapshot({
-      includes: (object) => {
-        if (!isOwnData(object)) return sample(object);
-        this.#hasInstances ||= mayFillLazily(object);
-        return true;
-      },
+      includes: (object) => isOwnData(object) || sample(object),
       includesWithFunctions: (object, members) => !(isPlainObject(object) && members.some(isForeign)) || sample(object),
     });
     this.#data.add(value, seen);
@@ -67,11 +64,6 @@ export class StateSnapshot {
     }
   }
 
-  /** The functions in the snapshot, nearest first. It does not see their variables. */
-  get functions(): Function[] {
-    return this.#entries.map(({ object }) => object).filter((object) => typeof object === "function");
-  }
-
   /** Whether the objects of packages in the snapshot now lead to `target`. */
   packagesHold(target: object): boolean {
     const seen = new Set<object>();
@@ -90,46 +82,41 @@ export class StateSnapshot {
     );
   }
 
-  /** Whether an unset field of one of the program's instances or classes has got a value that counts. `findChange` ignores these. */
-  hasFilledField(counts: (holder: object, value: unknown) => boolean): boolean {
-    for (const { object, before, isOfPackage } of this.#entries) {
-      if (isOfPackage) continue;
-      for (const [key, value] of contentsOf(object, true)?.members ?? []) {
-        if (!Object.is(before.members.get(key), value) && counts(object, value)) return true;
-      }
-    }
-    if (!this.#hasInstances) return false;
-    return this.#data.hasChange(([object], added) => mayFillLazily(object) && added.some((it) => counts(object, it)));
-  }
-
-  /** Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own. */
-  findChange(isWritten: boolean): "program" | "package" | "names" | undefined {
-    if (this.#data.hasChange(([object, kind]) => kind === "modified" || !mayFillLazily(object))) return "program";
+  /**
+   * Says whose state has changed, if any. With `isWritten`, the objects of packages count like the program's own.
+   * An unset variable, or an unset field of a class or its instance, may get a value that `mayFill` accepts. If nothing
+   * else has changed, the result is then "filled".
+   */
+  findChange(isWritten: boolean, mayFill: (value: unknown) => boolean): StateChange | undefined {
+    let isFilled = false;
+    const counts = (holder: object, added: readonly unknown[]) => {
+      if (isContainer(holder) || !added.every(mayFill)) return true;
+      isFilled ||= added.length > 0;
+      return false;
+    };
+    if (this.#data.hasChange(([object, kind], added) => kind === "modified" || counts(object, added))) return "program";
     const ofPackages = new Set<Change>();
     for (const { object, before, isOfPackage } of this.#entries) {
-      for (const change of changesOf(object, before)) {
+      for (const [change, value] of changesOf(object, before)) {
         if (isOfPackage && !isWritten) ofPackages.add(change);
-        else if (change !== "fill" || !mayFillLazily(object)) return "program";
+        else if (change !== "fill" || counts(object, isOfPackage ? [] : [value])) return "program";
       }
     }
-    if (this.#names.haveGrown()) return "names";
-    return ofPackages.has("number") && !ofPackages.has("other") ? "package" : undefined;
+    if (this.#names.haveGrown() || (ofPackages.has("number") && !ofPackages.has("other"))) return "package";
+    return isFilled ? "filled" : undefined;
   }
 }
 
 function isContainer(object: object): boolean {
-  if (isPlainObject(object) || Array.isArray(object) || object instanceof Cell) return true;
+  if (isPlainObject(object) || Array.isArray(object)) return true;
   return types.isMap(object) || types.isSet(object) || ArrayBuffer.isView(object);
 }
-
-/** An instance often computes a field when it is first needed. */
-const mayFillLazily = (object: object) => !isContainer(object);
 
 const isForeign = (code: unknown) => typeof code === "function" && originOf(code) === undefined;
 
 function isOwnData(object: object): boolean {
   if (typeof object === "function" || originOf(object) === "shared") return false;
-  if (isContainer(object) || types.isDate(object)) return true;
+  if (isContainer(object) || object instanceof Cell || types.isDate(object)) return true;
   // An object that is made from a prototype without a class has no origin, and is more often a package's.
   const type: unknown = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(object), "constructor")?.value;
   return typeof type === "function" && originOf(type) === "program";

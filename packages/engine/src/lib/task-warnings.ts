@@ -14,6 +14,7 @@ export type Finding = [subject: string, keyToWarning: [key: string, warning: Tas
 interface TaskWarnings {
   warnings?: Map<string, WarningCode> | undefined;
   findings?: Findings | undefined;
+  sendWarning?(warning: TaskWarning): void;
 }
 
 /** The protocol's limits on the warnings of one task. */
@@ -36,6 +37,15 @@ export function warnOnce(code: WarningCode, message: string): void {
   // The first warning of each code is always sent, because it may have to fail the action.
   if (io.warnings.size < TASK_WARNINGS_MAX || ![...io.warnings.values()].includes(code))
     io.warnings.set(message.slice(0, WARNING_LENGTH_MAX), code);
+}
+
+/** Like `warnOnce`, but the driver also gets the warning while the task is still running. */
+export function warnAtOnce(code: WarningCode, message: string): void {
+  const io = thread[RUNNING_TASK_IO];
+  const text = message.slice(0, WARNING_LENGTH_MAX);
+  if (io === undefined || io.warnings?.has(text) === true) return;
+  warnOnce(code, text);
+  io.sendWarning?.([text, code]);
 }
 
 /**

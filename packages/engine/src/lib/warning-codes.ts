@@ -18,7 +18,7 @@ export interface WarningRow {
 
 // biome-ignore format: one line for each warning
 export const WARNINGS = {
-  CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, so the change is lost. Use an accumulator or `vc.resource`." },
+  CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, or `foreach` a row of `parallelize`, so the change is lost. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
   SHARED_DATA_MODIFIED: { kind: "answer", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
   ROWS_COMPUTED_AGAIN: { kind: "answer", doc: "The output of a stolen row could not pass between threads, so its function ran twice. If that has side effects, call `repartition` first." },
   DRIVER_ONLY_CHANGE: { kind: "answer", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
@@ -56,7 +56,7 @@ export const WARNINGS = {
   RESULTS_REUSED: { kind: "advice", doc: "`durable` or `memoize` reuses results of an earlier run. If a file or a service has changed, pass a new revision or path." },
   RESULTS_NOT_REUSED: { kind: "advice", doc: "`durable` or `refresh` cannot use earlier results, and computes all rows. The message names the cause." },
   PACKAGE_NOT_CHECKED: { kind: "advice", doc: "Volley cannot see whether the driver configures a package. Use `vc.setup`, or list it in `unconfiguredPackages`." },
-  COSTLY_CAPTURE: { kind: "advice", doc: "A captured package or client is slow to copy, or leaves connections open. Create it in `vc.setup`." },
+  COSTLY_CAPTURE: { kind: "advice", doc: "A captured package or client is slow to copy, is created by every task, or leaves connections open. Create it in `vc.setup`." },
   CALLS_REPEATED: { kind: "advice", doc: "An asynchronous function is called more often than the result needs. Cache its RDD, or limit its input." },
   CALLS_FAILED: { kind: "advice", doc: "`onError` has replaced the results of failed calls. With `memoize`, the next run repeats only those." },
   ALL_RECORDS_SET_ASIDE: { kind: "advice", doc: "All records of a file, or most of a batch, were set aside as bad. Check that the format and the schema fit the data." },

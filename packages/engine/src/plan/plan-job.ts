@@ -114,6 +114,7 @@ function planStage(
       bindings: resolveBindings(request, bindings),
       shuffleId: shuffle.shuffleId,
       ...(allowsStealing && { sharesRowFunctions: true }),
+      ...(metadata.numPartitions(root) === 1 && { hasOnePartition: true }),
     },
     ...shuffle,
     parentShuffleIds: nodes

@@ -19,6 +19,7 @@ import {
   requireInteger,
   throwInvalid,
 } from "./arguments.js";
+import { placeIfDriverRows } from "./driver-rows.js";
 import type { RddBase } from "./rdd-base.js";
 
 /** High enough to hide a service's latency, but low enough not to overload it when many tasks run at once. */
@@ -183,6 +184,7 @@ export function callNode(
     site: String(site),
     hasOwnConcurrency: options.concurrency !== undefined,
     takesSignal: takesSignal(f, source),
+    ...(kind === "foreach" && { watchedPlace: placeIfDriverRows(node, site) }),
     hasOwnKey: memoize?.key !== undefined,
     budget: maxCalls === Infinity ? undefined : { operatorId: operatorIds++, maxCalls },
     retry: retry && retryPolicyOf(retry),

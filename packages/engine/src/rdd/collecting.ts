@@ -19,6 +19,7 @@ import {
   throwInvalid,
   throwInvalidAt,
 } from "./arguments.js";
+import { placeIfDriverRows } from "./driver-rows.js";
 import type { RowSchema } from "./file-formats.js";
 import { iterate } from "./iterate.js";
 import { RddBase } from "./rdd-base.js";
@@ -202,13 +203,9 @@ export abstract class Collecting<T> extends RddBase {
   async foreach(f: (row: T) => unknown, options?: ActionOptions): Promise<void> {
     requireRowFunction(f, "foreach");
     requireActionOptions(options, "foreach");
-    await this.services.jobs.runJob({
-      node: this.node,
-      sink: foreach(f),
-      site: new CallSite("foreach"),
-      options,
-      isFinal: true,
-    });
+    const site = new CallSite("foreach");
+    const sink = foreach(f, placeIfDriverRows(this.node, site));
+    await this.services.jobs.runJob({ node: this.node, sink, site, options, isFinal: true });
   }
 
   /**

@@ -95,7 +95,7 @@ export function createStageRunner(
           compiledOf,
           (id) => isolated(envelopeOf(id), io),
           numberGathers,
-          new StateWatch(io.now, host),
+          new StateWatch(io.now, spec.hasOnePartition === true),
           setPartitionId,
           theft,
         ),
@@ -131,6 +131,7 @@ function prepareTask(
   theft: Theft | undefined,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
+  io.progress.onTick = watch.onTick;
   const enums = new EnumWatch();
   io.onEnumMember = enums.onMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
@@ -182,7 +183,6 @@ function prepareTask(
       accumulators,
       compute,
       hasModifiedState: () => watch.hasChanges(),
-      mayKeepFirstRow: () => watch.mayKeepFirstRow(),
     };
     const runs = new TaskRuns(owner, definitions);
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);

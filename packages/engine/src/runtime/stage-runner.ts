@@ -18,8 +18,6 @@ export interface CodeHost {
   resolveFrom(file: string): (specifier: string) => string;
   /** Returns the value of a variable in a function's scope. Used to reach classes that a package does not export. */
   variableOf(fn: Function, name: string): unknown;
-  /** Returns a copy of the variables of the call that has created a function. A host that cannot read them omits it. */
-  readonly closureOf?: ((fn: Function) => object) | undefined;
   /** Compiles an expression so that stack traces show it in `file`, starting at the 0-based `line` and `column`. */
   compile(source: string, file: string, line: number, column: number): unknown;
 }

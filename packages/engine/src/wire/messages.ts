@@ -36,7 +36,7 @@ import { WARNING_CODES } from "../lib/warning-codes.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX, STACK_FRAMES_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 47;
+export const WIRE_VERSION = 48;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 
@@ -179,6 +179,7 @@ export const StageSpecSchema = z.strictObject({
     }),
   ),
   sharesRowFunctions: z.boolean().optional(),
+  hasOnePartition: z.boolean().optional(),
   bindings: z.array(z.tuple([count, count])),
   shuffleId: count.optional(),
   environment: z
@@ -412,7 +413,7 @@ export const LockReleaseSchema = z.strictObject({
   /** Executors whose copies could not be read. The partition was computed again, so these copies must be removed. */
   staleOn: z.array(shortString),
 });
-/** The fields are those of the event `taskProgress`. */
+/** The fields are those of the event `taskProgress`, and the warnings that cannot wait until the task ends. */
 const TaskProgressSchema = z.strictObject({
   taskId: count,
   rowsDone: count,
@@ -422,6 +423,7 @@ const TaskProgressSchema = z.strictObject({
   stalledMs: count,
   isWaiting: z.boolean(),
   slots: count,
+  warnings: z.array(taskWarning).max(TASK_WARNINGS_MAX).optional(),
 });
 export type TaskProgressReport = z.infer<typeof TaskProgressSchema>;
 export const ReportRequestSchema = z.strictObject({

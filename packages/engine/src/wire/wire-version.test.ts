@@ -58,6 +58,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   45: "d16f9a0f73eaf40e",
   46: "c7bba46f9a88f9ae",
   47: "1ba15bae6cc746e2",
+  48: "9123733abacec860",
 };
 
 /**

@@ -1,3 +1,4 @@
+import { TASK_WARNINGS_MAX, type TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import { IDLE_SHARE_MAX } from "@volley/engine/runtime/stealing/offer-policy.js";
 import { PROGRESS, PROGRESS_CELLS, readProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
@@ -6,6 +7,7 @@ import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
 export class ProgressReader {
   readonly cells = new Float64Array(new SharedArrayBuffer(PROGRESS_CELLS * Float64Array.BYTES_PER_ELEMENT));
   #last = { taskId: -1, firstSeenMs: 0, firstIdleMs: 0, position: "", movedMs: 0 };
+  #warned = { taskId: -1, warnings: [] as TaskWarning[] };
   readonly #idleMs: () => number;
 
   /** `idleMs` returns the time for which the slot's event loop has had nothing to do. */
@@ -23,6 +25,12 @@ export class ProgressReader {
     else if (this.#last.position !== position) this.#last = { ...this.#last, position, movedMs: nowMs };
   }
 
+  /** Every later report of the task has the warning, because a report that has not been sent is replaced by the next. */
+  addWarning(taskId: number, warning: TaskWarning): void {
+    if (this.#warned.taskId !== taskId) this.#warned = { taskId, warnings: [] };
+    if (this.#warned.warnings.length < TASK_WARNINGS_MAX) this.#warned.warnings.push(warning);
+  }
+
   /** Returns undefined for a task that has only just started, whose cells may still be those of the one before it. */
   report(nowMs: number, offeredRows: number, slots: number): TaskProgressReport | undefined {
     const { taskId, firstSeenMs, firstIdleMs, movedMs } = this.#last;
@@ -34,6 +42,7 @@ export class ProgressReader {
       slots,
       isWaiting,
       stalledMs: Math.round(nowMs - movedMs),
+      ...(this.#warned.taskId === taskId && { warnings: this.#warned.warnings }),
     };
   }
 }

@@ -306,6 +306,8 @@ export class SlotPool {
         return this.#dispatch();
       case "closeStream":
         return this.#host?.closeStream(slot.thread.id, message.stream);
+      case "warned":
+        return slot.thread.progress.addWarning(message.taskId, message.warning);
       case "lostBlock":
         return this.#host?.lostBlock(message.name);
       case "profiled":

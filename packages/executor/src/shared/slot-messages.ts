@@ -144,6 +144,7 @@ export interface TaskSuccess {
   readonly keyTypes?: KeyType[] | undefined;
 }
 export type FromSlot =
+  | { readonly type: "warned"; readonly taskId: number; readonly warning: TaskWarning }
   | { readonly type: "ready" }
   | {
       readonly type: "succeeded";

@@ -9,7 +9,7 @@ import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
 import { isDebugged } from "../shared/debugging.js";
-import { closureOf, scopeVariable } from "./scope-variable.js";
+import { scopeVariable } from "./scope-variable.js";
 import { TypeScriptFiles, withLoadHint } from "./typescript-files.js";
 
 type Import = (specifier: string, options?: object) => Promise<unknown>;
@@ -27,7 +27,6 @@ export function createCodeHost(): CodeHost {
       getOrCreate(fileToImport, `${file}\n${loader}`, () => importFrom(pathOf(file), loader)),
     resolveFrom: (file) => (specifier) => resolveAsUrl(specifier, pathOf(file)),
     variableOf: scopeVariable,
-    closureOf,
     compile,
   };
 }

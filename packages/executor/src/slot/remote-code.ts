@@ -29,7 +29,6 @@ export class RemoteCode implements CodeHost {
   #workingDirectory: string = sep;
   readonly compile: CodeHost["compile"];
   readonly variableOf: CodeHost["variableOf"];
-  readonly closureOf: CodeHost["closureOf"];
 
   constructor(host: CodeHost, channel: SlotChannel, root: string) {
     this.#host = host;
@@ -37,7 +36,6 @@ export class RemoteCode implements CodeHost {
     this.#root = root;
     this.compile = host.compile;
     this.variableOf = host.variableOf;
-    this.closureOf = host.closureOf;
     setPeerLoader((specifier, from) => this.requireFrom(from)(specifier));
   }
 

@@ -34,22 +34,6 @@ export function scopeVariable(fn: Function, name: string): unknown {
   return scope.object[name];
 }
 
-/** Returns the current variables of the innermost scope around a function, unless that is the top level. */
-export function closureOf(fn: Function): object {
-  const [scope] = Array.from(scopesOf(fn));
-  if (scope === undefined || ["Global", "Script", "Module"].includes(scope.description)) return {};
-  const variables: Record<string, unknown> = {};
-  for (const name of Object.getOwnPropertyNames(scope.object)) {
-    try {
-      variables[name] = scope.object[name];
-    } catch (error) {
-      // A variable that has not been initialized has no value yet.
-      if (!(error instanceof Error)) throw error;
-    }
-  }
-  return variables;
-}
-
 function scopesOf(fn: Function): Scopes {
   const slot: { subject: Function; scopes?: Scopes } = { subject: fn };
   const session = new Session();

@@ -15,8 +15,7 @@ import type { Binding, VariableScope } from "../graph/function-capture.js";
 import { type FunctionCapture, isOfProgram } from "../graph/function-capture.js";
 import type { CaptureGraph, GraphNode } from "../graph/graph.js";
 import type { Inspector, ScopeSnapshot } from "../inspector/inspector.js";
-import { isOverwritten } from "../source/overwritten-variables.js";
-import { isLazilyInitialized, isScratch } from "../source/scratch-variables.js";
+import { isScratch } from "../source/scratch-variables.js";
 import { readVariable } from "./bindings.js";
 import { sourceMembers } from "./class-nodes.js";
 
@@ -39,11 +38,9 @@ export function shareVariables(graph: CaptureGraph, inspector: () => Inspector):
 
 /** Whether a variable that one function assigns to needs a cell, because executors cannot look into a closure. */
 function needsCell(fn: FunctionCapture, { name, value }: Binding): boolean {
-  if (fn.analysis.info.usesEval || typeof value === "function") return false;
-  const mayBeSet = !value || value === true;
-  if (isScratch(fn.analysis, name)) return mayBeSet && isOfProgram(fn) && isLazilyInitialized(fn.analysis, name);
-  if (!isOfProgram(fn) && typeof value !== "number" && typeof value !== "bigint") return false;
-  return !isOverwritten(fn.analysis, name, value);
+  if (fn.analysis.info.usesEval) return false;
+  if (isOfProgram(fn)) return typeof value !== "function" || !isScratch(fn.analysis, name);
+  return (typeof value === "number" || typeof value === "bigint") && !isScratch(fn.analysis, name);
 }
 
 /** Groups the uses of assigned variables by everything that can be compared without writing a marker. */

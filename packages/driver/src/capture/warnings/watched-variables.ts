@@ -1,10 +1,9 @@
 /**
  * Lists the captured variables that executors watch for changes. The values tell an executor whether a task has changed a
- * variable. Only the source tells its name and line, what it is for, and whether it is mere scratch space.
+ * variable. Only the source tells its name and line, and whether one row may read what another has written.
  */
 
 import { types } from "node:util";
-import { carriedState } from "@volley/engine/analysis/carried-state.js";
 import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js";
@@ -15,21 +14,10 @@ import type { Binding, FunctionCapture } from "../graph/function-capture.js";
 import { isOfProgram } from "../graph/function-capture.js";
 import type { CaptureGraph, GraphNode } from "../graph/graph.js";
 import { mapPosition } from "../inspector/source-position.js";
-import { isOverwritten } from "../source/overwritten-variables.js";
-import {
-  callsOnlyWithConstants,
-  isAssignedFromCall,
-  isLazilyInitialized,
-  isOnlyRecorded,
-  isScratch,
-} from "../source/scratch-variables.js";
+import { isScratch } from "../source/scratch-variables.js";
 
 /** Limits the variables of one envelope, and the variables of package functions for each. The nearest ones come first. */
 const VARIABLES_MAX = 100;
-
-const GENERATOR_NAME = /rand|rng|seed/i;
-/** The arithmetic of shift-register and congruential generators. */
-const GENERATOR_SOURCE = /Math\.imul|>>>|\^=|[*%] ?\d{5}/;
 
 interface ProgramFunction {
   readonly node: GraphNode;
@@ -74,32 +62,21 @@ export function watchedVariables(
     }
   }
   const packageNodesOf = (value: unknown) => [...(valueToPackageNodes.get(value) ?? [])].slice(0, VARIABLES_MAX);
-  const isScratchSpace = scratchSpaceIn(valueToUses, graph);
   const watched: WatchedVariable[] = [];
   for (const [value, uses] of valueToUses) {
     if (watched.length === VARIABLES_MAX) break;
     const packageNodes = packageNodesOf(value);
     const content = contentOf(uses[0]!.binding, graph);
     const isStateless = typeof value === "function" && Object.keys(value).length === 0 && !uses.some(isWriter);
-    if ((isStateless && packageNodes.length === 0) || isScratchSpace(uses, content)) continue;
+    if ((isStateless && packageNodes.length === 0) || isCompilerHelper(uses, content)) continue;
     const use = uses.find(isWriter) ?? uses[0]!;
-    const label = labelOf(use);
-    const isSetOnFirstUse = isOnlyAssignedBy(isLazilyInitialized, uses);
-    const isCarried = isSetOnFirstUse && !content && uses.some(carriesValue);
-    const isRecorded = isSetOnFirstUse && uses.every(({ fn, binding }) => isOnlyRecorded(fn.analysis, binding.name));
-    // A variable that is already true is assigned only by `isFirst && (isFirst = false)`, which minifiers write.
-    const isLazy = isSetOnFirstUse && !isCarried && !isRecorded && content !== true;
-    const isFromCall = isLazy && uses.filter(isWriter).some((writer) => mayAssignRow(writer, valueToUses));
     watched.push({
-      label,
+      label: labelOf(use),
       place: placeOf(use),
-      purpose: isCarried ? "first" : purposeOf(label, use, content),
       node: isStateless ? undefined : graph.numberOf(value as object),
       packageNodes,
       isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
-      ...((isSetOnFirstUse ? isCarried : linksRows(uses, content)) && { linksRows: true }),
-      ...(isLazy && { isLazy: true }),
-      ...(isFromCall && { isFromCall: true }),
+      ...(linksRows(uses, content) && { linksRows: true }),
     });
   }
   const unnamed = { ...UNNAMED, packageNodes: packageNodesOf(undefined) };
@@ -115,7 +92,6 @@ export function watchedVariables(
 const UNNAMED: WatchedVariable = {
   label: "",
   place: "",
-  purpose: "total",
   node: undefined,
   packageNodes: [],
   isWritten: false,
@@ -169,19 +145,6 @@ function isWriter(use: Use): boolean {
   return nameUsesOf(use).some(writes);
 }
 
-function carriesValue({ fn, binding }: Use): boolean {
-  return carriedState(fn.analysis).variables.includes(binding.name);
-}
-
-/** Whether a function assigns a value that it makes from its arguments, unless all of its callers pass constants. */
-function mayAssignRow({ node, fn, binding }: Use, valueToUses: ReadonlyMap<unknown, readonly Use[]>): boolean {
-  const callers = node.step.kind === "variable" ? valueToUses.get(node.value) : undefined;
-  const areConstant = (count: number) =>
-    callers?.every((caller) => callsOnlyWithConstants(caller.fn.analysis, caller.binding.name, count)) === true;
-  if (isAssignedFromCall(fn.analysis, binding.name)) return !areConstant(Number.POSITIVE_INFINITY);
-  return carriedState(fn.analysis).fromFirstParameter.includes(binding.name) && !areConstant(1);
-}
-
 /** A method such as `add` or `set` is taken for a write only on plain data, because clients and accumulators have them too. */
 function linksRows(uses: readonly Use[], content: unknown): boolean {
   const isRecord =
@@ -194,33 +157,11 @@ function linksRows(uses: readonly Use[], content: unknown): boolean {
   return all.some((use) => use.access !== "read" || (isData && isMutation(use))) && !all.every(writes);
 }
 
-function isOnlyAssignedBy(isOfKind: typeof isScratch, uses: readonly Use[]): boolean {
+/** A helper such as Babel's `_typeof` replaces itself when it is first called. It is not the program's data. */
+function isCompilerHelper(uses: readonly Use[], content: unknown): boolean {
   const writers = uses.filter(isWriter);
-  const isSuch = (use: Use) => isOfKind(use.fn.analysis, use.binding.name) && !nameUsesOf(use).some(isMutation);
-  return writers.length > 0 && writers.every(isSuch);
-}
-
-/** Returns a test for scratch space. What is overwritten through one view of some bytes is overwritten in the others too. */
-function scratchSpaceIn(valueToUses: ReadonlyMap<unknown, readonly Use[]>, graph: CaptureGraph) {
-  const views = [...valueToUses.values()].flatMap((uses) => {
-    const content = contentOf(uses[0]!.binding, graph);
-    return ArrayBuffer.isView(content) ? { uses, view: content } : [];
-  });
-  const isOverwrittenIn = (uses: readonly Use[], content: unknown, isAliased: boolean) =>
-    uses.some(({ fn, binding }) =>
-      isOverwritten(fn.analysis, binding.name, content, { isShared: uses.length > 1, isAliased }),
-    );
-  return (uses: readonly Use[], content: unknown): boolean => {
-    if (isOnlyAssignedBy(isScratch, uses)) return !isOnlyAssignedBy(isLazilyInitialized, uses);
-    if (!ArrayBuffer.isView(content)) return isOverwrittenIn(uses, content, false);
-    const aliases = views.filter(({ view }) => view === content || overlaps(view, content));
-    return aliases.some((alias) => isOverwrittenIn(alias.uses, alias.view, aliases.length > 1));
-  };
-}
-
-function overlaps(a: ArrayBufferView, b: ArrayBufferView): boolean {
-  const end = Math.min(a.byteOffset + a.byteLength, b.byteOffset + b.byteLength);
-  return a.buffer === b.buffer && Math.max(a.byteOffset, b.byteOffset) < end;
+  const replacesItself = ({ fn, binding }: Use) => fn.fn === content && isScratch(fn.analysis, binding.name);
+  return writers.length > 0 && writers.every(replacesItself);
 }
 
 function labelOf({ node, binding }: Use): string {
@@ -239,22 +180,10 @@ function placeAt({ text, definedAt }: FunctionCapture, offset: number): string {
   return `${definedAt.file || "<anonymous>"}:${definedAt.line + lines.length}:${column + 1}`;
 }
 
-function purposeOf(label: string, use: Use, content: unknown): WatchedVariable["purpose"] {
-  const isObject = typeof content === "object" && content !== null;
-  const isLookedUp = nameUsesOf(use).some((each) => !writes(each));
-  const isTable = content instanceof Map || (isObject && isPlainObject(content) && Object.keys(content).length === 0);
-  if (isTable) return isLookedUp ? "table" : "total";
-  const type: unknown = isObject
-    ? Object.getOwnPropertyDescriptor(Object.getPrototypeOf(content) ?? {}, "constructor")?.value
-    : undefined;
-  const source = use.fn.text + (typeof type === "function" ? Function.prototype.toString.call(type) : "");
-  const isGenerator = GENERATOR_NAME.test(label) || GENERATOR_SOURCE.test(source);
-  return isGenerator ? "generator" : "total";
-}
-
 /** Maps the place at the end of a task's warning to the original source. Other warnings are returned as they are. */
 export function withOriginalPlace(warning: string): string {
-  const [, text, file = "", line, column] = /^(a task modifies .*?) \((.*):(\d+):(\d+)\)$/.exec(warning) ?? [];
+  const [, text, file = "", line, column] =
+    /^(a task (?:modifies|creates) .*?) \((.*):(\d+):(\d+)\)$/.exec(warning) ?? [];
   if (text === undefined) return warning;
   const place = mapPosition(file, Number(line), Number(column));
   return `${text} (${place.file}:${place.line})`;

@@ -1,9 +1,11 @@
 import { isAbsolute } from "node:path";
 import { type CallNode, FRAME_TEXT_MAX } from "@volley/engine/lib/call-tree.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
-import type { LockRelease, ReportReply, ReportRequest } from "@volley/engine/wire/messages.js";
+import type { LockRelease, ReportReply, ReportRequest, TaskProgressReport } from "@volley/engine/wire/messages.js";
 import { mapPosition } from "../../capture/inspector/source-position.js";
+import { withOriginalPlace } from "../../capture/warnings/watched-variables.js";
 import type { CoreEvent } from "../../core/events.js";
+import { callbackFailed } from "../../errors/job-errors.js";
 import { HttpError } from "../../net/http-error.js";
 import type { PartitionLocks } from "../blocks/partition-locks.js";
 import type { QueuedEvent } from "../core-loop.js";
@@ -35,10 +37,8 @@ export class Reports {
       if (request.output !== undefined) this.#printed(request.executorId, request.output);
       for (const { stageId, nodes } of request.profiles ?? [])
         this.#dependencies.events.append({ kind: "stageProfile", stageId, nodes: nodes.map(inOriginalSource) });
-      for (const progress of new Map(request.progress?.map((each) => [each.taskId, each])).values()) {
-        const stageId = link.taskDescriptions.get(progress.taskId)?.stageId;
-        if (stageId !== undefined) this.#dependencies.events.append({ kind: "taskProgress", stageId, ...progress });
-      }
+      for (const progress of new Map(request.progress?.map((each) => [each.taskId, each])).values())
+        this.#progressed(link, progress);
       const events: QueuedEvent[] = [];
       // Queued first, so that tasks which the executor hands back from now on do not count as failures.
       if (request.leaving !== undefined)
@@ -68,6 +68,20 @@ export class Reports {
       this.#removeUnpersisted(request.blocks);
     }
     return { epoch: link.identity.epoch, applicationId: config.applicationId };
+  }
+
+  #progressed(link: ExecutorLink, { warnings = [], ...progress }: TaskProgressReport): void {
+    const { events, jobs } = this.#dependencies;
+    const task = link.taskDescriptions.get(progress.taskId);
+    if (task === undefined) return;
+    events.append({ kind: "taskProgress", stageId: task.stageId, ...progress });
+    const job = jobs.get(task.jobId);
+    if (job === undefined) return;
+    try {
+      for (const [message, code] of warnings) job.options.onWarning?.(code, withOriginalPlace(message));
+    } catch (error) {
+      jobs.cancel(job, callbackFailed("a warning could not be reported", error));
+    }
   }
 
   #printed(executorId: string, text: string): void {

@@ -61,6 +61,8 @@ class Scope {
 
 export class FunctionBuilder {
   readonly bindings: BindingRef[] = [];
+  /** See `OperatorEmitter.wrapBinding`. The keys are the names of bindings. */
+  readonly bindingToWrap = new Map<string, (code: string) => string>();
   readonly inputs: InputRef[] = [];
   /** The operator of each error site. `$s` is the index plus one. */
   readonly sites: Owner[] = [];
@@ -200,11 +202,13 @@ export class FunctionBuilder {
       head,
       () => {
         out.line('"use strict";');
+        const bind = (at: number, code: string) => `$b${at} = ${this.bindingToWrap.get(`$b${at}`)?.(code) ?? code}`;
         if (this.pooledSources !== undefined) {
           out.line(`const ${POOL} = t.arrayPool(${JSON.stringify(this.pooledSources)});`);
-          for (const at of this.bindings.keys()) out.line(`const $b${at} = ${POOL}.bind(b[${at}], ${POOL_WRAPPER});`);
+          for (const at of this.bindings.keys())
+            out.line(`const ${bind(at, `${POOL}.bind(b[${at}], ${POOL_WRAPPER})`)};`);
         } else if (this.bindings.length > 0)
-          out.line(`const ${this.bindings.map((_, at) => `$b${at} = b[${at}]`).join(", ")};`);
+          out.line(`const ${this.bindings.map((_, at) => bind(at, `b[${at}]`)).join(", ")};`);
         out.line(this.#function.declaration());
         if (this.counting === "none") return out.block("try", body, this.#function.handler());
         out.line(`const ${ROW_SCAN} = t.io.progress.startScan();`);

@@ -62,6 +62,11 @@ export class OperatorEmitter<P> {
     return this.#fn.binding(this.#owner, index);
   }
 
+  /** Makes the pipeline use another value for `bindings[index]`. `wrap` turns the code of the original into that value's. */
+  wrapBinding(index: number, wrap: (code: string) => string): void {
+    this.#fn.bindingToWrap.set(this.binding(index), wrap);
+  }
+
   /** Returns the name of the operator's `lateBindings[index]`. */
   late(index: number): string {
     return this.#fn.binding(this.#owner, index, true);

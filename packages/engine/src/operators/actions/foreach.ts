@@ -3,6 +3,8 @@ import type { Sink, SinkOperator } from "../../compiler/operator.js";
 
 interface ForeachParams {
   readonly f: (row: never) => unknown;
+  /** The place of the action, if `f` must not modify its rows. See `watchRows`. */
+  readonly watchedPlace: string | undefined;
 }
 
 const foreachOperator: SinkOperator<ForeachParams> = {
@@ -10,10 +12,15 @@ const foreachOperator: SinkOperator<ForeachParams> = {
   shape: "sink",
   dropsRows: true,
   bindings: ({ f }) => [f],
-  emit: () => ({ use: UNUSED, lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" }),
+  emit: (e) => {
+    const { watchedPlace } = e.params;
+    if (watchedPlace !== undefined)
+      e.wrapBinding(0, (f) => `t.checks.watchRows(${f}, ${JSON.stringify(watchedPlace)}, t.io.now)`);
+    return { use: UNUSED, lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" };
+  },
 };
 
 /** Calls `f` for each row and returns no rows. */
-export function foreach(f: (row: never) => unknown): Sink<ForeachParams> {
-  return { operator: foreachOperator, params: { f } };
+export function foreach(f: (row: never) => unknown, watchedPlace?: string): Sink<ForeachParams> {
+  return { operator: foreachOperator, params: { f, watchedPlace } };
 }

@@ -3,8 +3,11 @@
 import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { checkedIterable, describeKind } from "../rows/checked-iterable.js";
+import { watchRows } from "../task/row-watch.js";
 
 export class RowChecks {
+  readonly watchRows = watchRows;
+
   fractionOf(fractions: { get(key: unknown): unknown }, key: unknown): number {
     const fraction = fractions.get(key);
     if (typeof fraction === "number" && fraction >= 0) return fraction;

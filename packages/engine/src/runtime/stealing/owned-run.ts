@@ -21,8 +21,6 @@ import type { Work } from "./stealing-host.js";
 export interface OwningTask extends StealingTask {
   /** Whether the functions have modified their captured state, which another slot would not see. */
   hasModifiedState(): boolean;
-  /** Whether something that was set on first use may depend on a row. Another slot would derive it from another row. */
-  mayKeepFirstRow(): boolean;
 }
 
 type Rules = Pick<StealingSpec, "inputs" | "needsTrial">;
@@ -188,7 +186,7 @@ export class OwnedRun extends RowRun {
     const policy = this.#policy;
     const moment = { ms: now(), idleMs: host.idleMs(), rows: position };
     if (!policy.shouldOffer(moment, this.#cells[PROGRESS.freeSlots] !== 0)) return false;
-    if (this.#task.hasModifiedState() || this.#task.mayKeepFirstRow()) {
+    if (this.#task.hasModifiedState()) {
       policy.giveUp();
       return false;
     }

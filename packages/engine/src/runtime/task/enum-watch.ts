@@ -17,9 +17,10 @@ export class EnumWatch {
   /** Call it while the task is still the running one. */
   warnOfChanges(): void {
     for (const [member, { snapshot, fields }] of this.#memberToState) {
-      // A snapshot takes every new field of an instance for a lazy one.
       const hasNewField = filledFields(member).some((key) => !fields.includes(key) && !isLazyField(member, key));
-      if (!hasNewField && snapshot.findChange(false) === undefined) continue;
+      // `hasNewField` judges the fields that were unset.
+      const change = snapshot.findChange(false, () => true);
+      if (!hasNewField && (change === undefined || change === "filled")) continue;
       warnOnce(
         "SHARED_DATA_MODIFIED",
         `a task modifies a constant of the class ${member.constructor.name}, which all rows that refer to it share. Copy the constant before you change it, or start from a new instance`,

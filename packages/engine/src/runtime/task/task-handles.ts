@@ -22,8 +22,8 @@ const broadcastValues = new Map<number, BroadcastCopy>();
 function copyOfBroadcast(bytes: Uint8Array, host: DeserializeHost): BroadcastCopy {
   const variables: unknown[] = [];
   const packageVariables: unknown[] = [];
-  const [value] = openEnvelope(bytes).newCopy(host, ({ node, packageNodes, isLazy }, valueOf) => {
-    if (node !== undefined && isLazy !== true) variables.push(valueOf(node));
+  const [value] = openEnvelope(bytes).newCopy(host, ({ node, packageNodes }, valueOf) => {
+    if (node !== undefined) variables.push(valueOf(node));
     packageVariables.push(...packageNodes.map(valueOf));
   })([0]);
   return { value, variables, packageVariables };

@@ -10,7 +10,7 @@
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
-import type { Findings } from "../../lib/task-warnings.js";
+import type { Findings, TaskWarning } from "../../lib/task-warnings.js";
 import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
@@ -211,6 +211,8 @@ export interface TaskIo {
   /** Set by the task. It is called when a row gets the member of an enum, which other rows share. */
   onEnumMember?: ((member: object) => void) | undefined;
 
+  /** Has the driver report a warning before the task ends. */
+  sendWarning?(warning: TaskWarning): void;
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
   /**

@@ -41,6 +41,8 @@ export class TaskProgress {
   /** The pipelines that are running. Each has been started by one that is listed before it. */
   readonly open: RowScan[] = [];
   leader: RowScan | undefined;
+  /** Set by the task. It is called between rows: after a tick, and when asynchronous calls finish. */
+  onTick: (() => void) | undefined;
 
   constructor(cells: Float64Array = new Float64Array(PROGRESS_CELLS)) {
     this.cells = cells.fill(0, 0, PROGRESS.tick);
@@ -124,6 +126,7 @@ export class RowScan {
     this.#finishedRows = (this.#finishedRows ?? 0) + rows;
     // Of a chain of asynchronous operators, only the first counts.
     if (!this.#followsAsyncInput) this.lead();
+    this.#task.onTick?.();
   }
 
   end(): void {
@@ -220,6 +223,7 @@ export class RowScan {
 
   #onTick(): void {
     this.#seenTick = this.#shared[PROGRESS.tick] as number;
+    this.#task.onTick?.();
     const { leader = this } = this.#task;
     if (leader === this || leader.#hasEnded) this.lead();
   }

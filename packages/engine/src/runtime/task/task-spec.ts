@@ -96,6 +96,8 @@ export interface StageSpec {
   readonly bindings: readonly (readonly [number, number])[];
   /** Whether other slots may call the `rowFunctions` of a library. */
   readonly sharesRowFunctions?: boolean | undefined;
+  /** Whether one task sees all rows of the stage, as a loop does. */
+  readonly hasOnePartition?: boolean | undefined;
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
   readonly environment?: StageEnvironment | undefined;
