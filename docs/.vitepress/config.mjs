@@ -14,6 +14,7 @@ const SECTIONS = {
     "overview",
     "guide/README",
     "guide/getting-started",
+    "guide/from-a-loop",
     "guide/from-spark",
     "guide/troubleshooting",
     "guide/known-issues",
