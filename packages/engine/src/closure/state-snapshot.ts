@@ -8,6 +8,7 @@
 
 // biome-ignore lint/correctness/noNodejsModules: the language cannot detect a proxy without running its traps
 import { types } from "node:util";
+import { enumNameOf } from "../lib/values/enum-members.js";
 import { isPlainObject, isReference } from "../lib/values/plain-object.js";
 import { DataSnapshot } from "./data-snapshot.js";
 import { Cell } from "./deserialize.js";
@@ -90,6 +91,8 @@ export class StateSnapshot {
   findChange(isWritten: boolean, mayFill: (value: unknown) => boolean): StateChange | undefined {
     let isFilled = false;
     const counts = (holder: object, added: readonly unknown[]) => {
+      // The member of an enum may compute a field on first use. `EnumWatch` judges its other new fields.
+      if (enumNameOf(holder, Object.getPrototypeOf(holder)) !== undefined) return false;
       if (isContainer(holder) || !added.every(mayFill)) return true;
       isFilled ||= added.length > 0;
       return false;
