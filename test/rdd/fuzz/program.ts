@@ -1,5 +1,6 @@
 /** The form of a fuzzed program, and of what is observed when it runs. */
 
+import { runInThisContext } from "node:vm";
 import { describeValue } from "./oracle/values.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: programs are untyped source text
@@ -22,7 +23,9 @@ export type Program = (environment: Environment) => Action[];
 
 /** A program is the body of a function that builds RDDs and returns the actions to run, one after the other. */
 export function compile(source: string): Program {
-  const build = new Function("vc", "generate", "file", "trace", source);
+  // Tasks watch the state of a program only if it has a file.
+  const text = `(function (vc, generate, file, trace) {\n${source}\n})`;
+  const build = runInThisContext(text, { filename: "generated-program.js" }) as Function;
   return ({ vc, generate, file, trace }) => build(vc, generate, file, trace);
 }
 
