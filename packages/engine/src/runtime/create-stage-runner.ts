@@ -15,7 +15,6 @@ import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { ChunkWorker, type Rows, type StealingTask } from "./stealing/chunk-worker.js";
 import type { Theft } from "./stealing/stealing-host.js";
-import { CopyChecks } from "./task/comparison-watch.js";
 import { EnumWatch } from "./task/enum-watch.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
 import { StateWatch } from "./task/state-watch.js";
@@ -96,7 +95,7 @@ export function createStageRunner(
           compiledOf,
           (id) => isolated(envelopeOf(id), io),
           numberGathers,
-          new StateWatch(io.now, host),
+          new StateWatch(io.now, spec.hasOnePartition === true),
           setPartitionId,
           theft,
         ),
@@ -132,12 +131,12 @@ function prepareTask(
   theft: Theft | undefined,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
+  io.progress.onTick = watch.onTick;
   const enums = new EnumWatch();
   io.onEnumMember = enums.onMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
-  io.copyChecks = new CopyChecks(captured);
   const handles = new TaskHandles(io, (id, copy) => {
-    captured.add([copy.value], "broadcast");
+    captured.add([copy.value]);
     watch.onBroadcast(id, copy);
   });
   io.countForBlock = (block) => handles.accumulators.countForBlock(block);
@@ -184,7 +183,6 @@ function prepareTask(
       accumulators,
       compute,
       hasModifiedState: () => watch.hasChanges(),
-      mayKeepFirstRow: () => watch.mayKeepFirstRow(),
     };
     const runs = new TaskRuns(owner, definitions);
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);

@@ -10,7 +10,7 @@
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
-import type { Findings } from "../../lib/task-warnings.js";
+import type { Findings, TaskWarning } from "../../lib/task-warnings.js";
 import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
@@ -19,7 +19,6 @@ import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";
 import type { RowMapper, StealingHost } from "../stealing/stealing-host.js";
-import type { CopyChecks } from "./comparison-watch.js";
 import type { TaskProgress } from "./task-progress.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
@@ -211,9 +210,9 @@ export interface TaskIo {
   checkConnection?: ((socket: object) => VolleyError | undefined) | undefined;
   /** Set by the task. It is called when a row gets the member of an enum, which other rows share. */
   onEnumMember?: ((member: object) => void) | undefined;
-  /** Set by the task. It checks the objects that the task's functions compare by identity. */
-  copyChecks?: CopyChecks | undefined;
 
+  /** Has the driver report a warning before the task ends. */
+  sendWarning?(warning: TaskWarning): void;
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
   /**

@@ -1,4 +1,4 @@
-/** Ids, random numbers and unique names that would repeat between slots cause a warning, and similar code causes none. */
+/** A package's object that makes names unique causes a warning. Its caches, and the counters and seeds of a slot, cause none. */
 
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -10,31 +10,21 @@ import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
 const PACKAGE = `
   let last = 0;
   exports.nextId = (prefix) => { const id = ++last; return prefix ? prefix + id : String(id); };
-  exports.nextHost = () => ["a", "b"][last++ % 2];
   exports.alea = (state) => () => (state = (state * 48271) % 2147483647);
-  exports.Dice = class { seed(state) { this.roll = exports.alea(state); } };
   exports.Slugs = class { seen = Object.create(null); of(text) { return text + (this.seen[text] = (this.seen[text] ?? -1) + 1); } };
   exports.Cached = class { known = new Map(); of(text) { return this.known.set(text, [text]).get(text); } };`;
 
 /** An expression for `made`, a task's use of it, and the code of the warning. */
 const PROGRAMS: [made: string, use: string, code?: string][] = [
-  ["0", "lib.nextId()", "SEQUENCE_REPEATED"],
-  ["0", "nextId('row')", "SEQUENCE_REPEATED"],
-  ["0", "lib.nextHost()"],
-  ["await vc.setup(() => { let n = 0; return { next: () => n++ }; })", "made.next()", "SEQUENCE_REPEATED"],
-  ["await vc.setup(() => { let n = 0; return (x) => { n++; return x; }; })", "made(row)"],
-  ["await vc.setup(() => lib.alea(7))", "made()", "SEQUENCE_REPEATED"],
-  ["vc.resource(() => { const draw = lib.alea(7); return { draw }; })", "made.get().draw()", "SEQUENCE_REPEATED"],
-  ["await vc.setup(() => { const d = new lib.Dice(); d.seed(7); return d; })", "made.roll()", "SEQUENCE_REPEATED"],
-  ["await vc.setup(() => { const draw = lib.alea(7); return [draw(), draw()]; })", "made[0]"],
-  ["await vc.setup(() => (id) => new lib.Dice().seed(id))", "made(row)"],
+  ["0", "lib.nextId()"],
+  ["await vc.setup(() => lib.alea(7))", "made()"],
   ["new lib.Slugs()", "made.of('title')", "CAPTURE_MODIFIED"],
   ["await vc.setup(() => ({ slugs: new lib.Slugs() }))", "made.slugs.of('title')", "SHARED_DATA_MODIFIED"],
   ["new lib.Cached()", "made.of('title')"],
   ["await vc.setup(() => new lib.Cached())", "made.of('title')"],
 ];
 
-it("warns of exactly the programs whose values repeat", () => {
+it("warns only of the names that an object has given out", () => {
   const cwd = temporaryDirectory();
   mkdirSync(join(cwd, "node_modules/lib"), { recursive: true });
   writeFileSync(join(cwd, "node_modules/lib/index.js"), PACKAGE);
@@ -42,7 +32,7 @@ it("warns of exactly the programs whose values repeat", () => {
     ([made, use]) =>
       `{ console.error("==="); const made = ${made}; await vc.range(0, 2, 1, 2).map((row) => ${use}).collect(); }`,
   );
-  const script = `import lib, { nextId } from "lib";
+  const script = `import lib from "lib";
     import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
     const vc = await VolleyContext.create({ master: "local[1]" });
     ${blocks.join("\n")}
