@@ -18,14 +18,12 @@ export interface WarningRow {
 
 // biome-ignore format: one line for each warning
 export const WARNINGS = {
-  CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, so the change is lost. Use an accumulator or `vc.resource`." },
+  CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, or `foreach` a row of `parallelize`, so the change is lost. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
   SHARED_DATA_MODIFIED: { kind: "answer", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
-  SEQUENCE_REPEATED: { kind: "answer", doc: "Every slot has the same counter or seeded generator, so ids or random rows repeat. Use `zipWithIndex`, or a seed for each row." },
   ROWS_COMPUTED_AGAIN: { kind: "answer", doc: "The output of a stolen row could not pass between threads, so its function ran twice. If that has side effects, call `repartition` first." },
   DRIVER_ONLY_CHANGE: { kind: "answer", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
   SHARED_MEMORY_COPIED: { kind: "answer", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },
   STALE_VARIABLES: { kind: "answer", doc: "A cache, a checkpoint or the class of a row mixes the variables of two actions. Keep them constant, or build the RDD again." },
-  COPY_COMPARED: { kind: "answer", doc: "An object is compared by identity with its copy in a row, so they do not match. Compare a field such as an id or a name." },
   SOURCE_REUSES_OBJECT: { kind: "answer", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
   MERGE_DEPENDS_ON_PARTITIONS: { kind: "answer", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
   STRING_FLATTENED: { kind: "answer", doc: "A function of `flatMap` returned a string, whose characters become rows. Return an array." },
@@ -58,7 +56,7 @@ export const WARNINGS = {
   RESULTS_REUSED: { kind: "advice", doc: "`durable` or `memoize` reuses results of an earlier run. If a file or a service has changed, pass a new revision or path." },
   RESULTS_NOT_REUSED: { kind: "advice", doc: "`durable` or `refresh` cannot use earlier results, and computes all rows. The message names the cause." },
   PACKAGE_NOT_CHECKED: { kind: "advice", doc: "Volley cannot see whether the driver configures a package. Use `vc.setup`, or list it in `unconfiguredPackages`." },
-  COSTLY_CAPTURE: { kind: "advice", doc: "A captured package or client is slow to copy, or leaves connections open. Create it in `vc.setup`." },
+  COSTLY_CAPTURE: { kind: "advice", doc: "A captured package or client is slow to copy, is created by every task, or leaves connections open. Create it in `vc.setup`." },
   CALLS_REPEATED: { kind: "advice", doc: "An asynchronous function is called more often than the result needs. Cache its RDD, or limit its input." },
   CALLS_FAILED: { kind: "advice", doc: "`onError` has replaced the results of failed calls. With `memoize`, the next run repeats only those." },
   ALL_RECORDS_SET_ASIDE: { kind: "advice", doc: "All records of a file, or most of a batch, were set aside as bad. Check that the format and the schema fit the data." },

@@ -117,6 +117,7 @@ function planStage(
       shuffleId: shuffle.shuffleId,
       ...(allowsStealing && { sharesRowFunctions: true }),
       ...(randomStream !== undefined && { randomStream }),
+      ...(metadata.numPartitions(root) === 1 && { hasOnePartition: true }),
     },
     ...shuffle,
     parentShuffleIds: nodes

@@ -14,6 +14,7 @@ export interface CallParams {
 /** A rerun may change these settings, for example after a service has refused requests, and keep its results. */
 export const CALL_TUNING_FIELDS: readonly (keyof CallSettings)[] = [
   "site",
+  "watchedPlace",
   "concurrency",
   "hasOwnConcurrency",
   "timeoutMs",
@@ -31,6 +32,7 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
     ...ROW_FACTS,
     yields: settings.kind === "flatMap" || settings.chunkSize !== undefined ? "sharedObjects" : "inputRows",
     cost: "asyncCalls",
+    rowsFrom: settings.kind === "filter" ? "inputs" : "nowhere",
   }),
   async: true,
   countsRows: true,

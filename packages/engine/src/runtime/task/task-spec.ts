@@ -98,6 +98,8 @@ export interface StageSpec {
   readonly sharesRowFunctions?: boolean | undefined;
   /** Set if tasks must draw the random numbers of an extra job, instead of their own. See `KeptRows`. */
   readonly randomStream?: number | undefined;
+  /** Whether one task sees all rows of the stage, as a loop does. */
+  readonly hasOnePartition?: boolean | undefined;
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
   readonly environment?: StageEnvironment | undefined;
