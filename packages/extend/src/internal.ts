@@ -9,7 +9,6 @@ export { calleeOf } from "@volley/engine/analysis/member-names.js";
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 export { adviseMinPartitions } from "@volley/engine/compiler/operator-facts.js";
-export { oneOf } from "@volley/engine/lib/arguments/check-options.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
@@ -58,6 +57,7 @@ export {
   joinPath,
   nearestName,
   nullValueHint,
+  oneOf,
   parseDuration,
   parseIsoDate,
   partsOfField,

@@ -54,5 +54,5 @@ it("fuses the functions with a sort's shuffle once their rows have proved cheap"
     .map((line) => JSON.parse(line) as number)
     .sortBy((n) => n)
     .explain();
-  expect(plan).not.toContain("yield");
+  expect(plan).toMatch(/^pipeline 0 .*\n(?: .*\n|\(.*\n)*? .*segmentWriter.*\n(?: .*\n)*? .*t\.files\.lines/m);
 });

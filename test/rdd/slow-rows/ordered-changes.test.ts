@@ -11,7 +11,7 @@ import { type DataStream, fileSource, foreachBatch, iterableSource, readStream }
 import { block, callLog, newDirectory } from "./call-log.ts";
 
 const SLOTS = 8;
-const DATA = join(createRequire(import.meta.url).resolve("vega-datasets/package.json"), "../data");
+const DATA = join(createRequire(import.meta.url).resolve("vega-datasets"), "../../data");
 
 type Change = { key: string; version: number; price: number };
 

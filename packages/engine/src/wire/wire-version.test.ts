@@ -59,6 +59,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   46: "c7bba46f9a88f9ae",
   47: "1ba15bae6cc746e2",
   48: "9123733abacec860",
+  49: "84b0f131ba6b48ed",
 };
 
 /**

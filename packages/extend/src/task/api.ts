@@ -4,6 +4,7 @@ export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
 export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
 export { copyRow } from "@volley/engine/columnar/values/row-copier.js";
 export { withArgumentCheck } from "@volley/engine/lib/arguments/argument-count.js";
+export { oneOf } from "@volley/engine/lib/arguments/check-options.js";
 export { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
 export { isRemote, withoutSecrets } from "@volley/engine/lib/files/locations.js";
