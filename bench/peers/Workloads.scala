@@ -179,10 +179,10 @@ object Workloads {
     rounded(total)
   }
 
-  def kMeans(b: Bench): String = {
-    val (dimensions, centerCount) = (8, 8)
+  def kMeans(dimensions: Int)(b: Bench): String = {
+    val centerCount = 8
     def pointOf(i: Long): Array[Double] = Array.tabulate(dimensions)(d => coordinate(i, d) + i % centerCount)
-    val points = b.sc.range(0, b.sized(2000000L), 1, 2).map(i => Array.tabulate(8)(d => coordinate(i, d) + i % 8)).cache()
+    val points = b.sc.range(0, b.sized(16000000L / dimensions), 1, 2).map(i => Array.tabulate(dimensions)(d => coordinate(i, d) + i % 8)).cache()
     b.time("load")(points.count())
     val centers = Array.tabulate(centerCount)(c => pointOf(c))
     for (_ <- 1 to 4) {
@@ -331,7 +331,9 @@ object Workloads {
     "first-program" -> firstProgram _,
     "nested" -> nested _,
     "page-rank" -> pageRank _,
-    "k-means" -> kMeans _,
+    "k-means" -> kMeans(8) _,
+    "k-means-16" -> kMeans(16) _,
+    "k-means-128" -> kMeans(128) _,
     "csv-scan" -> csvScan _,
     "collect" -> collect _,
     "distinct" -> distinct _,

@@ -2,14 +2,13 @@ import type { Workload } from "../kit/workload.ts";
 import { rounded, sized } from "../kit/workload.ts";
 import { coordinate } from "./vectors.ts";
 
-const ROWS = 2_000_000;
-const DIMENSIONS = 8;
+const COORDINATES = 16_000_000;
 const CENTERS = 8;
 const ITERATIONS = 4;
 
-function pointOf(i: number): number[] {
+function pointOf(i: number, dimensions: number): number[] {
   const point: number[] = [];
-  for (let d = 0; d < DIMENSIONS; d++) point.push(coordinate(i, d) + (i % CENTERS));
+  for (let d = 0; d < dimensions; d++) point.push(coordinate(i, d) + (i % CENTERS));
   return point;
 }
 
@@ -32,18 +31,16 @@ function closest(point: readonly number[], centers: readonly (readonly number[])
 }
 
 /** W10: k-means over cached points, as in Spark's own example. */
-export const kMeans: Workload = {
-  id: "w10",
-  name: "k-means",
-  title: "W10 k-means, 2 M x 8",
+const kMeansOf = (dimensions: number, names: Pick<Workload, "id" | "name" | "title">): Workload => ({
+  ...names,
   goal: { load: 5, iteration: 1.2 },
   async volley({ vc, scale, time }) {
     const points = vc
-      .range(0, sized(ROWS, scale), 1, 2)
-      .map((i) => pointOf(i))
+      .range(0, sized(COORDINATES / dimensions, scale), 1, 2)
+      .map((i) => pointOf(i, dimensions))
       .cache();
     await time("load", () => points.count());
-    const centers = Array.from({ length: CENTERS }, (_, c) => pointOf(c));
+    const centers = Array.from({ length: CENTERS }, (_, c) => pointOf(c, dimensions));
     for (let i = 0; i < ITERATIONS; i++) {
       const sums = await time("iteration", () =>
         points
@@ -57,16 +54,16 @@ export const kMeans: Workload = {
     return centers.map((center) => center.map(rounded).join(" ")).join(" ");
   },
   async node({ scale, time }) {
-    const points = await time("load", () => Array.from({ length: sized(ROWS, scale) }, (_, i) => pointOf(i)));
-    const centers = Array.from({ length: CENTERS }, (_, c) => pointOf(c));
+    const points = await time("load", () => Array.from({ length: sized(COORDINATES / dimensions, scale) }, (_, i) => pointOf(i, dimensions)));
+    const centers = Array.from({ length: CENTERS }, (_, c) => pointOf(c, dimensions));
     for (let i = 0; i < ITERATIONS; i++) {
       await time("iteration", () => {
-        const sums = centers.map(() => new Array<number>(DIMENSIONS).fill(0));
+        const sums = centers.map(() => new Array<number>(dimensions).fill(0));
         const counts = centers.map(() => 0);
         for (const point of points) {
           const c = closest(point, centers);
           const sum = sums[c]!;
-          for (let d = 0; d < DIMENSIONS; d++) sum[d] = sum[d]! + point[d]!;
+          for (let d = 0; d < dimensions; d++) sum[d] = sum[d]! + point[d]!;
           counts[c] = counts[c]! + 1;
         }
         sums.forEach((sum, c) => {
@@ -76,4 +73,9 @@ export const kMeans: Workload = {
     }
     return centers.map((center) => center.map(rounded).join(" ")).join(" ");
   },
-};
+});
+
+export const kMeans = kMeansOf(8, { id: "w10", name: "k-means", title: "W10 k-means, 2 M x 8" });
+/** V8 keeps at most eight doubles of a typed array on its heap, so longer vectors cost more for each row. */
+export const kMeans16 = kMeansOf(16, { id: "w10b", name: "k-means-16", title: "W10 k-means, 1 M x 16" });
+export const kMeans128 = kMeansOf(128, { id: "w10c", name: "k-means-128", title: "W10 k-means, 125 K x 128" });

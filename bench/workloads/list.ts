@@ -7,7 +7,7 @@ import { emptyJob } from "./empty-job.ts";
 import { etl, firstProgram, nested } from "./everyday.ts";
 import { groupByKey } from "./group-by-key.ts";
 import { join } from "./join.ts";
-import { kMeans } from "./k-means.ts";
+import { kMeans, kMeans16, kMeans128 } from "./k-means.ts";
 import {
   logisticRegression,
   logisticRegressionInPlace,
@@ -41,6 +41,8 @@ export const WORKLOADS: readonly Workload[] = [
   logisticRegressionOnBlocks,
   pageRank,
   kMeans,
+  kMeans16,
+  kMeans128,
   csvScan,
   collect,
   distinct,

@@ -83,3 +83,5 @@ export {
   withRetries,
 } from "./task/api.js";
 export { withOwnRows } from "./with-own-rows.js";
+export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
+export { servicesOf } from "./services-of.js";

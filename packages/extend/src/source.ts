@@ -1,3 +1,4 @@
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
 import { SOURCE_FACTS } from "@volley/engine/compiler/operator-facts.js";
@@ -23,9 +24,9 @@ export type Splits<S> = readonly S[] | ((planner: Planner) => readonly S[] | Pro
 const READER_FACTS = { yields: "newRows" } as const;
 
 interface Params {
-  readonly splits: readonly unknown[] | ((planner: Planner, parallelism?: number) => unknown);
+  readonly splits: readonly unknown[] | ((planner: Planner, parallelism: Parallelism) => unknown);
   readonly isStable: boolean;
-  readonly parallelism?: number;
+  readonly parallelism: Parallelism;
 }
 
 /** A source with one split per partition, so that each task fetches only its own. */
@@ -74,7 +75,7 @@ export function createSource<S, T>(
     readonly prunesFields?: boolean | undefined;
     /**
      * The splits name the files and ranges that they read, so `durable` can compare them between applications. The
-     * function that returns them may get a default parallelism to use instead of the context's, as a second argument.
+     * function that returns them gets the `Parallelism` to split them for, as a second argument.
      *
      * @internal
      */
@@ -116,11 +117,12 @@ export async function splitsOfRdd(rdd: RDD<unknown>, options?: ActionOptions): P
   return services.plans.splitsOf(source);
 }
 
-function splitsRdd(context: ContextOfRdds, splits: Splits<unknown>, name: string, isStable = false): RDD<unknown> {
+function splitsRdd(context: ContextOfRdds, splits: Params["splits"], name: string, isStable = false): RDD<unknown> {
   if (typeof splits !== "function" && !Array.isArray(splits))
     throwInvalid(`${name}: the splits must be an array or a function that returns one`);
   const services = servicesOf(context, name);
   services.assertRunning();
-  const params: Params = { splits: typeof splits === "function" ? splits : [...splits], isStable };
+  const { parallelism } = services;
+  const params: Params = { splits: typeof splits === "function" ? splits : [...splits], isStable, parallelism };
   return new RDD(services, services.lineage.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
 }

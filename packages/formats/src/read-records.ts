@@ -1,5 +1,6 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
+import { type MinPartitionsFor, servicesOf } from "volley/internal";
 import {
   type BadRecord,
   type BadRecordsOption,
@@ -86,7 +87,7 @@ export function readRecords(
   context: VolleyContext,
   format: FileFormat,
   paths: readonly string[],
-  minPartitionsFor: (totalBytes: number, slots: number) => number,
+  minPartitionsFor: MinPartitionsFor,
   options: object,
 ): RDD<unknown> {
   checkFormatOptions("read", format, options, `${format}File`);
@@ -166,14 +167,14 @@ function recordSource(
   context: VolleyContext,
   format: FileFormat,
   input: readonly string[] | { readonly files: readonly InputFile[]; readonly method: string },
-  minPartitionsFor: (totalBytes: number, slots: number) => number,
+  minPartitionsFor: MinPartitionsFor,
   options: ReadOptions & Pick<ReadSettings, "usedFields">,
 ): RDD<unknown> {
   const method = "files" in input ? input.method : `${format}File`;
   const settings = readSettings(context, format, method, options);
   const { includeHidden } = options;
   let listed: readonly InputFile[] = [];
-  const plan = async (planner: Planner, slots = context.defaultParallelism) => {
+  const plan = async (planner: Planner, parallelism = servicesOf(context, method).parallelism) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input, { includeHidden });
     if (!("files" in input))
       declareListings(rows, [{ paths: input, subdirectories: "partitions", includeHidden, files: listed }]);
@@ -181,10 +182,10 @@ function recordSource(
       listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
     const minPartitions = minPartitionsFor(
       listed.reduce((sum, { size }) => sum + size, 0),
-      slots,
+      parallelism,
     );
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
-    const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, slots);
+    const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, parallelism.slots);
     return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
   };
   const rows: RDD<unknown> = createSource(
@@ -211,7 +212,7 @@ function recordSource(
 export function readDelta(
   context: VolleyContext,
   path: string,
-  minPartitionsFor: (totalBytes: number, slots: number) => number,
+  minPartitionsFor: MinPartitionsFor,
   options: ReadDeltaOptions<unknown>,
 ): RDD<unknown> {
   checkFormatOptions("read", "delta", options, "deltaTable");
@@ -286,7 +287,7 @@ function* readWithBadRecords(read: ReadDeltaPartition, planned: Iterable<Changed
 export function readIceberg(
   context: VolleyContext,
   table: string,
-  minPartitionsFor: (totalBytes: number, slots: number) => number,
+  minPartitionsFor: MinPartitionsFor,
   options: ReadIcebergOptions<unknown>,
 ): RDD<unknown> {
   checkFormatOptions("read", "iceberg", options, "icebergTable");
@@ -300,22 +301,22 @@ function readTable(
   context: VolleyContext,
   method: string,
   options: ReadOptions,
-  minPartitionsFor: (totalBytes: number, slots: number) => number,
+  minPartitionsFor: MinPartitionsFor,
   readSnapshot: (planner: Planner) => Promise<TableSnapshot & { readonly listing?: InputListing }>,
 ): RDD<unknown> {
   const settings = readSettings(context, "parquet", method, options);
   let type: ValueType;
-  const plan = async (planner: Planner, slots = context.defaultParallelism) => {
+  const plan = async (planner: Planner, parallelism = servicesOf(context, method).parallelism) => {
     const { files: packed, open, columns, listing } = await readSnapshot(planner);
     const logged = unpackFiles(packed);
     const files = (await open?.(logged)) ?? logged;
     if (listing !== undefined) declareListings(rows, [listing]);
     const minPartitions = minPartitionsFor(
       files.reduce((sum, { size }) => sum + size, 0),
-      slots,
+      parallelism,
     );
     type = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
-    const packedMin = Math.max(minPartitions, slots);
+    const packedMin = Math.max(minPartitions, parallelism.slots);
     return pack(split(files, minPartitions), files, packedMin).map((ranges) => ({ ranges, columns }));
   };
   const rows: RDD<unknown> = createSource(context, plan, readTablePartition.bind(undefined, settings), {

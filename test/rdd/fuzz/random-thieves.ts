@@ -133,7 +133,7 @@ const NOTHING = {
   kind: "computed",
   rows: 0,
   bytes: new Uint8Array(),
-  calls: { hasSucceeded: false, failures: [] },
+  calls: { rows: 0, hasSucceeded: false, failures: [] },
   workMs: 0,
   transferMs: 0,
 } satisfies Parameters<StealingHost["finish"]>[1];

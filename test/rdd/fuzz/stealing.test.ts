@@ -46,6 +46,10 @@ it.each([
   "filter(() => Math.random() < 0.5).zipWithIndex().map((row) => [row, Math.random()]).collect()",
   "sample(true, 2, 1).map((n) => n + Math.random()).collect()",
   "mapAsync(async () => [Math.random(), await null, Math.random()]).map((row) => [row, Math.random()]).collect()",
+  "flatMap((n) => [n, Math.random(), n]).map((x) => [x, Math.random()]).collect()",
+  "filter((n) => n % 100 === 0).flatMap((n) => Array(90).fill(n)).filter(() => Math.random() < 0.5).map(Math.random).collect()",
+  "map(() => Math.random()).filter((x) => x < 0.7).mapAsync(async (x) => [x, await null, Math.random()]).collect()",
+  "flatMapAsync(async (n) => [n, Math.random()]).flatMap((x) => [x, x]).mapAsync(async () => Math.random()).collect()",
   "map((n) => { if (Math.random() < 0.02) throw new Error(`row ` + n); }).collect()",
 ])("draws the same random numbers in %s", async (steps) => {
   const program = compile(`return [() => vc.range(0, 300, 1, 2).${steps}];`);
@@ -55,6 +59,16 @@ it.each([
     const stolen = await engine.run(program);
     expect([stolen.results, stolen.error?.message]).toEqual([results, error?.message]);
   }
+  expect(runsWithTheft()).toBeGreaterThan(0);
+});
+
+it.each([2, 40])("draws different random numbers for all elements that are made of %i rows", async (rows) => {
+  const steps = "flatMap((n) => Array(50).fill(n)).flatMap(() => [Math.random(), 0]).mapAsync(async (x) => [x, Math.random()])";
+  const program = compile(`return [() => vc.range(0, ${rows}, 1, 1).${steps}.collect()];`);
+  const { results } = await inProcess(false).run(program);
+  expect(new Set(results.flat(3)).size).toBe(150 * rows + 1);
+  const { engine, runsWithTheft } = stealing();
+  for (let run = 0; run < 8; run++) expect((await engine.run(program)).results).toEqual(results);
   expect(runsWithTheft()).toBeGreaterThan(0);
 });
 

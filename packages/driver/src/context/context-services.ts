@@ -3,6 +3,7 @@
  * methods that users call. An action begins in job/actions.ts.
  */
 
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
@@ -48,7 +49,7 @@ import { Plans } from "./plans.js";
 
 export interface ContextOptions extends LazyModules {
   readonly driver: Driver;
-  readonly defaultParallelism: number;
+  readonly parallelism: Parallelism;
   readonly optimize: OptimizeOption;
   readonly context: ContextOfRdds;
   /** Recognizes a public context object, which closures must not capture. */
@@ -57,6 +58,7 @@ export interface ContextOptions extends LazyModules {
 
 export class ContextServices implements RddServices, DriverOwner {
   readonly context: ContextOfRdds;
+  readonly parallelism: Parallelism;
   readonly defaultParallelism: number;
   readonly optimizations: Optimizations;
   readonly addedCode = new AddedCode();
@@ -75,7 +77,7 @@ export class ContextServices implements RddServices, DriverOwner {
   readonly #listeners: JobListeners;
   #seeds = 0;
 
-  constructor({ driver, defaultParallelism, optimize, context, isContext, formats, importArrow }: ContextOptions) {
+  constructor({ driver, parallelism, optimize, context, isContext, formats, importArrow }: ContextOptions) {
     const optimizations = enabledOptimizations(optimize);
     const modules = { formats, importArrow };
     const fileSystem = new DriverFileSystem(driver.stores, driver.config.cluster?.files, {
@@ -122,7 +124,8 @@ export class ContextServices implements RddServices, DriverOwner {
     const actions = new Actions({ driver, runner, checkpoints, classes, fileSystem, modules });
 
     this.context = context;
-    this.defaultParallelism = defaultParallelism;
+    this.parallelism = parallelism;
+    this.defaultParallelism = parallelism.slots;
     this.optimizations = optimizations;
     this.closures = closures;
     this.sources = sources;
@@ -134,7 +137,7 @@ export class ContextServices implements RddServices, DriverOwner {
     this.runner = runner;
     this.jobs = actions;
     this.plans = new Plans({ driver, runner, closures, settings, metadata, stored });
-    const forDurable = { driver, lineage, metadata, stored, sources, runner, actions, fileSystem, defaultParallelism };
+    const forDurable = { driver, lineage, metadata, stored, sources, runner, actions, fileSystem, parallelism };
     this.files = new Files({ ...forDurable, closures, addedCode: this.addedCode, volleyVersion, modules });
     this.#driver = driver;
     this.#listeners = listeners;

@@ -1,5 +1,6 @@
 /** The lineage of an RDD as `durable` sees it, and whether partitions from two runs of it fit together. */
 
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import { queryOf } from "@volley/engine/lineage/input-listings.js";
@@ -19,14 +20,14 @@ export function isSource(node: RddNode): boolean {
 }
 
 /** Returns the parameters of a source under this default parallelism, or undefined if its partitions cannot be repeated. */
-export function paramsFor(node: RddNode, parallelism: number): unknown {
+export function paramsFor(node: RddNode, parallelism: Parallelism): unknown {
   const operator = operatorOf(node);
   return operator.shape === "source" ? operator.withParallelism?.(node.params, parallelism) : undefined;
 }
 
 /** Whether Volley can tell that a source has the same rows in another application. */
 export function isStableSource(node: RddNode): boolean {
-  return isSource(node) && paramsFor(node, 1) !== undefined;
+  return isSource(node) && paramsFor(node, { slots: 1, executors: 1 }) !== undefined;
 }
 
 /**

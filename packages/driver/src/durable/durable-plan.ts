@@ -14,8 +14,9 @@ const PlanSchema = z.object({
   code: z.array(z.tuple([z.string(), z.string()])),
   /** The name and the version of each input. */
   inputs: z.array(z.tuple([z.string(), z.string()])),
-  /** The default parallelism that has split the inputs. */
+  /** The default parallelism and the number of executors that have split the inputs. */
   parallelism: z.number().int().min(1),
+  executors: z.number().int().min(1).default(1),
   /** A hash of the splits and of how they form partitions. It is missing if the RDD is stored whole. */
   splits: z.string().optional(),
 });

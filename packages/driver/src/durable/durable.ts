@@ -5,6 +5,7 @@
  * (durable-lineage.ts), run the reruns of the program fuzzer.
  */
 
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { randomBytes } from "node:crypto";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
@@ -37,7 +38,7 @@ export interface DurableParts extends FingerprintParts {
   readonly runner: JobRunner;
   readonly actions: Actions;
   readonly fileSystem: DriverFileSystem;
-  readonly defaultParallelism: number;
+  readonly parallelism: Parallelism;
 }
 
 /** The directory for this run's rows, and the node to compute, which has the partitions of the first run. */
@@ -119,7 +120,7 @@ class DurableRun {
 
   /** Finds the directory whose plan equals this run's, or creates one. */
   async #findTarget(capture: JobCapture, code: DurableCode): Promise<Target> {
-    const { defaultParallelism } = this.#parts;
+    const { slots, executors } = this.#parts.parallelism;
     const { node } = this.#request;
     const names = await this.#store.names();
     const unique = code.incomparable === undefined ? "" : `-${randomBytes(4).toString("hex")}`;
@@ -128,7 +129,8 @@ class DurableRun {
       createdAt: Date.now(),
       revision: this.#revision ?? code.hash + unique,
       code: code.parts.map(({ key, hint }) => [key, hint]),
-      parallelism: defaultParallelism,
+      parallelism: slots,
+      executors,
       ...(await this.#describe(node)),
     };
     // Directories of the same revision and inputs differ in their splits.
@@ -142,8 +144,9 @@ class DurableRun {
       }
       const stored = parsePlan(contents.plan);
       if (stored === undefined) throw directory.damaged("its _plan is not valid");
-      const isResplit = this.#obstacle === undefined && stored.parallelism !== defaultParallelism;
-      const root = isResplit ? this.#copyLineage(stored.parallelism, capture) : node;
+      const first = { slots: stored.parallelism, executors: stored.executors };
+      const isResplit = this.#obstacle === undefined && (first.slots !== slots || first.executors !== executors);
+      const root = isResplit ? this.#copyLineage(first, capture) : node;
       const plan = isResplit ? { ...own, ...(await this.#describe(root)) } : own;
       if (areEqualPlans(stored, plan)) return { directory, contents, root };
       index++;
@@ -151,7 +154,7 @@ class DurableRun {
   }
 
   /** Returns the RDD as a program with this default parallelism would have built it. */
-  #copyLineage(parallelism: number, capture: JobCapture): RddNode {
+  #copyLineage(parallelism: Parallelism, capture: JobCapture): RddNode {
     const { lineage, sources } = this.#parts;
     const nodeToCopy = new Map<RddNode, RddNode>();
     for (const node of this.#nodes) {

@@ -261,17 +261,18 @@ export class JobLog {
     const rowMs = rowTimes.currentRowMs(taskId);
     if (rowMs < SLOW_ROW_MS || reported.has(partition) || reported.size >= LINES_PER_STAGE_MAX) return false;
     const meanMs = rowTimes.meanMs();
-    if (meanMs === undefined || rowMs < SLOW_ROW_MEANS * meanMs) return false;
+    // Without a mean, all tasks are in their first rows, and one warning is enough.
+    const isSlow = meanMs === undefined ? stage.callsFunctions && reported.size === 0 : rowMs >= SLOW_ROW_MEANS * meanMs;
+    if (!isSlow) return false;
     reported.add(partition);
-    const mean = meanMs < 1 ? "below 1 ms" : formatDuration(meanMs);
-    const message = `${nameOf(stage)}, partition ${partition} has spent ${formatDuration(rowMs)} on one row, but the mean is ${mean}`;
+    const message = `${nameOf(stage)}, partition ${partition} has spent ${formatDuration(rowMs)} on one row, ${comparedWith(meanMs)}`;
     void this.#warnAbout(taskId, "SLOW_ROW", message);
     return true;
   }
 
   async #warnAbout(taskId: number, code: WarningCode, message: string): Promise<void> {
     const position = this.describeTask && (await this.describeTask(taskId));
-    this.#write(code, [message, ...(position?.split("\n", POSITION_LINES_MAX) ?? [])].join("\n  "));
+    this.#warn(code, [message, ...(position?.split("\n", POSITION_LINES_MAX) ?? [])].join("\n  "));
   }
 
   #findSlowTasks({ tasks, slots }: LoggedExecutor, now: number): void {
@@ -301,6 +302,11 @@ function hasBegunFunctions({ code, place, metrics }: EventOf<"taskEnd">): boolea
   if (code !== "FETCH_FAILED" && code !== "FILE_UNREADABLE") return true;
   const { rowsRead = 1, shuffleRowsRead = 0, rowsDone = 0 } = metrics;
   return place !== undefined || rowsRead + shuffleRowsRead + rowsDone > 0;
+}
+
+function comparedWith(meanMs: number | undefined): string {
+  if (meanMs === undefined) return "and no row of the stage has finished";
+  return `but the mean is ${meanMs < 1 ? "below 1 ms" : formatDuration(meanMs)}`;
 }
 
 function nameOf({ progress: { stageId, name } }: LoggedStage): string {

@@ -37,6 +37,8 @@ export class RowProgress {
   #lastEndMs = 0;
   #samples: Sample[] = [];
   #latestMs: number | undefined;
+  /** The highest share since a task has failed. The weights of the tasks are estimates, so a later share can be lower. */
+  #highestShare: number | undefined;
 
   constructor({ tasks, timeMs }: EventOf<"stageSubmitted">) {
     this.#tasks = tasks;
@@ -48,6 +50,7 @@ export class RowProgress {
     if (event.kind === "taskProgress") this.#running.set(event.taskId, event);
     else {
       this.#running.delete(event.taskId);
+      if (event.outcome === "failed" || event.outcome === "lost") this.#highestShare = undefined;
       if (event.outcome !== "succeeded") return;
       this.#finishedTasks++;
       this.#lastEndMs = event.timeMs;
@@ -67,13 +70,15 @@ export class RowProgress {
     const [first = this.#start] = this.#samples;
     const oldest = isOver || this.#samples.length < 2 ? this.#start : first;
     const perMs = Math.max(0, rows - oldest.rows) / Math.max(1, this.#latestMs - oldest.timeMs);
-    const share = this.#share(rows);
+    const estimate = this.#share(rows);
+    if (estimate !== undefined) this.#highestShare = Math.max(estimate, this.#highestShare ?? 0);
+    const share = this.#highestShare;
     if (rows === 0 && share === undefined) return undefined;
     const stalledMs = this.#stalledMs(rows, this.#latestMs);
     if (stalledMs !== undefined) return { ...counts, perSecond: 1_000 * perMs, share, leftMs: undefined, stalledMs };
     // A query has no rows to show while it runs.
     const msSoFar = rows > 0 ? rows / perMs : this.#latestMs - this.#start.timeMs;
-    const leftMs = share === undefined ? 0 : (msSoFar * (1 - share)) / share;
+    const leftMs = estimate === undefined ? 0 : (msSoFar * (1 - estimate)) / estimate;
     return { ...counts, perSecond: 1_000 * perMs, share, leftMs: leftMs > 0 && leftMs < Infinity ? leftMs : undefined };
   }
 

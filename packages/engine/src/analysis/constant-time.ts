@@ -4,7 +4,7 @@ import type { AnyNode, CallExpression, NewExpression } from "acorn";
 import { hasSideEffects } from "./effects.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import { staticKeyOf } from "./function-tree.js";
-import { isLoop } from "./syntax.js";
+import { isFunctionNode, isLoop } from "./syntax.js";
 
 const SCALAR_FUNCTION = /^(?:Math\.\w+|Number(?:\.\w+)?|Boolean|isNaN|isFinite)$/;
 const CONVERSION = /^(?:String|parseInt|parseFloat|Date|Array\.isArray)$/;
@@ -30,7 +30,11 @@ const IS_LINEAR: BuiltinRule = (call, info) => {
   return LINEAR_METHOD.test(method);
 };
 
-const ruleToResults = new Map([IS_SCALAR, IS_LINEAR].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]));
+/** A built-in that takes a function loops over it. */
+const IS_ONE_CALL: BuiltinRule = (call, info) =>
+  !call.arguments.some((argument) => isFunctionNode(argument) || info.resolve(argument)?.kind === "function");
+
+const ruleToResults = new Map([IS_SCALAR, IS_LINEAR, IS_ONE_CALL].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]));
 
 /**
  * Whether a function cannot take long: it is pure, has no loop, and calls only arithmetic built-ins and such functions. Data
@@ -43,6 +47,11 @@ export function takesConstantTime(value: ValueInfo): boolean {
 /** Like `takesConstantTime`, but allows the built-ins whose time grows with a value as that of encoding it does. */
 export function takesLinearTime(value: ValueInfo): boolean {
   return isBounded(value, IS_LINEAR);
+}
+
+/** Like `takesConstantTime`, but allows any pure built-in that takes no callback, such as a regular expression. */
+export function hasNoLoop(value: ValueInfo): boolean {
+  return isBounded(value, IS_ONE_CALL);
 }
 
 function isBounded(value: ValueInfo, allows: BuiltinRule): boolean {

@@ -8,6 +8,7 @@
  * A function may modify the row that it is given, so lowering copies the values that an operator itself repeats.
  */
 
+import type { CompilerOptions, PipelineEnd, PipelineRequest } from "./pipeline-request.js";
 import { constructsTypedArrays } from "../analysis/array-allocations.js";
 import { takesConstantTime } from "../analysis/constant-time.js";
 import { hasSideEffects } from "../analysis/effects.js";
@@ -15,7 +16,7 @@ import { UNKNOWN, type ValueInfo } from "../analysis/function-info.js";
 import { spreadRewriteOffset } from "../analysis/spread-rewrite.js";
 import { ESCAPES } from "../analysis/uses.js";
 import { assert } from "../lib/assert.js";
-import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
+import type { OptimizationName } from "../lib/optimizations.js";
 import type { RddNode } from "../lineage/node.js";
 import { SCAN } from "./emit/expressions.js";
 import { type BindingRef, FunctionBuilder, type InputRef, POOL, ROW_RUN, ROW_SCAN } from "./emit/function-builder.js";
@@ -36,49 +37,11 @@ import { emitSteps, newVariable } from "./emit/steps.js";
 import { PipelineStepBuilder } from "./ir/builder.js";
 import { constant, type Expression, tuple, type Variable } from "./ir/expression.js";
 import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
-import type { RowFragments, Sink } from "./operator.js";
+import type { RowFragments } from "./operator.js";
 import { bindingsOf, operatorOf, repeatedPartOf } from "./operator-registry.js";
 import { runPasses } from "./passes/passes.js";
-import { type Run, runOf } from "./row-run.js";
-
-export interface PipelineHead {
-  /**
-   * `operator` runs the node's own code, `cached` reads its cached block, and `continued` reads the rows of a
-   * pipeline that was split because it grew too long, or at an RDD that the action repeats or keeps. `chunk` reads rows that a
-   * task has offered.
-   */
-  readonly kind: "operator" | "cached" | "continued" | "chunk";
-  readonly node: RddNode;
-}
-
-export type PipelineEnd =
-  /** Yields rows to another pipeline. */
-  | { readonly kind: "rows" }
-  /** Yields the outputs of offered rows. With a sink, it runs the steps of that, and yields undefined for each row. */
-  | { readonly kind: "chunk"; readonly sink: Sink | undefined }
-  /** Yields batches of pairs to `consumer`. */
-  | { readonly kind: "pairs"; readonly consumer: RddNode }
-  /** Writes the block that becomes the cached partition of `node`. */
-  | { readonly kind: "fill"; readonly node: RddNode }
-  /** Writes the map output of the shuffle `node`. */
-  | { readonly kind: "write"; readonly node: RddNode }
-  | { readonly kind: "sink"; readonly sink: Sink };
-
-export interface PipelineRequest {
-  readonly head: PipelineHead;
-  /** The row operators between the head and the end, first to last. */
-  readonly chain: readonly RddNode[];
-  readonly end: PipelineEnd;
-  readonly isAsync: boolean;
-  /** Whether other slots may steal the rows of its run. */
-  readonly offersRows?: boolean;
-}
-
-export interface CompilerOptions {
-  readonly optimizations: Optimizations;
-  /** Describes an element of an operator's `bindings` as it was when the action was called. */
-  describe(owner: Owner, binding: number): ValueInfo;
-}
+import { isQuickRun, type Run, runOf } from "./row-run.js";
+import { scanRoleOf } from "./scan-role.js";
 
 export interface CompiledPipeline {
   readonly source: string;
@@ -105,7 +68,9 @@ export function ownerOfEnd(end: PipelineEnd): Owner | undefined {
 }
 
 export function runOfPipeline({ head, chain, end }: PipelineRequest, { describe }: CompilerOptions): Run | undefined {
-  return runOf(head.kind === "operator" ? head.node : undefined, chain, "sink" in end ? end.sink : undefined, describe);
+  const run = runOf(head.kind === "operator" ? head.node : undefined, chain, "sink" in end ? end.sink : undefined);
+  // Even a quick part of a chain tells the next part the positions of its rows.
+  return end.kind !== "chunk" && isQuickRun(run, describe) ? undefined : run;
 }
 
 class PipelineCompiler {
@@ -187,6 +152,7 @@ class PipelineCompiler {
     }
     const count = sink.rowCount !== undefined && chain.length === 0 ? this.#knownRowCount() : undefined;
     if (count === undefined) this.#fn.counting = this.#counting(isChunked);
+    this.#fn.scanRole = scanRoleOf(this.#request, this.#options);
     if (count === undefined) this.#emitRun(sink);
     else sink.rowCount?.(count);
     const source = this.#fn.finish(yields(end), () => sink.end?.());
@@ -242,6 +208,7 @@ class PipelineCompiler {
     fn.runOwners = run.owners;
     fn.w.line(`const ${ROW_RUN} = ${end.kind === "chunk" ? "p.chunk.run" : "t.runs.start(p.stealing)"};`);
     if (end.kind === "chunk") fn.runInput = () => "p.chunk.rows";
+    fn.showsIterables = end.kind === "chunk";
     if (offersRows !== true) return this.#emitHead(sink);
     const emitOutput = (output: Variable) => this.#emitOutput(output, sink);
     const { calls } = run;

@@ -12,6 +12,7 @@
 
 import type { Use } from "../analysis/uses.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
+import type { Parallelism } from "../lib/files/default-splits.js";
 import type { RddNode } from "../lineage/node.js";
 import type { TaskInput } from "../runtime/task/task-spec.js";
 import type { OperatorEmitter } from "./emit/operator-emitter.js";
@@ -75,7 +76,7 @@ export interface SourceOperator<P> extends Producer<P> {
    * @internal Returns the parameters that the source would have under another `defaultParallelism`. Only a source whose
    * partitions are the same in every application has this, and its prepared value or its bindings must describe them.
    */
-  withParallelism?(params: P, parallelism: number): P | undefined;
+  withParallelism?(params: P, parallelism: Parallelism): P | undefined;
   /** @internal Returns the splits if the program has listed them, so that `durable` can compare them. */
   givenSplits?(params: P): readonly unknown[] | undefined;
   /** Returns the hosts that store this partition's data. */
@@ -121,6 +122,8 @@ export interface PartitionOperator<P> extends Producer<P> {
   readonly countsRows?: boolean;
   /** @internal Whether it makes one independent call for each row, and so can start a run. It then reads `e.runInput()`. */
   callsEachRow?(params: P): boolean;
+  /** @internal Whether its calls have a limit on their concurrency, and whether their failures are counted together. */
+  callOptions?(params: P): { readonly limitsConcurrency: boolean; readonly countsFailures: boolean };
   /** Whether several of its partitions read the same partition of a parent. Accumulators count that partition once. */
   readonly rereadsPartitions?: boolean;
   emit(e: OperatorEmitter<P>, next: EmitNext): void;

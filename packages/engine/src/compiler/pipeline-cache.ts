@@ -12,12 +12,11 @@ import type { RddNode } from "../lineage/node.js";
 import { HashPartitioner, RangePartitioner } from "../lineage/partitioner.js";
 import {
   type CompiledPipeline,
-  type CompilerOptions,
   compilePipeline,
   ownerOfEnd,
-  type PipelineRequest,
 } from "./compile-pipeline.js";
 import type { Owner } from "./ir/pipeline.js";
+import type { CompilerOptions, PipelineRequest } from "./pipeline-request.js";
 import { bindingsOf, operatorOf } from "./operator-registry.js";
 
 /** The cache is cleared at this size, because a program can create new pipelines without end. */

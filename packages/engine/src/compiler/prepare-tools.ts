@@ -1,19 +1,20 @@
 /** The services available to an operator's `prepare`: listing files on the driver and running jobs on its parents. */
 
+import type { Parallelism } from "../lib/files/default-splits.js";
 import type { RddNode } from "../lineage/node.js";
 import type { FileSplit } from "../runtime/task/task-io.js";
 import type { Sink } from "./operator.js";
 import type { PlanMetadata } from "./plan-metadata.js";
 
 /**
- * The approximate minimum total number of splits for uncompressed files, where 0 disables splitting. With `slots`, it
+ * The approximate minimum total number of splits for uncompressed files, where 0 disables splitting. With a `Parallelism`, it
  * depends on the size of the files (`defaultSplitCount`).
  */
-export type MinPartitions = number | { readonly slots: number };
+export type MinPartitions = number | Parallelism;
 
 /** Implements `SourceOperator.withParallelism` for the sources of files. */
-export function withSlots<P extends { readonly minPartitions: MinPartitions }>(params: P, slots: number): P {
-  return typeof params.minPartitions === "number" ? params : { ...params, minPartitions: { slots } };
+export function withDefaultSplits<P extends { readonly minPartitions: MinPartitions }>(params: P, parallelism: Parallelism): P {
+  return typeof params.minPartitions === "number" ? params : { ...params, minPartitions: parallelism };
 }
 
 export interface ListOptions {

@@ -19,23 +19,27 @@ export interface Run {
   readonly owners: ReadonlySet<Owner>;
 }
 
-/** Returns undefined if there is no run, or if its rows can neither be slow nor draw random numbers. */
+/** Returns the run of a pipeline, which may have no operator. */
 export function runOf(
   head: RddNode | undefined,
   all: readonly RddNode[],
   end: Sink | undefined,
-  describe: (owner: Owner, binding: number) => ValueInfo,
-): Run | undefined {
+): Run {
   // An operator that writes its own code, such as `sample`, keeps state between rows.
   const chain = all.slice(all.findLastIndex((node) => "emit" in operatorOf(node)) + 1);
   const calls = head !== undefined && chain.length === all.length && callsEachRow(head) ? head : undefined;
   const sink = end?.operator.dropsRows === true ? end : undefined;
   const owners = [calls, ...chain, sink].filter((owner) => owner !== undefined);
-  const isQuick = (owner: Owner) => bindingsOf(owner).every((_, index) => takesConstantTime(describe(owner, index)));
-  return calls === undefined && owners.every(isQuick) ? undefined : { calls, chain, sink, owners: new Set(owners) };
+  return { calls, chain, sink, owners: new Set(owners) };
 }
 
-function callsEachRow(node: RddNode): boolean {
+/** Whether the rows of a run can neither be slow nor draw random numbers. */
+export function isQuickRun({ calls, owners }: Run, describe: (owner: Owner, binding: number) => ValueInfo): boolean {
+  const isQuick = (owner: Owner) => bindingsOf(owner).every((_, index) => takesConstantTime(describe(owner, index)));
+  return calls === undefined && [...owners].every(isQuick);
+}
+
+export function callsEachRow(node: RddNode): boolean {
   const operator = operatorOf(node);
   return operator.shape === "partition" && operator.callsEachRow?.(node.params) === true;
 }

@@ -78,7 +78,7 @@ export const WARNINGS = {
   CHECKPOINT_PARTS: { kind: "background", doc: "A stream discards a part of its checkpoint, or tells parts apart only by their order. Name its sources and operators." },
   WAITING: { kind: "background", doc: "A task, a lock, a commit or a step of a stream takes long. Check what the message names." },
   TOO_FEW_PARTITIONS: { kind: "background", doc: "A stage with slow rows leaves most slots idle, and they cannot take its rows. Make the change that the message names." },
-  SLOW_ROW: { kind: "background", doc: "One row has taken a minute, and a hundred times the mean of its stage. Check the row and the stack in the message, or set `taskTimeoutMs`." },
+  SLOW_ROW: { kind: "background", doc: "One row has taken a minute, and a hundred times the mean of its stage, if another has finished. Check the row and the stack in the message, or set `taskTimeoutMs`." },
   RETRYING: { kind: "background", doc: "A task or a request has failed, and is repeated with its side effects. Check the error in the message." },
   CLUSTER_PROBLEM: { kind: "background", doc: "An executor or a host is lost or unsuitable, or the cluster manager does not answer. Check its logs." },
   CLEANUP_FAILED: { kind: "background", doc: "Files or resources could not be released or compacted. The rows are not affected. Check permissions and free space." },

@@ -3,7 +3,7 @@
  * result stage.
  */
 
-import type { PipelineEnd } from "../compiler/compile-pipeline.js";
+import type { PipelineEnd } from "../compiler/pipeline-request.js";
 import { isExchange, parentsFirst, stageNodes } from "../compiler/lineage-traversal.js";
 import type { Sink } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";

@@ -1,7 +1,7 @@
 /** What a plan tells its user about work stealing: whose rows idle slots can take, why not, and what to do about it. */
 
 import { takesConstantTime } from "../analysis/constant-time.js";
-import type { CompilerOptions, PipelineRequest } from "../compiler/compile-pipeline.js";
+import type { CompilerOptions, PipelineRequest } from "../compiler/pipeline-request.js";
 import { repartitionAdvice } from "../compiler/operator-facts.js";
 import { bindingsOf, factsOf, operatorOf } from "../compiler/operator-registry.js";
 import type { Run } from "../compiler/row-run.js";

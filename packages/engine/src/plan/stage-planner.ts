@@ -8,22 +8,17 @@
  * When changing this file, do not recurse over nodes, and keep the cost of a walk linear in the pipeline's length.
  */
 
-import {
-  type CompiledPipeline,
-  ownerOfEnd,
-  type PipelineEnd,
-  type PipelineHead,
-  runOfPipeline,
-} from "../compiler/compile-pipeline.js";
+import { UNUSED } from "../analysis/uses.js";
+import { type CompiledPipeline, ownerOfEnd, runOfPipeline } from "../compiler/compile-pipeline.js";
+import type { CompilerOptions, PipelineEnd, PipelineHead } from "../compiler/pipeline-request.js";
 import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
 import { inheritedFactsOf } from "../compiler/inherited-facts.js";
 import type { Owner } from "../compiler/ir/pipeline.js";
 import { narrowParents, stageNodes } from "../compiler/lineage-traversal.js";
-import type { AliasOperator, PartitionOperator } from "../compiler/operator.js";
+import type { AliasOperator, PartitionOperator, Sink } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
 import { compileCached } from "../compiler/pipeline-cache.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
-import type { Run } from "../compiler/row-run.js";
 import { assert } from "../lib/assert.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { OptimizationName, Optimizations } from "../lib/optimizations.js";
@@ -35,6 +30,7 @@ import { type BlockId, blockName } from "../wire/block-id.js";
 import type { BindingLocation, BindingScope, CapturedBinding } from "./binding-scope.js";
 import { type PlannedKeeping, planKeeping } from "./keeping-rules.js";
 import type { PlannedTask } from "./planned-job.js";
+import { partsOf, type RowChain, rowChainOf } from "./row-chain.js";
 import { notesOf, type SharingNote } from "./sharing-notes.js";
 import {
   type Obstacle,
@@ -53,6 +49,15 @@ import { UnionLeaves } from "./union-leaves.js";
  */
 const PIPELINE_OPERATORS_MAX = 48;
 
+/** The source of a pipeline that runs a chain. The parts are pipelines of their own. */
+const CHAIN_SOURCE = "(function (t, b, p) { return t.runs.chain(p.chain, t.inputs.open(p.inputs[0])); })";
+
+/** Ends a stage whose chain has already called the function of its sink. */
+const NO_SINK: Sink = {
+  operator: { kind: "noSink", shape: "sink", emit: () => ({ use: UNUSED, row: () => undefined, end: () => "t.block([])" }) },
+  params: undefined,
+};
+
 /** The result of walking upstream from a pipeline's last node to its head. */
 interface Walk {
   readonly head: PipelineHead;
@@ -62,6 +67,8 @@ interface Walk {
   readonly checkpointed: RddNode | undefined;
   /** Set if the head reads kept rows. */
   readonly keeping: PlannedKeeping | undefined;
+  /** Set if the head reads the rows of a chain. */
+  readonly rowChain: RowChain | undefined;
   /** The partition and the scope of each node of the walk. A cached head has the scope of its consumer. */
   readonly positions: ReadonlyMap<Owner, Position>;
 }
@@ -79,6 +86,8 @@ interface ScopeState {
   readonly unionLeaves: Map<RddNode, UnionLeaves>;
   /** By consumer. */
   readonly keepings: WeakMap<Owner, PlannedKeeping | undefined>;
+  /** By their last step. */
+  readonly rowChains: Map<RddNode, RowChain | undefined>;
 }
 
 /** A value of the stage's programs. One that is known only after `prepare` has not been captured yet. */
@@ -102,6 +111,8 @@ interface PipelineRequest extends Position {
   readonly reader: Reader;
   /** Set if the rows of the node are kept for their consumer. */
   readonly keeping?: PlannedKeeping | undefined;
+  /** Set for the pipeline of a chain. It is the stage's last if its outputs go straight to the stage's end. */
+  readonly rowChain?: (RowChain & { readonly isLast: boolean }) | undefined;
 }
 
 export interface StagePipelines {
@@ -133,6 +144,8 @@ export class StagePlanner {
   readonly #lazyReading: Obstacle;
   readonly #sharing: SharingNote[] = [];
   readonly #randomStream: number | undefined;
+  /** What the end of the stage does with the outputs of a chain. */
+  #endOfChain: Pick<StealingSpec, "isObserved" | "needsTrial"> = { isObserved: true, needsTrial: true };
   readonly #rootReader: Reader;
   readonly #rootKeeping: PlannedKeeping | undefined;
   readonly #async: ReadonlySet<RddNode>;
@@ -204,7 +217,7 @@ export class StagePlanner {
     const cachedBlocks: string[] = [];
     const queue: { request: PipelineRequest; at: number }[] = [];
     const enter = (request: PipelineRequest): number => {
-      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}:${request.reader}:${request.keeping?.rows.rddId}`;
+      const key = `${request.node.id}:${request.partition}:${this.#stateOf(request.scope).id}:${endKey(request.end)}:${request.reader}:${request.keeping?.rows.rddId}:${request.rowChain?.isLast}`;
       const known = entries.get(key);
       if (known !== undefined) return known;
       const at = table.push({ kind: "list", items: [] }) - 1;
@@ -238,12 +251,17 @@ export class StagePlanner {
     enter: (request: PipelineRequest) => number,
     cached: (block: BlockId) => void,
   ) {
+    if (request.rowChain !== undefined) return this.#resolveChain(request, request.rowChain, enter);
     const walk = this.#walk(request);
     const pipeline = this.#pipeline(walk, request);
     const reader = walk.chain.length > 0 && request.reader === "serializes" ? "observes" : request.reader;
     const inputs = this.#inputRefs[pipeline]!.map(({ node, what }) => {
       const position = walk.positions.get(node);
       assert(position !== undefined, "every input belongs to a node on the walk");
+      if (walk.rowChain !== undefined && what.kind === "input") {
+        const rowChain = { ...walk.rowChain, isLast: request.end === "root" && walk.chain.length === 0 };
+        return enter({ ...position, node, end: { kind: "rows" }, reader, rowChain });
+      }
       if (walk.keeping !== undefined && what.kind === "input") {
         const input = keptInput(walk.keeping, { ...position, node, end: { kind: "rows" }, reader }, enter);
         cached(input.block);
@@ -254,10 +272,81 @@ export class StagePlanner {
     return { pipeline, inputs };
   }
 
+  #resolveChain(request: PipelineRequest, chain: RowChain, enter: (request: PipelineRequest) => number) {
+    const { node, partition, scope, reader } = request;
+    const key = `chain ${reader} ${request.rowChain?.isLast}|${node.id} in ${this.#stateOf(scope).id}`;
+    const pipeline = this.#pipelineIndex.get(key) ?? this.#addChain(request, chain);
+    this.#pipelineIndex.set(key, pipeline);
+    const [first = node] = chain.steps;
+    const keeping = this.#keepingOf(first, chain.input, scope);
+    const input = { node: chain.input, partition, scope, end: { kind: "rows" }, reader: reader && "observes", keeping } as const;
+    return { pipeline, inputs: [enter(input)] };
+  }
+
+  #addChain(request: PipelineRequest, chain: RowChain): number {
+    const { node, scope, reader } = request;
+    const isLast = request.rowChain?.isLast === true;
+    const { options, bindingOf } = this.#compilerIn(() => scope);
+    const offerable = this.#offerableRows(chain.input, chain.input, reader, (it) => this.#isStored(scope, it));
+    const obstacle = typeof offerable === "object" ? offerable : undefined;
+    const isAsync = this.#async.has(node);
+    const parts = partsOf(chain, isLast ? this.#sinkOfRows : undefined, isAsync);
+    const firstPart = this.#pipelines.length;
+    for (const part of parts) {
+      this.#sharing.push(...notesOf(part, runOfPipeline(part, options), obstacle, options));
+      this.#add(compileCached(part, options), bindingOf, {});
+    }
+    const endsWithFanOut = parts.findIndex((part) => (part.chain.at(-1) ?? part.head.node) === chain.fanOut);
+    const isObserved = reader === "observes";
+    const outputs = isLast ? this.#endOfChain : { isObserved, needsTrial: true };
+    this.#passes.push(obstacle === undefined ? ["workStealing"] : []);
+    this.#inputRefs.push([]);
+    const index = this.#pipelines.length;
+    this.#pipelines.push({
+      source: this.#source(CHAIN_SOURCE),
+      bindings: this.#pipelines.slice(firstPart).flatMap(({ bindings }) => bindings),
+      firstSite: this.#sites.length,
+      chain: {
+        parts: parts.map((_, at) => firstPart + at),
+        ...(endsWithFanOut >= 0 && { firstPartOfElements: endsWithFanOut + 1 }),
+        lastPartOfCalls: parts.findLastIndex(({ head }) => head.kind === "operator"),
+        isAsync,
+        ...(typeof offerable === "string" && { stealing: { pipeline: index, inputs: offerable, ...outputs } }),
+      },
+    });
+    return index;
+  }
+
+  /** The sink of the stage, if other slots may call its function. */
+  get #sinkOfRows(): Sink | undefined {
+    const end = this.#end;
+    return end?.kind === "sink" && end.sink.operator.dropsRows === true ? end.sink : undefined;
+  }
+
+  #rowChainAt(last: RddNode, scope: BindingScope, isLast: boolean): RowChain | undefined {
+    const { rowChains } = this.#stateOf(scope);
+    // Tasks are resolved again later, and must then take the same path.
+    if (rowChains.has(last) || this.#compiler === undefined || this.#compiler.stealing === "never") return rowChains.get(last);
+    const endsAtInput = (step: RddNode) => {
+      const input = step.inputs[0] as RddNode;
+      const isCut = this.#isStored(scope, input) || this.#repeated.has(input) || scope.enter(input) !== scope;
+      return isCut || this.#keepingOf(step, input, scope) !== undefined;
+    };
+    const isPlainSource = (node: RddNode) => operatorOf(node).shape === "source" && !this.#isStored(scope, node);
+    const { describe } = this.#compilerIn(() => scope).options;
+    const chain = rowChainOf(last, isLast ? this.#sinkOfRows : undefined, { endsAtInput, isPlainSource, describe });
+    rowChains.set(last, chain);
+    return chain;
+  }
+
+  #isStored(scope: BindingScope, node: RddNode): boolean {
+    return this.#readsBlocks(scope, node) || this.#metadata.checkpoint(node) !== undefined;
+  }
+
   #stateOf(scope: BindingScope): ScopeState {
     let state = this.#scopes.get(scope);
     if (state === undefined) {
-      state = { id: this.#scopes.size, blockVersions: new Map(), unionLeaves: new Map(), keepings: new WeakMap() };
+      state = { id: this.#scopes.size, blockVersions: new Map(), unionLeaves: new Map(), keepings: new WeakMap(), rowChains: new Map() };
       this.#scopes.set(scope, state);
     }
     return state;
@@ -278,9 +367,7 @@ export class StagePlanner {
     const rows = consumerToKeptRows.get(consumer);
     // Tasks are resolved again later, and must then take the same path.
     if (rows !== undefined && this.#compiler !== undefined && !keepings.has(consumer)) {
-      const isStored = (node: RddNode) =>
-        this.#readsBlocks(scope, node) || this.#metadata.checkpoint(node) !== undefined;
-      keepings.set(consumer, planKeeping(rows, input, scope, isStored));
+      keepings.set(consumer, planKeeping(rows, input, scope, (node) => this.#isStored(scope, node)));
     }
     return keepings.get(consumer);
   }
@@ -296,6 +383,8 @@ export class StagePlanner {
     let aliased = false;
     let keeping = ofLast;
     let checkpointed: RddNode | undefined;
+    let rowChain: RowChain | undefined;
+    let endsRun = true;
     const finish = (kind: PipelineHead["kind"]): Walk => {
       positions.set(node, { partition, scope });
       return {
@@ -303,6 +392,7 @@ export class StagePlanner {
         chain: chain.reverse(),
         key: `${pathKey}|${kind}|${node.id}|${keeping?.rows.rddId}`,
         keeping,
+        rowChain,
         positions,
         checkpointed,
       };
@@ -324,7 +414,10 @@ export class StagePlanner {
       const inner = scope.enter(node);
       if (inner !== scope) pathKey += `|${node.id} in ${this.#stateOf(inner).id}`;
       scope = inner;
+      if (endsRun) rowChain = this.#rowChainAt(node, scope, end === "root" && chain.length === 0);
+      if (rowChain !== undefined) return finish("continued");
       const operator = operatorOf(node);
+      endsRun = operator.shape !== "row" || "emit" in operator;
       if (operator.shape === "row") {
         if (chain.length >= PIPELINE_OPERATORS_MAX) return finish("continued");
         chain.push(node);
@@ -363,22 +456,24 @@ export class StagePlanner {
   #pipeline(walk: Walk, request: PipelineRequest): number {
     const known = this.#pipelineIndex.get(walk.key);
     if (known !== undefined) return known;
-    const compiler = this.#compiler;
-    assert(this.#end !== undefined && compiler !== undefined, "every pipeline is known once the stage is planned");
-    const end = request.end === "root" ? this.#end : request.end;
-    const captured = (owner: Owner, index: number) =>
-      (walk.positions.get(owner) ?? request).scope.find(owner, index) ?? compiler.capture(owner, index);
-    const describe = (owner: Owner, index: number) => captured(owner, index).info;
-    const options = { optimizations: compiler.optimizations, describe };
+    assert(this.#end !== undefined, "every pipeline is known once the stage is planned");
+    const feedsEnd = request.end === "root" && walk.rowChain !== undefined && walk.chain.length === 0;
+    const isSinkInChain = feedsEnd && this.#sinkOfRows !== undefined;
+    const planned = request.end === "root" ? this.#end : request.end;
+    const end: PipelineEnd = isSinkInChain ? { kind: "sink", sink: NO_SINK } : planned;
+    const { options, bindingOf } = this.#compilerIn((owner) => (walk.positions.get(owner) ?? request).scope);
     const own = { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(request.node) };
     const run = runOfPipeline(own, options);
-    const offerable = run && this.#offerableRows(run, walk, request.reader, compiler.stealing);
+    const { node: head } = walk.head;
+    const { scope } = walk.positions.get(head) as Position;
+    const isStored = (node: RddNode) =>
+      (node !== head || walk.head.kind === "cached") && !walk.chain.includes(node) && this.#isStored(scope, node);
+    const input = run?.calls?.inputs[0] ?? walk.chain.at(-(run?.chain.length ?? 0) - 1) ?? head;
+    const offerable = run && this.#offerableRows(input, walk.checkpointed ?? head, request.reader, isStored);
     const inputs = typeof offerable === "string" ? offerable : undefined;
     for (const note of notesOf(own, run, typeof offerable === "object" ? offerable : undefined, options))
       this.#sharing.push(note);
     const compiled = compileCached({ ...own, offersRows: inputs !== undefined }, options);
-    const bindingOf = ({ owner, index, late }: BindingRef): StageBinding =>
-      late && "inputs" in owner ? { node: owner, lateIndex: index } : { location: captured(owner, index).location };
     // Any other pipeline hands its rows to a consumer as they are, and so must create them from the consumer's classes.
     const isSerialized = request.end === "root" || request.end.kind === "fill";
     const classes = isSerialized
@@ -388,8 +483,9 @@ export class StagePlanner {
     if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
     const isObserved = request.reader === "observes" && (!compiled.serializesRows || end.kind === "pairs");
-    const savesRows = end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined;
+    const savesRows = end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined && !isSinkInChain;
     const needsTrial = isObserved || savesRows || end.kind === "rows";
+    if (feedsEnd) this.#endOfChain = { isObserved, needsTrial };
     const stealing = inputs && { stealing: { pipeline: index + 1, inputs, isObserved, needsTrial } };
     this.#add(compiled, bindingOf, { ...(classes.length > 0 && { classes }), ...stealing });
     if (run !== undefined && stealing !== undefined) {
@@ -402,23 +498,31 @@ export class StagePlanner {
     return index;
   }
 
+  #compilerIn(scopeOf: (owner: Owner) => BindingScope) {
+    const compiler = this.#compiler;
+    assert(compiler !== undefined, "every pipeline is known once the stage is planned");
+    const captured = (owner: Owner, index: number) => scopeOf(owner).find(owner, index) ?? compiler.capture(owner, index);
+    const options: CompilerOptions = {
+      optimizations: compiler.optimizations,
+      describe: (owner, index) => captured(owner, index).info,
+    };
+    const bindingOf = ({ owner, index, late }: BindingRef): StageBinding =>
+      late && "inputs" in owner ? { node: owner, lateIndex: index } : { location: captured(owner, index).location };
+    return { options, bindingOf };
+  }
+
+  /** Says which rows of `input` may be offered. `head` is the start of the pipeline. */
   #offerableRows(
-    { calls, chain }: Run,
-    walk: Walk,
+    input: RddNode,
+    head: RddNode,
     reader: Reader,
-    mode: StealingMode,
+    isStored: (node: RddNode) => boolean,
   ): StealingSpec["inputs"] | Obstacle {
     if (this.#obstacle !== undefined) return this.#obstacle;
     if (reader === undefined) return this.#lazyReading;
-    const { node: head } = walk.head;
-    const { countChosenAt } = inheritedFactsOf(walk.checkpointed ?? head);
-    if (mode !== "always" && countChosenAt !== undefined) return { kind: "chosenCount", site: countChosenAt };
-    const { scope } = walk.positions.get(head) as Position;
-    const input = calls?.inputs[0] ?? walk.chain.at(-chain.length - 1) ?? head;
-    const isStored = (node: RddNode) =>
-      (node !== head || walk.head.kind === "cached") &&
-      !walk.chain.includes(node) &&
-      (scope.blockVersion(node) !== undefined || this.#metadata.checkpoint(node) !== undefined);
+    const { countChosenAt } = inheritedFactsOf(head);
+    if (this.#compiler?.stealing !== "always" && countChosenAt !== undefined)
+      return { kind: "chosenCount", site: countChosenAt };
     return offerableRowsOf(input, isStored);
   }
 

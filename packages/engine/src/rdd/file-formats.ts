@@ -3,6 +3,7 @@
  * bundle, `packages/formats`, which is loaded on first use so that other programs start without it.
  */
 
+import type { Parallelism } from "../lib/files/default-splits.js";
 import type * as Arrow from "apache-arrow";
 import type { IcebergOptions } from "./iceberg-options.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
@@ -184,25 +185,28 @@ export interface SaveCsvOptions extends SaveRecordsOptions {
   readonly nullValue?: string | undefined;
 }
 
+/** @internal Returns the `minPartitions` of a source once the size of its files is known. */
+export type MinPartitionsFor = (totalBytes: number, parallelism: Parallelism) => number;
+
 /** @internal The exports of `volley/formats` that implement the methods of contexts and RDDs. They check the options. */
 export interface Formats {
   readRecords(
     context: ContextOfRdds,
     format: FileFormat,
     paths: readonly string[],
-    minPartitionsFor: (totalBytes: number, slots: number) => number,
+    minPartitionsFor: MinPartitionsFor,
     options: object,
   ): unknown;
   readDelta(
     context: ContextOfRdds,
     path: string,
-    minPartitionsFor: (totalBytes: number, slots: number) => number,
+    minPartitionsFor: MinPartitionsFor,
     options: object,
   ): unknown;
   readIceberg(
     context: ContextOfRdds,
     table: string,
-    minPartitionsFor: (totalBytes: number, slots: number) => number,
+    minPartitionsFor: MinPartitionsFor,
     options: object,
   ): unknown;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;

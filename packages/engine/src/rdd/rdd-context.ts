@@ -1,5 +1,6 @@
 /** What RDDs need from their context. The driver implements these services, and so does the testkit. */
 
+import type { Parallelism } from "../lib/files/default-splits.js";
 import type { Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
@@ -287,6 +288,8 @@ export interface RddServices {
   /** The user's context, which `rdd.context` returns. */
   readonly context: ContextOfRdds;
   readonly defaultParallelism: number;
+  /** What sources are split for by default. Its `slots` are the `defaultParallelism`. */
+  readonly parallelism: Parallelism;
   readonly optimizations: Optimizations;
   /** Spark's min(defaultParallelism, 2). */
   readonly defaultMinPartitions: number;

@@ -14,6 +14,7 @@ import { seedCountedInput } from "./partitions/counted-rows.js";
 import { openShared } from "./partitions/shared-inputs.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
+import { computeChunkOfChain } from "./stealing/chain-parts.js";
 import { ChunkWorker, type Rows, type StealingTask } from "./stealing/chunk-worker.js";
 import type { Theft } from "./stealing/stealing-host.js";
 import { EnumWatch } from "./task/enum-watch.js";
@@ -203,12 +204,16 @@ function prepareTask(
       inputs,
       firstSite: pipeline.firstSite,
       stealing: pipeline.stealing,
+      chain: pipeline.chain,
       chunk,
     });
   };
   const compute: StealingTask["compute"] = (work, rows, run) => {
-    if (work.kind === "pipeline") return start(work.index, [], work.classes, { rows, run }) as Rows;
-    return mapChunk(bindings.valuesOf([work.index])[0] as RowFunction, rows as Iterable<unknown>, run);
+    if (work.kind === "function")
+      return mapChunk(bindings.valuesOf([work.index])[0] as RowFunction, rows as Iterable<unknown>, run);
+    const { chain } = pipelineAt(work.index);
+    if (chain !== undefined) return computeChunkOfChain({ compute }, chain, work, rows, run);
+    return start(work.index, [], work.classes, { rows, run }) as Rows;
   };
   io.rowMapper = (f) => runtimeFor([]).runs.mapper(f, spec.sharesRowFunctions ? bindings.indexOf(f) : undefined);
   const steal = ({ offerId, work }: Theft) => {

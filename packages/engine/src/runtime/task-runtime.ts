@@ -27,7 +27,7 @@ import type { Rows } from "./stealing/chunk-worker.js";
 import type { RowRun } from "./stealing/row-run.js";
 import { RowFailure } from "./task/row-failure.js";
 import type { TaskIo } from "./task/task-io.js";
-import type { StealingSpec, TaskInput } from "./task/task-spec.js";
+import type { ChainSpec, StealingSpec, TaskInput } from "./task/task-spec.js";
 import { userFailure } from "./task/user-failure.js";
 
 /** A running pipeline of the task's stage: its inputs and the index of its first site. */
@@ -35,6 +35,7 @@ export interface RunningPipeline {
   readonly inputs: readonly TaskInput[];
   readonly firstSite: number;
   readonly stealing?: StealingSpec | undefined;
+  readonly chain?: ChainSpec | undefined;
   /** The input of a pipeline that computes offered rows. */
   readonly chunk?: { readonly rows: Rows; readonly run: RowRun } | undefined;
 }

@@ -160,6 +160,12 @@ export const TaskInputSchema = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("list"), items: z.array(count) }),
 ]);
 
+const StealingSpecSchema = z.strictObject({
+  pipeline: count,
+  inputs: z.enum(["any", "primitives"]),
+  isObserved: z.boolean(),
+  needsTrial: z.boolean(),
+});
 export const StageSpecSchema = z.strictObject({
   stageKey: count,
   sources: z.array(z.string()),
@@ -169,12 +175,14 @@ export const StageSpecSchema = z.strictObject({
       bindings: z.array(count),
       firstSite: count,
       classes: z.array(count).optional(),
-      stealing: z
+      stealing: StealingSpecSchema.optional(),
+      chain: z
         .strictObject({
-          pipeline: count,
-          inputs: z.enum(["any", "primitives"]),
-          isObserved: z.boolean(),
-          needsTrial: z.boolean(),
+          parts: z.array(count),
+          firstPartOfElements: count.optional(),
+          lastPartOfCalls: z.number().int().min(-1),
+          isAsync: z.boolean(),
+          stealing: StealingSpecSchema.optional(),
         })
         .optional(),
     }),

@@ -52,7 +52,9 @@ async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise
     session.call("Debugger.pause").then(() => thread.wake()),
   ]);
   const inputFile = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.inputFile`);
+  const pendingRows = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.pendingCalls?.describe()`);
   const position = {
+    record: typeof pendingRows === "string" ? pendingRows.slice(0, TEXT_LENGTH_MAX) : undefined,
     inputFile: typeof inputFile === "string" ? inputFile.slice(-TEXT_LENGTH_MAX) : undefined,
   };
   if (callFrames.every((frame) => urlOf(frame).startsWith("node:")))
@@ -60,7 +62,7 @@ async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise
   const stage = callFrames.find((frame) => urlOf(frame) === STAGE_FILE);
   const record = stage && (await pausedRow(session, stage));
   const frames = callFrames.slice(0, STACK_FRAMES_MAX).map((frame) => formatFrame(frame, urlOf(frame)));
-  return { ...position, state: "running", frames, record: record?.slice(0, TEXT_LENGTH_MAX) };
+  return { ...position, state: "running", frames, record: record?.slice(0, TEXT_LENGTH_MAX) ?? position.record };
 }
 
 function formatFrame({ functionName, location }: Debugger.CallFrame, url: string): string {

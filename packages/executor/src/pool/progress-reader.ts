@@ -3,11 +3,15 @@ import { IDLE_SHARE_MAX } from "@volley/engine/runtime/stealing/offer-policy.js"
 import { PROGRESS, PROGRESS_CELLS, readProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
 
+/** A task that has gone on to a second slow pipeline shows this share, because it still has rows that can be stuck. */
+const NEARLY_ALL = 0.999;
+
 /** The main thread's end of the cells in which a slot counts its rows. */
 export class ProgressReader {
   readonly cells = new Float64Array(new SharedArrayBuffer(PROGRESS_CELLS * Float64Array.BYTES_PER_ELEMENT));
   #last = { taskId: -1, firstSeenMs: 0, firstIdleMs: 0, position: "", movedMs: 0 };
   #warned = { taskId: -1, warnings: [] as TaskWarning[] };
+  #reported = { taskId: -1, rowsDone: 0, share: undefined as number | undefined };
   readonly #idleMs: () => number;
 
   /** `idleMs` returns the time for which the slot's event loop has had nothing to do. */
@@ -38,11 +42,24 @@ export class ProgressReader {
     const isWaiting = this.#idleMs() - firstIdleMs > IDLE_SHARE_MAX * (nowMs - firstSeenMs);
     return {
       taskId,
-      ...readProgress(this.cells, offeredRows),
+      ...this.#risingProgress(taskId, offeredRows),
       slots,
       isWaiting,
       stalledMs: Math.round(nowMs - movedMs),
       ...(this.#warned.taskId === taskId && { warnings: this.#warned.warnings }),
     };
+  }
+
+  /** The size of an input is often an estimate, and rows are counted before the host knows that they are offered. */
+  #risingProgress(taskId: number, offeredRows: number): ReturnType<typeof readProgress> {
+    const progress = readProgress(this.cells, offeredRows);
+    const last = this.#reported;
+    if (last.taskId === taskId) {
+      progress.rowsDone = Math.max(progress.rowsDone, last.rowsDone);
+      if (last.share !== undefined && (progress.share ?? 0) < last.share)
+        progress.share = Math.min(last.share, NEARLY_ALL);
+    }
+    this.#reported = { taskId, rowsDone: progress.rowsDone, share: progress.share };
+    return progress;
   }
 }

@@ -36,6 +36,7 @@ import { OutputCache } from "../shuffle/output-cache.js";
 import { refuseCapturedConnections } from "./captured-connections.js";
 import { beforeChildProcesses, reportChildProcesses } from "./child-processes.js";
 import { createCodeHost } from "./code-host.js";
+import { saveCompileCache } from "./compile-cache.js";
 import { forwardOutput, writeThrough } from "./console-output.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { LocalOutput } from "./local-output.js";
@@ -344,6 +345,7 @@ class Slot {
     const next = this.#next === undefined || this.#isReclaimed(this.#next) ? undefined : this.#next;
     this.#next = undefined;
     this.#channel.post(outcomeMessage);
+    if (this.#tasksOfJob === 0) saveCompileCache();
     this.#tasksOfJob++;
     if (next !== undefined && this.#begin(next)) return;
     if (this.#tasksOfJob <= FEW_TASKS)

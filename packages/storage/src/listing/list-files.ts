@@ -50,7 +50,7 @@ export async function listFiles(
   }
   const given = options.minPartitions;
   const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
-  const minPartitions = typeof given === "number" ? given : defaultSplitCount(totalBytes, given.slots);
+  const minPartitions = typeof given === "number" ? given : defaultSplitCount(totalBytes, given);
   if (options.combineSmall) return combineFiles(files, minPartitions, options.openCostBytes);
   return splitFiles(files, minPartitions);
 }

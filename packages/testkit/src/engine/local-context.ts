@@ -4,6 +4,7 @@
  * the test's variables. Closure capture has its own tests.
  */
 
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
@@ -89,6 +90,7 @@ export class LocalContext implements RddServices {
   readonly files = this;
   readonly events = this;
   readonly defaultParallelism: number;
+  readonly parallelism: Parallelism;
   readonly optimizations: Optimizations;
   readonly store = new LocalStore();
   checkpointDir: string | undefined;
@@ -130,6 +132,7 @@ export class LocalContext implements RddServices {
     this.optimizations = enabledOptimizations(optimize);
     this.#transport = transport;
     this.defaultParallelism = defaultParallelism;
+    this.parallelism = { slots: defaultParallelism, executors: 1 };
     const known = (node: RddNode): PreparedNode => {
       const found = this.#preparedNodes.get(node);
       assert(found !== undefined, `RDD ${node.id} (${node.kind}) is prepared`);

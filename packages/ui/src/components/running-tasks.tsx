@@ -28,6 +28,7 @@ export function RunningTasks({ tasks }: { tasks: readonly RunningTask[] }) {
           numeric("Attempt", (task) => task.attempt + 1),
           { title: "Executor", value: (task) => task.executorId },
           numeric("Duration", (task) => task.runMs, formatDuration),
+          numeric("Slots", (task) => task.progress?.slots ?? 1),
           numeric("Rows done", (task) => task.progress?.rowsDone ?? 0),
           numeric(
             "Input done",

@@ -1,5 +1,6 @@
 /** Starts the driver and the executors of a new context. */
 
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { isDebugged, isInspectorOpen } from "@volley/driver/capture/inspector/is-debugged.js";
 import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
@@ -20,11 +21,10 @@ import { startLocal } from "../local/start-local.js";
 import { formatsLoader, importArrow } from "./lazy-modules.js";
 import { repeatedContextWarning } from "./repeated-contexts.js";
 
-export interface ContextParts extends Pick<ContextOptions, "formats" | "importArrow"> {
+export interface ContextParts extends Pick<ContextOptions, "formats" | "importArrow" | "parallelism"> {
   readonly driver: Driver;
   readonly appName: string;
   readonly master: string;
-  readonly defaultParallelism: number;
   readonly optimize: OptimizeOption;
   /** Returns a link to the web UI. */
   readonly uiLink: (() => string) | undefined;
@@ -77,7 +77,7 @@ export async function startContext(given: VolleyOptions, site: CallSite): Promis
     driver: started.driver,
     appName: options.appName,
     master: options.master,
-    defaultParallelism: options.defaultParallelism ?? defaultParallelism(options, master, size.slots),
+    parallelism: parallelismOf(options, master, size.slots),
     optimize: options.optimize,
     formats,
     importArrow,
@@ -95,10 +95,11 @@ function optionsForDebugging(options: ResolvedOptions): ResolvedOptions {
   return { ...options, debug: true, speculation: false, progress, optimize: optimize !== false && { disable } };
 }
 
-function defaultParallelism(options: ResolvedOptions, master: Master, slots: number): number {
-  if (master.kind === "local") return slots;
-  if (master.kind === "local-cluster") return Math.max(2, master.executors * slots);
-  return Math.max(2, (options.dynamicAllocation?.maxExecutors ?? options.executors) * slots);
+function parallelismOf(options: ResolvedOptions, master: Master, slotsEach: number): Parallelism {
+  if (master.kind === "local") return { slots: options.defaultParallelism ?? slotsEach, executors: 1 };
+  const executors =
+    master.kind === "local-cluster" ? master.executors : (options.dynamicAllocation?.maxExecutors ?? options.executors);
+  return { slots: options.defaultParallelism ?? Math.max(2, executors * slotsEach), executors: Math.max(1, executors) };
 }
 
 function mapLocation(location: UserPlace): UserPlace {

@@ -1,5 +1,6 @@
 /** The methods that users call on a context. They validate their arguments and use the driver's `ContextServices`. */
 
+import type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 import { parseMaster } from "@volley/driver/config/master.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 import { ContextServices } from "@volley/driver/context/context-services.js";
@@ -114,7 +115,7 @@ export class VolleyContext {
     // Plain JavaScript can call the private constructor, and Spark users are likely to try.
     if (!(parts?.driver instanceof Driver))
       throwInvalid("create a context with `await VolleyContext.create({ ... })`, not with `new`");
-    const { driver, appName, master, defaultParallelism, uiLink, stop } = parts;
+    const { driver, appName, master, parallelism, uiLink, stop } = parts;
     this.services = new ContextServices({
       ...parts,
       context: this,
@@ -123,7 +124,7 @@ export class VolleyContext {
     this.driver = driver;
     this.appName = appName;
     this.master = master;
-    this.defaultParallelism = defaultParallelism;
+    this.defaultParallelism = parallelism.slots;
     this.#uiLink = uiLink;
     this.#stop = stop;
     cancelOnReplInterrupt(this);
@@ -143,7 +144,7 @@ export class VolleyContext {
 
   /**
    * The default `minPartitions` for tiny files: `defaultParallelism`, but at most 2. Larger inputs get one partition
-   * per 16 KiB up to 8, and then one per 4 MiB up to `defaultParallelism`.
+   * per 16 KiB up to 8, and then one per 4 MiB up to `defaultParallelism`. Each executor gets at least one.
    *
    * @see Spark's SparkContext.defaultMinPartitions
    */
@@ -371,12 +372,12 @@ export class VolleyContext {
   }
 
   #minPartitions(given: number | undefined, method: string): MinPartitions {
-    if (given === undefined) return { slots: this.defaultParallelism };
+    if (given === undefined) return this.services.parallelism;
     requireInteger(given, method, "minPartitions", 1);
     return given;
   }
 
-  #minPartitionsFor(given: number | undefined, method: string): (totalBytes: number, slots: number) => number {
+  #minPartitionsFor(given: number | undefined, method: string): MinPartitionsFor {
     const wanted = this.#minPartitions(given, method);
     return typeof wanted === "number" ? () => wanted : defaultSplitCount;
   }

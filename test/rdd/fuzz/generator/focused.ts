@@ -3,6 +3,7 @@
  * such a pair is rare, because some other construct usually disables the optimization first.
  */
 
+import type { Choices } from "./choices.ts";
 import { cache, chain, type Dataset, map, narrow, type Step, shuffled } from "./dataset.ts";
 import { ODD_OBJECTS, ODD_PRIMITIVES } from "./expressions.ts";
 import type { Functions } from "./functions.ts";
@@ -265,7 +266,48 @@ export function allocatingAction(f: Functions, numbers: Dataset): string {
     keep("null", 's ?? new Map([["first", v]])'),
     keep("[]", "{ s[0] ??= v; return s; }"),
   );
-  return chain(code, action);
+  return chain(code, choices.oneIn(2) ? action : reducingByKey(choices));
+}
+
+/** Few keys keep the pool open, and many close it. Some keys are arrays, and some reducers keep an argument. */
+function reducingByKey(choices: Choices): string {
+  const key = choices.pick("v[1] % 3", "v[1] % 50", "v[1]", "[v[1] % 3]", "(v[1] > 400 ? [v[1] % 3] : 0)", "v.map((x) => x % 2)");
+  const [value, reducer] = choices.pick(
+    ["v", "(a, b) => a.map((x, d) => x + (b[d] ?? 0))"],
+    ["v", "(a, b) => a"],
+    ["v", "(a, b) => b"],
+    ["v", "(a, b) => { for (let d = 0; d < 18; d++) a[d] += b[d]; return a; }"],
+    ["[v, 1]", "([a, m], [b, n]) => [a.map((x, d) => x + (b[d] ?? 0)), m + n]"],
+    ["[v, v]", "([first], [, last]) => [first, last]"],
+    ["[v]", "(a, b) => (b[0][1] % 16 === 2 ? [...a, ...b] : a)"],
+  );
+  return chain(`map((v) => [${key}, ${value}])`, `reduceByKey(${reducer}, 1)`, "values()", "collect()");
+}
+
+/** A few inputs become many rows, which go through slow functions and calls. Some must stay in their task. */
+export function fanOutAction(f: Functions, numbers: Dataset): string {
+  const { choices } = f;
+  const list = (element: string) => `Array.from({ length: 20 + (n % 3) * 20 }, (_, i) => ${element})`;
+  const fanOut = choices.pick(
+    `flatMap((n) => ${list("({ n, i, tags: [i] })")})`,
+    `flatMapAsync(async (n) => ${list("({ n, i, tags: [i] })")})`,
+    `flatMap((n) => ${list("({ n, i, tags: [i] })")}.flatMap((row) => [row, row]))`,
+    `flatMap((n) => { const tags = [n]; return ${list("({ n, i, tags })")}; })`,
+    `flatMap((n) => ${list("({ n, i, get tags() { return [i]; } })")})`,
+    "flatMap(function* (n) { const tags = []; for (let i = 0; i < 40; i++) { tags[0] = i; yield { n, i, tags }; } })",
+    `keyBy((n) => n).flatMapValues((n) => ${list("[i]")}).map(([n, tags]) => ({ n, i: tags[0], tags }))`,
+  );
+  const slow = "for (let k = 0; k < 2; k++) row.tags[0]++;";
+  const step = () =>
+    choices.pick(
+      `map((row) => { ${slow} return { ...row, tags: [...row.tags] }; })`,
+      "filter((row) => { for (const tag of row.tags) if (tag % 3 === 0) return false; return true; })",
+      "flatMap((row) => row.tags.flatMap((tag) => [0, 1].map((i) => ({ n: row.n, i, tags: [tag] }))))",
+      "mapAsync(async (row) => ({ ...row, tags: [row.i + row.tags[0]] }))",
+    );
+  const first = `map((row) => { ${slow} return { n: row.n, i: row.i, tags: [row.tags[0]] }; })`;
+  const action = choices.pick("collect()", "count()", "cache().collect()", "map((row) => row.tags[0]).sum()");
+  return chain(numbers.code, fanOut, first, step(), step(), action);
 }
 
 /** Returns a fold over plain arrays, long enough for `map` to become a loop. Some arrays have holes or a subclass. */

@@ -3,7 +3,7 @@
 import { action } from "./actions.ts";
 import type { Choices } from "./choices.ts";
 import { cache, chain, type Dataset, filter, map, mapTo, named, pure, type Step } from "./dataset.ts";
-import { allocatingAction, FOCUSED, mappingAction } from "./focused.ts";
+import { allocatingAction, FOCUSED, fanOutAction, mappingAction } from "./focused.ts";
 import { Functions } from "./functions.ts";
 import { keyedAction } from "./keyed.ts";
 import { type DrawStep, modifyingAction } from "./modifying.ts";
@@ -79,6 +79,7 @@ const focusedProgram: Generator = (choices) => {
   // Arrays are reused only after a few hundred rows, and one partition fixes the order of a fold.
   if (choices.oneIn(5)) return finish(f, [allocatingAction(f, numbers({ count: 700, partitions: 1 }))]);
   if (choices.oneIn(10)) return finish(f, [mappingAction(f, numbers({ count: 1300, partitions: 1 }))]);
+  if (choices.oneIn(4)) return finish(f, [fanOutAction(f, numbers({ count: choices.pick(1, 3, 30), partitions: 1 }))]);
   const size = randomSize(choices);
   const { code } = choices.pick(...FOCUSED)(f, numbers(size), size.count);
   return finish(f, [chain(code, choices.pick("collect()", "collect()", "collect()", "count()"))]);

@@ -9,6 +9,7 @@
 import type { ValueInfo } from "../../analysis/function-info.js";
 import type { RewrittenSources } from "../../lib/memory/pooled-arrays.js";
 import type { RddNode } from "../../lineage/node.js";
+import type { ScanRole } from "../../runtime/task/task-progress.js";
 import { type Expression, substitute } from "../ir/expression.js";
 import type { Owner } from "../ir/pipeline.js";
 import { CodeWriter } from "./code-writer.js";
@@ -80,9 +81,13 @@ export class FunctionBuilder {
   pooledSources: readonly RewrittenSources[] | undefined;
   /** How the pipeline counts its progress. With `runtime`, code outside the function counts each row. */
   counting: "none" | "rows" | "batches" | "runtime" = "none";
+  /** Undefined if its rows are quick. */
+  scanRole: ScanRole | undefined;
   /** The operators of the pipeline's run, and how an asynchronous one among them gets its input. */
   runOwners: ReadonlySet<Owner> = new Set();
   runInput = (open: () => string) => open();
+  /** Whether the run is told of each iterable whose elements become rows. */
+  showsIterables = false;
   readonly #function = new Scope();
   #scope = this.#function;
   readonly #totals: string[] = [];
@@ -211,7 +216,7 @@ export class FunctionBuilder {
           out.line(`const ${this.bindings.map((_, at) => bind(at, `b[${at}]`)).join(", ")};`);
         out.line(this.#function.declaration());
         if (this.counting === "none") return out.block("try", body, this.#function.handler());
-        out.line(`const ${ROW_SCAN} = t.io.progress.startScan();`);
+        out.line(`const ${ROW_SCAN} = t.io.progress.startScan(${JSON.stringify(this.scanRole) ?? ""});`);
         out.block("try", body, `${this.#function.handler()} finally { ${ROW_SCAN}.end(); }`);
       },
       "})",

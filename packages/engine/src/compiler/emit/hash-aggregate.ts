@@ -45,6 +45,8 @@ export class HashAggregate<P> {
   readonly #countdown: string;
   readonly #watch: string;
   readonly #spilled: string;
+  /** The name of the pipeline's `ArrayPool`, if it has one. */
+  #pool: string | undefined;
 
   /** Declares an empty table. */
   constructor(e: OperatorEmitter<P>, aggregation: Aggregation) {
@@ -57,10 +59,24 @@ export class HashAggregate<P> {
     e.w.line(`${this.#newTable()} ${this.#watch} = t.tables.memoryWatch(${e.site()});`);
   }
 
+  /**
+   * Returns the statement that lets a pool reuse the arrays that no state holds. Only the states are searched, so the pool closes
+   * before a key that is an object, and before any state or row goes to a writer.
+   */
+  releaseArrays(pool: string): string {
+    this.#pool = pool;
+    return `if (${pool}.isDue) ${pool}.release(${this.#states});`;
+  }
+
+  #closePool(condition = "true"): void {
+    if (this.#pool !== undefined) this.#e.w.line(`if (${condition}) ${this.#pool}.close();`);
+  }
+
   /** Adds one row. `record` is shown if that fails. */
   add(key: Expression, value: Expression, record: Expression = tuple(key, value)): void {
     const e = this.#e;
     e.mark(record);
+    if (this.#pool !== undefined && key.kind !== "word") this.#closePool(`typeof (${e.code(key)}) === "object"`);
     e.w.line(`${this.#groupId} = ${e.groupIdOf(this.#keys, key)};`);
     this.#addValue(e.materialize(value));
     this.#spillIfLarge(`++${this.#rows}`);
@@ -197,6 +213,7 @@ export class HashAggregate<P> {
   }
 
   #reset(): void {
+    this.#closePool();
     this.#e.w.line(`${this.#newTable()} ${this.#rows} = 0; ${this.#watch}.reset();`);
   }
 

@@ -5,7 +5,7 @@ import type { Use } from "../../analysis/uses.js";
 import { type Expression, type Variable, variable } from "../ir/expression.js";
 import type { CallStep, CopyStep, Owner, Step } from "../ir/pipeline.js";
 import { codeOf, conditionOf, SCAN } from "./expressions.js";
-import type { FunctionBuilder } from "./function-builder.js";
+import { type FunctionBuilder, ROW_RUN } from "./function-builder.js";
 
 /** Writes the steps, and then calls `emitSink` at the point that each surviving row reaches. */
 export function emitSteps(fn: FunctionBuilder, steps: readonly Step[], emitSink: () => void): void {
@@ -107,6 +107,7 @@ export function emitUnnest(
     w.line(`${isOpen} = false; ${fn.forRow(owner, `${step} = ${iterator}.next();`)} if (${step}.done) break;`);
     w.line(`${result.name} = ${step}.value; ${isOpen} = true;`);
   };
+  if (fn.showsIterables) w.line(`${ROW_RUN}.iterable = ${all};`);
   const isPlainArray = `Array.isArray(${all}) && ${all}[Symbol.iterator] === t.rows.arrayIterator`;
   w.line(`${iterator} = ${isPlainArray} ? undefined : t.checks.iterable(${all})[Symbol.iterator]();`);
   w.block(

@@ -7,7 +7,7 @@ import type { Pass } from "./pass.js";
  * rewritten copies of the functions, which take their arrays from a pool (array-pool.ts). If the arrays turn out to
  * be plain ones, it runs other copies, in which `map` is a loop.
  *
- * Precondition: the sink is a fold or a block, the rows are plain data, and no function can hold on to an object except
+ * Precondition: the sink is a fold, a table of folds or a block, the rows are plain data, and no function can hold on to an object except
  * through its result. Between two rows, an array is then in use only if the sink can reach it.
  *
  * Gain: about 4x in CPU time on the gradient of cached vectors of 16 numbers, and 1.6x on caching them.

@@ -49,7 +49,7 @@ export class CapturedObjects {
 }
 
 /** Calls no getter. */
-function* membersOf(object: object): Iterable<unknown> {
+export function* membersOf(object: object): Iterable<unknown> {
   // The prototype of a subclass would pass `instanceof`.
   if (types.isMap(object)) {
     for (const entry of Map.prototype.entries.call(object)) yield* entry;

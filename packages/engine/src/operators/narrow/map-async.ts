@@ -40,6 +40,10 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
   tuningFields: CALL_TUNING_FIELDS,
   codeParams: ({ settings }) => [settings.kind, settings.chunkSize === undefined],
   callsEachRow: ({ settings }) => settings.chunkSize === undefined,
+  callOptions: ({ settings }) => ({
+    limitsConcurrency: settings.hasOwnConcurrency === true,
+    countsFailures: settings.onError !== undefined,
+  }),
   emit: (e, next) =>
     emitEach(e, `t.rows.call(${e.runInput()}, ${e.binding(0)}, ${e.binding(1)}, ${e.run()})`, (output) =>
       emitOutput(e, e.params.settings.kind, output, next),

@@ -119,7 +119,8 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     // A zero or a first combiner must be applied once per key and map task, so only plain values may skip the table.
     const mayBypass = create === undefined && zero === undefined;
     return {
-      capabilities: ["hashesWords"],
+      capabilities: ["hashesWords", "releasesArrays"],
+      releasesArrays: (pool) => table.releaseArrays(pool),
       use: create === undefined ? e.useByReducer(MERGE_VALUE) : ESCAPES,
       lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {

@@ -6,7 +6,7 @@ import { variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, SourceOperator } from "../../compiler/operator.js";
 import { FILE_SOURCE_FACTS, SOURCE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
-import { type ListOptions, type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
+import { type ListOptions, type MinPartitions, withDefaultSplits } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
@@ -28,7 +28,7 @@ function filesSource<P extends FilesParams>(
     shape: "source",
     facts: FILE_SOURCE_FACTS,
     countsAtRunTime: true,
-    withParallelism: withSlots,
+    withParallelism: withDefaultSplits,
     prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
       tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false, ...list }),
     partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,

@@ -16,7 +16,7 @@ const parallelizeOperator = defineOperator<ParallelizeParams>({
   facts: ({ params }) => withChosenCount(SOURCE_FACTS, !params.hasDefaultSlices),
   mayRunAhead: true,
   codeParams: () => undefined,
-  withParallelism: (params, numSlices) => (params.hasDefaultSlices ? { ...params, numSlices } : params),
+  withParallelism: (params, { slots: numSlices }) => (params.hasDefaultSlices ? { ...params, numSlices } : params),
   partitions: (node) => node.params.numSlices,
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
   emit: (e) => e.scanBatches(`t.blocks.blockBatches(${e.taskInput()})`),

@@ -1,7 +1,7 @@
 import type { SourceOperator } from "../../compiler/operator.js";
 import { FILE_SOURCE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
-import { type MinPartitions, withSlots } from "../../compiler/prepare-tools.js";
+import { type MinPartitions, withDefaultSplits } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task/task-io.js";
 
@@ -17,7 +17,7 @@ const COMMON = {
   facts: FILE_SOURCE_FACTS,
   mayRunAhead: true,
   countsAtRunTime: true,
-  withParallelism: withSlots,
+  withParallelism: withDefaultSplits,
   prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
     tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false }),
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,

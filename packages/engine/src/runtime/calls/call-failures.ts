@@ -8,6 +8,8 @@ import type { CallSession } from "./call-host.js";
 import { FailureSeries } from "./failure-series.js";
 
 export interface CallFailures {
+  /** Numbers the next rows, and returns the position of the first. */
+  takePositions(rows: number): number;
   succeeded(): void;
   /** Throws if too many consecutive rows have failed. */
   failed(position: number, row: unknown, error: unknown): void;
@@ -29,6 +31,7 @@ export class FailuresOfTask implements CallFailures {
   readonly #cells: Float64Array;
   readonly #series = new FailureSeries();
   #firstError: string | undefined;
+  #rows = 0;
   #recovered = 0;
   #reported = 1;
   #hasSucceeded = false;
@@ -37,6 +40,11 @@ export class FailuresOfTask implements CallFailures {
     this.#settings = settings;
     this.#session = session;
     this.#cells = cells;
+  }
+
+  takePositions(rows: number): number {
+    this.#rows += rows;
+    return this.#rows - rows;
   }
 
   succeeded(): void {
@@ -82,13 +90,19 @@ export class FailuresOfTask implements CallFailures {
 }
 
 export interface CallJournal {
+  rows: number;
   hasSucceeded: boolean;
   readonly failures: [position: number, error: string][];
 }
 
 /** Records the outcomes of a stolen chunk, which only its owner can judge together with the other rows. */
 export class JournalOfCalls implements CallFailures {
-  readonly entries: CallJournal = { hasSucceeded: false, failures: [] };
+  readonly entries: CallJournal = { rows: 0, hasSucceeded: false, failures: [] };
+
+  takePositions(rows: number): number {
+    this.entries.rows += rows;
+    return this.entries.rows - rows;
+  }
 
   succeeded(): void {
     this.entries.hasSucceeded = true;
@@ -103,10 +117,11 @@ export class JournalOfCalls implements CallFailures {
   report(): void {}
 }
 
-export function replayCalls({ hasSucceeded, failures }: CallJournal, target: CallFailures): void {
+export function replayCalls({ rows, hasSucceeded, failures }: CallJournal, target: CallFailures): void {
+  const first = target.takePositions(rows);
   if (hasSucceeded) target.succeeded();
   for (const [position, error] of failures) {
-    target.failed(position, undefined, error);
+    target.failed(first + position, undefined, error);
     target.recovered();
   }
 }

@@ -18,28 +18,29 @@ export async function* callRows(
   const caller = new Caller(f, settings, io, run?.calls);
   const { scan } = caller;
   scan.follow(() => scan.shareOfInput);
-  let position = run === undefined ? 0 : run.position + 1;
   const outputsOf = async (chunk: readonly unknown[]): Promise<unknown[]> => {
     const outputs: unknown[] = [];
-    scan.skip(chunk.length);
-    scan.finish(0);
-    await caller.call(
-      chunk.map((row) => ({ row, position: position++ })),
-      async (part, outcome) => {
-        for (const [index, { row }] of part.entries()) {
-          const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
-          if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
-        }
-      },
-    );
+    await caller.call(caller.begin(chunk), async (part, outcome) => {
+      for (const [index, { row }] of part.entries()) {
+        const value = outcome.values === undefined ? await caller.recover(outcome.error, row) : outcome.values[index];
+        if (kind !== "filter" || value) outputs.push(outputOf(kind, row, value));
+      }
+    });
     return outputs;
   };
   try {
     if (chunkSize !== undefined) yield* caller.inOrder(chunksOf(rows, chunkSize), outputsOf);
     else if (run === undefined) yield* caller.inOrder(rows, (row) => outputsOf([row]));
     else {
-      for await (const outputs of caller.inOrder(rows, (row) => run.callAsync(position, () => outputsOf([row])))) {
-        run.position++;
+      // Calls begin before the outputs of earlier ones have been passed on.
+      const positions: number[] = [];
+      const call = (row: unknown) => {
+        const position = run.positionAfter(positions.at(-1) ?? run.position);
+        positions.push(position);
+        return run.callAsync(position, () => outputsOf([row]));
+      };
+      for await (const outputs of caller.inOrder(rows, call)) {
+        run.position = positions.shift() as number;
         yield outputs;
       }
     }

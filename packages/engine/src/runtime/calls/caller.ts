@@ -14,6 +14,7 @@ import { type CallFailures, FailuresOfTask } from "./call-failures.js";
 import type { CallSession, LimitUse, RateLimit } from "./call-host.js";
 import { isProgrammingError, statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
+import { PendingCalls } from "./pending-calls.js";
 import { slowStart } from "./slow-start.js";
 
 /** `mapValues` passes the value of a pair to the user's functions, and keeps its key. */
@@ -67,6 +68,8 @@ export interface CallScope {
   /** The `concurrency` that the user has set, or a chunk's part of it. */
   concurrency?: number | undefined;
   scan?: RowScan;
+  /** Receives each change of the number of rows whose calls have begun and not ended. */
+  readonly onPending?: ((change: number) => void) | undefined;
   /** Set if rows may be stolen. See `slowStart`. */
   readonly idleMs?: (() => number) | undefined;
 }
@@ -79,6 +82,7 @@ export class Caller {
   readonly #session: CallSession | undefined;
   readonly #scope: CallScope;
   readonly #failures: CallFailures;
+  readonly #pending: PendingCalls;
 
   constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo, scope: CallScope = {}) {
     this.#f = settings.watchedPlace === undefined ? f : watchRows(f, settings.watchedPlace, io.now);
@@ -91,6 +95,8 @@ export class Caller {
     this.scan = scope.scan;
     this.#failures = scope.failures;
     this.#scope = scope;
+    io.pendingCalls ??= new PendingCalls();
+    this.#pending = io.pendingCalls;
   }
 
   get session(): CallSession {
@@ -98,10 +104,20 @@ export class Caller {
     return this.#session;
   }
 
+  /** Counts rows whose call begins now, and returns them with their positions among the calls of the operator. */
+  begin(rows: readonly unknown[]): PlacedRow[] {
+    this.scan.skip(rows.length);
+    this.scan.finish(0);
+    this.#scope.onPending?.(rows.length);
+    const first = this.#failures.takePositions(rows.length);
+    return rows.map((row, index) => ({ row, position: first + index }));
+  }
+
   count(outcome: "rowsDone" | "rowsFailed" | "rowsReused", rows: number): void {
     const { cells } = this.#io.progress;
     if (outcome === "rowsReused") cells[PROGRESS[outcome]] = (cells[PROGRESS[outcome]] as number) + rows;
     this.scan.finish(rows);
+    this.#scope.onPending?.(-rows);
     if (outcome !== "rowsFailed" && rows > 0) this.#failures.succeeded();
   }
 
@@ -129,10 +145,13 @@ export class Caller {
     const { retry, onError } = this.#settings;
     const rows = chunk.map(({ row }) => row);
     let outcome: Outcome;
+    this.#pending.rows.add(rows);
     try {
       outcome = { values: await (retry === undefined ? this.#attempt(rows) : this.#attemptWithRetries(rows, retry)) };
+      this.#pending.rows.delete(rows);
       this.count("rowsDone", rows.length);
     } catch (error) {
+      this.#pending.rows.delete(rows);
       if (RowFailure.is(error)) throw error;
       if (onError === undefined || endsTask(error)) throw this.#failure(rows[0], error);
       if (this.#isSplit(rows, error, rows.length > 1 && retry?.when !== undefined && !(await retry.when(error)))) {

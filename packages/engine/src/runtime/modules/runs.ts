@@ -1,11 +1,14 @@
 /** `t.runs` in generated code: starts the runs of row operators. */
 
+import { isReference } from "../../lib/values/plain-object.js";
+import type { Rows } from "../stealing/chunk-worker.js";
+import { OwnedChain } from "../stealing/owned-chain.js";
 import { OwnedRun, type OwningTask } from "../stealing/owned-run.js";
 import { RowRun } from "../stealing/row-run.js";
 import type { RowMapper, Work } from "../stealing/stealing-host.js";
 import { TaskContext } from "../task/task-context.js";
 import { nextRunSeed } from "../task/task-random.js";
-import type { StealingSpec } from "../task/task-spec.js";
+import type { ChainSpec, StealingSpec } from "../task/task-spec.js";
 
 export type RowFunction = (row: never) => unknown;
 
@@ -20,15 +23,21 @@ export class TaskRuns {
 
   start(spec: StealingSpec | undefined): RowRun {
     if (spec === undefined) return new RowRun(nextRunSeed(), 0);
-    return new OwnedRun(this.task, this.#work("pipeline", spec.pipeline, spec.isObserved), spec);
+    const { pipeline, inputs, isObserved, needsTrial } = spec;
+    const admits = (row: unknown) => inputs === "any" || !isReference(row);
+    return new OwnedRun(this.task, this.#work("pipeline", pipeline, isObserved), { admits, needsTrial });
+  }
+
+  /** Returns the outputs of a chain. Like any pipeline, it starts when the first of them is asked for. */
+  chain(spec: ChainSpec, input: Rows): Rows {
+    const { pipeline = 0, isObserved = false } = spec.stealing ?? {};
+    const start = () => new OwnedChain(this.task, spec, this.#work("pipeline", pipeline, isObserved));
+    return spec.isAsync ? OwnedChain.runAsync(start, input) : OwnedChain.run(start, input as Iterable<unknown>);
   }
 
   /** See `TaskIo.rowMapper`. `binding` is the index of `f` in the stage, if other slots may call it. */
   mapper(f: RowFunction, binding: number | undefined): RowMapper {
-    const run = new OwnedRun(this.task, this.#work("function", binding ?? 0, false), {
-      inputs: "any",
-      needsTrial: false,
-    });
+    const run = new OwnedRun(this.task, this.#work("function", binding ?? 0, false), { needsTrial: false });
     if (binding === undefined) run.keepRows();
     const { io } = this.task;
     return {

@@ -94,7 +94,7 @@ export class ArrayPool {
 
   /** Called before each batch. Rows that are not plain data can run code that the pass has not seen. */
   check(isPlainData: boolean): void {
-    if (!isPlainData || !builtinsAreUnmodified()) this.#close();
+    if (!isPlainData || !builtinsAreUnmodified()) this.close();
   }
 
   /** Whether a fold should call `release`. */
@@ -113,15 +113,16 @@ export class ArrayPool {
         continue;
       }
       const prototype = Object.getPrototypeOf(value) as unknown;
-      if (prototype !== Object.prototype && prototype !== Array.prototype) return this.#close();
+      if (prototype !== Object.prototype && prototype !== Array.prototype) return this.close();
       const keys = Reflect.ownKeys(value);
-      if (values.length + keys.length > STATE_VALUES_MAX) return this.#close();
+      if (values.length + keys.length > STATE_VALUES_MAX) return this.close();
       for (const key of keys) values.push((value as Record<PropertyKey, unknown>)[key]);
     }
     this.#next = 0;
   }
 
-  #close(): void {
+  /** Hands out no array again. */
+  close(): void {
     this.#isOpen = false;
     this.#next = this.#arrays.length = 0;
     this.#bufferToIndex.clear();

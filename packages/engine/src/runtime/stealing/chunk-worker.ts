@@ -7,7 +7,7 @@ import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { type CallFailures, JournalOfCalls } from "../calls/call-failures.js";
 import type { TaskAccumulators } from "../task/task-accumulators.js";
 import type { TaskIo } from "../task/task-io.js";
-import { TaskProgress } from "../task/task-progress.js";
+import { unreadScan } from "../task/task-progress.js";
 import { RowRun } from "./row-run.js";
 import { RowTransfer } from "./row-transfer.js";
 import type { Chunk, ChunkResult, StealingHost, Work } from "./stealing-host.js";
@@ -127,8 +127,8 @@ export class RunningChunk {
     const { task, host, work } = worker;
     const { io } = task;
     const run = new RowRun(work.seed, chunk.position);
-    // Offered rows have been counted already, so nothing reads this scan.
-    run.calls = { failures, concurrency: chunk.concurrency, scan: new TaskProgress().startScan() };
+    // Offered rows have been counted already.
+    run.calls = { failures, concurrency: chunk.concurrency, scan: unreadScan() };
     this.outputs = task.compute(work, this.#decode(chunk), run);
     this.#worker = worker;
     this.#start = { ms: io.now(), idleMs: host.idleMs(), runQueueMs: host.runQueueMs(), inputFile: io.inputFile };

@@ -9,9 +9,7 @@
  * After the loop, `$run.finish()` yields the remaining outputs.
  */
 
-import { isReference } from "../../lib/values/plain-object.js";
 import { PROGRESS, type RowScan } from "../task/task-progress.js";
-import type { StealingSpec } from "../task/task-spec.js";
 import { ChunkWorker, type Rows, RunningChunk, type StealingTask } from "./chunk-worker.js";
 import { OfferPolicy } from "./offer-policy.js";
 import { type Delivery, OpenOffer } from "./open-offer.js";
@@ -23,7 +21,26 @@ export interface OwningTask extends StealingTask {
   hasModifiedState(): boolean;
 }
 
-type Rules = Pick<StealingSpec, "inputs" | "needsTrial">;
+interface Rules {
+  /** See `StealingSpec`. */
+  readonly needsTrial: boolean;
+  /** Whether a row may be offered. By default, all may. */
+  readonly admits?: (row: unknown) => boolean;
+  /** Whether an offer may begin at the current row, if the rows before it call for one. */
+  readonly mayOpen?: () => boolean;
+}
+
+/** How the rows after those of `until` are computed and offered. */
+export interface RestOfRows<R extends Rows> {
+  /** Returns the outputs of rows that the task keeps. */
+  compute(rows: R): R;
+  /** Returns what to offer for the current row. */
+  pack(row: unknown): unknown;
+  /** Follows each row that has been offered. */
+  onOffered?(): void;
+}
+
+const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
 export class OwnedRun extends RowRun {
   /** Whether the outputs of offered rows must reach the sink before the loop goes on. */
@@ -36,7 +53,7 @@ export class OwnedRun extends RowRun {
   /** NaN equals no tick, so that every row is looked at. */
   #seenTick = Number.NaN;
   #offer: OpenOffer | undefined;
-  /** The input of an asynchronous operator, the number of rows taken from it, and one that has not been passed on. */
+  /** The input of an asynchronous operator or a chain, the number of rows taken from it, and one that has not been passed on. */
   #source: Iterator<unknown> | AsyncIterator<unknown> | undefined;
   #rowsTaken = 0;
   #held: IteratorYieldResult<unknown> | undefined;
@@ -58,7 +75,7 @@ export class OwnedRun extends RowRun {
   /** Returns false if the loop must compute the row itself. */
   offer(row: unknown): boolean {
     const offer = this.#offer as OpenOffer;
-    offer.isOver ||= this.#rules.inputs === "primitives" && isReference(row);
+    offer.isOver ||= this.#rules.admits?.(row) === false;
     const isAdded = !offer.isOver && offer.add(row);
     this.mustDrain = offer.hasReadEnough;
     return isAdded;
@@ -81,6 +98,11 @@ export class OwnedRun extends RowRun {
     }
   }
 
+  /** The mean time of the rows that are being offered, or 0 if there are none. */
+  get offeredRowMs(): number {
+    return this.#offer === undefined ? 0 : this.#policy.rowMs;
+  }
+
   keepRows(): void {
     this.#policy.giveUp();
   }
@@ -98,19 +120,63 @@ export class OwnedRun extends RowRun {
   }
 
   /** Yields the outputs of the rows after those of `until`. */
-  async *rest(scan: RowScan): AsyncGenerator<unknown> {
-    while (this.#held !== undefined) {
-      if (this.#offer === undefined) {
+  rest(scan: RowScan): AsyncIterable<unknown> {
+    return this.#rest({
+      compute: (rows) => {
         this.position = this.#rowsTaken - 2;
-        yield* this.#task.compute(this.#work, this.#ownRows(), this);
-        continue;
-      }
-      if (this.offer(this.#held.value)) {
+        return this.#task.compute(this.#work, rows, this);
+      },
+      pack: (row) => row,
+      onOffered() {
         // The host subtracts the offered rows that are not finished.
         scan.skip(1);
         scan.finish(1);
-        this.#held = this.#count(await this.#source?.next());
-        this.#offer.isOver ||= this.#held === undefined;
+      },
+    });
+  }
+
+  /** Yields the outputs of all rows, for steps that have no fused loop. */
+  *share(rows: Iterable<unknown>, steps: RestOfRows<Iterable<unknown>>): Generator<unknown> {
+    const source = rows[Symbol.iterator]();
+    const iterator: Iterator<unknown> = {
+      next: () => this.#takeHeld() ?? this.#pass(source.next()),
+      return: () => source.return?.() ?? DONE,
+    };
+    const ownRows = { [Symbol.iterator]: () => iterator };
+    try {
+      yield* steps.compute(ownRows);
+      while (this.#held !== undefined) {
+        if (this.#offer === undefined) {
+          yield* steps.compute(ownRows);
+          continue;
+        }
+        if (this.offer(steps.pack(this.#held.value))) this.#hold(source.next());
+        if (this.mustDrain || this.#held === undefined) yield* this.drain();
+      }
+    } finally {
+      if (this.#held !== undefined) source.return?.();
+    }
+  }
+
+  /** Like `share`, for asynchronous steps. */
+  async *shareAsync(rows: Rows, steps: RestOfRows<Rows>): AsyncGenerator<unknown> {
+    try {
+      yield* steps.compute(this.until(rows));
+      yield* this.#rest(steps);
+    } finally {
+      await this.closeSource();
+    }
+  }
+
+  async *#rest(steps: RestOfRows<Rows>): AsyncGenerator<unknown> {
+    while (this.#held !== undefined) {
+      if (this.#offer === undefined) {
+        yield* steps.compute(this.#ownRows());
+        continue;
+      }
+      if (this.offer(steps.pack(this.#held.value))) {
+        steps.onOffered?.();
+        this.#hold(await this.#source?.next());
       }
       if (this.mustDrain || this.#held === undefined) yield* this.#drainAsync();
     }
@@ -122,29 +188,37 @@ export class OwnedRun extends RowRun {
   }
 
   #ownRows(): AsyncIterable<unknown> {
-    const pass = (result: IteratorResult<unknown>): IteratorResult<unknown> => {
-      const row = this.#count(result);
-      const isOwn = row === undefined || this.#cells[PROGRESS.tick] === this.#seenTick;
-      if (isOwn || !this.#isOffering(this.#rowsTaken - 1)) return result;
-      this.#held = row;
-      return { done: true, value: undefined };
-    };
     const source = this.#source as Iterator<unknown> | AsyncIterator<unknown>;
     const iterator: AsyncIterator<unknown> = {
-      next: async () => {
-        const held = this.#held;
-        this.#held = undefined;
-        return held ?? pass(await source.next());
-      },
-      return: async () => (await source.return?.()) ?? { done: true, value: undefined },
+      next: async () => this.#takeHeld() ?? this.#pass(await source.next()),
+      return: async () => (await source.return?.()) ?? DONE,
     };
     return { [Symbol.asyncIterator]: () => iterator };
   }
 
-  #count(result: IteratorResult<unknown> | undefined): IteratorYieldResult<unknown> | undefined {
-    if (result === undefined || result.done === true) return undefined;
+  /** Passes on a row that the task computes itself. At one that should be offered, it reports the end of the rows instead. */
+  #pass(result: IteratorResult<unknown>): IteratorResult<unknown> {
+    if (result.done === true) return result;
     this.#rowsTaken++;
-    return result;
+    if (this.#cells[PROGRESS.tick] === this.#seenTick || !this.#isOffering(this.#rowsTaken - 1)) return result;
+    this.#held = result;
+    return DONE;
+  }
+
+  #hold(result: IteratorResult<unknown> | undefined): void {
+    if (result === undefined || result.done === true) {
+      this.#held = undefined;
+      (this.#offer as OpenOffer).isOver = true;
+      return;
+    }
+    this.#held = result;
+    this.#rowsTaken++;
+  }
+
+  #takeHeld(): IteratorResult<unknown> | undefined {
+    const held = this.#held;
+    this.#held = undefined;
+    return held;
   }
 
   async *#drainAsync(): AsyncGenerator<unknown> {
@@ -190,6 +264,7 @@ export class OwnedRun extends RowRun {
       policy.giveUp();
       return false;
     }
+    if (this.#rules.mayOpen?.() === false) return false;
     const offer = { work: this.#work, position, warmUp: policy.warmUp ?? moment, concurrency };
     const worker = new ChunkWorker(this.#task, host, this.#work);
     this.#offer = new OpenOffer(worker, policy, offer, failures, this.#rules.needsTrial);

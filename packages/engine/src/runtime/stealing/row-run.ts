@@ -8,10 +8,17 @@ import { RowRandom } from "../task/task-random.js";
 export class RowRun extends RowRandom {
   /** For an asynchronous operator at the start of the run. */
   calls: CallScope = {};
+  /** What the current row is an element of, if a step has made several rows of one. Only the pipeline of a chunk sets it. */
+  iterable: unknown;
 
   /** Moves on to the next row. Returns whether the row must be given to `offer`, which only an `OwnedRun` has. */
   begin(): boolean {
     this.position++;
     return false;
+  }
+
+  /** Returns the position of the next row that an asynchronous operator takes. Call it once for each row. */
+  positionAfter(previous: number): number {
+    return previous + 1;
   }
 }

@@ -11,6 +11,8 @@ import type { CallJournal } from "../calls/call-failures.js";
 export interface Work {
   readonly kind: "pipeline" | "function";
   readonly index: number;
+  /** Set for a chain: the index of the part that gets the rows. */
+  readonly firstPart?: number | undefined;
   /** The bindings that define the classes of rows. See `PipelineSpec`. */
   readonly classes: readonly number[];
   /** The state from which each row's random numbers are derived. */

@@ -7,6 +7,7 @@
  * be shared with other threads and must not be modified.
  */
 
+import type { PendingCalls } from "../calls/pending-calls.js";
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
@@ -195,6 +196,8 @@ export interface TaskIo {
   readonly now: () => number;
   /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
   inputFile?: string | undefined;
+  /** Set by the first asynchronous operator. */
+  pendingCalls?: PendingCalls | undefined;
   /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
   countForBlock?: ((block: string) => () => void) | undefined;
   /** Set by a task that reports only the accumulator updates of the partitions that it has cached. */

@@ -1,6 +1,7 @@
 /**
  * How far a task is. Each pipeline counts its rows in a `RowScan`, and its source says what share of the input they are. One
  * scan at a time, the leader, writes to cells that the host reads from another thread. A task sends no message for this.
+ * The plan chooses the leader. See `ScanRole`.
  */
 
 import { RUNNING_TASK_IO } from "../../lib/task-warnings.js";
@@ -36,6 +37,21 @@ export function readProgress(cells: Float64Array, offeredRows = 0) {
   return { rowsDone, rowsFailed, rowsReused, share: share >= 0 && share < 1.1 ? Math.min(1, share) : undefined };
 }
 
+/** How long the rows of a pipeline may take. */
+export const ROW_COST = { quick: 0, functions: 1, calls: 2 } as const;
+export type RowCost = (typeof ROW_COST)[keyof typeof ROW_COST];
+
+/**
+ * The pipeline that reads the task's input leads, unless a later one knows its own number of rows, and these cost more. Other
+ * pipelines, such as that of a writer, never lead.
+ */
+export interface ScanRole {
+  readonly cost: RowCost;
+  readonly knowsSize: boolean;
+}
+
+const QUICK: ScanRole = { cost: ROW_COST.quick, knowsSize: false };
+
 export class TaskProgress {
   readonly cells: Float64Array;
   /** The pipelines that are running. Each has been started by one that is listed before it. */
@@ -49,9 +65,8 @@ export class TaskProgress {
     cells[PROGRESS.shareBefore] = Number.NaN;
   }
 
-  /** The innermost pipeline leads, because it reads the input. */
-  startScan(): RowScan {
-    const scan = new RowScan(this, this.open.at(-1));
+  startScan(role = QUICK): RowScan {
+    const scan = new RowScan(this, this.open.at(-1), role);
     this.open.push(scan);
     scan.lead();
     return scan;
@@ -61,7 +76,12 @@ export class TaskProgress {
 /** Returns the scan of the innermost running pipeline, for its source. Outside a task, nothing reads the result. */
 export function currentScan(): RowScan {
   const io = (globalThis as { [RUNNING_TASK_IO]?: { progress: TaskProgress } })[RUNNING_TASK_IO];
-  return io?.progress.open.at(-1) ?? new TaskProgress().startScan();
+  return io?.progress.open.at(-1) ?? unreadScan();
+}
+
+/** Returns a scan for rows that are counted elsewhere, or not at all. */
+export function unreadScan(): RowScan {
+  return new TaskProgress().startScan();
 }
 
 /** A part of an input, as shares of the whole. */
@@ -82,10 +102,10 @@ export class RowScan {
   readonly #shared: Float64Array;
   readonly #consumer: RowScan | undefined;
   /** This scan's part of the task's input, and the current file's or partition's part of this scan's. */
-  readonly #span: Span;
+  #span: Span;
   #part = WHOLE;
   #input: RowScan | undefined;
-  readonly #rowsBefore: number;
+  #rowsBefore: number;
   #rowsOfInputs = 0;
   #cells: Float64Array = UNREAD_CELLS;
   #seenTick: number;
@@ -96,9 +116,20 @@ export class RowScan {
   #position: (() => number) | undefined;
   /** Set if rows do not finish one after the other. */
   #finishedRows: number | undefined;
+  #runningRows = 1;
   #hasEnded = false;
+  /** Whether a later pipeline is counted instead. */
+  readonly #isHidden: boolean;
+  /** An earlier pipeline leads only if its rows cost at least this much. */
+  #costToLead: RowCost;
+  #hasInputLed = false;
 
-  constructor(task: TaskProgress, consumer: RowScan | undefined) {
+  constructor(task: TaskProgress, consumer: RowScan | undefined, { cost, knowsSize }: ScanRole) {
+    const costToLead = consumer === undefined ? ROW_COST.quick : consumer.#costToLead;
+    this.#isHidden = cost < costToLead;
+    this.#costToLead = knowsSize ? cost : ROW_COST.quick;
+    if (this.#isHidden) this.#costToLead = costToLead;
+    for (let later = consumer; later !== undefined && !this.#isHidden; later = later.#consumer) later.#hasInputLed = true;
     this.#task = task;
     this.#shared = task.cells;
     this.#seenTick = task.cells[PROGRESS.tick] as number;
@@ -124,9 +155,28 @@ export class RowScan {
   /** Counts rows that finish in any order. From the first call on, only these are progress. */
   finish(rows: number): void {
     this.#finishedRows = (this.#finishedRows ?? 0) + rows;
-    // Of a chain of asynchronous operators, only the first counts.
-    if (!this.#followsAsyncInput) this.lead();
+    this.lead();
     this.#task.onTick?.();
+  }
+
+  /** Says how many of the counted rows are not finished, if that can be more than one. */
+  setRunningRows(rows: number): void {
+    this.#runningRows = rows;
+    this.lead();
+  }
+
+  /** Keeps the rows so far, which end at this share of the input, and counts another kind of rows for the rest of it. */
+  restartAt(share: number): void {
+    const start = shareIn(this.#span, share);
+    this.#span = { start, width: this.#span.start + this.#span.width - start };
+    this.#rowsBefore += this.rows;
+    this.rows = 0;
+    this.#expectedRows = Number.NaN;
+  }
+
+  /** A native engine will show its own progress, about which the reading of its inputs says nothing. */
+  hideInputs(): void {
+    if (!this.#isHidden) this.#costToLead = ROW_COST.functions;
   }
 
   end(): void {
@@ -169,7 +219,7 @@ export class RowScan {
   /** A native engine has done this share of the work, and has no rows to show yet. */
   showShare(share: number): void {
     this.lead();
-    this.#shared[PROGRESS.shareBefore] = shareIn(this.#span, share);
+    if (this.#task.leader === this) this.#shared[PROGRESS.shareBefore] = shareIn(this.#span, share);
   }
 
   /** Yields files or partitions, and makes each the current part in its turn. */
@@ -179,6 +229,7 @@ export class RowScan {
     for (const part of parts) {
       this.#part = { start, width: sizeOf(part) / total };
       start += this.#part.width;
+      this.#hasInputLed = false;
       yield part;
     }
   }
@@ -194,9 +245,17 @@ export class RowScan {
     return Number.isNaN(own) ? shareIn(input.#part, input.shareOfInput) : own;
   }
 
-  /** Makes this scan the one that the host sees. */
+  /** Like `shareOfInput`, but includes the row that has just been passed on. */
+  get shareOfInputBegun(): number {
+    const input = this.#input;
+    if (input === undefined || input.#hasEnded) return this.shareOfInput;
+    return input.rows / input.#estimateRows() || this.shareOfInput;
+  }
+
+  /** Makes this scan the one that the host sees, if its role allows that. */
   lead(): void {
     const { leader } = this.#task;
+    if (!this.#mayLead(leader)) return;
     if (leader !== undefined) leader.#cells = UNREAD_CELLS;
     this.#task.leader = this;
     const cells = this.#shared;
@@ -204,15 +263,17 @@ export class RowScan {
     if (isSerial) this.#cells = cells;
     const expectedRows = this.#estimateRows();
     cells[PROGRESS.rows] = this.#finishedRows ?? this.rows;
-    cells[PROGRESS.rowsRunning] = isSerial && !this.#hasEnded ? 1 : 0;
+    cells[PROGRESS.rowsRunning] = isSerial && !this.#hasEnded ? this.#runningRows : 0;
     cells[PROGRESS.rowsBefore] = this.#rowsBefore;
     cells[PROGRESS.shareBefore] = expectedRows > 0 ? this.#span.start : Number.NaN;
     cells[PROGRESS.sharePerRow] = expectedRows > 0 ? this.#span.width / expectedRows : 0;
   }
 
-  get #followsAsyncInput(): boolean {
-    const input = this.#input;
-    return input !== undefined && !input.#hasEnded && (input.#finishedRows !== undefined || input.#followsAsyncInput);
+  /** After its input, a pipeline leads only if it would have led instead of a quicker input. */
+  #mayLead(leader: RowScan | undefined): boolean {
+    if (this.#isHidden) return false;
+    if (!this.#hasInputLed || leader === this) return true;
+    return this.#costToLead !== ROW_COST.quick && leader !== undefined && leader.#hasEnded;
   }
 
   #estimateRows(): number {
@@ -224,8 +285,7 @@ export class RowScan {
   #onTick(): void {
     this.#seenTick = this.#shared[PROGRESS.tick] as number;
     this.#task.onTick?.();
-    const { leader = this } = this.#task;
-    if (leader === this || leader.#hasEnded) this.lead();
+    this.lead();
   }
 }
 

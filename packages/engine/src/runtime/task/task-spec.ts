@@ -53,7 +53,20 @@ export interface StealingSpec {
   readonly needsTrial: boolean;
 }
 
+/** The steps of a chain, which run as several pipelines. See `rowChainOf`. */
+export interface ChainSpec {
+  readonly parts: readonly number[];
+  /** The index of the part that gets the elements of a `flatMap`, if those may be offered too. */
+  readonly firstPartOfElements?: number | undefined;
+  /** The index of the last part that begins with an asynchronous operator, or -1. */
+  readonly lastPartOfCalls: number;
+  readonly isAsync: boolean;
+  /** Its `pipeline` is that of the chain itself. */
+  readonly stealing?: StealingSpec | undefined;
+}
+
 export interface PipelineSpec {
+  readonly chain?: ChainSpec | undefined;
   readonly stealing?: StealingSpec | undefined;
   /** The index of the source code in `StageSpec.sources`. */
   readonly source: number;

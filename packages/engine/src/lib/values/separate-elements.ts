@@ -1,0 +1,23 @@
+import { membersOf } from "./captured-objects.js";
+import { isPlainObject, isReference } from "./plain-object.js";
+
+/** Whether the elements are plain data, and no object is part of two of them. A function then cannot tell them from copies. */
+export function areSeparateData(elements: readonly unknown[]): boolean {
+  const objectToElement = new Map<object, number>();
+  for (let index = 0; index < elements.length; index++) {
+    const found = [elements[index]];
+    for (const value of found) {
+      if (!isReference(value) || objectToElement.get(value) === index) continue;
+      if (objectToElement.has(value) || !isData(value)) return false;
+      objectToElement.set(value, index);
+      for (const member of membersOf(value)) found.push(member);
+    }
+  }
+  return true;
+}
+
+/** An instance of another class may have members that cannot be seen. */
+function isData(value: object): boolean {
+  if (Array.isArray(value) || isPlainObject(value) || ArrayBuffer.isView(value)) return true;
+  return [Date, Map, Set].some(({ prototype }) => Object.getPrototypeOf(value) === prototype);
+}
