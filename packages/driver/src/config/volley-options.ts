@@ -32,7 +32,7 @@ export interface VolleyOptions {
   readonly maxResultSizeMiB?: number | undefined;
   /** Where the application creates its temporary directory for spills and on-disk blocks. Defaults to the system's temporary directory. */
   readonly localDir?: string | undefined;
-  /** How many times a task is attempted before its job fails. The default is 4, but a local master then does not retry a programming error or a SyntaxError from a synchronous function. */
+  /** How many times a task is attempted before its job fails. The default is 4, but a local master then retries an error of your function only in a stream. */
   readonly maxTaskAttempts?: number | undefined;
   /** How many attempts of a stage may fail because of lost inputs, without any progress in between, before its jobs fail. Defaults to 4, or to the number of local executors plus one if that is higher. */
   readonly maxStageAttempts?: number | undefined;

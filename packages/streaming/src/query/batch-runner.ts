@@ -497,7 +497,7 @@ function adviseInStream(count: number): string {
 }
 
 function adviseInSink(count: number): string {
-  return `Call repartition(${count}) on the batch in the sink. That loses the order of the rows.`;
+  return `Move the slow steps before writeStream, or call repartition(${count}) on the batch in the sink. The latter loses the order of the rows.`;
 }
 
 function* countRows(meter: Meter, partition: number, rows: Iterable<unknown>) {

@@ -8,7 +8,8 @@ function adviceFor(tasks: number, runMs: number, name = "collect at a.ts:3", enc
   const advisor = new StageAdvisor((one) => advice.push(one));
   const base = { seq: 0, timeMs: 0, stageId: 5, executorId: "0" };
   advisor.encodedSource(1, { toString: () => "parallelize at a.ts:2" }, encodingMs);
-  advisor.planned({ stageId: 5, rddIds: [1], partitionAdvice: { remedy: (count) => `Use ${count} partitions.` } });
+  const remedy = (count: number) => `Use ${count} partitions.`;
+  advisor.planned({ stageId: 5, rddIds: [1], partitionAdvice: { remedy, afterFanOut: undefined } });
   advisor.add({ ...base, kind: "executorAdded", host: "", slots: 8, memoryBytes: 0 });
   advisor.add({ ...base, kind: "stageSubmitted", run: 1, name, tasks, jobIds: [0] });
   for (let taskId = 0; taskId < tasks; taskId++) {
