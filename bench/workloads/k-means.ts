@@ -54,7 +54,9 @@ const kMeansOf = (dimensions: number, names: Pick<Workload, "id" | "name" | "tit
     return centers.map((center) => center.map(rounded).join(" ")).join(" ");
   },
   async node({ scale, time }) {
-    const points = await time("load", () => Array.from({ length: sized(COORDINATES / dimensions, scale) }, (_, i) => pointOf(i, dimensions)));
+    const points = await time("load", () =>
+      Array.from({ length: sized(COORDINATES / dimensions, scale) }, (_, i) => pointOf(i, dimensions)),
+    );
     const centers = Array.from({ length: CENTERS }, (_, c) => pointOf(c, dimensions));
     for (let i = 0; i < ITERATIONS; i++) {
       await time("iteration", () => {

@@ -14,6 +14,7 @@ export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
+export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 export { outsideClient } from "@volley/storage/http/outside-client.js";
@@ -32,7 +33,7 @@ export { joinPartitions, mergeCachedPartitions, mergeSmallPartitions } from "./m
 export { isOptimized } from "./optimizations.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { releaseRdd, retainRdd } from "./retain.js";
-export { copyOfValue, nodeOf } from "./services-of.js";
+export { copyOfValue, nodeOf, servicesOf } from "./services-of.js";
 export type { ShuffleSlice } from "./shuffle-blocks.js";
 export { splitsOfRdd } from "./source.js";
 export {
@@ -83,5 +84,3 @@ export {
   withRetries,
 } from "./task/api.js";
 export { withOwnRows } from "./with-own-rows.js";
-export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
-export { servicesOf } from "./services-of.js";

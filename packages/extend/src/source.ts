@@ -1,9 +1,9 @@
-import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
 import { SOURCE_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { mapBatchesOperator } from "@volley/engine/operators/narrow/map-batches.js";
 import { requireAnyFunction, throwInvalid } from "@volley/engine/rdd/arguments.js";
 import { applyToBatches, type BatchOptions, mapBatchesAsync } from "@volley/engine/rdd/map-batches.js";

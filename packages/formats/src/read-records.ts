@@ -1,6 +1,5 @@
 /** Creates the RDD of a file source, and plans its partitions on the driver. */
 
-import { type MinPartitionsFor, servicesOf } from "volley/internal";
 import {
   type BadRecord,
   type BadRecordsOption,
@@ -30,6 +29,8 @@ import {
   declareListings,
   type InputListing,
   isOptimized,
+  type MinPartitionsFor,
+  servicesOf,
   singleByteDecoder,
   withoutSecrets,
 } from "volley/internal";

@@ -34,6 +34,17 @@ describe("arrayPooling", () => {
     expect(sum).toEqual(vectorOf(3000 * 2999));
   });
 
+  it("reuses the arrays that the states of reduceByKey do not hold", async () => {
+    const pairs = vectors()
+      .cache()
+      .map((x): [number, [Float64Array, Float64Array]] => [x[0]! % 2, [x.slice(), x]]);
+    const reduced = pairs.reduceByKey(([first, sum], [, x]) => [first, sum.map((v, d) => v + x[d]!)]);
+    expect(await reduced.explain()).toContain("arrayPooling");
+    expect(new Map(await reduced.collect())).toEqual(
+      new Map([0, 1].map((key) => [key, [vectorOf(key), vectorOf((ROWS / 2) * (ROWS / 2 - 1 + key))]])),
+    );
+  });
+
   it("does not apply to a function that can keep an array", async () => {
     const kept: Float64Array[] = [];
     expect(await vectors().explain()).toContain("arrayPooling");
@@ -53,7 +64,7 @@ describe("arrayPooling", () => {
     await numbers.count();
     await numbers.map(vectorOf).reduce((a) => a);
     const pairs = numbers.map((i): [number, Float64Array] => [i % 2, vectorOf(i)]);
-    await pairs.reduceByKey((a) => a).count();
+    await pairs.groupByKey().count();
     // The pool handles `map`, but not `from` with a callback.
     await numbers.map((i) => Float64Array.from({ length: 16 }, () => i)).reduce((a) => a.map((v) => v));
     const site = expect.stringMatching(/^map at array-pooling.test.ts:\d+/);

@@ -63,10 +63,11 @@ it.each([
 });
 
 it.each([2, 40])("draws different random numbers for all elements that are made of %i rows", async (rows) => {
-  const steps = "flatMap((n) => Array(50).fill(n)).flatMap(() => [Math.random(), 0]).mapAsync(async (x) => [x, Math.random()])";
+  const steps =
+    "flatMap((n) => Array(50).fill(n)).flatMap(() => [Math.random(), 0]).mapAsync(async (x) => [x, Math.random()])";
   const program = compile(`return [() => vc.range(0, ${rows}, 1, 1).${steps}.collect()];`);
   const { results } = await inProcess(false).run(program);
-  expect(new Set(results.flat(3)).size).toBe(150 * rows + 1);
+  expect(new Set(String(results).match(/0\.\d+|[\d.]+e-\d+/g)).size).toBe(150 * rows);
   const { engine, runsWithTheft } = stealing();
   for (let run = 0; run < 8; run++) expect((await engine.run(program)).results).toEqual(results);
   expect(runsWithTheft()).toBeGreaterThan(0);

@@ -3,10 +3,10 @@
  * methods that users call. An action begins in job/actions.ts.
  */
 
-import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { mixSeed } from "@volley/engine/lib/math/prng.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";

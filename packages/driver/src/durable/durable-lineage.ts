@@ -1,8 +1,8 @@
 /** The lineage of an RDD as `durable` sees it, and whether partitions from two runs of it fit together. */
 
-import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 

@@ -5,10 +5,10 @@
  * (durable-lineage.ts), run the reruns of the program fuzzer.
  */
 
-import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { randomBytes } from "node:crypto";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import { durableFile } from "@volley/engine/operators/sources/files.js";

@@ -49,6 +49,15 @@ it.each([
   expect(lines.at(-1)).toContain("no row for 1 min");
 });
 
+it("warns once if the first calls of all tasks hang", async () => {
+  const { lines, post } = startStage({ callsFunctions: true });
+  for (const taskId of [0, 1]) post("taskStart", { taskId, partition: taskId });
+  for (const taskId of [0, 1])
+    post("taskProgress", { taskId, rowsDone: 0, rowsFailed: 0, rowsReused: 0, stalledMs: 61_000 });
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(lines.filter((line) => line.includes("no row of the stage has finished"))).toHaveLength(1);
+});
+
 it("logs five failed attempts of a stage, and counts the others", () => {
   const { lines, post } = startStage();
   for (let partition = 0; partition < 8; partition++)

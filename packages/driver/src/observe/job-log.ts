@@ -262,7 +262,8 @@ export class JobLog {
     if (rowMs < SLOW_ROW_MS || reported.has(partition) || reported.size >= LINES_PER_STAGE_MAX) return false;
     const meanMs = rowTimes.meanMs();
     // Without a mean, all tasks are in their first rows, and one warning is enough.
-    const isSlow = meanMs === undefined ? stage.callsFunctions && reported.size === 0 : rowMs >= SLOW_ROW_MEANS * meanMs;
+    const isSlow =
+      meanMs === undefined ? stage.callsFunctions && reported.size === 0 : rowMs >= SLOW_ROW_MEANS * meanMs;
     if (!isSlow) return false;
     reported.add(partition);
     const message = `${nameOf(stage)}, partition ${partition} has spent ${formatDuration(rowMs)} on one row, ${comparedWith(meanMs)}`;

@@ -34,7 +34,9 @@ const IS_LINEAR: BuiltinRule = (call, info) => {
 const IS_ONE_CALL: BuiltinRule = (call, info) =>
   !call.arguments.some((argument) => isFunctionNode(argument) || info.resolve(argument)?.kind === "function");
 
-const ruleToResults = new Map([IS_SCALAR, IS_LINEAR, IS_ONE_CALL].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]));
+const ruleToResults = new Map(
+  [IS_SCALAR, IS_LINEAR, IS_ONE_CALL].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]),
+);
 
 /**
  * Whether a function cannot take long: it is pure, has no loop, and calls only arithmetic built-ins and such functions. Data

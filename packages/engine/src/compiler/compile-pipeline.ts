@@ -8,7 +8,6 @@
  * A function may modify the row that it is given, so lowering copies the values that an operator itself repeats.
  */
 
-import type { CompilerOptions, PipelineEnd, PipelineRequest } from "./pipeline-request.js";
 import { constructsTypedArrays } from "../analysis/array-allocations.js";
 import { takesConstantTime } from "../analysis/constant-time.js";
 import { hasSideEffects } from "../analysis/effects.js";
@@ -40,6 +39,7 @@ import type { Owner, Pipeline, Scan, Step } from "./ir/pipeline.js";
 import type { RowFragments } from "./operator.js";
 import { bindingsOf, operatorOf, repeatedPartOf } from "./operator-registry.js";
 import { runPasses } from "./passes/passes.js";
+import type { CompilerOptions, PipelineEnd, PipelineRequest } from "./pipeline-request.js";
 import { isQuickRun, type Run, runOf } from "./row-run.js";
 import { scanRoleOf } from "./scan-role.js";
 

@@ -10,14 +10,10 @@ import { signatureOf } from "../analysis/function-info.js";
 import { LateHashPartitioner } from "../lineage/late-hash-partitioner.js";
 import type { RddNode } from "../lineage/node.js";
 import { HashPartitioner, RangePartitioner } from "../lineage/partitioner.js";
-import {
-  type CompiledPipeline,
-  compilePipeline,
-  ownerOfEnd,
-} from "./compile-pipeline.js";
+import { type CompiledPipeline, compilePipeline, ownerOfEnd } from "./compile-pipeline.js";
 import type { Owner } from "./ir/pipeline.js";
-import type { CompilerOptions, PipelineRequest } from "./pipeline-request.js";
 import { bindingsOf, operatorOf } from "./operator-registry.js";
+import type { CompilerOptions, PipelineRequest } from "./pipeline-request.js";
 
 /** The cache is cleared at this size, because a program can create new pipelines without end. */
 const CACHED_MAX = 500;

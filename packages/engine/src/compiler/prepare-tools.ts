@@ -13,7 +13,10 @@ import type { PlanMetadata } from "./plan-metadata.js";
 export type MinPartitions = number | Parallelism;
 
 /** Implements `SourceOperator.withParallelism` for the sources of files. */
-export function withDefaultSplits<P extends { readonly minPartitions: MinPartitions }>(params: P, parallelism: Parallelism): P {
+export function withDefaultSplits<P extends { readonly minPartitions: MinPartitions }>(
+  params: P,
+  parallelism: Parallelism,
+): P {
   return typeof params.minPartitions === "number" ? params : { ...params, minPartitions: parallelism };
 }
 

@@ -20,11 +20,7 @@ export interface Run {
 }
 
 /** Returns the run of a pipeline, which may have no operator. */
-export function runOf(
-  head: RddNode | undefined,
-  all: readonly RddNode[],
-  end: Sink | undefined,
-): Run {
+export function runOf(head: RddNode | undefined, all: readonly RddNode[], end: Sink | undefined): Run {
   // An operator that writes its own code, such as `sample`, keeps state between rows.
   const chain = all.slice(all.findLastIndex((node) => "emit" in operatorOf(node)) + 1);
   const calls = head !== undefined && chain.length === all.length && callsEachRow(head) ? head : undefined;

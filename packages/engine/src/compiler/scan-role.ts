@@ -2,9 +2,9 @@
 
 import { takesLinearTime } from "../analysis/constant-time.js";
 import { ROW_COST, type ScanRole } from "../runtime/task/task-progress.js";
-import type { CompilerOptions, PipelineRequest } from "./pipeline-request.js";
 import type { Owner } from "./ir/pipeline.js";
 import { bindingsOf, factsOf, operatorOf } from "./operator-registry.js";
+import type { CompilerOptions, PipelineRequest } from "./pipeline-request.js";
 
 /** Returns undefined if the rows of the pipeline are quick. */
 export function scanRoleOf({ head, chain, end }: PipelineRequest, { describe }: CompilerOptions): ScanRole | undefined {
@@ -15,8 +15,9 @@ export function scanRoleOf({ head, chain, end }: PipelineRequest, { describe }: 
     return hasSlowRows ? { cost: ROW_COST.functions, knowsSize: head.kind === "cached" } : undefined;
   if (operator.countsRows === true) return { cost: ROW_COST.calls, knowsSize: true };
   const { yields, order } = factsOf(head.node);
+  // The input of a reader only describes its files, and its function is not the user's.
+  if (yields === "newRows") return { cost: hasSlowRows ? ROW_COST.functions : ROW_COST.quick, knowsSize: true };
   // An operator that reorders its rows has read all of them before it yields one.
   if (hasSlowRows) return { cost: ROW_COST.functions, knowsSize: order !== "keeps" };
-  // The function of a reader is not the user's.
   return yields === "borrowedRows" && isSlow(head.node) ? { cost: ROW_COST.functions, knowsSize: false } : undefined;
 }

@@ -3,10 +3,10 @@
  * result stage.
  */
 
-import type { PipelineEnd } from "../compiler/pipeline-request.js";
 import { isExchange, parentsFirst, stageNodes } from "../compiler/lineage-traversal.js";
 import type { Sink } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
+import type { PipelineEnd } from "../compiler/pipeline-request.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";

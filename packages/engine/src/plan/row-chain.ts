@@ -49,7 +49,9 @@ export function rowChainOf(last: RddNode, sink: Sink | undefined, context: Chain
     return fanOut !== undefined || steps.slice(0, lastCallsAt).some(isSlow) ? { input, steps, fanOut } : undefined;
   // A fused loop reads fewer columns, and copies fewer joined values. Few inputs come from a list.
   const source = all[0]?.inputs[0];
-  return fanOut !== undefined && source !== undefined && context.isPlainSource(source) ? { input, steps, fanOut } : undefined;
+  return fanOut !== undefined && source !== undefined && context.isPlainSource(source)
+    ? { input, steps, fanOut }
+    : undefined;
 }
 
 function stepsEndingWith(last: RddNode, { endsAtInput }: ChainContext): RddNode[] {
@@ -64,7 +66,8 @@ function stepsEndingWith(last: RddNode, { endsAtInput }: ChainContext): RddNode[
 function canPrecede(node: RddNode, laterSteps: readonly RddNode[]): boolean {
   const operator = operatorOf(node);
   if (operator.shape === "row") return !("emit" in operator);
-  const options = operator.shape === "partition" && callsEachRow(node) ? operator.callOptions?.(node.params) : undefined;
+  const options =
+    operator.shape === "partition" && callsEachRow(node) ? operator.callOptions?.(node.params) : undefined;
   // A limit on the calls must not limit the other steps, and a chunk records the failures of one operator.
   if (options === undefined || options.limitsConcurrency) return false;
   return !options.countsFailures || !laterSteps.some(callsEachRow);
@@ -76,9 +79,14 @@ export function partsOf({ steps, fanOut }: RowChain, sink: Sink | undefined, isA
   for (const step of steps) {
     const input = step.inputs[0] as RddNode;
     if (callsEachRow(step)) parts.push({ head: { kind: "operator", node: step }, chain: [] });
-    else if (parts.length === 0 || input === fanOut) parts.push({ head: { kind: "chunk", node: input }, chain: [step] });
+    else if (parts.length === 0 || input === fanOut)
+      parts.push({ head: { kind: "chunk", node: input }, chain: [step] });
     else parts.at(-1)?.chain.push(step);
   }
   if (fanOut !== undefined && fanOut === steps.at(-1)) parts.push({ head: { kind: "chunk", node: fanOut }, chain: [] });
-  return parts.map((part) => ({ ...part, isAsync, end: { kind: "chunk", sink: part === parts.at(-1) ? sink : undefined } }));
+  return parts.map((part) => ({
+    ...part,
+    isAsync,
+    end: { kind: "chunk", sink: part === parts.at(-1) ? sink : undefined },
+  }));
 }

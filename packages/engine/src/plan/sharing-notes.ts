@@ -1,9 +1,9 @@
 /** What a plan tells its user about work stealing: whose rows idle slots can take, why not, and what to do about it. */
 
 import { takesConstantTime } from "../analysis/constant-time.js";
-import type { CompilerOptions, PipelineRequest } from "../compiler/pipeline-request.js";
 import { repartitionAdvice } from "../compiler/operator-facts.js";
 import { bindingsOf, factsOf, operatorOf } from "../compiler/operator-registry.js";
+import type { CompilerOptions, PipelineRequest } from "../compiler/pipeline-request.js";
 import type { Run } from "../compiler/row-run.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { RddNode } from "../lineage/node.js";

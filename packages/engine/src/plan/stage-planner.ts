@@ -10,7 +10,6 @@
 
 import { UNUSED } from "../analysis/uses.js";
 import { type CompiledPipeline, ownerOfEnd, runOfPipeline } from "../compiler/compile-pipeline.js";
-import type { CompilerOptions, PipelineEnd, PipelineHead } from "../compiler/pipeline-request.js";
 import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
 import { inheritedFactsOf } from "../compiler/inherited-facts.js";
 import type { Owner } from "../compiler/ir/pipeline.js";
@@ -18,6 +17,7 @@ import { narrowParents, stageNodes } from "../compiler/lineage-traversal.js";
 import type { AliasOperator, PartitionOperator, Sink } from "../compiler/operator.js";
 import { operatorOf } from "../compiler/operator-registry.js";
 import { compileCached } from "../compiler/pipeline-cache.js";
+import type { CompilerOptions, PipelineEnd, PipelineHead } from "../compiler/pipeline-request.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
 import { assert } from "../lib/assert.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
@@ -54,7 +54,11 @@ const CHAIN_SOURCE = "(function (t, b, p) { return t.runs.chain(p.chain, t.input
 
 /** Ends a stage whose chain has already called the function of its sink. */
 const NO_SINK: Sink = {
-  operator: { kind: "noSink", shape: "sink", emit: () => ({ use: UNUSED, row: () => undefined, end: () => "t.block([])" }) },
+  operator: {
+    kind: "noSink",
+    shape: "sink",
+    emit: () => ({ use: UNUSED, row: () => undefined, end: () => "t.block([])" }),
+  },
   params: undefined,
 };
 
@@ -279,7 +283,14 @@ export class StagePlanner {
     this.#pipelineIndex.set(key, pipeline);
     const [first = node] = chain.steps;
     const keeping = this.#keepingOf(first, chain.input, scope);
-    const input = { node: chain.input, partition, scope, end: { kind: "rows" }, reader: reader && "observes", keeping } as const;
+    const input = {
+      node: chain.input,
+      partition,
+      scope,
+      end: { kind: "rows" },
+      reader: reader && "observes",
+      keeping,
+    } as const;
     return { pipeline, inputs: [enter(input)] };
   }
 
@@ -326,7 +337,8 @@ export class StagePlanner {
   #rowChainAt(last: RddNode, scope: BindingScope, isLast: boolean): RowChain | undefined {
     const { rowChains } = this.#stateOf(scope);
     // Tasks are resolved again later, and must then take the same path.
-    if (rowChains.has(last) || this.#compiler === undefined || this.#compiler.stealing === "never") return rowChains.get(last);
+    if (rowChains.has(last) || this.#compiler === undefined || this.#compiler.stealing === "never")
+      return rowChains.get(last);
     const endsAtInput = (step: RddNode) => {
       const input = step.inputs[0] as RddNode;
       const isCut = this.#isStored(scope, input) || this.#repeated.has(input) || scope.enter(input) !== scope;
@@ -346,7 +358,13 @@ export class StagePlanner {
   #stateOf(scope: BindingScope): ScopeState {
     let state = this.#scopes.get(scope);
     if (state === undefined) {
-      state = { id: this.#scopes.size, blockVersions: new Map(), unionLeaves: new Map(), keepings: new WeakMap(), rowChains: new Map() };
+      state = {
+        id: this.#scopes.size,
+        blockVersions: new Map(),
+        unionLeaves: new Map(),
+        keepings: new WeakMap(),
+        rowChains: new Map(),
+      };
       this.#scopes.set(scope, state);
     }
     return state;
@@ -367,7 +385,10 @@ export class StagePlanner {
     const rows = consumerToKeptRows.get(consumer);
     // Tasks are resolved again later, and must then take the same path.
     if (rows !== undefined && this.#compiler !== undefined && !keepings.has(consumer)) {
-      keepings.set(consumer, planKeeping(rows, input, scope, (node) => this.#isStored(scope, node)));
+      keepings.set(
+        consumer,
+        planKeeping(rows, input, scope, (node) => this.#isStored(scope, node)),
+      );
     }
     return keepings.get(consumer);
   }
@@ -460,7 +481,8 @@ export class StagePlanner {
     const feedsEnd = request.end === "root" && walk.rowChain !== undefined && walk.chain.length === 0;
     const isSinkInChain = feedsEnd && this.#sinkOfRows !== undefined;
     const planned = request.end === "root" ? this.#end : request.end;
-    const end: PipelineEnd = isSinkInChain ? { kind: "sink", sink: NO_SINK } : planned;
+    const end: PipelineEnd =
+      isSinkInChain && this.#sinkOfRows?.operator.callsEachRow === true ? { kind: "sink", sink: NO_SINK } : planned;
     const { options, bindingOf } = this.#compilerIn((owner) => (walk.positions.get(owner) ?? request).scope);
     const own = { head: walk.head, chain: walk.chain, end, isAsync: this.#async.has(request.node) };
     const run = runOfPipeline(own, options);
@@ -483,7 +505,8 @@ export class StagePlanner {
     if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
     const isObserved = request.reader === "observes" && (!compiled.serializesRows || end.kind === "pairs");
-    const savesRows = end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined && !isSinkInChain;
+    const savesRows =
+      end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined && !isSinkInChain;
     const needsTrial = isObserved || savesRows || end.kind === "rows";
     if (feedsEnd) this.#endOfChain = { isObserved, needsTrial };
     const stealing = inputs && { stealing: { pipeline: index + 1, inputs, isObserved, needsTrial } };
@@ -501,7 +524,8 @@ export class StagePlanner {
   #compilerIn(scopeOf: (owner: Owner) => BindingScope) {
     const compiler = this.#compiler;
     assert(compiler !== undefined, "every pipeline is known once the stage is planned");
-    const captured = (owner: Owner, index: number) => scopeOf(owner).find(owner, index) ?? compiler.capture(owner, index);
+    const captured = (owner: Owner, index: number) =>
+      scopeOf(owner).find(owner, index) ?? compiler.capture(owner, index);
     const options: CompilerOptions = {
       optimizations: compiler.optimizations,
       describe: (owner, index) => captured(owner, index).info,

@@ -3,8 +3,8 @@
  * bundle, `packages/formats`, which is loaded on first use so that other programs start without it.
  */
 
-import type { Parallelism } from "../lib/files/default-splits.js";
 import type * as Arrow from "apache-arrow";
+import type { Parallelism } from "../lib/files/default-splits.js";
 import type { IcebergOptions } from "./iceberg-options.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
 
@@ -197,18 +197,8 @@ export interface Formats {
     minPartitionsFor: MinPartitionsFor,
     options: object,
   ): unknown;
-  readDelta(
-    context: ContextOfRdds,
-    path: string,
-    minPartitionsFor: MinPartitionsFor,
-    options: object,
-  ): unknown;
-  readIceberg(
-    context: ContextOfRdds,
-    table: string,
-    minPartitionsFor: MinPartitionsFor,
-    options: object,
-  ): unknown;
+  readDelta(context: ContextOfRdds, path: string, minPartitionsFor: MinPartitionsFor, options: object): unknown;
+  readIceberg(context: ContextOfRdds, table: string, minPartitionsFor: MinPartitionsFor, options: object): unknown;
   saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
   saveAsDeltaTable(rdd: object, path: string, options: SaveDeltaOptions): Promise<DeltaCommit>;
   tableBuilder(

@@ -9,7 +9,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** Node has had the first since 22.8, and the second since 22.10. */
-const node: { enableCompileCache?(directory: string): unknown; flushCompileCache?(): void } = module;
+const node = module as { enableCompileCache?(directory: string): unknown; flushCompileCache?(): void };
 
 const WRITABLE_BY_OTHERS = 0o022;
 
@@ -39,7 +39,9 @@ function makeDirectory(path: string, mode: number): void {
 function isPrivate(directory: string, user: number | undefined): boolean {
   try {
     const stats = lstatSync(directory);
-    return stats.isDirectory() && (user === undefined || (stats.uid === user && (stats.mode & WRITABLE_BY_OTHERS) === 0));
+    return (
+      stats.isDirectory() && (user === undefined || (stats.uid === user && (stats.mode & WRITABLE_BY_OTHERS) === 0))
+    );
   } catch {
     // The cache is optional.
     return false;

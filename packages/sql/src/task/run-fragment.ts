@@ -100,9 +100,9 @@ export async function runFragment(
   reports: CollectionAccumulator<TaskReport>,
   ...parameters: unknown[]
 ): Promise<Rows> {
-  currentScan().hideInputs();
   // Exchanges are read before DuckDB's memory is reserved, because fetching them needs memory too.
   const received = await receive(spec, parameters);
+  // The inputs that have just been read say nothing about the query.
   currentScan().showShare(0);
   const { slots = sharesOf(spec.stageTasks) } = spec.whole ?? {};
   const connection = await KernelConnection.open(spec.timeZone, slots, spec.whole !== undefined);

@@ -4,7 +4,6 @@
  * the test's variables. Closure capture has its own tests.
  */
 
-import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { encodeRows } from "@volley/engine/columnar/block-writer.js";
@@ -17,6 +16,7 @@ import type { PrepareTools } from "@volley/engine/compiler/prepare-tools.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";

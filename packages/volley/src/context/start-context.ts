@@ -1,6 +1,5 @@
 /** Starts the driver and the executors of a new context. */
 
-import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { isDebugged, isInspectorOpen } from "@volley/driver/capture/inspector/is-debugged.js";
 import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
@@ -14,6 +13,7 @@ import { coreLimits, DEBUGGING_LIMITS } from "@volley/driver/runtime/core-limits
 import type { Driver } from "@volley/driver/runtime/driver.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { UserPlace } from "@volley/engine/lib/errors.js";
+import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";
 import { checkPeerVersion } from "@volley/storage/peers/peer-versions.js";
 import { rejectOtherRuntimes } from "../local/other-runtimes.js";

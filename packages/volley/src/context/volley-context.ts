@@ -1,6 +1,5 @@
 /** The methods that users call on a context. They validate their arguments and use the driver's `ContextServices`. */
 
-import type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 import { parseMaster } from "@volley/driver/config/master.js";
 import type { VolleyOptions } from "@volley/driver/config/volley-options.js";
 import { ContextServices } from "@volley/driver/context/context-services.js";
@@ -50,6 +49,7 @@ import {
 } from "@volley/engine/rdd/arguments.js";
 import type {
   FileFormat,
+  MinPartitionsFor,
   ReadColumnsOptions,
   ReadCsvOptions,
   ReadDeltaOptions,

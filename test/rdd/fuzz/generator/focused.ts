@@ -271,7 +271,14 @@ export function allocatingAction(f: Functions, numbers: Dataset): string {
 
 /** Few keys keep the pool open, and many close it. Some keys are arrays, and some reducers keep an argument. */
 function reducingByKey(choices: Choices): string {
-  const key = choices.pick("v[1] % 3", "v[1] % 50", "v[1]", "[v[1] % 3]", "(v[1] > 400 ? [v[1] % 3] : 0)", "v.map((x) => x % 2)");
+  const key = choices.pick(
+    "v[1] % 3",
+    "v[1] % 50",
+    "v[1]",
+    "[v[1] % 3]",
+    "(v[1] > 400 ? [v[1] % 3] : 0)",
+    "v.map((x) => x % 2)",
+  );
   const [value, reducer] = choices.pick(
     ["v", "(a, b) => a.map((x, d) => x + (b[d] ?? 0))"],
     ["v", "(a, b) => a"],
@@ -290,7 +297,7 @@ export function fanOutAction(f: Functions, numbers: Dataset): string {
   const list = (element: string) => `Array.from({ length: 20 + (n % 3) * 20 }, (_, i) => ${element})`;
   const fanOut = choices.pick(
     `flatMap((n) => ${list("({ n, i, tags: [i] })")})`,
-    `flatMapAsync(async (n) => ${list("({ n, i, tags: [i] })")})`,
+    "map((n) => ({ n, i: 0, tags: [n] })).flatMapAsync(async (row) => [row, row])",
     `flatMap((n) => ${list("({ n, i, tags: [i] })")}.flatMap((row) => [row, row]))`,
     `flatMap((n) => { const tags = [n]; return ${list("({ n, i, tags })")}; })`,
     `flatMap((n) => ${list("({ n, i, get tags() { return [i]; } })")})`,
@@ -303,7 +310,7 @@ export function fanOutAction(f: Functions, numbers: Dataset): string {
       `map((row) => { ${slow} return { ...row, tags: [...row.tags] }; })`,
       "filter((row) => { for (const tag of row.tags) if (tag % 3 === 0) return false; return true; })",
       "flatMap((row) => row.tags.flatMap((tag) => [0, 1].map((i) => ({ n: row.n, i, tags: [tag] }))))",
-      "mapAsync(async (row) => ({ ...row, tags: [row.i + row.tags[0]] }))",
+      "mapAsync(async (row) => row)",
     );
   const first = `map((row) => { ${slow} return { n: row.n, i: row.i, tags: [row.tags[0]] }; })`;
   const action = choices.pick("collect()", "count()", "cache().collect()", "map((row) => row.tags[0]).sum()");

@@ -10,5 +10,9 @@ it.each([
   { mib: 31, slots: 16, count: 8 },
   { mib: 200, slots: 16, count: 16 },
 ])("$mib MiB on $slots slots are split $count ways", ({ mib, slots, count }) => {
-  expect(defaultSplitCount(mib * 2 ** 20, slots)).toBe(count);
+  expect(defaultSplitCount(mib * 2 ** 20, { slots, executors: 1 })).toBe(count);
+});
+
+it("gives each executor a partition, unless there are fewer slots", () => {
+  expect([16, 3].map((slots) => defaultSplitCount(100, { slots, executors: 4 }))).toEqual([4, 3]);
 });

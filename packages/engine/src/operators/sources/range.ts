@@ -23,7 +23,8 @@ const rangeOperator = defineOperator<RangeParams>({
   mayRunAhead: true,
   bindings: ({ start, step, count, numSlices }) => [start, step, count, numSlices],
   codeParams: isCount,
-  withParallelism: (params, { slots: numSlices }) => (params.hasDefaultSlices === true ? { ...params, numSlices } : params),
+  withParallelism: (params, { slots: numSlices }) =>
+    params.hasDefaultSlices === true ? { ...params, numSlices } : params,
   partitions: (node) => node.params.numSlices,
   input: (_, partition) => ({ kind: "partition", partition }),
   emit(e, next) {

@@ -16,6 +16,7 @@ export type PlacedInput = readonly [position: number, row: unknown];
 /** The run of one part. */
 export class PartRun extends RowRun {
   readonly #nextInput: NextPosition;
+  readonly #part: number;
   #lastPosition = -1;
   /** The index of the latest output among those of its row. */
   outputIndex = 0;
@@ -26,6 +27,7 @@ export class PartRun extends RowRun {
       0,
     );
     this.#nextInput = nextInput;
+    this.#part = part;
   }
 
   override begin(): boolean {
@@ -44,8 +46,9 @@ export class PartRun extends RowRun {
     this.#lastPosition = position;
     if (this.outputIndex === 0) return position;
     const high = (position / 2 ** 32) | 0;
-    const low = (Math.imul(position | 0, 0x85ebca6b) + Math.imul(this.outputIndex, 0xc2b2ae35)) >>> 0;
-    return ((Math.imul(high, 0x27d4eb2f) + this.outputIndex) & 0xfffff) * 2 ** 32 + low;
+    const output = Math.imul(this.outputIndex, 0xc2b2ae35) + Math.imul(this.#part, 0x9e3779b1);
+    const low = (Math.imul(position | 0, 0x85ebca6b) + output) >>> 0;
+    return ((Math.imul(high, 0x27d4eb2f) + output + 1) & 0xfffff) * 2 ** 32 + low;
   };
 }
 

@@ -118,7 +118,9 @@ export class OwnedChain {
     const done = { done: true, value: undefined } as const;
     if (Symbol.iterator in rows) {
       const source = rows[Symbol.iterator]();
-      return { [Symbol.iterator]: () => ({ next: () => pass(source.next()), return: () => source.return?.() ?? done }) };
+      return {
+        [Symbol.iterator]: () => ({ next: () => pass(source.next()), return: () => source.return?.() ?? done }),
+      };
     }
     const source = rows[Symbol.asyncIterator]();
     const close = async () => (await source.return?.()) ?? done;

@@ -7,7 +7,6 @@
  * be shared with other threads and must not be modified.
  */
 
-import type { PendingCalls } from "../calls/pending-calls.js";
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
@@ -16,6 +15,7 @@ import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { CallSession } from "../calls/call-host.js";
+import type { PendingCalls } from "../calls/pending-calls.js";
 import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";

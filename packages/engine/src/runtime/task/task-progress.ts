@@ -42,7 +42,8 @@ export const ROW_COST = { quick: 0, functions: 1, calls: 2 } as const;
 export type RowCost = (typeof ROW_COST)[keyof typeof ROW_COST];
 
 /**
- * The pipeline that reads the task's input leads, unless a later one knows its own number of rows, and these cost more. Other
+ * The pipeline that reads the task's input leads, unless a later one knows its own number of rows, and the earlier rows are quick or
+ * cost less. Other
  * pipelines, such as that of a writer, never lead.
  */
 export interface ScanRole {
@@ -90,6 +91,7 @@ interface Span {
   readonly width: number;
 }
 
+const LONG_QUERY_MS = 1_000;
 const WHOLE: Span = { start: 0, width: 1 };
 const UNREAD_CELLS = new Float64Array(PROGRESS_CELLS);
 
@@ -121,15 +123,20 @@ export class RowScan {
   /** Whether a later pipeline is counted instead. */
   readonly #isHidden: boolean;
   /** An earlier pipeline leads only if its rows cost at least this much. */
-  #costToLead: RowCost;
+  readonly #costToLead: number;
   #hasInputLed = false;
+  readonly #hasSlowRows: boolean;
+  #firstShownMs: number | undefined;
+  #shareOfQuery = 0;
 
   constructor(task: TaskProgress, consumer: RowScan | undefined, { cost, knowsSize }: ScanRole) {
     const costToLead = consumer === undefined ? ROW_COST.quick : consumer.#costToLead;
+    this.#hasSlowRows = cost !== ROW_COST.quick;
     this.#isHidden = cost < costToLead;
-    this.#costToLead = knowsSize ? cost : ROW_COST.quick;
+    this.#costToLead = knowsSize ? Math.max(cost, ROW_COST.functions) : ROW_COST.quick;
     if (this.#isHidden) this.#costToLead = costToLead;
-    for (let later = consumer; later !== undefined && !this.#isHidden; later = later.#consumer) later.#hasInputLed = true;
+    for (let later = consumer; later !== undefined && !this.#isHidden; later = later.#consumer)
+      later.#hasInputLed = true;
     this.#task = task;
     this.#shared = task.cells;
     this.#seenTick = task.cells[PROGRESS.tick] as number;
@@ -174,11 +181,6 @@ export class RowScan {
     this.#expectedRows = Number.NaN;
   }
 
-  /** A native engine will show its own progress, about which the reading of its inputs says nothing. */
-  hideInputs(): void {
-    if (!this.#isHidden) this.#costToLead = ROW_COST.functions;
-  }
-
   end(): void {
     this.#task.open.splice(this.#task.open.lastIndexOf(this), 1);
     this.#hasEnded = true;
@@ -192,6 +194,8 @@ export class RowScan {
 
   /** The source has exactly this many rows. */
   expect(rows: number): void {
+    if (this.#shareOfQuery > 0) this.restartAt(this.#shareOfQuery);
+    this.#shareOfQuery = 0;
     this.#position = undefined;
     this.#shareRead = Number.NaN;
     this.#expectedRows = rows;
@@ -216,10 +220,18 @@ export class RowScan {
     this.lead();
   }
 
-  /** A native engine has done this share of the work, and has no rows to show yet. */
+  /**
+   * A native engine has done this share of the work, and has no rows to show yet. If slow rows follow, a long query counts as half of
+   * the task, and a short one as nothing.
+   */
   showShare(share: number): void {
+    const nowMs = this.#shared[PROGRESS.tick] as number;
+    if (share > 0) this.#firstShownMs ??= nowMs;
+    const isLong = nowMs - (this.#firstShownMs ?? nowMs) > LONG_QUERY_MS;
+    if (this.#hasSlowRows && isLong) this.#shareOfQuery = share / 2;
     this.lead();
-    if (this.#task.leader === this) this.#shared[PROGRESS.shareBefore] = shareIn(this.#span, share);
+    if (this.#task.leader !== this) return;
+    this.#shared[PROGRESS.shareBefore] = shareIn(this.#span, this.#hasSlowRows ? this.#shareOfQuery : share);
   }
 
   /** Yields files or partitions, and makes each the current part in its turn. */
