@@ -60,6 +60,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   47: "1ba15bae6cc746e2",
   48: "9123733abacec860",
   49: "84b0f131ba6b48ed",
+  50: "1a65f77fa4f2bf16",
 };
 
 /**

@@ -68,15 +68,12 @@ export class HashAggregate<P> {
     return `if (${pool}.isDue) ${pool}.release(${this.#states});`;
   }
 
-  #closePool(condition = "true"): void {
-    if (this.#pool !== undefined) this.#e.w.line(`if (${condition}) ${this.#pool}.close();`);
-  }
-
   /** Adds one row. `record` is shown if that fails. */
   add(key: Expression, value: Expression, record: Expression = tuple(key, value)): void {
     const e = this.#e;
     e.mark(record);
-    if (this.#pool !== undefined && key.kind !== "word") this.#closePool(`typeof (${e.code(key)}) === "object"`);
+    if (this.#pool !== undefined && key.kind !== "word")
+      e.w.line(`if (typeof (${e.code(key)}) === "object") ${this.#pool}.close();`);
     e.w.line(`${this.#groupId} = ${e.groupIdOf(this.#keys, key)};`);
     this.#addValue(e.materialize(value));
     this.#spillIfLarge(`++${this.#rows}`);
@@ -213,7 +210,7 @@ export class HashAggregate<P> {
   }
 
   #reset(): void {
-    this.#closePool();
+    if (this.#pool !== undefined) this.#e.w.line(`${this.#pool}.close();`);
     this.#e.w.line(`${this.#newTable()} ${this.#rows} = 0; ${this.#watch}.reset();`);
   }
 
