@@ -89,6 +89,11 @@ export const COMMANDS = {
       tpch: command("TPC-H or TPC-DS next to DuckDB", "run bench/sql/tpch.ts"),
       "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/sql/text-scans.ts"),
       "ported-job": command("the planning of a long DataFrame job on the driver", "run bench/sql/ported-job.ts"),
+      "insert-casts": command(
+        "an INSERT whose values are cast, next to one without casts",
+        "run bench/sql/insert-casts.ts",
+      ),
+      deduplication: command("the cost of keeping the same rows among ties", "run bench/sql/deduplication.ts"),
       "spark-functions": command("typed SQL functions against DuckDB's", "run bench/sql/spark-functions.ts"),
     }),
     streaming: withParts({
@@ -260,7 +265,7 @@ export const COMMANDS = {
     ),
     dataframes: command("Spark's answers to DataFrame functions", "run-source test/sql/spark/record.ts"),
     functions: command(
-      "Spark's answers to the generated calls of every function",
+      "Spark's answers to the generated calls of every function. Name some to record them again: `-- repeat lpad`",
       "run-source test/sql/spark/record-samples.ts",
     ),
     hadoop: command(

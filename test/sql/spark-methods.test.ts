@@ -162,7 +162,8 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
 
   it("joins a table with itself, and puts the keys of a semi join first", async () => {
     const pairs = staff.alias("e").join(staff.alias("m"), (e, m) => e["e.boss"].eq(m["m.id"]));
-    expect((await pairs.select("e.id", "m.id").orderBy("e.id").collect()).map(Object.values)).toEqual([
+    const ids = pairs.select((c) => ({ id: c["e.id"], boss: c["m.id"] }));
+    expect((await ids.orderBy("e.id").collect()).map(Object.values)).toEqual([
       [2, 1],
       [3, 1],
       [5, 3],

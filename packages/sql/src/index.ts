@@ -83,7 +83,6 @@ export {
   type SameColumns,
   type Selected,
   type Selection,
-  type Unaliased,
   type UnitedByName,
   type Unnested,
   type Widened,
@@ -156,7 +155,6 @@ export {
   DeltaMergeBuilder,
   type InsertOptions,
   type UpdateOptions,
-  type WithoutAlias,
 } from "./api/merge-builder.js";
 export type { DropnaOptions, FillValue, SubsetOptions } from "./api/missing-values.js";
 export {
@@ -255,12 +253,17 @@ export {
 export type {
   ColumnName,
   Joined,
+  JoinedQualifiers,
   JoinKind,
   JoinType,
   Nullable,
+  Picked,
+  Qualified,
   Row,
   RowOf,
   Schema,
+  SelectableName,
+  SideBySide,
   Simplify,
   StoredAs,
   ValueOf,

@@ -104,7 +104,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
       ["other.select((c) => ({ x: F.explode(F.array(c.a, c.a)), y: F.explode(F.array(c.a, c.a)) }))", "error"],
     ],
   ],
-  "A column on both sides of a join": [
+  "Two columns of one name in a row": [
     [
       ["df.join(other, 'k').columns.count('a')", 2],
       ["df.join(other, 'k')", "error"],

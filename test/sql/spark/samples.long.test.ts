@@ -98,7 +98,7 @@ const TYPED_CASES: Case[] = [
     return typed === undefined ? [] : [{ ...call, typed }];
   }),
   ...CALLBACKS.map(
-    ([text, typed]): Case => ({ name: "", shape: "scalar", text, inSpark: text, typed: (c) => typed(c, F) }),
+    ([text, typed]): Case => ({ name: "callbacks", shape: "scalar", text, inSpark: text, typed: (c) => typed(c, F) }),
   ),
 ];
 
@@ -164,18 +164,20 @@ describe.each([
     });
   }
 
-  it.each(["scalar", "aggregate", "window", "generator"])(
-    "gives Spark's values for each %s",
+  it.each([...new Set(cases.map(({ name }) => name))])(
+    "gives Spark's values for %s",
     { timeout: 900_000 },
-    async (shape) => {
+    async (name) => {
       const keysToCases = new Map<string, Case[]>();
-      for (const each of cases.filter((other) => other.shape === shape)) {
+      for (const each of cases.filter((other) => other.name === name)) {
         const keys = (ANSWERS[each.inSpark] ?? []).flatMap((value, key) => (value === "error" ? [] : [key])).join();
-        if (keys !== "") keysToCases.set(keys, [...(keysToCases.get(keys) ?? []), each]);
+        const group = `${each.shape} ${keys}`;
+        if (keys !== "") keysToCases.set(group, [...(keysToCases.get(group) ?? []), each]);
       }
       const all: string[] = [];
-      const size = shape === "generator" ? 1 : CALLS_PER_QUERY;
-      for (const [keys, group] of keysToCases) {
+      for (const [shapeAndKeys, group] of keysToCases) {
+        const [shape, keys = ""] = shapeAndKeys.split(" ");
+        const size = shape === "generator" ? 1 : CALLS_PER_QUERY;
         for (let start = 0; start < group.length; start += size)
           all.push(...(await differences(group.slice(start, start + size), keys.split(",").map(Number))));
       }

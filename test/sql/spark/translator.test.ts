@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { expr, identifier, SqlSession, sparkExpr, udf, Window } from "volley/sql";
 import { quotedParts } from "../../../packages/sql/src/base/sql-text.ts";
-import { translate } from "../../../packages/sql/src/spark/translate.ts";
+import { translate } from "../../../packages/sql/src/spark/text/translate.ts";
 import { errorOf, startFixture } from "../fixture.ts";
 
 const { vc } = await startFixture();

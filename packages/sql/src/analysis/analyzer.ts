@@ -6,7 +6,7 @@
 import type { DuckDBConnection, DuckDBInstance, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, planningError } from "../base/duckdb.js";
-import { quoteString } from "../base/sql-text.js";
+import { INPUT_POSITION, quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -61,6 +61,16 @@ async function createDatabase(): Promise<Database> {
       },
       initFunction: (info) => info.setError("tables are read only by executors"),
       mainFunction: (info) => info.setError("tables are read only by executors"),
+    }),
+  );
+  // Tasks define it as a window. As a volatile function, it keeps its place in the plan, but lets filters pass.
+  connection.registerScalarFunction(
+    api.DuckDBScalarFunction.create({
+      name: INPUT_POSITION,
+      parameterTypes: [],
+      returnType: api.BIGINT,
+      volatile: true,
+      mainFunction: (info) => info.setError("positions are computed only by executors"),
     }),
   );
   const functions = await listFunctions(connection);
@@ -134,6 +144,21 @@ export class Analyzer {
   /** Returns the columns of a query without parameters, without running it. */
   async columnsOf(sql: string): Promise<Field[]> {
     return (await this.#nativeColumnsOf(sql)).map(({ name, type }) => ({ name, type: describeType(type) }));
+  }
+
+  /** Like `columnsOf`, with parameters. The types of a prepared statement are not final until those are bound. */
+  describe(sql: string, { values, types }: Parameters): Promise<Field[]> {
+    return this.withConnection(async (connection) => {
+      // `prepare` rejects several statements, whereas `run` would execute all of them.
+      const statement = await connection.prepare(`SELECT * FROM (${sql}) LIMIT 0`);
+      try {
+        statement.bind(values, types);
+        const result = await statement.run();
+        return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+      } finally {
+        statement.destroySync();
+      }
+    });
   }
 
   /** Declares a table for this connection's queries, and returns the id to pass to `TABLE_FUNCTION`. VARIANT is encoded. */

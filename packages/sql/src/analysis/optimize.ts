@@ -1,10 +1,11 @@
 /** Has DuckDB optimize a query, and converts the result to a logical plan. */
 
 import { VolleyError } from "volley";
+import { INPUT_POSITION } from "../base/sql-text.js";
 import { buildPlan, buildWholeQuery } from "../logical/build-plan.js";
 import { type NameGenerator, NoOperator, PlanBuilder } from "../logical/builder.js";
 import type { LogicalPlan } from "../logical/nodes.js";
-import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
+import { findAll, isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
 import type { Parameters } from "../types/parameters.js";
 import type { Analyzer } from "./analyzer.js";
 import { isolateDraws } from "./isolate-draws.js";
@@ -31,7 +32,11 @@ export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Prom
   let builder = new PlanBuilder(names, analyzer.functions);
   let plan: LogicalPlan;
   try {
-    plan = buildPlan(await withSaltedUuids(analyzer, await exportPlan(analyzer, sql, parameters)), width, builder);
+    plan = buildPlan(
+      await withSaltedUuids(analyzer, withPositionMacro(await exportPlan(analyzer, sql, parameters))),
+      width,
+      builder,
+    );
   } catch (error) {
     const isNotExported = isExportFailure(error);
     if (!isNotExported && !(error instanceof NoOperator)) throw error;
@@ -42,6 +47,14 @@ export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Prom
   }
   await builder.printAll((trees) => analyzer.print(trees));
   return plan;
+}
+
+/** An exported plan names the catalog of the driver's function, which is not that of the tasks' macro. */
+function withPositionMacro(tree: QueryTree): QueryTree {
+  const isPosition = (node: object): node is object => isExpression(node) && node.function_name === INPUT_POSITION;
+  if (findAll(tree, isPosition).length === 0) return tree;
+  const unqualified = { catalog: "", schema: "", qualified_name: { path: [INPUT_POSITION] } };
+  return rewrite(tree, (node) => (isPosition(node) ? Object.assign({}, node, unqualified) : undefined));
 }
 
 function isExportFailure(error: unknown): error is VolleyError {

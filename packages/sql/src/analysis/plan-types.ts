@@ -13,6 +13,7 @@ import {
 export interface PlanType {
   readonly id: string;
   readonly type_info?: {
+    readonly alias?: string;
     readonly width?: number;
     readonly scale?: number;
     readonly child_type?: PlanType;
@@ -29,6 +30,7 @@ export function typeOf({ id, type_info: info = {} }: PlanType): SqlType {
   const fields = ({ child_types = [] }: NonNullable<PlanType["type_info"]>) =>
     child_types.map(({ first = "", second }) => ({ name: first, type: typeOf(second) }));
   if (id === "DECIMAL") return decimalOf({ precision: info.width ?? 0, scale: info.scale ?? 0 });
+  if (info.alias === "JSON") return scalarType("VARCHAR", "JSON");
   if (id === "STRUCT") return structType(fields(info));
   if (id === "TUPLE" || id === "UNION") return { ...structType(fields(info)), id };
   if (id === "MAP") {

@@ -1,11 +1,13 @@
 /** Spark's functions that take a lambda. The callback runs once, on the driver, and builds the expression for one element. */
 
 import { GENERATED_PREFIX } from "../base/sql-text.js";
+import { type ColumnNode, type Expression, type LambdaNode, template } from "../expression/node.js";
 import { unlessNull } from "../spark/functions/entry.js";
 import { eachItem, once } from "../spark/templates.js";
 import { invalidArgument } from "./arguments.js";
 import {
   Column,
+  type ColumnParts,
   type Condition,
   compose,
   type ItemOf,
@@ -21,25 +23,37 @@ let depth = 0;
 
 /** The body of a lambda, and the names of its two variables. */
 interface Lambda {
-  readonly body: Column;
+  readonly body: Expression;
   readonly first: string;
   readonly second: string;
 }
 
-/** Runs a callback. `parameters` returns the SQL of its arguments, from the names of the variables. */
-function lambda(method: string, callback: unknown, parameters: (first: string, second: string) => string[]): Lambda {
+/** Runs a callback. `parameters` returns its arguments, from the variables. */
+function lambda(
+  method: string,
+  callback: unknown,
+  parameters: (first: ColumnNode, second: ColumnNode) => Expression[],
+): Lambda {
   if (typeof callback !== "function") throw invalidArgument(method, "a function that returns a column", callback);
   refuseIgnoredDefaults(callback, method, "column");
   const first = `${GENERATED_PREFIX}first${depth}`;
   const second = `${GENERATED_PREFIX}second${depth}`;
-  const columns = parameters(first, second).map((sql) => new Column(() => sql, { kind: "parameter" }));
+  const nodes = parameters({ kind: "column", id: first }, { kind: "column", id: second });
   depth++;
   try {
-    return { body: requireColumn(callback(...columns), method), first, second };
+    const columns = nodes.map((node) => new Column(node, { kind: "parameter" }));
+    return { body: requireColumn(callback(...columns), method).node, first, second };
   } finally {
     depth--;
   }
 }
+
+function withLambda<T>(node: Omit<LambdaNode<Expression>, "kind">, parts?: ColumnParts): Column<T> {
+  return new Column({ kind: "lambda", ...node }, parts);
+}
+
+const field = (struct: Expression, key: string | number) =>
+  template([struct], (sql) => `struct_extract(${sql}, ${typeof key === "string" ? `'${key}'` : key})`);
 
 /** Calls one of DuckDB's functions whose lambda takes an element and its position from 1. */
 function overItems<T>(
@@ -51,12 +65,16 @@ function overItems<T>(
   // As in PySpark, a function of one parameter gets no index, which would be the second operand of `log`.
   const takesIndex = typeof callback === "function" && callback.length !== 1;
   const { body, first, second } = lambda(method, callback, (item, position) =>
-    takesIndex ? [item, `CAST(${position} - 1 AS INTEGER)`] : [item],
+    takesIndex ? [item, template([position], (sql) => `CAST(${sql} - 1 AS INTEGER)`)] : [item],
   );
-  const { declared } = requireColumn(column, method);
-  return compose(
-    [column, body],
-    (list, sql) => `${name}(${list}, lambda ${first}, ${second}: ${sql})`,
+  const { node, declared } = requireColumn(column, method);
+  return withLambda(
+    {
+      operands: [node],
+      body,
+      variables: (list) => ({ [first]: `(${list})[1]`, [second]: "CAST(1 AS BIGINT)" }),
+      write: (list, sql) => `${name}(${list}, lambda ${first}, ${second}: ${sql})`,
+    },
     name === "list_filter" ? { declared } : {},
   );
 }
@@ -72,7 +90,25 @@ function quantified(method: string, column: Column, test: unknown, decisive: boo
   return compose([overItems("list_transform", method, column, test)], write, { kind: "condition" });
 }
 
-const keyAndValue = (entry: string) => [`struct_extract(${entry}, 'key')`, `struct_extract(${entry}, 'value')`];
+/** Runs a callback of a key and a value. `write` receives the SQL of the entries, the variable, and the SQL of the result. */
+function overEntries<T>(
+  method: string,
+  column: Column,
+  callback: unknown,
+  write: (entries: string, entry: string, result: string) => string,
+  parts?: ColumnParts,
+): Column<T> {
+  const { body, first } = lambda(method, callback, (entry) => [field(entry, "key"), field(entry, "value")]);
+  return withLambda(
+    {
+      operands: [requireColumn(column, method).node],
+      body,
+      variables: (map) => ({ [first]: `map_entries(${map})[1]` }),
+      write: (map, sql) => `map_from_entries(${write(`map_entries(${map})`, first, sql)})`,
+    },
+    parts,
+  );
+}
 
 /**
  * Returns the result of `f` for each element and its index from 0.
@@ -135,24 +171,39 @@ export function aggregate<T extends readonly unknown[] | Missing, A, R = A>(
   finish?: (total: Column<A>) => Column<R>,
 ): Column<R | null> {
   const { body, first, second } = lambda("aggregate", merge, (state, next) => [
-    `struct_extract(${state}, 'total')`,
-    `struct_extract(${next}, 'item')`,
+    field(state, "total"),
+    field(next, "item"),
   ]);
-  const last = lambda("aggregate", finish ?? ((total: Column) => total), (total) => [total]);
-  const operands = [requireColumn(column, "aggregate"), requireColumn(initial, "aggregate"), body, last.body];
-  return compose(operands, (value, given, merged, finished) =>
-    once([value, given], (list, start) => {
-      const state = (total: string, item: string) => `struct_pack(total := ${total}, item := ${item})`;
-      const having = (variable: string, sql: string, inner: string) =>
-        `list_transform([${sql}], lambda ${variable}: ${inner})[1]`;
-      // DuckDB converts each result to the type of the elements, so the total and the elements are kept in one struct.
-      const initialState = state(start, `${list}[1]`);
-      const widened = `CASE WHEN FALSE THEN ${having(first, initialState, having(second, initialState, merged))} ELSE ${start} END`;
-      const states = `list_concat([${state(widened, "NULL")}], ${eachItem(list, (item) => state("NULL", item))})`;
-      const folded = `list_reduce(${states}, lambda ${first}, ${second}: ${state(merged, "NULL")})`;
-      return `CASE WHEN ${list} IS NOT NULL THEN ${having(last.first, `struct_extract(${folded}, 'total')`, finished)} END`;
+  const last = lambda("aggregate", finish ?? ((total: Column) => total), (state) => [field(state, "total")]);
+  const list = requireColumn(column, "aggregate").node;
+  // DuckDB converts each result to the type of the elements, so the total and the elements are kept in one struct.
+  const state = (total: string, item: string) => `struct_pack(total := ${total}, item := ${item})`;
+  const having = (variable: string, sql: string, inner: string) =>
+    `list_transform([${sql}], lambda ${variable}: ${inner})[1]`;
+  const firstState = (items: string, start: string) => state(start, `(${items})[1]`);
+  const merging = (start: Expression, write: (items: string, start: string, merged: string) => string): Expression => ({
+    kind: "lambda",
+    operands: [list, start],
+    body,
+    variables: (items, total) => ({ [first]: firstState(items, total), [second]: firstState(items, total) }),
+    write,
+  });
+  const widened = merging(requireColumn(initial, "aggregate").node, (items, start, merged) => {
+    const initialState = firstState(items, start);
+    return `CASE WHEN FALSE THEN ${having(first, initialState, having(second, initialState, merged))} ELSE ${start} END`;
+  });
+  const folded = merging(widened, (value, given, merged) =>
+    once([value, given], (items, start) => {
+      const states = `list_concat([${state(start, "NULL")}], ${eachItem(items, (item) => state("NULL", item))})`;
+      return `CASE WHEN ${items} IS NOT NULL THEN list_reduce(${states}, lambda ${first}, ${second}: ${state(merged, "NULL")}) END`;
     }),
   );
+  return withLambda({
+    operands: [folded],
+    body: last.body,
+    variables: (result) => ({ [last.first]: result }),
+    write: (result, finished) => having(last.first, result, `CASE WHEN ${last.first} IS NOT NULL THEN ${finished} END`),
+  });
 }
 
 /**
@@ -165,12 +216,14 @@ export function zipWith<T extends readonly unknown[] | Missing, O extends readon
   other: Column<O>,
   f: (left: Column<ItemOf<NonNullable<T>> | null>, right: Column<ItemOf<NonNullable<O>> | null>) => Column<R>,
 ): Result<R[], T | O> {
-  const { body, first } = lambda("zipWith", f, (pair) => [`struct_extract(${pair}, 1)`, `struct_extract(${pair}, 2)`]);
-  return compose(
-    [requireColumn(column, "zipWith"), requireColumn(other, "zipWith"), body],
-    (left, right, sql) =>
-      `list_transform(${unlessNull([left, right], (x, y) => `list_zip(${x}, ${y})`)}, lambda ${first}: ${sql})`,
-  );
+  const { body, first } = lambda("zipWith", f, (pair) => [field(pair, 1), field(pair, 2)]);
+  const pairs = (...lists: string[]) => unlessNull(lists, (x, y) => `list_zip(${x}, ${y})`);
+  return withLambda({
+    operands: [requireColumn(column, "zipWith").node, requireColumn(other, "zipWith").node],
+    body,
+    variables: (left, right) => ({ [first]: `${pairs(left, right)}[1]` }),
+    write: (left, right, sql) => `list_transform(${pairs(left, right)}, lambda ${first}: ${sql})`,
+  });
 }
 
 /**
@@ -182,13 +235,9 @@ export function mapFilter<T extends ReadonlyMap<unknown, unknown> | Missing>(
   column: Column<T>,
   test: (key: Column<KeyOf<NonNullable<T>>>, value: Column<ItemOf<NonNullable<T>>>) => Condition,
 ): Column<T> {
-  const { body, first } = lambda("mapFilter", test, keyAndValue);
   const { declared } = requireColumn(column, "mapFilter");
-  return compose(
-    [column, body],
-    (map, sql) => `map_from_entries(list_filter(map_entries(${map}), lambda ${first}: ${sql}))`,
-    { declared },
-  );
+  const write = (entries: string, entry: string, sql: string) => `list_filter(${entries}, lambda ${entry}: ${sql})`;
+  return overEntries("mapFilter", column, test, write, { declared });
 }
 
 /**
@@ -200,10 +249,7 @@ export function transformValues<T extends ReadonlyMap<unknown, unknown> | Missin
   column: Column<T>,
   f: (key: Column<KeyOf<NonNullable<T>>>, value: Column<ItemOf<NonNullable<T>>>) => Column<R>,
 ): Result<Map<KeyOf<NonNullable<T>>, R>, T> {
-  const { body, first } = lambda("transformValues", f, keyAndValue);
-  const entry = (value: string) => `struct_pack(key := struct_extract(${first}, 'key'), value := ${value})`;
-  return compose(
-    [requireColumn(column, "transformValues"), body],
-    (map, sql) => `map_from_entries(list_transform(map_entries(${map}), lambda ${first}: ${entry(sql)}))`,
-  );
+  const write = (entries: string, entry: string, sql: string) =>
+    `list_transform(${entries}, lambda ${entry}: struct_pack(key := struct_extract(${entry}, 'key'), value := ${sql}))`;
+  return overEntries("transformValues", column, f, write);
 }

@@ -1,37 +1,26 @@
-/** Typed SQL expressions. A column only holds the recipe for its text; DuckDB binds it when an action runs. */
+/** Typed SQL expressions. A column only holds a tree, which is bound when an action runs. */
 
 import { VolleyError } from "volley";
 import { copyOfData, type ValueType } from "volley/schema";
-import { quoteName, quoteString } from "../base/sql-text.js";
-import { declaredIn, type QueryBuilder, type Resolved } from "../execution/query-builder.js";
-import { sparkCast, TRY_CAST } from "../spark/casts.js";
-import { SPARK_FUNCTIONS, type SparkFunctionName } from "../spark/function-table.js";
-import { overWindow } from "../spark/functions/aggregate.js";
+import { call, type Expression, type Interpolated, interpolate, stringLiteral, template } from "../expression/node.js";
+import { matchingColumns } from "../frame/columns.js";
+import type { Frame } from "../frame/node.js";
+import { OPERATIONS, type OperationName, SPARK_FUNCTIONS, type SparkFunctionName } from "../spark/function-table.js";
+import { INPUT_ORDER } from "../spark/functions/aggregate.js";
 import type { SparkFunction } from "../spark/functions/entry.js";
-import { itemAt } from "../spark/functions/nested.js";
-import { typed } from "../spark/placeholders.js";
 import { regexText } from "../spark/regex.js";
-import type { OperationName } from "../spark/typed-operations.js";
+import { misplacedId } from "../spark/unsupported.js";
 import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
 import type { Simplify, ValueOf } from "./row-types.js";
 import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
-/** @internal Writes the SQL of an expression, and registers its parameters and functions. */
-export type Render = (builder: QueryBuilder) => string;
-
 /** @internal Returns the type that a zod schema gave the values of an expression over `input`. */
-export type Declared = (input: Resolved) => ValueType | undefined;
-
-/** @internal */
-export type Finish = (sql: string, builder: QueryBuilder) => string;
+export type Declared = (input: Frame) => ValueType | undefined;
 
 /** @internal The optional parts of a column. */
 export interface ColumnParts {
-  readonly call?: Render;
-  /** Wraps the SQL of `call` after `over` has been appended to it. */
-  readonly finish?: Finish;
   readonly declared?: Declared;
   readonly kind?: ColumnKind;
 }
@@ -106,21 +95,30 @@ export type Condition = Column<boolean | Missing>;
 /** The result of an operator that returns NULL if an operand is NULL. */
 export type Result<R, A, O = never> = Column<R | NullIn<A> | NullIn<TypeOf<O>>>;
 
+/** @internal */
+export interface OrderKey {
+  readonly value: Expression;
+  /** For example `DESC NULLS LAST`. */
+  readonly direction: string;
+}
+
 /** A sort key with a direction, as returned by `asc`, `desc`, `nullsFirst` and `nullsLast`. */
 export class SortOrder {
-  /** @internal */
-  readonly render: Render;
-  readonly #key: Render;
+  readonly #key: Expression;
   readonly #direction: "ASC" | "DESC";
   readonly #nulls: "FIRST" | "LAST" | undefined;
 
   /** @internal */
-  constructor(key: Render, direction: "ASC" | "DESC", nulls?: "FIRST" | "LAST") {
+  constructor(key: Expression, direction: "ASC" | "DESC", nulls?: "FIRST" | "LAST") {
     this.#key = key;
     this.#direction = direction;
     this.#nulls = nulls;
-    this.render = (builder) =>
-      `${typed("sort_key", key(builder))} ${direction} NULLS ${nulls ?? (direction === "ASC" ? "FIRST" : "LAST")}`;
+  }
+
+  /** @internal */
+  get key(): OrderKey {
+    const nulls = this.#nulls ?? (this.#direction === "ASC" ? "FIRST" : "LAST");
+    return { value: this.#key, direction: `${this.#direction} NULLS ${nulls}` };
   }
 
   /** Sorts in ascending order. */
@@ -149,12 +147,12 @@ export type SortKey = Column<unknown> | SortOrder;
 
 /** The partitioning, order and frame of a window function. Start with `Window.partitionBy` or `Window.orderBy`. */
 export class WindowSpec {
-  readonly #partitions: readonly Render[];
-  readonly #order: readonly Render[];
+  readonly #partitions: readonly Expression[];
+  readonly #order: readonly OrderKey[];
   readonly #frame: string;
 
   /** @internal */
-  constructor(partitions: readonly Render[] = [], order: readonly Render[] = [], frame = "") {
+  constructor(partitions: readonly Expression[] = [], order: readonly OrderKey[] = [], frame = "") {
     this.#partitions = partitions;
     this.#order = order;
     this.#frame = frame;
@@ -163,7 +161,7 @@ export class WindowSpec {
   /** Computes the function separately for each combination of values. Without it, all rows go to one task. */
   partitionBy(...columns: Column<unknown>[]): WindowSpec {
     return new WindowSpec(
-      columns.map((column) => requireColumn(column, "partitionBy").render),
+      columns.map((column) => requireColumn(column, "partitionBy").node),
       this.#order,
       this.#frame,
     );
@@ -171,7 +169,7 @@ export class WindowSpec {
 
   /** Orders the rows of each partition. The frame then ends at the current row and its peers, unless one is set. */
   orderBy(...keys: SortKey[]): WindowSpec {
-    return new WindowSpec(this.#partitions, keys.map(renderSortKey), this.#frame);
+    return new WindowSpec(this.#partitions, keys.map(orderKeyOf), this.#frame);
   }
 
   /**
@@ -194,11 +192,54 @@ export class WindowSpec {
     return new WindowSpec(this.#partitions, this.#order, frame("RANGE", from, to));
   }
 
-  /** @internal */
-  render(builder: QueryBuilder): string {
-    const clause = (keyword: string, items: readonly Render[]) =>
-      items.length === 0 ? "" : `${keyword} ${items.map((render) => render(builder)).join(", ")} `;
-    return `${clause("PARTITION BY", this.#partitions)}${clause("ORDER BY", this.#order)}${this.#frame}`;
+  /** @internal Returns a call over this window. */
+  around(node: Expression): Expression {
+    const followsIds = this.#followsIds();
+    const { parts, operands } = followsIds ? { parts: [INPUT_ORDER], operands: [] } : this.#clauses();
+    if (node.kind === "text") {
+      const read: typeof node.read = (isRegistered) => {
+        const own = node.read(isRegistered);
+        // The line break ends a trailing comment.
+        const joined = [...own.parts.slice(0, -1), `${own.parts.at(-1)}\n OVER (${parts[0]}`, ...parts.slice(1)];
+        return { parts: joined.with(-1, `${joined.at(-1)})`), operands: [...own.operands, ...operands] };
+      };
+      return { ...node, read };
+    }
+    const window = template(operands, (...sql) => interpolate(parts, sql));
+    const entry: Partial<SparkFunction> | undefined = node.kind === "call" ? OPERATIONS[node.name] : undefined;
+    if (node.kind !== "call" || entry?.kind === undefined || entry.kind === "generator")
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        "over follows an aggregate or a window function, as in sum(c.total).over(window)",
+      );
+    const name = followsIds && /^(dense_)?rank$/.test(node.name) ? "row_number" : node.name;
+    const ordered = followsIds ? template([window], String, ["ordered", "unstable"]) : window;
+    const framed = this.#frame.startsWith("ROWS") ? template([ordered], String, ["unstable"]) : ordered;
+    return { kind: "window", name, operands: [...node.operands, framed] };
+  }
+
+  /** Whether it is ordered by generated ids. */
+  #followsIds(): boolean {
+    const isId = (node: Expression): boolean =>
+      (node.kind === "call" && node.name === "monotonically_increasing_id") ||
+      ("operands" in node && node.operands.some(isId));
+    const keys = [...this.#partitions, ...this.#order.map(({ value }) => value)];
+    if (!keys.some(isId)) return false;
+    const [key] = this.#order;
+    const isBare = key?.value.kind === "call" && key.value.operands.length === 0 && key.direction === "ASC NULLS FIRST";
+    if (isBare && keys.length === 1 && this.#frame === "") return true;
+    throw misplacedId();
+  }
+
+  #clauses(): Interpolated<Expression> {
+    const before = (keyword: string, keys: readonly unknown[]) =>
+      keys.map((_, index) => (index === 0 ? ` ${keyword} ` : ", "));
+    const starts = [...before("PARTITION BY", this.#partitions), ...before("ORDER BY", this.#order), ` ${this.#frame}`];
+    const ends = ["", ...this.#partitions.map(() => ""), ...this.#order.map(({ direction }) => ` ${direction}`)];
+    return {
+      parts: starts.map((start, index) => ends[index] + start),
+      operands: [...this.#partitions, ...this.#order.map(({ value }) => call("sort_key", value))],
+    };
   }
 }
 
@@ -224,22 +265,14 @@ export class Column<out T = unknown> {
   /** Carries the type of the values for the compiler. It does not exist at run time. */
   declare readonly valueType: T;
   /** @internal */
-  readonly render: Render;
+  readonly node: Expression;
   /** @internal */
   readonly declared: Declared;
-  /** The SQL of a function call without parentheses around it, to which `over` can be appended. */
-  readonly #call: Render;
-  readonly #finish: Finish;
 
   /** @internal */
-  constructor(
-    render: Render,
-    { call = render, finish = (sql) => sql, declared = () => undefined, kind = "expression" }: ColumnParts = {},
-  ) {
-    this.render = render;
+  constructor(node: Expression, { declared = () => undefined, kind = "expression" }: ColumnParts = {}) {
+    this.node = node;
     this.declared = declared;
-    this.#call = call;
-    this.#finish = finish;
     markBuilt(this, kind);
   }
 
@@ -381,7 +414,7 @@ export class Column<out T = unknown> {
   isin(...given: unknown[]): Column {
     const values: unknown[] = given.length === 1 && Array.isArray(given[0]) ? given[0] : given;
     if (values.length === 0) return compose([this], () => "FALSE", CONDITION);
-    return compose([this, ...values], (...sql) => typed("IN", ...sql), CONDITION);
+    return operate("IN", [this, ...values], CONDITION);
   }
 
   /** `BETWEEN`, which includes both bounds. */
@@ -390,7 +423,7 @@ export class Column<out T = unknown> {
     low: L,
     high: H,
   ): Result<boolean, A, L | H> {
-    return compose([this, low, high], (...sql) => typed("BETWEEN", ...sql), CONDITION);
+    return operate("BETWEEN", [this, low, high], CONDITION);
   }
 
   /** `LIKE`. In the pattern, `%` matches any text, `_` matches one character, and a backslash escapes the next one. */
@@ -406,8 +439,8 @@ export class Column<out T = unknown> {
    * @example c.name.ilike("ada%")
    */
   ilike<A extends string | Missing, O extends Textual>(this: Column<A>, pattern: O): Result<boolean, A, O> {
-    const { sql: lower } = SPARK_FUNCTIONS.lower;
-    return compose([this, pattern], (text, like) => `(${lower(text)} LIKE ${lower(like)} ESCAPE '\\')`, CONDITION);
+    const operands = [this, pattern].map((operand) => operate("lower", [operand]));
+    return compose(operands, (text, like) => `(${text} LIKE ${like} ESCAPE '\\')`, CONDITION);
   }
 
   /**
@@ -455,7 +488,7 @@ export class Column<out T = unknown> {
    */
   cast<A, Type extends string>(this: Column<A>, type: Type): Result<ValueOf<Type>, A> {
     requireNames([type], "cast");
-    return compose([this], (value) => sparkCast(value, type, TRY_CAST));
+    return operate("column_cast", [this, constant(type)]);
   }
 
   /**
@@ -466,13 +499,13 @@ export class Column<out T = unknown> {
    */
   tryCast<Type extends string>(type: Type): Column<ValueOf<Type> | null> {
     requireNames([type], "tryCast");
-    return compose([this], (value) => sparkCast(value, type, "null"));
+    return operate("try_cast", [this, constant(type)]);
   }
 
   /** Returns a field of a struct, or the list of that field for a list of structs. */
   getField<A, K extends FieldName<NonNullable<A>>>(this: Column<A>, name: K): Result<FieldOf<NonNullable<A>, K>, A> {
     requireNames([name], "getField");
-    return compose([this], (value) => typed("field", value, quoteString(name)), {
+    return operate("field", [this, constant(name)], {
       declared: (input) => declaredField(this.declared(input), name),
     });
   }
@@ -489,9 +522,7 @@ export class Column<out T = unknown> {
     value: Column<V>,
   ): Result<K extends `${string}.${string}` ? NonNullable<A> : Simplify<Omit<NonNullable<A>, K> & { [P in K]: V }>, A> {
     requireNames([name], "withField");
-    return compose([this, requireColumn(value, "withField")], (struct, sql) =>
-      typed("set_field", struct, quoteString(name), sql),
-    );
+    return operate("set_field", [this, constant(name), requireColumn(value, "withField")]);
   }
 
   /**
@@ -504,8 +535,8 @@ export class Column<out T = unknown> {
     ...names: K[]
   ): Result<Simplify<Omit<NonNullable<A>, K>>, A> {
     requireNames(names, "dropFields", 1);
-    return compose([this], (value) =>
-      names.reduce((struct, name) => typed("drop_field", struct, quoteString(name)), value),
+    return new Column(
+      names.reduce((struct, name) => call("drop_field", struct, stringLiteral(name)), expressionOf(this)),
     );
   }
 
@@ -518,15 +549,15 @@ export class Column<out T = unknown> {
   getItem<A, K extends KeyOf<NonNullable<A>>>(this: Column<A>, key: K): Column<ItemOf<NonNullable<A>, K> | null> {
     const declared: Declared = (input) =>
       declaredItem(this.declared(input)) ?? declaredField(this.declared(input), String(key));
-    if (typeof key === "string") return compose([this, key], SPARK_FUNCTIONS.element_at.sql, { declared });
+    if (typeof key === "string") return operate("element", [this, key], { declared });
     if (!Number.isSafeInteger(key) && typeof key !== "bigint")
       throw invalidArgument("getItem", "an integer or a string (elementAt also takes a column)", key);
-    return compose([this, key], itemAt, { declared });
+    return operate("item", [this, key], { declared });
   }
 
   /** Sorts in ascending order, with nulls first. */
   asc(): SortOrder {
-    return new SortOrder(renderOperand(this), "ASC");
+    return new SortOrder(expressionOf(this), "ASC");
   }
 
   /** Sorts in descending order, with nulls last. */
@@ -553,27 +584,24 @@ export class Column<out T = unknown> {
     if (!(window instanceof WindowSpec))
       throw invalidArgument("over", "a window, such as Window.partitionBy(c.key)", window);
     markUsed(this);
-    return new Column(
-      (builder) => this.#finish(overWindow(this.#call(builder), `(${window.render(builder)})`), builder),
-      {
-        declared: this.declared,
-        kind: "window",
-      },
-    );
+    return new Column(window.around(this.node), { declared: this.declared, kind: "window" });
   }
 }
 
-/** Returns a column of the input. `table` is empty, or a qualifier with its dot. */
-export function namedColumn<T>(name: string, table = ""): Column<T> {
-  return new Column(() => `${table}${quoteName(name)}`, {
-    kind: "reference",
-    declared: (input) => declaredIn(input, name),
-  });
+/** Returns a column of the input. In a join or a merge, `side` is the input that has it. */
+export function namedColumn<T>(name: string, side?: string): Column<T> {
+  return new Column(
+    { kind: "name", name, side },
+    {
+      kind: "reference",
+      declared: ({ columns }) => matchingColumns(columns, name)[0]?.declared,
+    },
+  );
 }
 
-/** Returns the SQL of a column, or of a parameter for any other value. */
-export function renderOperand(operand: unknown): Render {
-  if (operand instanceof Column) return requireColumn(operand, "an expression").render;
+/** Returns the tree of a column. Any other value becomes a parameter. */
+export function expressionOf(operand: unknown): Expression {
+  if (operand instanceof Column) return requireColumn(operand, "an expression").node;
   if (
     operand === undefined ||
     typeof operand === "function" ||
@@ -582,18 +610,26 @@ export function renderOperand(operand: unknown): Render {
   ) {
     throw invalidArgument("an expression", "columns and values (use null for NULL)", operand);
   }
-  const value = copyOfData(operand);
-  return (builder) => builder.parameter(value);
+  return { kind: "value", value: copyOfData(operand) };
 }
 
-/** Returns a column whose SQL `write` builds from the SQL of the operands. */
+/** Returns a column whose SQL `write` builds from the SQL of the operands, whatever their types are. */
 export function compose<T>(
   operands: readonly unknown[],
   write: (...sql: string[]) => string,
   parts?: ColumnParts,
 ): Column<T> {
-  const renders = operands.map(renderOperand);
-  return new Column((builder) => write(...renders.map((render) => render(builder))), parts);
+  return new Column(template(operands.map(expressionOf), write), parts);
+}
+
+/** Returns a call of any entry of the table of functions. */
+export function operate<T>(name: OperationName, operands: readonly unknown[], parts?: ColumnParts): Column<T> {
+  return new Column({ kind: "call", name, operands: operands.map(expressionOf) }, parts);
+}
+
+/** Returns a string that is part of the SQL, such as the name of a type. */
+function constant(text: string): Column<string> {
+  return new Column(stringLiteral(text));
 }
 
 /**
@@ -606,7 +642,7 @@ export function sparkFunction<T>(
   given: readonly unknown[],
   parts: ColumnParts = {},
 ): Column<T> {
-  const { operands: range, sql, constant, finish, operation, kind }: SparkFunction = SPARK_FUNCTIONS[name];
+  const { operands: range, constant: fixed, kind }: SparkFunction = SPARK_FUNCTIONS[name];
   const method = name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
   const operands = [...given];
   const isOptional = () => operands.length > range[0] && Number.isFinite(range[1]);
@@ -614,24 +650,12 @@ export function sparkFunction<T>(
   if (operands.length < range[0]) throw invalidArgument(method, `at least ${range[0]} operands`, operands.length);
   if (operands.length > 0 && !operands.some((operand) => operand instanceof Column))
     throw invalidArgument(method, "a column, such as c.name or lit(1)", operands[0]);
-  if (constant !== undefined && constant.index < operands.length) {
-    const text = operands[constant.index];
+  if (fixed !== undefined && fixed.index < operands.length) {
+    const text = operands[fixed.index];
     if (typeof text !== "string") throw invalidArgument(method, "a constant pattern or unit", text);
-    operands.splice(
-      constant.index,
-      1,
-      ...constant.convert(text).map((each) => (constant.shapesSql ? new Column(() => quoteString(each)) : each)),
-    );
+    operands.splice(fixed.index, 1, ...fixed.convert(text).map((each) => (fixed.shapesSql ? constant(each) : each)));
   }
-  if (finish === undefined && operation === undefined)
-    return compose(operands, sql, kind === "generator" ? { ...parts, kind } : parts);
-  const call = renderOperand(compose(operands, sql));
-  const others = operands.slice(1).map(renderOperand);
-  const wrap: Finish = (text, builder) =>
-    operation === undefined
-      ? (finish?.(text, ...others.map((render) => render(builder))) ?? text)
-      : typed(operation, text);
-  return new Column((builder) => wrap(call(builder), builder), { ...parts, call, finish: wrap });
+  return operate(name, operands, kind === "generator" ? { ...parts, kind } : parts);
 }
 
 /** For an expression that returns one of its operands. */
@@ -652,11 +676,7 @@ function requireNotNull(operand: unknown, method: string, instead: string): unkn
 }
 
 function infix<T>(left: unknown, operator: OperationName, right: unknown): Column<T> {
-  return compose(
-    [left, right],
-    (first, second) => typed(operator, first, second),
-    "+-*/%".includes(operator) ? {} : CONDITION,
-  );
+  return operate(operator, [left, right], "+-*/%".includes(operator) ? {} : CONDITION);
 }
 
 /** Every use of a column passes through here. */
@@ -666,6 +686,6 @@ export function requireColumn(value: unknown, method: string): Column {
   return value;
 }
 
-export function renderSortKey(key: SortKey): Render {
-  return (key instanceof SortOrder ? key : requireColumn(key, "orderBy").asc()).render;
+export function orderKeyOf(key: SortKey): OrderKey {
+  return (key instanceof SortOrder ? key : requireColumn(key, "orderBy").asc()).key;
 }

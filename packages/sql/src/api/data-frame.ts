@@ -7,9 +7,20 @@ import { requireDistinct } from "../analysis/schema.js";
 import { displayedText, quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import { Cache } from "../execution/cache.js";
-import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
-import { resolveText } from "../execution/sql-text-query.js";
-import { translate } from "../spark/translate.js";
+import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
+import { call, template } from "../expression/node.js";
+import {
+  columnsNamed,
+  itemsOf,
+  matchingColumns,
+  missingColumn,
+  sameName,
+  scopeOf,
+  visibleColumns,
+} from "../frame/columns.js";
+import { filter, project } from "../frame/merge.js";
+import type { AggregateFrame, Frame, LimitFrame, SetFrame } from "../frame/node.js";
+import { translate } from "../spark/text/translate.js";
 import { arrowSchema } from "../types/arrow-schema.js";
 import { schemaTree } from "../types/schema-tree.js";
 import { structType } from "../types/sql-type.js";
@@ -21,13 +32,13 @@ import {
   type Condition,
   type NullIn,
   namedColumn,
-  type Render,
-  renderSortKey,
+  orderKeyOf,
   requireColumn,
   type SortKey,
   type Widen,
 } from "./column.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
+import { join, joinedNames, joinKind, joinOnKeys } from "./joins.js";
 import {
   type DropnaOptions,
   dropMissing,
@@ -37,12 +48,27 @@ import {
   replaceValues,
   type SubsetOptions,
 } from "./missing-values.js";
-import { filter, project, rememberHidden, withHiddenColumns } from "./projections.js";
-import type { ColumnName, Joined, JoinKind, JoinType, Nullable, Row, Simplify, WithBigints } from "./row-types.js";
+import * as frames from "./projections.js";
+import type {
+  ColumnName,
+  Joined,
+  JoinedQualifiers,
+  JoinKind,
+  JoinType,
+  Nullable,
+  Picked,
+  Qualified,
+  Row,
+  SelectableName,
+  SideBySide,
+  Simplify,
+  WithBigints,
+} from "./row-types.js";
 import { fractionOfStratum, randomRows, rowsWithDraw } from "./sampling.js";
+import { SELECTED_ROWS, selectText } from "./select-text.js";
 import type { SessionState } from "./session-state.js";
+import { setOperation, unitedNames } from "./set-operations.js";
 import { describeColumns, findPivot, type PivotValue, pivot, quantiles, requireStatistics } from "./summaries.js";
-import * as sql from "./transformations.js";
 import { trackColumns } from "./unused-columns.js";
 import { DataFrameWriter } from "./writer.js";
 
@@ -64,17 +90,18 @@ export interface RowOptions extends ActionOptions {
 /** The type of the rows that an action returns with the options `O`. */
 export type RowWith<T, O> = O extends { readonly bigints: true } ? WithBigints<T> : T;
 
-type Check = (input: Resolved, builder: QueryBuilder) => Promise<void>;
-type Build = (input: Resolved, builder: QueryBuilder) => Resolved | Promise<Resolved>;
+type Check = (input: Frame, builder: QueryBuilder) => Promise<void>;
+type Build = (input: Frame, builder: QueryBuilder) => Frame | Promise<Frame>;
 
 /**
  * An immutable, lazy table with rows of type `T`. Transformations return a new DataFrame. Only actions read files and
- * report errors of SQL. See docs/libraries/sql.md.
+ * report errors of SQL. `Q` has the columns under their qualified names, such as `s.price` after `alias("s")`. See
+ * docs/libraries/sql.md.
  *
  * @example await orders.where((c) => c.total.gt(10)).groupBy("country").agg((c) => ({ revenue: sum(c.total) })).show()
  * @see Spark's Dataset
  */
-export class DataFrame<T = Row> {
+export class DataFrame<T = Row, Q = unknown> {
   /** @internal */
   readonly session: SessionState;
   /** @internal */
@@ -90,26 +117,33 @@ export class DataFrame<T = Row> {
   // --- Transformations -----------------------------------------------------------------------------------------------
 
   /** Keeps the named columns, in the given order. */
-  select<K extends ColumnName<T>>(...names: K[]): DataFrame<Simplify<Pick<T, K>>>;
+  select<K extends ColumnName<T>>(...names: K[]): DataFrame<Simplify<Pick<T, K>>, Q>;
+  /** After `alias("s")`, a name may also be `s.price`, or `s.*` for all columns of that side. The result has plain names. */
+  select<U, UQ, K extends SelectableName<U, UQ>>(
+    this: DataFrame<U, UQ>,
+    ...names: K[]
+  ): DataFrame<Picked<U, UQ, K>, UQ>;
   /**
    * Computes new columns. `{ ...c, x }` keeps the others if their names are known without reading anything. Otherwise it
    * throws `INVALID_ARGUMENT`; `withColumns` always works.
    */
-  select<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Selected<S>>;
+  select<S extends Selection>(columns: (c: Columns<T & Q>) => S): DataFrame<Selected<S>, Q>;
   // Overloads are implemented with `unknown`. Comparing two DataFrame types member by member takes the compiler 25 s.
   select(...args: unknown[]): unknown {
     if (typeof args[0] !== "function" || args.length > 1) {
       requireNames(args, "select", 1);
-      return this.#derive("select", (input) => rememberHidden(input, sql.itemsOf(input, args), project), args);
+      return this.#derive(
+        "select",
+        (input) => frames.narrow(input, frames.itemsNamed(input, args)),
+        frames.plainNames(args, this.node.names) ?? null,
+      );
     }
     const [columns, check] = this.#selection("select", args[0]);
     return this.#derive(
       "select",
       async (input, builder) => {
         await check(input, builder);
-        return rememberHidden(input, sql.renderItems(columns, input, builder), (_, items) =>
-          sql.selectFrom(items, `(${input.sql})`),
-        );
+        return frames.narrow(input, await frames.bindItems(columns, input, builder));
       },
       columns.map(([name]) => name),
     );
@@ -125,12 +159,12 @@ export class DataFrame<T = Row> {
     requireNames(expressions, "selectExpr", 1);
     const { functions } = this.session;
     // A line break ends a comment.
-    const sparkText = `select ${expressions.join("\n, ")}\nfrom selected_rows`;
+    const sparkText = `select ${expressions.join("\n, ")}\nfrom ${SELECTED_ROWS}`;
     const text = translate({ parts: [sparkText], values: [], isRegistered: (name) => functions.has(name) }).parts.join(
       "",
     );
-    const query = { text, sparkText, parameters: {}, views: new Map([["selected_rows", this.node]]), functions };
-    return this.#derive("selectExpr", (_, builder) => resolveText(query, builder), null);
+    const query = { text, sparkText, parameters: {}, views: new Map([[SELECTED_ROWS, this.node]]), functions };
+    return this.#derive("selectExpr", (input, builder) => selectText(input, query, builder), null);
   }
 
   /**
@@ -141,14 +175,15 @@ export class DataFrame<T = Row> {
   toDF<K extends string>(...names: K[]): DataFrame<Record<K, Row[string]>> {
     requireNames(names, "toDF", 1);
     const build: Build = (input) => {
-      if (input.names.length !== names.length)
+      const items = itemsOf(input).filter(({ isHidden }) => !isHidden);
+      if (items.length !== names.length)
         throw new VolleyError(
           "SQL_ANALYSIS",
-          `toDF has ${names.length} names for the columns ${input.names.map(quoteName).join(", ")}`,
+          `toDF has ${names.length} names for the columns ${items.map(({ name }) => quoteName(name)).join(", ")}`,
         );
-      return sql.selectFrom(
-        sql.itemsOf(input).map(([name, ...value], index) => [names[index] ?? name, ...value]),
-        `(${input.sql})`,
+      return project(
+        input,
+        items.map(({ name, value, declared }, index) => ({ name: names[index] ?? name, value, declared })),
       );
     };
     return this.#derive("toDF", build, names);
@@ -159,7 +194,7 @@ export class DataFrame<T = Row> {
    *
    * @example orders.transform((rows) => rows.limit(10))
    */
-  transform<Self, U>(this: Self, f: (frame: Self) => DataFrame<U>): DataFrame<U> {
+  transform<Self, U, UQ>(this: Self, f: (frame: Self) => DataFrame<U, UQ>): DataFrame<U, UQ> {
     if (typeof f !== "function") throw invalidArgument("transform", "a function", f);
     const result = f(this);
     if (result instanceof DataFrame) return result;
@@ -169,13 +204,13 @@ export class DataFrame<T = Row> {
   /** Replaces the column `name` in place, also if it is written in another case, or appends it. */
   withColumn<K extends string, V>(
     name: K,
-    column: (c: Columns<T>) => Column<V>,
-  ): DataFrame<Simplify<Omit<T, K> & { [P in K]: V }>> {
+    column: (c: Columns<T & Q>) => Column<V>,
+  ): DataFrame<Simplify<Omit<T, K> & { [P in K]: V }>, Q> {
     requireNames([name], "withColumn");
     const [value, checkUnused] = trackColumns("withColumn", "columns", () =>
       requireColumn(evaluate(column, "withColumn"), "withColumn"),
     );
-    return this.#withColumns("withColumn", [[name, value]], (input, builder) => checkUnused(`(${input.sql})`, builder));
+    return this.#withColumns("withColumn", [[name, value]], (input, builder) => checkUnused(scopeOf(input), builder));
   }
 
   /**
@@ -184,7 +219,9 @@ export class DataFrame<T = Row> {
    * @example orders.withColumns((c) => ({ net: c.total.div(1.2), large: c.total.gt(100) }))
    * @see Spark's `Dataset.withColumns`
    */
-  withColumns<S extends Selection>(columns: (c: Columns<T>) => S): DataFrame<Simplify<Omit<T, keyof S> & Selected<S>>> {
+  withColumns<S extends Selection>(
+    columns: (c: Columns<T & Q>) => S,
+  ): DataFrame<Simplify<Omit<T, keyof S> & Selected<S>>, Q> {
     return this.#withColumns("withColumns", ...this.#selection("withColumns", columns));
   }
 
@@ -192,9 +229,9 @@ export class DataFrame<T = Row> {
   withColumnRenamed<From extends ColumnName<T>, To extends string>(
     from: From,
     to: To,
-  ): DataFrame<Simplify<Omit<T, From> & { [P in To]: T[From] }>> {
+  ): DataFrame<Simplify<Omit<T, From> & { [P in To]: T[From] }>, Q> {
     requireNames([from, to], "withColumnRenamed");
-    return this.#rename("withColumnRenamed", (name) => (sql.sameName(name, from) ? to : name), [from]);
+    return this.#rename("withColumnRenamed", [[from, to]], [from]);
   }
 
   /**
@@ -212,8 +249,7 @@ export class DataFrame<T = Row> {
       throw invalidArgument("withColumnsRenamed", "an object of the new names by the old ones", names);
     const pairs = Object.entries<string>(names);
     requireNames(pairs.flat(), "withColumnsRenamed");
-    const rename = (old: string) => pairs.reduce((name, [from, to]) => (sql.sameName(name, from) ? to : name), old);
-    return this.#rename("withColumnsRenamed", rename, []);
+    return this.#rename("withColumnsRenamed", pairs, []);
   }
 
   /**
@@ -240,32 +276,31 @@ export class DataFrame<T = Row> {
     const turned = values === null ? undefined : nameList(values, "unpivot", 1);
     const added = [nameColumn, valueColumn] as const;
     requireNames([...added], "unpivot");
-    return this.#derive("unpivot", (input) => sql.unpivot(input, kept, turned, added), [...kept, ...added]);
+    return this.#derive(
+      "unpivot",
+      (input) => frames.unpivot(input, kept, turned, added),
+      frames.plainNames([...kept, ...added], this.node.names) ?? null,
+    );
   }
 
   /**
-   * Puts `name` and a dot before the name of every column, so that the two sides of a self-join have different names.
+   * Qualifies all columns, so that `name.column` means this side's column after a join. It renames nothing: rows and files
+   * have the plain names.
    *
-   * @example orders.alias("a").join(orders.alias("b"), (a, b) => a["a.total"].lt(b["b.total"])).select("a.country", "b.country")
+   * @example orders.alias("a").join(orders.alias("b"), (a, b) => a.total.lt(b.total)).select("a.country", "b.total")
    * @see Spark's `Dataset.alias`
    */
-  alias<Name extends string>(name: Name): DataFrame<{ [K in ColumnName<T> as `${Name}.${K}`]: T[K] }> {
+  alias<U, Name extends string>(this: DataFrame<U>, name: Name): DataFrame<U, Qualified<U, Name>> {
     requireNames([name], "alias");
-    return this.#rename("alias", (column) => `${name}.${column}`, []);
+    return this.#derive("alias", (input) => frames.alias(input, name));
   }
 
-  /** Removes columns. */
-  drop<K extends ColumnName<T>>(...names: K[]): DataFrame<Simplify<Omit<T, K>>> {
+  /** Removes columns. After a join, `price` removes that column of both sides, and `t.price` that of one. */
+  drop<K extends ColumnName<T & Q>>(...names: K[]): DataFrame<Simplify<Omit<T, K>>, Q> {
     requireNames(names, "drop");
-    const build: Build = (input) => {
-      const dropped = names.map((name) => sql.positionOf(name, input));
-      return rememberHidden(
-        input,
-        sql.itemsOf(input).filter((_, index) => !dropped.includes(index)),
-        project,
-      );
-    };
-    return this.#derive("drop", build, sql.withoutNames(this.node.names, names) ?? null);
+    const known = this.node.names;
+    const kept = frames.plainNames(names, known) && frames.withoutNames(known, names);
+    return this.#derive("drop", (input) => frames.drop(input, names), kept ?? null);
   }
 
   /**
@@ -274,13 +309,13 @@ export class DataFrame<T = Row> {
    *
    * @example people.unnest("address").select("name", "city")
    */
-  unnest<U, K extends ColumnName<U>>(this: DataFrame<U>, name: K): DataFrame<Unnested<U, K>> {
+  unnest<U, K extends ColumnName<U>>(this: DataFrame<U, Q>, name: K): DataFrame<Unnested<U, K>, Q> {
     requireNames([name], "unnest");
-    return this.#derive("unnest", (input, builder) => sql.unnest(input, name, builder), null);
+    return this.#derive("unnest", (input, builder) => frames.unnest(input, name, builder), null);
   }
 
   /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly. Warns of numeric columns that cannot. */
-  fillna(value: FillValue, options?: SubsetOptions<ColumnName<T>>): DataFrame<T>;
+  fillna(value: FillValue, options?: SubsetOptions<ColumnName<T & Q>>): DataFrame<T, Q>;
   /**
    * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
    *
@@ -289,7 +324,7 @@ export class DataFrame<T = Row> {
    */
   fillna<V extends { readonly [K in keyof T]?: FillValue }>(
     values: V,
-  ): DataFrame<{ [K in keyof T]: K extends keyof V ? NonNullable<T[K]> : T[K] }>;
+  ): DataFrame<{ [K in keyof T]: K extends keyof V ? NonNullable<T[K]> : T[K] }, Q>;
   fillna(given: unknown, options: object = {}): unknown {
     const subset = subsetOf(options, "fillna");
     const entries = isFillValue(given) ? undefined : isRecord(given) ? Object.entries(given) : [];
@@ -313,13 +348,13 @@ export class DataFrame<T = Row> {
   replace(
     old: FillValue | readonly FillValue[],
     value: FillValue | null | readonly (FillValue | null)[],
-    options?: SubsetOptions<ColumnName<T>>,
-  ): DataFrame<T>;
+    options?: SubsetOptions<ColumnName<T & Q>>,
+  ): DataFrame<T, Q>;
   /** Replaces each key of a Map, or of an object, by its value. */
   replace(
     replacements: ReadonlyMap<FillValue, FillValue | null> | Readonly<Record<string, string | null>>,
-    options?: SubsetOptions<ColumnName<T>>,
-  ): DataFrame<T>;
+    options?: SubsetOptions<ColumnName<T & Q>>,
+  ): DataFrame<T, Q>;
   replace(first: unknown, second?: unknown, third?: unknown): unknown {
     const hasPairs = first instanceof Map || (isRecord(first) && !isFillValue(first));
     const subset = subsetOf((hasPairs ? second : third) ?? {}, "replace");
@@ -339,7 +374,7 @@ export class DataFrame<T = Row> {
    * @example orders.dropna({ subset: ["total"] })
    * @see Spark's `DataFrame.dropna`
    */
-  dropna(options: DropnaOptions<ColumnName<T>> = {}): DataFrame<T> {
+  dropna(options: DropnaOptions<ColumnName<T & Q>> = {}): DataFrame<T, Q> {
     checkOptions(options, "dropna", ["how", "thresh", "subset"]);
     const { how = "any", thresh } = options;
     if (how !== "any" && how !== "all") throw invalidArgument("dropna", '"any" or "all" as how', how);
@@ -358,7 +393,7 @@ export class DataFrame<T = Row> {
    * @example orders.sample(0.01)
    * @see Spark's `Dataset.sample`
    */
-  sample(fraction: number, seed?: number): DataFrame<T> {
+  sample(fraction: number, seed?: number): DataFrame<T, Q> {
     if (typeof fraction !== "number" || !(fraction >= 0 && fraction <= 1))
       throw invalidArgument("sample", "a fraction from 0 to 1, and then a seed", fraction);
     if (seed === undefined) return this.#derive("sample", (input) => randomRows(input, fraction));
@@ -373,10 +408,10 @@ export class DataFrame<T = Row> {
    * @example orders.sampleBy("country", { FR: 0.5, DE: 0.1 }, 42)
    */
   sampleBy(
-    name: ColumnName<T>,
+    name: ColumnName<T & Q>,
     fractions: ReadonlyMap<PivotValue, number> | Readonly<Record<string, number>>,
     seed?: number,
-  ): DataFrame<T> {
+  ): DataFrame<T, Q> {
     requireNames([name], "sampleBy");
     if (!(fractions instanceof Map) && !isRecord(fractions))
       throw invalidArgument("sampleBy", "a Map or an object of fractions", fractions);
@@ -387,7 +422,7 @@ export class DataFrame<T = Row> {
     );
     if (seed !== undefined) requireInteger(seed, "sampleBy", "the seed", Number.MIN_SAFE_INTEGER);
     return this.#derive("sampleBy", (input, builder) => {
-      const to = fractionOfStratum(quoteName(name), strata, builder);
+      const to = fractionOfStratum(input, name, strata, builder);
       return seed === undefined ? randomRows(input, to) : rowsWithDraw(input, { seed, from: 0, to }, builder);
     });
   }
@@ -403,7 +438,7 @@ export class DataFrame<T = Row> {
   randomSplit<const Weights extends readonly number[]>(
     weights: Weights,
     seed?: number,
-  ): { -readonly [K in keyof Weights]: DataFrame<T> };
+  ): { -readonly [K in keyof Weights]: DataFrame<T, Q> };
   randomSplit(weights: readonly number[], seed = Math.floor(Math.random() * 2 ** 32)): unknown {
     const sumTo = (end: number) => weights.slice(0, end).reduce((total, weight) => total + weight, 0);
     const isValid = Array.isArray(weights) && weights.every((weight) => Number.isFinite(weight) && weight >= 0);
@@ -411,7 +446,7 @@ export class DataFrame<T = Row> {
       throw invalidArgument("randomSplit", "weights that are not negative and not all zero", weights);
     requireInteger(seed, "randomSplit", "the seed", Number.MIN_SAFE_INTEGER);
     // Computing the input again for each part could give other rows, or lists in another order.
-    const stored = this.#derive<T>("randomSplit", (input) => input).cache();
+    const stored = this.#derive<T, Q>("randomSplit", (input) => input).cache();
     stored.node.copyOf = this.node;
     return weights.map((_, index) => {
       const range = { seed, from: sumTo(index) / sumTo(weights.length), to: sumTo(index + 1) / sumTo(weights.length) };
@@ -426,12 +461,12 @@ export class DataFrame<T = Row> {
    * @example await orders.describe("total").show()
    * @see Spark's `Dataset.describe`
    */
-  describe(...names: ColumnName<T>[]): DataFrame<Record<string, string | null>> {
+  describe(...names: ColumnName<T & Q>[]): DataFrame<Record<string, string | null>> {
     requireNames(names, "describe");
     return this.#derive(
       "describe",
       (input, builder) => describeColumns(input, names, ["count", "mean", "stddev", "min", "max"], builder),
-      names.length > 0 ? ["summary", ...names] : null,
+      (names.length > 0 && frames.plainNames(["summary", ...names], this.node.names)) || null,
     );
   }
 
@@ -453,82 +488,80 @@ export class DataFrame<T = Row> {
    *
    * @throws INVALID_ARGUMENT if the function builds a condition and does not use it
    */
-  where(condition: (c: Columns<T>) => Condition): DataFrame<T> {
-    const [{ render }, checkUnused] = trackColumns("where", "condition", () =>
+  where(condition: (c: Columns<T & Q>) => Condition): DataFrame<T, Q> {
+    const [{ node }, checkUnused] = trackColumns("where", "condition", () =>
       requireColumn(evaluate(condition, "where"), "where"),
     );
     return this.#derive("where", async (input, builder) => {
-      await checkUnused(`(${input.sql})`, builder);
-      const condition = render(builder);
-      return withHiddenColumns(input, condition, (rows) => filter(rows, condition));
+      await checkUnused(scopeOf(input), builder);
+      return frames.withWiderRows(input, [node], builder, (rows, conditions) => conditions.reduce(filter, rows));
     });
   }
 
   /** The same as `where`. */
-  filter(condition: (c: Columns<T>) => Condition): DataFrame<T> {
+  filter(condition: (c: Columns<T & Q>) => Condition): DataFrame<T, Q> {
     return this.where(condition);
   }
 
   /** Removes duplicate rows. */
-  distinct(): DataFrame<T> {
+  distinct(): DataFrame<T, Q> {
     return this.dropDuplicates();
   }
 
-  /** Keeps one arbitrary row for each combination of the named columns, or of all columns. */
-  dropDuplicates(...names: ColumnName<T>[]): DataFrame<T> {
+  /**
+   * Keeps one row for each combination of the named columns, or of all columns. It is the first in the order of a preceding
+   * `orderBy`, or else of the files. After a join or a grouping it is any, but the same in every action.
+   */
+  dropDuplicates(...names: ColumnName<T & Q>[]): DataFrame<T, Q> {
     requireNames(names, "dropDuplicates");
+    const keyNames = names.length === 0 ? ["*"] : names;
     return this.#derive("dropDuplicates", async (rows, builder) => {
-      const input = await sql.withComparableKeys(rows, names.length === 0 ? rows.names : names, builder);
-      const keys = sql.itemsOf(input, names).map(([, value]) => value);
-      const on = keys.length === 0 ? "" : `ON (${keys.join(", ")}) `;
-      return { ...input, sql: `SELECT DISTINCT ${on}* FROM (${input.sql})` };
+      const input = await frames.withComparableKeys(rows, keyNames, builder);
+      const keys = new Set(columnsNamed(input, keyNames).map(({ id }) => id));
+      return { kind: "distinct", input, keys: [...keys], columns: input.columns };
     });
   }
 
   /** Shuffles the rows into `numPartitions` partitions, by a hash of the named columns or else evenly. */
-  repartition(numPartitions: number, ...names: ColumnName<T>[]): DataFrame<T> {
+  repartition(numPartitions: number, ...names: ColumnName<T & Q>[]): DataFrame<T, Q> {
     requireInteger(numPartitions, "repartition", "the number of partitions", 1);
     requireNames(names, "repartition");
-    return this.#derive("repartition", (input, builder) => sql.repartition(input, numPartitions, names, builder));
+    return this.#derive("repartition", (input, builder) => frames.repartition(input, numPartitions, names, builder));
   }
 
   /**
-   * Joins on equal values of the named columns, which come first in the result and appear once. Any other name that both
-   * sides have is `SQL_ANALYSIS`, except in a semi or anti join. Null keys match nothing.
+   * Joins on equal values of the named columns, which come first in the result and appear once. Null keys match nothing.
+   * Both sides may have other columns of the same name. Use `alias` to tell them apart, because rows cannot have both.
    */
-  join<R, K extends ColumnName<T> & ColumnName<R>, How extends JoinType = "inner">(
-    other: DataFrame<R>,
+  join<L, LQ, R, RQ, K extends ColumnName<L> & ColumnName<R>, How extends JoinType = "inner">(
+    this: DataFrame<L, LQ>,
+    other: DataFrame<R, RQ>,
     on: K | readonly K[],
     how?: How,
-  ): DataFrame<Joined<T, R, K, JoinKind<How>>>;
-  /** Joins on named keys after `alias`. The result has each key once without a prefix, and also the columns of both sides. */
-  join<L, R, K extends Unaliased<L> & Unaliased<R>, How extends JoinType = "inner">(
-    this: DataFrame<L>,
-    other: DataFrame<R>,
-    on: K | readonly K[],
+  ): DataFrame<Joined<L, R, K, JoinKind<How>>, JoinedQualifiers<LQ, RQ, JoinKind<How>>>;
+  /** Joins on any condition. The result has all columns of both sides, except in a semi or anti join. */
+  join<L, LQ, R, RQ, How extends JoinType = "inner">(
+    this: DataFrame<L, LQ>,
+    other: DataFrame<R, RQ>,
+    on: (left: Columns<L & LQ>, right: Columns<R & RQ>) => Condition,
     how?: How,
-  ): DataFrame<Simplify<{ [P in K]: L[keyof L & (P | `${string}.${P}`)] } & Joined<L, R, never, JoinKind<How>>>>;
-  /** Joins on any condition. A name that both sides have is `SQL_ANALYSIS`, except in a semi or anti join. */
-  join<R, How extends JoinType = "inner">(
-    other: DataFrame<R>,
-    on: (left: Columns<T>, right: Columns<R>) => Condition,
-    how?: How,
-  ): DataFrame<Joined<T, R, never, JoinKind<How>>>;
-  join<R>(other: DataFrame<R>, on: unknown, type: JoinType = "inner"): unknown {
-    const how = sql.joinKind(type);
+  ): DataFrame<Joined<L, R, never, JoinKind<How>>, JoinedQualifiers<LQ, RQ, JoinKind<How>>>;
+  join(other: unknown, on: unknown, type: JoinType = "inner"): unknown {
+    const how = joinKind(type);
     if (typeof on === "function") {
       refuseIgnoredDefaults(on, "join", "rows");
-      const [{ render }, checkUnused] = trackColumns("join", "condition", () =>
-        requireColumn(on(columnsOf('"left".'), columnsOf('"right".')), "join"),
+      const [{ node }, checkUnused] = trackColumns("join", "condition", () =>
+        requireColumn(on(columnsOf("left"), columnsOf("right")), "join"),
       );
       return this.#combine(
         "join",
         other,
         async (left, right, builder) => {
-          await checkUnused(`(${left.sql}) AS "left", (${right.sql}) AS "right"`, builder);
-          return sql.join(left, right, render(builder), how);
+          const scope = scopeOf(left, right);
+          await checkUnused(scope, builder);
+          return join(left, right, how, [await builder.bind(node, scope)]);
         },
-        (left, right) => sql.joinedNames(left, right, [], how),
+        (left, right) => joinedNames(left, right, [], how),
       );
     }
     const names = [on].flat();
@@ -536,78 +569,93 @@ export class DataFrame<T = Row> {
     return this.#combine(
       "join",
       other,
-      (left, right) => sql.join(left, right, names, how),
-      (left, right) => sql.joinedNames(left, right, names, how),
+      (left, right) => joinOnKeys(left, right, how, names),
+      (left, right) => joinedNames(left, right, names, how),
     );
   }
 
   /** Returns every combination of a row of this DataFrame and a row of the other. */
-  crossJoin<R>(other: DataFrame<R>): DataFrame<Simplify<T & R>> {
+  crossJoin<L, LQ, R, RQ>(
+    this: DataFrame<L, LQ>,
+    other: DataFrame<R, RQ>,
+  ): DataFrame<Simplify<SideBySide<L, R>>, JoinedQualifiers<LQ, RQ, "inner">> {
     return this.#combine(
       "crossJoin",
       other,
-      (left, right) => sql.join(left, right, undefined, "inner"),
-      (left, right) => sql.joinedNames(left, right, [], "inner"),
+      (left, right) => join(left, right, "inner", []),
+      (left, right) => joinedNames(left, right, [], "inner"),
     );
   }
 
   /** Groups by the named columns. Nulls form a group. */
-  groupBy<K extends ColumnName<T>>(...names: K[]): GroupedData<T, Pick<T, K>> {
+  groupBy<U, UQ, K extends ColumnName<U & UQ>>(
+    this: DataFrame<U, UQ>,
+    ...names: K[]
+  ): GroupedData<U & UQ, Picked<U, UQ, K>, UQ> {
     return this.#group("groupBy", names, "");
   }
 
   /** Groups by each prefix of the named columns, down to the grand total. The other keys are null in those rows. */
-  rollup<K extends ColumnName<T>>(...names: K[]): GroupedData<T, Nullable<Pick<T, K>>> {
+  rollup<U, UQ, K extends ColumnName<U & UQ>>(
+    this: DataFrame<U, UQ>,
+    ...names: K[]
+  ): GroupedData<U & UQ, Nullable<Picked<U, UQ, K>>> {
     return this.#group("rollup", names, "ROLLUP");
   }
 
   /** Groups by each subset of the named columns. The other keys are null in those rows. */
-  cube<K extends ColumnName<T>>(...names: K[]): GroupedData<T, Nullable<Pick<T, K>>> {
+  cube<U, UQ, K extends ColumnName<U & UQ>>(
+    this: DataFrame<U, UQ>,
+    ...names: K[]
+  ): GroupedData<U & UQ, Nullable<Picked<U, UQ, K>>> {
     return this.#group("cube", names, "CUBE");
   }
 
   /** Aggregates all rows into one. */
-  agg<S extends Selection>(aggregates: (c: Columns<T>) => S): DataFrame<Selected<S>> {
-    return this.#group<object>("agg", [], "").agg(aggregates) as never;
+  agg<S extends Selection>(aggregates: (c: Columns<T & Q>) => S): DataFrame<Selected<S>> {
+    return this.#group<object, unknown>("agg", [], "").agg(aggregates) as never;
   }
 
   /**
    * Sorts in ascending order by the named columns, with nulls first. The order lasts through projections, filters, `limit`,
    * `offset`, `rdd` and `write`.
    */
-  orderBy(...names: ColumnName<T>[]): DataFrame<T>;
+  orderBy(...names: ColumnName<T & Q>[]): DataFrame<T, Q>;
   /** Sorts by expressions. Nulls come first when ascending and last when descending, unless a key says otherwise. */
-  orderBy(keys: (c: Columns<T>) => SortKey | readonly SortKey[]): DataFrame<T>;
-  orderBy(...args: unknown[]): DataFrame<T> {
+  orderBy(keys: (c: Columns<T & Q>) => SortKey | readonly SortKey[]): DataFrame<T, Q>;
+  orderBy(...args: unknown[]): DataFrame<T, Q> {
     let keys: SortKey[];
     if (typeof args[0] === "function" && args.length === 1) {
       keys = [evaluate(args[0], "orderBy")].flat() as SortKey[];
     } else {
       requireNames(args, "orderBy");
-      keys = args.map((name) => new Column(() => quoteName(name)));
+      keys = args.map((name) => namedColumn(name));
     }
     if (keys.length === 0) throw new VolleyError("INVALID_ARGUMENT", "orderBy takes at least one column");
-    const renders = keys.map(renderSortKey);
-    return this.#derive("orderBy", (input, builder) => {
-      const order = renders.map((render) => render(builder)).join(", ");
-      return withHiddenColumns(input, order, (rows) => ({
-        ...rows,
-        sql: `SELECT * FROM (${rows.sql}) ORDER BY ${order}`,
-      }));
-    });
+    const nodes = keys
+      .map(orderKeyOf)
+      .map(({ value, direction }) => template([call("sort_key", value)], (sql) => `${sql} ${direction}`));
+    return this.#derive("orderBy", (input, builder) =>
+      frames.withWiderRows(input, nodes, builder, (rows, keys) => ({
+        kind: "sort",
+        input: rows,
+        keys,
+        columns: rows.columns,
+      })),
+    );
   }
 
   /** Keeps the first `n` rows. */
-  limit(n: number): DataFrame<T> {
+  limit(n: number): DataFrame<T, Q> {
     requireInteger(n, "limit", "the number of rows", 0);
-    return this.#withClause("limit", () => `LIMIT ${n}`);
+    return this.#limit("LIMIT", n);
   }
 
   /** Skips the first `n` rows. */
-  offset(n: number): DataFrame<T> {
+  offset(n: number): DataFrame<T, Q> {
     requireInteger(n, "offset", "the number of rows", 0);
     // `OFFSET 0` would end a stage.
-    return this.#withClause("offset", () => (n === 0 ? "" : `OFFSET ${n}`));
+    return n === 0 ? this.#derive("offset", (input) => input) : this.#limit("OFFSET", n);
   }
 
   /** Appends the rows of the other DataFrames, and keeps duplicates. Columns are matched by name. */
@@ -615,7 +663,7 @@ export class DataFrame<T = Row> {
     other: DataFrame<R>,
     ...more: DataFrame<R>[]
   ): DataFrame<{ [K in keyof T]: T[K] | R[K & keyof R] }> {
-    let united = this.#setOperation<{ [K in keyof T]: T[K] | R[K & keyof R] }, R>("union", "UNION ALL", other);
+    let united = this.#setOperation<{ [K in keyof T]: T[K] | R[K & keyof R] }, unknown>("union", "UNION ALL", other);
     for (const next of more) united = united.#setOperation("union", "UNION ALL", next);
     return united;
   }
@@ -642,26 +690,26 @@ export class DataFrame<T = Row> {
     if (typeof allowMissingColumns !== "boolean")
       throw invalidArgument("unionByName", "true or false as allowMissingColumns", allowMissingColumns);
     if (!allowMissingColumns) return this.#setOperation("unionByName", "UNION ALL", other);
-    return this.#combine("unionByName", other, sql.ofSameKinds("unionByName", sql.unionWithMissing), sql.unitedNames);
+    return this.#setOperation("unionByName", "UNION ALL BY NAME", other);
   }
 
   /** Returns the distinct rows that both DataFrames have. Columns are matched by name, and null equals null. */
-  intersect<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T> {
+  intersect<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T, Q> {
     return this.#setOperation("intersect", "INTERSECT", other);
   }
 
   /** Like `intersect`, but returns each row as often as the side with fewer copies has it. */
-  intersectAll<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T> {
+  intersectAll<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T, Q> {
     return this.#setOperation("intersectAll", "INTERSECT ALL", other);
   }
 
   /** Returns the distinct rows that the other DataFrame does not have. Columns are matched by name. */
-  except<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T> {
+  except<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T, Q> {
     return this.#setOperation("except", "EXCEPT", other);
   }
 
   /** Like `except`, but each row of the other DataFrame removes only one copy. */
-  exceptAll<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T> {
+  exceptAll<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T, Q> {
     return this.#setOperation("exceptAll", "EXCEPT ALL", other);
   }
 
@@ -820,14 +868,14 @@ export class DataFrame<T = Row> {
    * @example const [median] = await orders.approxQuantile("total", [0.5], 0.01)
    */
   approxQuantile(
-    name: ColumnName<T>,
+    name: ColumnName<T & Q>,
     fractions: readonly number[],
     relativeError: number,
     options?: ActionOptions,
   ): Promise<number[]>;
   /** Returns the values for each of several columns. */
   approxQuantile(
-    names: readonly ColumnName<T>[],
+    names: readonly ColumnName<T & Q>[],
     fractions: readonly number[],
     relativeError: number,
     options?: ActionOptions,
@@ -879,17 +927,21 @@ export class DataFrame<T = Row> {
     const [n, options] = isRecord(first) ? [20, first as ActionOptions] : [first, second];
     if (isRecord(first) && Object.keys(second).length > 0) throw invalidArgument("show", "one options object", second);
     requireInteger(n, "show", "the number of rows", 0);
-    const asStrings = this.limit(n + 1).#derive("show", (input) =>
-      sql.selectFrom(
-        sql.itemsOf(input).map(([name, value]) => [name, displayedText(value)]),
-        `(${input.sql})`,
-      ),
-    );
+    // Unlike a row, a table can have two columns of one name.
+    let labels: string[] = [];
+    const asStrings = this.limit(n + 1).#derive("show", (input) => {
+      const items = itemsOf(input).filter(({ isHidden }) => !isHidden);
+      labels = items.map(({ name }) => name);
+      return project(
+        input,
+        items.map(({ value }, index) => ({ name: `c${index}`, value: template([value], displayedText) })),
+      );
+    });
     await asStrings.#run("show", options, async (query) => {
       const rows = await query.rows(false, (rdd: RDD<Record<string, string | null>>) => rdd.collect(options));
       const names = query.columns.map(({ name }) => name);
       const cells = rows.map((row) => names.map((name) => row[name] ?? null));
-      console.log(formatTable(names, cells, n));
+      console.log(formatTable(labels, cells, n));
     });
   }
 
@@ -952,12 +1004,12 @@ export class DataFrame<T = Row> {
   }
 
   /** `names` are those of the result's columns, or null if they are not known. By default they are unchanged. */
-  #derive<U>(
+  #derive<U, UQ = unknown>(
     method: string,
     build: Build,
-    names: sql.Names | null = this.node.names,
+    names: frames.Names | null = this.node.names,
     others: readonly QueryNode[] = [],
-  ): DataFrame<U> {
+  ): DataFrame<U, UQ> {
     const { session, node } = this;
     return new DataFrame(session, {
       site: new CallSite(method),
@@ -971,31 +1023,32 @@ export class DataFrame<T = Row> {
 
   /** Runs a callback that may enumerate the columns. The check fails if it has seen other names than an action finds. */
   #selection(method: string, callback: unknown): [[string, Column][], Check] {
-    let listed: sql.Names;
+    let listed: frames.Names;
     const list = () => {
       listed = this.node.names;
       return listed;
     };
     const [columns, checkUnused] = trackColumns(method, "columns", () => selectionOf(callback, method, list));
     const check: Check = async (input, builder) => {
-      if (listed !== undefined && listed.join("\0") !== input.names.join("\0")) throw unknownColumns();
-      await checkUnused(`(${input.sql})`, builder);
+      if (
+        listed !== undefined &&
+        listed.join("\0") !==
+          visibleColumns(input)
+            .map(({ name }) => name)
+            .join("\0")
+      )
+        throw unknownColumns();
+      await checkUnused(scopeOf(input), builder);
     };
     return [columns, check];
   }
 
-  #withColumns<U>(method: string, columns: readonly (readonly [string, Column])[], check: Check): DataFrame<U> {
+  #withColumns<U, UQ>(method: string, columns: readonly (readonly [string, Column])[], check: Check): DataFrame<U, UQ> {
     const added = columns.map(([name]) => name);
     const build: Build = async (input, builder) => {
       await check(input, builder);
       requireDistinct(added);
-      const items = new Map(
-        [...sql.itemsOf(input), ...sql.renderItems(columns, input, builder)].map((item) => [
-          item[0].toLowerCase(),
-          item,
-        ]),
-      );
-      return project(input, [...items.values()]);
+      return frames.withItems(input, await frames.bindItems(columns, input, builder));
     };
     const { names } = this.node;
     const byLowerCase = names && new Map([...names, ...added].map((name) => [name.toLowerCase(), name]));
@@ -1003,30 +1056,43 @@ export class DataFrame<T = Row> {
   }
 
   /** `required` are the columns that must exist. */
-  #rename<U>(method: string, rename: (name: string) => string, required: readonly string[]): DataFrame<U> {
+  #rename<U, UQ>(
+    method: string,
+    pairs: readonly (readonly [string, string])[],
+    required: readonly string[],
+  ): DataFrame<U, UQ> {
     const build: Build = (input) => {
-      for (const name of required) sql.positionOf(name, input);
-      return project(
-        input,
-        sql.itemsOf(input).map(([name, ...value]) => [rename(name), ...value]),
-      );
+      for (const name of required) {
+        if (matchingColumns(input.columns, name).length === 0) throw missingColumn(input.columns, name);
+      }
+      return frames.rename(input, pairs);
     };
-    return this.#derive(method, build, this.node.names?.map(rename));
+    const known = this.node.names;
+    const renamed = (old: string) => pairs.reduce((name, [from, to]) => (sameName(name, from) ? to : name), old);
+    const isPlain =
+      frames.plainNames(
+        pairs.map(([from]) => from),
+        known,
+      ) !== undefined;
+    return this.#derive(method, build, (isPlain && known?.map(renamed)) || null);
   }
 
-  #withClause(method: string, clause: Render): DataFrame<T> {
-    return this.#derive(method, (input, builder) => ({
-      ...input,
-      sql: `SELECT * FROM (${input.sql}) ${clause(builder)}`,
+  #limit(clause: LimitFrame["clause"], count: number): DataFrame<T, Q> {
+    return this.#derive(clause.toLowerCase(), (input) => ({
+      kind: "limit",
+      input,
+      clause,
+      count,
+      columns: input.columns,
     }));
   }
 
-  #combine<U, R>(
+  #combine<U, UQ>(
     method: string,
-    other: DataFrame<R>,
-    build: (left: Resolved, right: Resolved, builder: QueryBuilder) => Resolved | Promise<Resolved>,
-    namesOf = (left: sql.Names, _right: sql.Names) => left,
-  ): DataFrame<U> {
+    other: unknown,
+    build: (left: Frame, right: Frame, builder: QueryBuilder) => Frame | Promise<Frame>,
+    namesOf = (left: frames.Names, _right: frames.Names) => left,
+  ): DataFrame<U, UQ> {
     const node = nodeOf(other, this.session, method);
     return this.#derive(
       method,
@@ -1036,28 +1102,37 @@ export class DataFrame<T = Row> {
     );
   }
 
-  #setOperation<U, R>(method: string, operator: string, other: DataFrame<R>): DataFrame<U> {
-    const combine = sql.ofSameKinds(method, (left, right) => sql.setOperation(left, operator, right));
-    return this.#combine(method, other, combine);
+  #setOperation<U, UQ>(method: string, operator: SetFrame["operator"], other: unknown): DataFrame<U, UQ> {
+    return this.#combine(
+      method,
+      other,
+      (left, right, builder) => setOperation(method, operator, [left, right], builder),
+      operator === "UNION ALL BY NAME" ? unitedNames : undefined,
+    );
   }
 
-  #group<Keys>(method: string, names: readonly string[], grouping: sql.Grouping): GroupedData<T, Keys> {
+  #group<Keys, KeysQ>(
+    method: string,
+    names: readonly string[],
+    grouping: AggregateFrame["grouping"],
+  ): GroupedData<T & Q, Keys, KeysQ> {
     requireNames(names, method);
     return new GroupedData((aggregates, pivoted) => {
       const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));
       if (pivoted !== undefined && grouping !== "")
         throw new VolleyError("INVALID_ARGUMENT", `pivot follows groupBy, not ${method}`);
       const build: Build = async (rows, builder) => {
-        const input = await sql.withComparableKeys(rows, names, builder);
-        await checkUnused(`(${input.sql})`, builder);
-        const items = sql.renderItems(columns, input, builder);
-        if (pivoted === undefined) return sql.aggregate(input, names, grouping, items);
+        const input = await frames.withComparableKeys(rows, names, builder);
+        await checkUnused(scopeOf(input), builder);
+        const items = await frames.bindItems(columns, input, builder);
+        if (pivoted === undefined) return frames.aggregate(input, frames.itemsNamed(input, names), items, grouping);
         const { column, values } = pivoted;
         const found =
           values === undefined ? await findPivot(this.node, column, builder) : { column, values, isText: false };
         return pivot(input, names, found, items, builder);
       };
-      return this.#derive("agg", build, pivoted === undefined ? [...names, ...columns.map(([name]) => name)] : null);
+      const keys = pivoted === undefined ? frames.plainNames(names, this.node.names) : undefined;
+      return this.#derive("agg", build, keys === undefined ? null : [...keys, ...columns.map(([name]) => name)]);
     });
   }
 }
@@ -1066,10 +1141,6 @@ export class DataFrame<T = Row> {
 export type SameColumns<T, R> = string extends keyof T | keyof R
   ? unknown
   : { [K in keyof T]: Widened<T[K]> } & { [K in Exclude<keyof R, keyof T>]: never };
-
-/** The names of the columns, with and without the prefix of `alias`. */
-export type Unaliased<T> =
-  ColumnName<T> extends infer Name ? (Name extends `${string}.${infer Own}` ? Own : Name & string) : never;
 
 /** The row type after `unnest`. The fields of a struct that may be null may be null too. */
 export type Unnested<T, K extends keyof T> = string extends keyof T
@@ -1091,7 +1162,7 @@ type Aggregate = (
 ) => DataFrame<never>;
 
 /** Rows that are grouped by the columns of `Keys`. The keys come first in the result. */
-export class GroupedData<T, Keys> {
+export class GroupedData<T, Keys, Q = unknown> {
   readonly #aggregate: Aggregate;
 
   /** @internal */
@@ -1104,12 +1175,12 @@ export class GroupedData<T, Keys> {
    *
    * @example orders.groupBy("country").agg((c) => ({ n: count(), revenue: sum(c.total) }))
    */
-  agg<S extends Selection>(aggregates: (c: Columns<T>) => S): DataFrame<Simplify<Keys & Selected<S>>> {
+  agg<S extends Selection>(aggregates: (c: Columns<T>) => S): DataFrame<Simplify<Keys & Selected<S>>, Q> {
     return this.#aggregate(aggregates) as never;
   }
 
   /** Returns one row per group, with the keys and the number of rows as `count`. */
-  count(): DataFrame<Simplify<Keys & { count: number }>> {
+  count(): DataFrame<Simplify<Keys & { count: number }>, Q> {
     return this.#aggregate(() => ({ count: count() })) as never;
   }
 
@@ -1183,8 +1254,8 @@ function unknownColumns(): VolleyError {
 }
 
 /** Any name is a column, because the names may not be known until an action runs. `list` returns them if they are. */
-export function columnsOf(table = "", list = (): sql.Names => undefined): object {
-  const get = (_: object, name: string | symbol) => (typeof name === "string" ? namedColumn(name, table) : undefined);
+export function columnsOf(side?: string, list = (): frames.Names => undefined): object {
+  const get = (_: object, name: string | symbol) => (typeof name === "string" ? namedColumn(name, side) : undefined);
   const ownKeys = () => {
     const names = list();
     if (names === undefined) throw unknownColumns();
@@ -1193,14 +1264,14 @@ export function columnsOf(table = "", list = (): sql.Names => undefined): object
   return new Proxy({}, { get, ownKeys, getOwnPropertyDescriptor: () => ({ enumerable: true, configurable: true }) });
 }
 
-function evaluate(callback: unknown, method: string, list?: () => sql.Names): unknown {
+function evaluate(callback: unknown, method: string, list?: () => frames.Names): unknown {
   if (typeof callback !== "function")
     throw invalidArgument(method, "a function of the columns, such as (c) => c.total", callback);
   refuseIgnoredDefaults(callback, method, "rows");
-  return callback(columnsOf("", list));
+  return callback(columnsOf(undefined, list));
 }
 
-function selectionOf(callback: unknown, method: string, list?: () => sql.Names): [string, Column][] {
+function selectionOf(callback: unknown, method: string, list?: () => frames.Names): [string, Column][] {
   const selection = evaluate(callback, method, list);
   if (!isRecord(selection) || selection instanceof Column) {
     throw invalidArgument(

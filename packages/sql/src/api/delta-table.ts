@@ -24,7 +24,7 @@ import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta/upser
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import type { Condition } from "./column.js";
 import { type Columns, DataFrame, nodeOf } from "./data-frame.js";
-import { DeltaMergeBuilder, type UpdateOptions, type WithoutAlias } from "./merge-builder.js";
+import { DeltaMergeBuilder, type UpdateOptions } from "./merge-builder.js";
 import type { Row } from "./row-types.js";
 import type { SqlSession } from "./session.js";
 import { type SessionState, stateOf } from "./session-state.js";
@@ -164,11 +164,11 @@ export class DeltaTable<Stored = Row> {
    * @see docs/guide/warehouse.md
    * @experimental
    */
-  merge<S>(
-    source: DataFrame<S>,
-    condition: string | ((target: Columns<Stored>, source: Columns<WithoutAlias<S>>) => Condition),
+  merge<S, Q>(
+    source: DataFrame<S, Q>,
+    condition: string | ((target: Columns<Stored>, source: Columns<S & Q>) => Condition),
     parameters: Readonly<Record<string, unknown>> = {},
-  ): DeltaMergeBuilder<Stored, WithoutAlias<S>> {
+  ): DeltaMergeBuilder<Stored, S & Q> {
     const method = "merge";
     return new DeltaMergeBuilder({
       session: this.#session,

@@ -1,25 +1,22 @@
 /** Functions of columns. Each returns what Spark's function of the same name returns, or fails. */
 
 import { copyOfData, type ValueType } from "volley/schema";
-import { replaceCalledNames } from "../base/sql-text.js";
-import type { QueryBuilder } from "../execution/query-builder.js";
+import { type Expression, type Interpolated, literal } from "../expression/node.js";
 import type { SparkFunctionName } from "../spark/function-table.js";
-import { SPARK_TEXT, typed } from "../spark/placeholders.js";
-import { isSparkFunction, translate } from "../spark/translate.js";
+import { isSparkFunction, translate } from "../spark/text/translate.js";
 import { invalidArgument, requireNames, requireUnquotedValues, templateParts } from "./arguments.js";
 import {
   Column,
   type Comparable,
   type Condition,
-  compose,
   type Declared,
   declaredByAny,
+  expressionOf,
   type Missing,
   type NullIn,
   namedColumn,
   nullLiterals,
-  type Render,
-  renderOperand,
+  operate,
   requireColumn,
   type SortKey,
   sparkFunction,
@@ -55,12 +52,13 @@ export function required(type: ValueType): ValueType {
 /** Returns an option as the keyword that the table of functions expects. */
 export function flag(value: unknown, method: string, option: string): Column {
   if (typeof value !== "boolean") throw invalidArgument(method, `true or false as ${option}`, value);
-  return new Column(() => String(value));
+  return new Column(literal(String(value)));
 }
 
 /**
  * Returns a column by its name, like `c[name]` in a callback. The type argument is not checked, and an action fails with
- * `SQL_ANALYSIS` if there is no such column. A dot is part of the name, as after `alias`; for a field, use `getField`.
+ * `SQL_ANALYSIS` if there is no such column. A dot is part of the name, or follows the name from `alias`. For a
+ * field, use `getField`.
  *
  * @example orders.where(() => col("total").gt(10))
  * @see PySpark's `functions.col`
@@ -72,12 +70,8 @@ export function col<T = Row[string]>(name: string): Column<NoInfer<T>> {
 
 /** Returns a constant. A whole number is an integer, any other number a DOUBLE, and a Date an instant. */
 export function lit<T>(value: T): Column<Widen<T>> {
-  const render = renderOperand(value);
-  // In another zone, the query builder chooses the type, because a Date may also stand for a day.
-  const isInstant = (builder: QueryBuilder) => value instanceof Date && builder.action.settings.timeZone === "UTC";
-  const column = new Column<Widen<T>>((builder) =>
-    isInstant(builder) ? `CAST(${render(builder)} AS TIMESTAMPTZ)` : render(builder),
-  );
+  const node = expressionOf(value);
+  const column = new Column<Widen<T>>(node.kind === "value" ? { ...node, source: "lit" } : node);
   if (value === null) nullLiterals.add(column);
   return column;
 }
@@ -90,7 +84,8 @@ export function lit<T>(value: T): Column<Widen<T>> {
  * @example expr<string>`strftime(${c.day}, ${"%Y-%m"})`
  */
 export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T> {
-  return fromText(templateText(templateParts(strings, "expr", "a template literal, as in expr`a + 1`"), operands));
+  const text = templateText(templateParts(strings, "expr", "a template literal, as in expr`a + 1`"), operands);
+  return new Column({ kind: "text", isSpark: false, read: () => text });
 }
 
 /**
@@ -129,40 +124,33 @@ export function sparkColumn<T>(
   };
   // Only an action knows the registered functions. Until then, any unknown name may be one.
   const { kind } = translated((name) => !isSparkFunction(name));
-  return fromText(
-    (builder) => translated((name) => builder.action.functions.has(name)).text(builder),
-    kind,
-    SPARK_TEXT,
-  );
+  return new Column({ kind: "text", isSpark: true, read: (isRegistered) => translated(isRegistered).text }, { kind });
 }
 
-function fromText<T>(text: Render, kind: ColumnKind = "expression", placeholder = ""): Column<T> {
-  const finish = (sql: string) => `${placeholder}(${sql})`;
-  return new Column((builder) => finish(text(builder)), { call: text, finish, kind });
-}
-
-function templateText(parts: readonly string[], operands: readonly unknown[]): Render {
-  requireUnquotedValues(parts, "expr");
-  requireInertNames(parts, operands, "expr");
-  const checked = (value: string | null) => new Column((builder) => builder.checkedParameter(value));
-  const columns = operands.map((operand, index) => {
-    if (operand instanceof Identifier) return new Column(() => operand.sql);
-    if (operand === null || typeof operand === "string") return checked(operand);
-    if (!Array.isArray(operand) || !/\bin\s*\(\s*$/i.test(parts[index]!) || !/^\s*\)/.test(parts[index + 1]!))
-      return operand;
-    const items = operand.map((item) => renderOperand(item === null ? checked(item) : item));
-    return new Column((builder) => items.map((item) => item(builder)).join(", ") || "SELECT NULL WHERE FALSE");
-  });
-  const renders = columns.map(renderOperand);
-  return (builder) => {
-    const registered = (name: string) => {
-      const definition = builder.action.functions.get(name.toLowerCase());
-      return definition && builder.function(definition, name);
-    };
-    const pieces = parts.map((part, index) => replaceCalledNames(part, registered) + (renders[index]?.(builder) ?? ""));
-    // The line break ends a trailing comment.
-    return `${pieces.join("")}\n`;
+/** Identifiers become part of the text, and the items of an array in `IN (...)` each become an operand. */
+function templateText(written: readonly string[], values: readonly unknown[]): Interpolated<Expression> {
+  requireUnquotedValues(written, "expr");
+  requireInertNames(written, values, "expr");
+  const parts = written.slice(0, 1);
+  const operands: Expression[] = [];
+  const append = (text: string) => parts.push(`${parts.pop()}${text}`);
+  const add = (value: unknown, isChecked: boolean) => {
+    operands.push(isChecked ? { kind: "value", value, source: "text" } : expressionOf(value));
+    parts.push("");
   };
+  for (const [index, value] of values.entries()) {
+    const [before = "", after = ""] = written.slice(index, index + 2);
+    if (value instanceof Identifier) append(value.sql);
+    else if (Array.isArray(value) && /\bin\s*\(\s*$/i.test(before) && /^\s*\)/.test(after)) {
+      if (value.length === 0) append("SELECT NULL WHERE FALSE");
+      for (const [position, item] of value.entries()) {
+        if (position > 0) append(", ");
+        add(item, item === null);
+      }
+    } else add(value, value === null || typeof value === "string");
+    append(after);
+  }
+  return { parts, operands };
 }
 
 /** `null` if all operands can be null. */
@@ -211,8 +199,8 @@ export class CaseWhen<T> extends Column<T | null> {
 
   /** @internal */
   constructor(branches: readonly unknown[]) {
-    const { render, declared } = requireColumn(caseOf([...branches, null]), "when");
-    super(render, { declared });
+    const { node, declared } = requireColumn(caseOf([...branches, null]), "when");
+    super(node, { declared });
     this.#branches = branches;
   }
 
@@ -234,7 +222,7 @@ export type CaseValue<T> = [T] extends [null] ? unknown : Comparable<T>;
 
 function caseOf<T>(operands: readonly unknown[]): Column<T> {
   const isValue = (index: number) => index % 2 === 1 || index === operands.length - 1;
-  return compose(operands, (...sql) => typed("CASE", ...sql), {
+  return operate("CASE", operands, {
     declared: declaredByAny(operands.filter((_, index) => isValue(index))),
   });
 }

@@ -47,9 +47,6 @@ export interface InsertOptions<Sides extends unknown[]> extends ClauseOptions<Si
   readonly values: Assignments<Sides>;
 }
 
-/** A row without the prefix that `DataFrame.alias` has given to its columns. */
-export type WithoutAlias<S> = { [K in keyof S as K extends `${string}.${infer Own}` ? Own : K]: S[K] };
-
 interface Definition extends Merge {
   readonly session: SessionState;
   readonly path: string;

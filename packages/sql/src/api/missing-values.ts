@@ -1,14 +1,23 @@
-/** The SQL of `fillna`, `dropna` and `replace`. As in Spark, NaN counts as missing, like null. */
+/** The frames of `fillna`, `dropna` and `replace`. As in Spark, NaN counts as missing, like null. */
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
 import { isValidDate } from "volley/schema";
-import { quoteName } from "../base/sql-text.js";
-import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
-import { integerBits, isFloat, isInteger, isTimestamp, isUnsigned, type SqlType } from "../types/sql-type.js";
+import type { QueryBuilder } from "../execution/query-builder.js";
+import { type Bound, template } from "../expression/node.js";
+import { columnNode, columnsNamed, findColumn, itemOf } from "../frame/columns.js";
+import { filter, project } from "../frame/merge.js";
+import type { Frame, Item } from "../frame/node.js";
+import {
+  type Field,
+  integerBits,
+  isFloat,
+  isInteger,
+  isTimestamp,
+  isUnsigned,
+  type SqlType,
+} from "../types/sql-type.js";
 import { MS_PER_DAY } from "../types/to-js.js";
-import { project } from "./projections.js";
-import { type Item, itemsOf, positionOf } from "./transformations.js";
 
 /** A value that can replace missing ones. */
 export type FillValue = string | number | bigint | boolean | Date;
@@ -35,23 +44,24 @@ export function isFillValue(value: unknown): value is FillValue {
 
 /** `values` are by the name of the column. A single value fills all columns of `subset` that can hold it. */
 export async function fillMissing(
-  input: Resolved,
+  input: Frame,
   values: FillValue | ReadonlyMap<string, FillValue>,
   builder: QueryBuilder,
-  subset = input.names,
-): Promise<Resolved> {
-  const positions = subset.map((name) => positionOf(name, input));
-  const columns = await builder.describe(input.sql);
-  const byPosition = isFillValue(values)
+  subset: readonly string[] = ["*"],
+): Promise<Frame> {
+  const ids = columnsNamed(input, subset).map(({ id }) => id);
+  const columns = await builder.describe(input);
+  const idToValue = isFillValue(values)
     ? undefined
-    : new Map([...values].map(([name, value]) => [positionOf(name, input), value]));
-  const items = itemsOf(input).map((item, index): Item => {
-    const [name, sql, declared] = item;
+    : new Map([...values].map(([name, value]) => [findColumn(input.columns, name).id, value]));
+  const items = input.columns.map((column, index): Item => {
+    const item = itemOf(column);
+    const { name, declared } = column;
     const { type } = columns[index]!;
-    const value = isFillValue(values) ? values : byPosition!.get(index);
-    if (value === undefined || !positions.includes(index)) return item;
+    const value = isFillValue(values) ? values : idToValue?.get(column.id);
+    if (value === undefined || !(idToValue !== undefined || ids.includes(column.id))) return item;
     if (!canHold(type, value)) {
-      if (byPosition !== undefined) throw cannotHold("fillna", name, type, value);
+      if (idToValue !== undefined) throw cannotHold("fillna", name, type, value);
       const isNumeric = isInteger(type) || type.id === "DECIMAL";
       if (isNumeric && (typeof value === "number" || typeof value === "bigint"))
         builder.warn(
@@ -61,35 +71,42 @@ export async function fillMissing(
         );
       return item;
     }
-    const fill = constantOf(value, type, builder);
-    return [name, `coalesce(${withoutNan(sql, type)}, ${fill})`, declared && { ...declared, isOptional: false }];
+    const filled = template(
+      [withoutNan(item.value, type), constantOf(value, type, builder)],
+      (x, fill) => `coalesce(${x}, ${fill})`,
+    );
+    return { ...item, value: filled, declared: declared && { ...declared, isOptional: false } };
   });
   return project(input, items);
 }
 
 /** A Date is its time in UTC in a column without a zone. As text, it does not depend on the session's zone. */
-function constantOf(value: FillValue | null, type: SqlType, builder: QueryBuilder): string {
-  return `CAST(${builder.parameter(value instanceof Date ? value.toISOString() : value)} AS ${type.sql})`;
+function constantOf(value: FillValue | null, type: SqlType, builder: QueryBuilder): Bound {
+  const parameter = builder.parameterNode(value instanceof Date ? value.toISOString() : value);
+  return template([parameter], (sql) => `CAST(${sql} AS ${type.sql})`);
 }
 
 /** Replaces values in the columns of `subset` that have their kind. Throws SQL_ANALYSIS if one cannot hold a new value. */
 export async function replaceValues(
-  input: Resolved,
+  input: Frame,
   replacements: ReadonlyMap<FillValue, FillValue | null>,
   builder: QueryBuilder,
-  subset = input.names,
-): Promise<Resolved> {
-  const positions = subset.map((name) => positionOf(name, input));
-  const columns = await builder.describe(input.sql);
-  const items = itemsOf(input).map((item, index): Item => {
-    const [name, sql] = item;
+  subset: readonly string[] = ["*"],
+): Promise<Frame> {
+  const ids = columnsNamed(input, subset).map(({ id }) => id);
+  const columns = await builder.describe(input);
+  const items = input.columns.map((column, index): Item => {
+    const item = itemOf(column);
+    const { name } = column;
     const { type } = columns[index]!;
-    const pairs = positions.includes(index) ? [...replacements].filter(([old]) => canHold(type, old)) : [];
+    const pairs = ids.includes(column.id) ? [...replacements].filter(([old]) => canHold(type, old)) : [];
     const branches = pairs.map(([old, value]) => {
       if (value !== null && !canHold(type, value)) throw cannotHold("replace", name, type, value);
-      return `WHEN ${sql} = ${constantOf(old, type, builder)} THEN ${constantOf(value, type, builder)}`;
+      const operands = [item.value, constantOf(old, type, builder), constantOf(value, type, builder)];
+      return template(operands, (x, from, to) => `WHEN ${x} = ${from} THEN ${to}`);
     });
-    return branches.length === 0 ? item : [name, `(CASE ${branches.join(" ")} ELSE ${sql} END)`];
+    const value = template([item.value, ...branches], (x, ...cases) => `(CASE ${cases.join(" ")} ELSE ${x} END)`);
+    return branches.length === 0 ? item : { ...item, value, declared: undefined };
   });
   return project(input, items);
 }
@@ -99,22 +116,22 @@ function cannotHold(method: string, name: string, type: SqlType, value: FillValu
   return new VolleyError("SQL_ANALYSIS", `${method}: ${problem}. Cast it first`);
 }
 
-export async function dropMissing(input: Resolved, options: DropnaOptions, builder: QueryBuilder): Promise<Resolved> {
-  const { how = "any", subset = input.names } = options;
-  const columns = await builder.describe(input.sql);
-  const present = subset.map((name) => {
-    const position = positionOf(name, input);
-    return `${withoutNan(quoteName(input.names[position]!), columns[position]!.type)} IS NOT NULL`;
+export async function dropMissing(input: Frame, options: DropnaOptions, builder: QueryBuilder): Promise<Frame> {
+  const { how = "any", thresh, subset = ["*"] } = options;
+  const fields = await builder.describe(input);
+  const present = columnsNamed(input, subset).map((column) => {
+    const { type } = fields.find(({ name }) => name === column.id) as Field;
+    return template([withoutNan(columnNode(column), type)], (x) => `${x} IS NOT NULL`);
   });
-  const condition =
-    options.thresh === undefined
-      ? present.join(how === "any" ? " AND " : " OR ")
-      : `list_sum([${present.map((test) => `CAST(${test} AS INTEGER)`).join(", ")}]) >= ${options.thresh}`;
-  return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${condition}` };
+  const write = (...tests: string[]) =>
+    thresh === undefined
+      ? tests.join(how === "any" ? " AND " : " OR ")
+      : `list_sum([${tests.map((test) => `CAST(${test} AS INTEGER)`).join(", ")}]) >= ${thresh}`;
+  return filter(input, template(present, write));
 }
 
-function withoutNan(sql: string, type: SqlType): string {
-  return isFloat(type) ? `(CASE WHEN NOT isnan(${sql}) THEN ${sql} END)` : sql;
+function withoutNan(value: Bound, type: SqlType): Bound {
+  return isFloat(type) ? template([value], (x) => `(CASE WHEN NOT isnan(${x}) THEN ${x} END)`) : value;
 }
 
 /** Whether a cast of the value neither fails nor rounds it, other than to the precision of a FLOAT. */

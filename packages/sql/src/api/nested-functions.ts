@@ -3,6 +3,7 @@
 import { isRecord, UNKNOWN_TYPE } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
+import { call, template } from "../expression/node.js";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { structOf } from "../spark/functions/nested.js";
 import { declaredItem } from "../types/zod-columns.js";
@@ -353,7 +354,9 @@ function withPositions<P, T>(
   column: Column,
 ): { pos: Column<P>; col: Column<T> } {
   const col = ofValues<T>(name, [column], declaredItem);
-  return { pos: compose([column], (list) => SPARK_FUNCTIONS[name].position?.(list) ?? ""), col };
+  const write = (list: string) => SPARK_FUNCTIONS[name].position?.(list) ?? "";
+  const position = template([call("repeated_list", column.node)], write, ["generator"]);
+  return { pos: new Column(position), col };
 }
 
 /**

@@ -1,161 +1,235 @@
-/**
- * Merges consecutive calls of `withColumn`, `withColumnRenamed`, `drop` and `where` into one SELECT where that is safe.
- * DuckDB's planning time grows with the number of nested queries times the number of their columns.
- */
+/** The frames of those DataFrame methods that keep, compute or rename columns. */
 
-import { quotedParts, quoteName, replaceQuotedNames, withoutQuotedParts } from "../base/sql-text.js";
-import type { Resolved } from "../execution/query-builder.js";
-import { CALL, ROW_POSITION, TYPED } from "../spark/placeholders.js";
-import { type Item, itemsOf, sameName, selectFrom } from "./transformations.js";
+import { VolleyError } from "volley";
+import { quoteString } from "../base/sql-text.js";
+import type { QueryBuilder } from "../execution/query-builder.js";
+import { factsOf } from "../expression/facts.js";
+import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
+import {
+  columnNode,
+  columnsNamed,
+  findColumn,
+  itemOf,
+  itemsOf,
+  matchingColumns,
+  sameName,
+  scopeOf,
+  visibleColumns,
+  withIds,
+} from "../frame/columns.js";
+import { project, visible } from "../frame/merge.js";
+import type { AggregateFrame, Frame, Item } from "../frame/node.js";
+import { namesOf } from "../logical/nodes.js";
+import type { Table } from "../sources/table.js";
+import { containsMap } from "../spark/ordering.js";
+import type { Field } from "../types/sql-type.js";
+import { declaredField } from "../types/zod-columns.js";
+import type { Column } from "./column.js";
 
-/** A SELECT to which further columns can be added. */
-interface Projection {
-  readonly base: Resolved;
-  /** The expression over `base` of each column, by its name in lower case. */
-  readonly values: ReadonlyMap<string, string>;
-  /** The conditions on the rows of `base`. */
-  readonly conditions: readonly string[];
+/** The names of a DataFrame's columns, or undefined if only an action can find them. */
+export type Names = readonly string[] | undefined;
+
+export function withoutNames(names: Names, dropped: readonly string[]): Names {
+  return names?.filter((name) => !dropped.some((other) => sameName(other, name)));
 }
 
-const projections = new WeakMap<Resolved, Projection>();
-
-/** These change or depend on the other rows or columns of their SELECT. */
-const NEEDS_OWN_SELECT =
-  /\b(unnest|unlist|generate_subscripts|regexp_split_to_table|over|columns|select|from)\b|#|\*\s*(\n|exclude|replace)/i;
-/** Expressions of only these words, columns and parameters mean the same wherever and however often they are written. */
-const PLAIN_WORDS = new Set(
-  `and or not is null in between like distinct case when then else end true false cast as coalesce lower upper length
-  substring concat round abs year month isnan boolean integer int bigint float double decimal varchar date timestamp ${TYPED}`.split(
-    /\s+/,
-  ),
-);
-/** Substituting an expression that is used twice doubles its size, so a chain of them has to end. */
-const MAX_SUBSTITUTED_LENGTH = 500;
-
-/** Returns the query of `items`, which are expressions over `input`. */
-export function project(input: Resolved, items: readonly Item[]): Resolved {
-  const previous = projections.get(input);
-  const isMergeable = !items.some(([, sql]) => !isColumn(sql) && needsOwnSelect(sql));
-  const merged = previous !== undefined && isMergeable ? rebase(items, previous) : undefined;
-  if (merged !== undefined) return select(previous!.base, merged, previous!.conditions, true);
-  return select(input, items, [], isMergeable);
+/** Returns `names`, unless one may be qualified or a star. `known` are those of the input. */
+export function plainNames(names: readonly string[], known: Names): Names {
+  return names.every((name) => !/[.*]/.test(name) || known?.includes(name)) ? names : undefined;
 }
 
-/** Returns the rows of `input` that pass a condition. */
-export function filter(input: Resolved, condition: string): Resolved {
-  const previous = projections.get(input);
-  const names = namesIn(condition);
-  // In a merged SELECT, an unknown name could refer to a column that is added later.
-  if (previous && isPlain(condition) && names.length > 0 && names.every((name) => previous.values.has(name))) {
-    const merged = rebase([...itemsOf(input), ["", condition]], previous);
-    if (merged) return select(previous.base, merged.slice(0, -1), [...previous.conditions, merged.at(-1)![1]], true);
+export function itemsNamed(input: Frame, names: readonly string[]): Item[] {
+  return columnsNamed(input, names).map((column) => itemOf(column));
+}
+
+/** Binds the result of a callback. A column that keeps its name also keeps its qualifier. */
+export async function bindItems(
+  columns: readonly (readonly [string, Column])[],
+  input: Frame,
+  builder: QueryBuilder,
+): Promise<Item[]> {
+  const scope = scopeOf(input);
+  const items: Item[] = [];
+  for (const [name, column] of columns) {
+    const value = await builder.bind(column.node, scope);
+    const kept =
+      value.kind === "column" && sameName(value.name, name)
+        ? input.columns.find(({ id }) => id === value.id)
+        : undefined;
+    items.push({ name, value, qualifier: kept?.qualifier, declared: column.declared(input) });
   }
-  return { ...input, sql: `SELECT * FROM (${input.sql}) WHERE ${condition}` };
+  return items;
 }
 
-/** For the results of `select` and `drop`, and of filters and sorts of those, the same rows with all columns of the input. */
-const widerQueries = new WeakMap<Resolved, () => Resolved>();
+/** Replaces the columns that have the names of `added`, and appends the others. */
+export function withItems(input: Frame, added: readonly Item[]): Frame {
+  const nameToItem = new Map(added.map((item) => [item.name.toLowerCase(), item]));
+  const kept = itemsOf(input).map((item) => (item.isHidden ? item : (nameToItem.get(item.name.toLowerCase()) ?? item)));
+  return project(input, [...kept, ...added.filter((item) => !kept.includes(item))]);
+}
 
-type Select = (input: Resolved, items: readonly Item[]) => Resolved;
+/** Like `project`, but a later filter or sort can use the columns that it leaves out, as in Spark. */
+export function narrow(input: Frame, items: readonly Item[]): Frame {
+  const wider = () => {
+    const rows = input.wider?.() ?? input;
+    const isTaken = (other: Item) => items.some(({ name, isHidden }) => !isHidden && sameName(name, other.name));
+    const isKept = (other: Item) =>
+      other.qualifier === undefined
+        ? isTaken(other)
+        : items.some(({ name, qualifier }) => sameName(name, other.name) && qualifier === other.qualifier);
+    // A column whose name is taken can be found only by its qualifier, so the ids of `items` stay the same.
+    const others = itemsOf(rows).filter((other) => !isKept(other));
+    return project(rows, [
+      ...items,
+      ...others.map((other) => ({ ...other, isHidden: other.isHidden || isTaken(other) })),
+    ]);
+  };
+  return { ...project(input, items), wider };
+}
 
-/** Returns `write(input, items)`, and lets a later filter or sort use the columns that it leaves out, as in Spark. */
-export function rememberHidden(input: Resolved, items: readonly Item[], write: Select): Resolved {
-  const result = write(input, items);
-  widerQueries.set(result, () => {
-    const rows = widerQueries.get(input)?.() ?? input;
-    const hidden = itemsOf(rows).filter(([name]) => !items.some(([own]) => sameName(own, name)));
-    return selectFrom([...items, ...hidden], `(${rows.sql})`);
+/** Applies a filter or a sort. If its expressions name a column that was left out, they see those too. */
+export async function withWiderRows(
+  input: Frame,
+  expressions: readonly Expression[],
+  builder: QueryBuilder,
+  apply: (rows: Frame, bound: Bound[]) => Frame,
+): Promise<Frame> {
+  const rows = input.wider?.() ?? input;
+  const scope = scopeOf(rows);
+  const bound: Bound[] = [];
+  for (const expression of expressions) bound.push(await builder.bind(expression, scope));
+  if (rows === input) return apply(input, bound);
+  const wide = apply(rows, bound);
+  const isUsed = (id: string) => bound.some((node) => factsOf(node).columns.has(id.toLowerCase()));
+  const needsMore = rows.columns.slice(input.columns.length).some(({ id }) => isUsed(id));
+  const result = needsMore ? project(wide, itemsOf(wide).slice(0, input.columns.length)) : apply(input, bound);
+  return { ...result, wider: () => wide };
+}
+
+/** A plain name drops all columns that have it. */
+export function drop(input: Frame, names: readonly string[]): Frame {
+  const dropped = names.flatMap((name) => {
+    const found = matchingColumns(input.columns, name);
+    return (found.length > 0 ? found : columnsNamed(input, [name])).map(({ id }) => id);
   });
-  return result;
-}
-
-/** Applies a filter or a sort, whose SQL is `clause`. If that names a column that was left out, it sees those too. */
-export function withHiddenColumns(input: Resolved, clause: string, apply: (rows: Resolved) => Resolved): Resolved {
-  const wider = widerQueries.get(input);
-  if (wider === undefined) return apply(input);
-  const isIn = ({ names }: Resolved, used: string) => names.some((name) => sameName(name, used));
-  const unknown = [...namesIn(clause), ...wordsIn(clause)].filter((name) => !isIn(input, name));
-  const rows = wider();
-  const result = unknown.some((name) => isIn(rows, name))
-    ? { ...input, sql: selectFrom(itemsOf(input), `(${apply(rows).sql})`).sql }
-    : apply(input);
-  widerQueries.set(result, () => apply(rows));
-  return result;
-}
-
-function select(base: Resolved, own: readonly Item[], conditions: readonly string[], isMergeable: boolean): Resolved {
-  const where = conditions.length === 0 ? "" : ` WHERE (${conditions.join(") AND (")})`;
-  const from = `(${base.sql})${where}`;
-  const result = { ...selectFrom(own, from) };
-  // A star binds faster than a list of the same columns.
-  if (base.names.every((name, index) => own[index]?.[0] === name && own[index][1] === quoteName(name))) {
-    const added = own.slice(base.names.length).map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
-    result.sql = `SELECT ${["*", ...added].join(", ")} FROM ${from}`;
-  }
-  if (isMergeable)
-    projections.set(result, { base, conditions, values: new Map(own.map(([name, sql]) => [name.toLowerCase(), sql])) });
-  return result;
-}
-
-/** Returns the items as expressions over the base of a projection, unless that could change their values or errors. */
-function rebase(items: readonly Item[], { base, values }: Projection): Item[] | undefined {
-  const baseNames = new Set(base.names.map((name) => name.toLowerCase()));
-  const isChanged = (name: string) =>
-    values.has(name) ? values.get(name)!.toLowerCase() !== quoteName(name) : baseNames.has(name);
-  const used = new Set<string>();
-  const rebased: Item[] = [];
-  for (const [name, sql, declared] of items) {
-    const [quoted, words] = isColumn(sql) ? [[unquote(sql)], []] : [namesIn(sql), wordsIn(sql)];
-    const changed = quoted.filter(isChanged);
-    if (words.some(isChanged) || changed.some((column) => !values.has(column))) return undefined;
-    const value = changed.length === 0 ? sql : replaceQuotedNames(sql, (part) => values.get(unquote(part)) ?? part);
-    // A column is either passed on once, or substituted where that makes no difference.
-    const isPassed = isColumn(sql) && !used.has(quoted[0]!);
-    const canSubstitute = () =>
-      isPlain(sql) &&
-      value.length <= MAX_SUBSTITUTED_LENGTH &&
-      changed.every((column) => isSubstitutable(values.get(column)!));
-    if (changed.length > 0 && !isPassed && !canSubstitute()) return undefined;
-    for (const column of changed) used.add(column);
-    rebased.push([name, value, declared]);
-  }
-  // An expression that is left out would no longer be checked.
-  return [...values].every(([name, sql]) => used.has(name) || isColumn(sql)) ? rebased : undefined;
-}
-
-/** A later condition must not join a SELECT that has `rand(seed)`, which `sparkExpr` has not translated yet. */
-function needsOwnSelect(sql: string): boolean {
-  const draws = [ROW_POSITION, `${CALL}('rand`].some((call) => sql.includes(call));
-  return draws || NEEDS_OWN_SELECT.test(withoutQuotedParts(sql));
-}
-
-function isColumn(sql: string): boolean {
-  return /^"(?:""|[^"])*"$/.test(sql);
-}
-
-function unquote(name: string): string {
-  return name.slice(1, -1).replaceAll('""', '"').toLowerCase();
-}
-
-function namesIn(sql: string): string[] {
-  return quotedParts(sql).filter(isColumn).map(unquote);
-}
-
-function wordsIn(sql: string): string[] {
-  return (
-    withoutQuotedParts(sql)
-      .replace(/\$\w+|\b\d+\b/g, " ")
-      .toLowerCase()
-      .match(/[\p{L}\p{N}_]+/gu) ?? []
+  const kept = input.columns.filter(({ id }) => !dropped.includes(id));
+  return narrow(
+    input,
+    kept.map((column) => itemOf(column)),
   );
 }
 
-/** A line break marks the text of `expr`, in which a quoted name may be a field or the parameter of a lambda. */
-function isPlain(sql: string): boolean {
-  return !sql.includes("\n") && wordsIn(sql).every((word) => PLAIN_WORDS.has(word));
+/** Renames columns one after the other. A new name has no qualifier. */
+export function rename(input: Frame, pairs: readonly (readonly [from: string, to: string])[]): Frame {
+  let { columns } = input;
+  for (const [from, name] of pairs) {
+    const found = matchingColumns(columns, from);
+    columns = columns.map((column) =>
+      found.includes(column) ? { name, id: column.id, declared: column.declared } : column,
+    );
+  }
+  return project(
+    input,
+    columns.map((column) => itemOf(column)),
+  );
 }
 
-/** A parameter on its own takes its type from the expression around it, which a column does not. */
-function isSubstitutable(sql: string): boolean {
-  return isPlain(sql) && namesIn(sql).length > 0;
+export function alias(input: Frame, qualifier: string): Frame {
+  const frame = visible(input);
+  return { ...frame, columns: frame.columns.map((column) => ({ ...column, qualifier })), wider: undefined };
+}
+
+/** Sorts the entries of the maps in the columns `keys`, so that equal maps are one key. */
+export async function withComparableKeys(input: Frame, keys: readonly string[], builder: QueryBuilder): Promise<Frame> {
+  if (!builder.hasStoredMaps) return input;
+  const ids = columnsNamed(input, keys).map(({ id }) => id);
+  const fields = await builder.describe(input);
+  const maps = namesOf(fields.filter(({ name, type }) => ids.includes(name) && containsMap(type)));
+  if (maps.length === 0) return input;
+  return project(
+    input,
+    input.columns.map((column) => ({
+      ...column,
+      value: maps.includes(column.id) ? call("distinct_key", columnNode(column)) : columnNode(column),
+    })),
+  );
+}
+
+/** Replaces a struct by its fields. */
+export async function unnest(input: Frame, name: string, builder: QueryBuilder): Promise<Frame> {
+  const struct = findColumn(input.columns, name);
+  const { type } = (await builder.describe(input))[input.columns.indexOf(struct)] as Field;
+  if (type.id !== "STRUCT")
+    throw new VolleyError(
+      "SQL_ANALYSIS",
+      `unnest takes a struct, but "${name}" is a ${type.sql}. For a list, use explode`,
+    );
+  const fields = type.children.map((field) => ({
+    name: field.name,
+    value: template([columnNode(struct)], (sql) => `struct_extract(${sql}, ${quoteString(field.name)})`),
+    declared: declaredField(struct.declared, field.name),
+  }));
+  const items = input.columns.flatMap((column): Item[] => (column === struct ? fields : [itemOf(column)]));
+  const others = visibleColumns(input).filter((column) => column !== struct);
+  const taken = fields.find((field) => others.some((other) => sameName(other.name, field.name)));
+  if (taken === undefined) return project(input, items);
+  throw new VolleyError(
+    "SQL_ANALYSIS",
+    `the result would have two columns named "${taken.name}". Rename or drop the other column first`,
+  );
+}
+
+/** Returns a row for each of the columns `values`, with its name and its value. By default they are all but the `ids`. */
+export function unpivot(
+  input: Frame,
+  ids: readonly string[],
+  values: Names,
+  [nameColumn, valueColumn]: readonly [string, string],
+): Frame {
+  const kept = columnsNamed(input, ids);
+  const others = visibleColumns(input).filter(({ id }) => !kept.some((column) => column.id === id));
+  const turned = values === undefined ? others : columnsNamed(input, values);
+  if (turned.length === 0) throw new VolleyError("SQL_ANALYSIS", "unpivot needs a column that is not one of its ids");
+  const names = literal(`[${turned.map(({ name }) => quoteString(name)).join(", ")}]`);
+  const list = call("array", ...turned.map((column) => columnNode(column)));
+  return project(input, [
+    ...kept.map((column) => itemOf(column)),
+    { name: nameColumn, value: explode(names) },
+    { name: valueColumn, value: explode(list) },
+  ]);
+}
+
+export function explode(list: Bound): Bound {
+  return template([list], (sql) => `unnest(${sql})`, ["generator"]);
+}
+
+export function aggregate(
+  input: Frame,
+  keys: readonly Item[],
+  aggregates: readonly Item[],
+  grouping: AggregateFrame["grouping"] = "",
+): Frame {
+  const items = [...keys, ...aggregates];
+  const valuesOf = (some: readonly Item[]) => some.map(({ value }) => value);
+  return { kind: "aggregate", input, keys: valuesOf(keys), grouping, values: valuesOf(items), columns: withIds(items) };
+}
+
+/** SQL has no syntax for a shuffle, so the input is planned as a query of its own and read as a table. */
+export async function repartition(
+  input: Frame,
+  count: number,
+  names: readonly string[],
+  builder: QueryBuilder,
+): Promise<Frame> {
+  const keys = columnsNamed(input, names).map(({ id }) => input.columns.findIndex((column) => column.id === id));
+  const table: Table = {
+    columns: await builder.tableColumns(input, await builder.columnsOf(input)),
+    estimatedRows: builder.largestTableRows(),
+    label: "the result of repartition",
+    mayVary: true,
+    rows: () => builder.rowsOf(input),
+    whole: "it calls repartition",
+    scan: async () => ({ source: { kind: "repartition", plan: await builder.logicalPlan(input), count, keys } }),
+  };
+  return builder.storedFrame({ table, columns: input.columns });
 }

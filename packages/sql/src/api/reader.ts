@@ -13,6 +13,9 @@ import { canonicalEncoding, withoutSecrets } from "volley/internal";
 import { copyOfData, isZodSchema } from "volley/schema";
 import { jsonValue } from "../execution/delta/values.js";
 import type { QueryNode } from "../execution/query-builder.js";
+import { template } from "../expression/node.js";
+import { itemsOf } from "../frame/columns.js";
+import { project } from "../frame/merge.js";
 import { countInLog, deltaTable } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
@@ -28,7 +31,6 @@ import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./argume
 import { DataFrame } from "./data-frame.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
-import { itemsOf, selectFrom } from "./transformations.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 
@@ -359,13 +361,12 @@ export class DataFrameReader {
       async build(builder) {
         const source = await table(builder.action);
         const rows = await builder.table(source);
-        const items = itemsOf(rows);
-        const values = items.map(([, sql], index) => convert?.(sql, index, source) ?? sql);
-        if (items.every(([, sql], index) => sql === values[index])) return rows;
-        return selectFrom(
-          items.map(([name, sql, declared], index) => [name, values[index] ?? sql, declared]),
-          `(${rows.sql})`,
-        );
+        const own = itemsOf(rows);
+        const items = own.map((item, index) => {
+          const write = (sql: string) => convert?.(sql, index, source) ?? sql;
+          return write("x") === "x" ? item : { ...item, value: template([item.value], write) };
+        });
+        return items.every((item, index) => item === own[index]) ? rows : project(rows, items);
       },
     });
   }

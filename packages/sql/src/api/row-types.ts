@@ -122,11 +122,48 @@ export type JoinKind<How extends JoinType> = How extends `${string}semi`
 export type Joined<L, R, K extends keyof L & keyof R, How extends JoinType> = How extends "semi" | "anti"
   ? L
   : Simplify<
-      { [P in K]: How extends "right" ? R[P] : How extends "full" ? L[P] | R[P] : L[P] } & (How extends "right" | "full"
-        ? Nullable<Omit<L, K>>
-        : Omit<L, K>) &
-        (How extends "left" | "full" ? Nullable<Omit<R, K>> : Omit<R, K>)
+      { [P in K]: How extends "right" ? R[P] : How extends "full" ? L[P] | R[P] : L[P] } & SideBySide<
+        How extends "right" | "full" ? Nullable<Omit<L, K>> : Omit<L, K>,
+        How extends "left" | "full" ? Nullable<Omit<R, K>> : Omit<R, K>
+      >
     >;
+
+/** The columns of two sides. A name that both have gets the values of either, because `drop` may remove one of them. */
+export type SideBySide<L, R> = string extends keyof L | keyof R
+  ? L & R
+  : [keyof L & keyof R] extends [never]
+    ? L & R
+    : { [P in keyof L]: L[P] | R[P & keyof R] } & Omit<R, keyof L>;
+
+/** The columns of `T` under the names that `alias` gives them, such as `s.price`. */
+export type Qualified<T, Name extends string> = { [K in ColumnName<T> as `${Name}.${K}`]: T[K] };
+
+/** The plain names of `T`, the qualified names of `Q`, and a star for each qualifier, such as `s.*`. */
+export type SelectableName<T, Q> =
+  | ColumnName<T & Q>
+  | (keyof Q extends infer Name ? (Name extends `${infer Qualifier}.${string}` ? `${Qualifier}.*` : never) : never);
+
+/** The row type of the columns that the names `K` mean. */
+export type Picked<T, Q, K extends string> = keyof Q extends never
+  ? Simplify<Pick<T, K & keyof T>>
+  : string extends keyof T
+    ? T
+    : Simplify<
+        Pick<T, K & keyof T> & {
+          [P in keyof Q as P extends `${infer Qualifier}.${infer Own}`
+            ? [K & (P | `${Qualifier}.*`)] extends [never]
+              ? never
+              : Own
+            : never]: Q[P];
+        }
+      >;
+
+/** The qualified columns of a join. Those of a side are null where it had no match, also its keys. */
+export type JoinedQualifiers<L, R, How extends JoinType> = keyof L | keyof R extends never
+  ? L
+  : How extends "semi" | "anti"
+    ? L
+    : Simplify<(How extends "right" | "full" ? Nullable<L> : L) & (How extends "left" | "full" ? Nullable<R> : R)>;
 
 /** A row that was read with `{ bigints: true }`. The type `number` does not say whether a column is a wide integer. */
 export type WithBigints<T> = T extends number

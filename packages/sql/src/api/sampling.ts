@@ -1,39 +1,47 @@
-/** The SQL of `sample`, `sampleBy` and `randomSplit`. */
+/** The frames of `sample`, `sampleBy` and `randomSplit`. */
 
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
-import type { QueryBuilder, Resolved } from "../execution/query-builder.js";
-import { typed } from "../spark/placeholders.js";
+import type { QueryBuilder } from "../execution/query-builder.js";
+import { type Bound, call, literal, template } from "../expression/node.js";
+import { columnNode, findColumn, itemsOf } from "../frame/columns.js";
+import { filter, project } from "../frame/merge.js";
+import type { Frame } from "../frame/node.js";
 import { isFloat } from "../types/sql-type.js";
 
 const DRAW = `${GENERATED_PREFIX}draw`;
+const SAMPLED = `${GENERATED_PREFIX}sampled`;
 const POPULATION = `${GENERATED_PREFIX}population`;
 
-/** A fraction, or the SQL that computes it for each row. */
-type Bound = number | string;
+/** A fraction, or the expression that computes it for each row. */
+type Fraction = number | Bound;
 
-const double = (value: number) => `CAST('${value}' AS DOUBLE)`;
+const double = (value: number) => literal(`CAST('${value}' AS DOUBLE)`);
 
 /** Returns the fraction for each value of a column, which is 0 for a value that has none. */
 export function fractionOfStratum(
-  column: string,
+  input: Frame,
+  name: string,
   strata: readonly (readonly [unknown, number])[],
   builder: QueryBuilder,
-): Bound {
-  const branches = strata.map(
-    ([value, fraction]) =>
-      `WHEN ${typed("IS NOT DISTINCT FROM", column, builder.parameter(value))} THEN ${double(fraction)}`,
-  );
-  return branches.length === 0 ? 0 : `CASE ${branches.join(" ")} ELSE 0 END`;
+): Fraction {
+  const column = columnNode(findColumn(input.columns, name));
+  const branches = strata.flatMap(([value, fraction]) => [
+    call<Bound>("IS NOT DISTINCT FROM", column, builder.parameterNode(value)),
+    double(fraction),
+  ]);
+  return branches.length === 0 ? 0 : call("CASE", ...branches, double(0));
 }
 
 /** Keeps each row with a probability. DuckDB would move a plain filter on `random()` below a DISTINCT or an EXCEPT. */
-export function randomRows(input: Resolved, fraction: Bound): Resolved {
-  return { ...input, sql: withDrawIn("random()", `(${input.sql})`, 0, fraction) };
+export function randomRows(input: Frame, fraction: Fraction): Frame {
+  return withDrawIn(project(input, [...itemsOf(input), { name: DRAW, value: call("rand") }]), 0, fraction);
 }
 
-function withDrawIn(draw: string, source: string, from: number, to: Bound): string {
-  const inRange = `${DRAW} >= ${double(from)} AND ${DRAW} < ${typeof to === "number" ? double(to) : to}`;
-  return `SELECT * EXCLUDE (${DRAW}) FROM (SELECT *, ${draw} AS ${DRAW} FROM ${source}) WHERE ${inRange}`;
+/** Keeps the rows whose last column, DRAW, is in a range, and removes that column. */
+function withDrawIn(drawn: Frame, from: number, to: Fraction): Frame {
+  const operands = [{ kind: "column", id: DRAW } as const, double(from), typeof to === "number" ? double(to) : to];
+  const inRange = template(operands, (draw, low, high) => `(${draw} >= ${low} AND ${draw} < ${high})`);
+  return project(filter(drawn, inRange), itemsOf(drawn).slice(0, -1));
 }
 
 /**
@@ -42,18 +50,17 @@ function withDrawIn(draw: string, source: string, from: number, to: Bound): stri
  * the rest of the query. Without the number of all rows, a sample of a sample with the same seed would repeat its draws.
  */
 export async function rowsWithDraw(
-  input: Resolved,
-  { seed, from, to }: { readonly seed: number; readonly from: number; readonly to: Bound },
+  input: Frame,
+  { seed, from, to }: { readonly seed: number; readonly from: number; readonly to: Fraction },
   builder: QueryBuilder,
-): Promise<Resolved> {
-  const columns = (await builder.describe(input.sql)).map(({ type }, index) => ({
-    type,
-    sql: quoteName(input.names[index]!),
-  }));
+): Promise<Frame> {
+  const columns = (await builder.describe(input)).map(({ name, type }) => ({ type, sql: quoteName(name) }));
   // The last bits of a floating-point sum differ from run to run.
   const keys = columns.map(({ type, sql }) => (isFloat(type) ? `TRY_CAST(${sql} AS FLOAT)` : sql)).join(", ");
   const floats = columns.filter(({ type }) => isFloat(type)).map(({ sql }) => sql);
   const copy = `row_number() OVER (PARTITION BY ${keys} ORDER BY ${[...floats, `hash(${keys})`].join(", ")})`;
   const draw = `(hash(hash(${keys}, ${copy}, CAST(${seed} AS BIGINT), (SELECT count(*) FROM ${POPULATION}))) >> 11) / ${2 ** 53}`;
-  return { ...input, sql: `WITH ${POPULATION} AS (${input.sql}) ${withDrawIn(draw, POPULATION, from, to)}` };
+  const sql = `WITH ${POPULATION} AS (FROM ${SAMPLED}) SELECT *, ${draw} AS ${DRAW} FROM ${POPULATION}`;
+  const drawn = await builder.text([{ name: SAMPLED, frame: input }], sql);
+  return withDrawIn({ ...drawn, columns: [...input.columns, { name: DRAW, id: DRAW }] }, from, to);
 }

@@ -5,7 +5,7 @@ import { isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
-import { splitStatements } from "../spark/tokens.js";
+import { splitStatements } from "../spark/text/tokens.js";
 import { givenSchema, invalidArgument, namesInSchema, requireNames, templateParts } from "./arguments.js";
 import { Catalog } from "./catalog.js";
 import type { Column } from "./column.js";
@@ -240,7 +240,7 @@ export class SqlSession {
     return new DataFrame(this.#state, {
       site: new CallSite("range"),
       names: ["id"],
-      build: async () => ({ sql: `SELECT * FROM range(${bounds.join(", ")}, ${step}) AS numbers(id)`, names: ["id"] }),
+      build: (builder) => builder.text([], `SELECT * FROM range(${bounds.join(", ")}, ${step}) AS numbers(id)`),
     });
   }
 

@@ -1,13 +1,17 @@
-/** The SQL of `pivot`, `describe`, `summary` and `approxQuantile`. */
+/** The frames of `pivot`, `describe`, `summary` and `approxQuantile`. */
 
 import { VolleyError } from "volley";
-import { displayedText, GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
+import { displayedText, GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
 import { BoundQuery } from "../execution/bound-query.js";
-import type { QueryBuilder, QueryNode, Resolved } from "../execution/query-builder.js";
-import { typed } from "../spark/placeholders.js";
-import { type Field, isFloat, isNumeric } from "../types/sql-type.js";
+import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
+import { type Bound, call, literal, template } from "../expression/node.js";
+import { columnNode, columnsNamed, findColumn, itemsOf, visibleColumns } from "../frame/columns.js";
+import { filter, project } from "../frame/merge.js";
+import type { Frame, FrameColumn, Item } from "../frame/node.js";
+import { type Field, isFloat, isNumeric, type SqlType } from "../types/sql-type.js";
 import { invalidArgument } from "./arguments.js";
-import { aggregate, type Item, itemsOf, positionOf, selectFrom } from "./transformations.js";
+import { join } from "./joins.js";
+import { aggregate, explode, itemsNamed } from "./projections.js";
 
 /** A value of a pivot column. */
 export type PivotValue = string | number | bigint | boolean | null;
@@ -29,9 +33,9 @@ export async function findPivot(source: QueryNode, column: string, { action }: Q
     site: source.site,
     async build(builder) {
       const input = await builder.resolve(source);
-      const values = `SELECT DISTINCT ${itemsOf(input, [column])[0]![1]} AS v FROM (${input.sql})`;
-      const sql = `SELECT ${displayedText("v")} AS text FROM (${values}) ORDER BY v NULLS FIRST LIMIT ${MAX_PIVOT_VALUES + 1}`;
-      return { sql, names: ["text"] };
+      const values = project(input, [{ name: "v", value: columnNode(findColumn(input.columns, column)) }]);
+      const sql = `SELECT ${displayedText("v")} AS text FROM (SELECT DISTINCT v FROM pivoted) ORDER BY v NULLS FIRST LIMIT ${MAX_PIVOT_VALUES + 1}`;
+      return builder.text([{ name: "pivoted", frame: values }], sql);
     },
   };
   const query = await BoundQuery.of(node, action.isDryRun ? { ...action, isDryRun: false } : action);
@@ -47,35 +51,40 @@ export async function findPivot(source: QueryNode, column: string, { action }: Q
 
 /** Aggregates by the keys and the pivot column, and then moves each result into the column of its value. */
 export async function pivot(
-  input: Resolved,
+  input: Frame,
   keys: readonly string[],
   { column, values, isText }: Pivot,
   aggregates: readonly Item[],
   builder: QueryBuilder,
-): Promise<Resolved> {
-  const grouped = aggregate(input, [...keys, column], "", aggregates);
-  const columns = await builder.describe(input.sql);
-  const { type } = columns[positionOf(column, input)]!;
-  const results = (await builder.describe(grouped.sql)).slice(keys.length + 1);
+): Promise<Frame> {
+  const grouped = aggregate(input, itemsNamed(input, [...keys, column]), aggregates);
+  const keyCount = grouped.columns.length - aggregates.length - 1;
+  const keyItems = itemsOf(grouped).slice(0, keyCount);
+  const [pivoted, ...computed] = itemsOf(grouped).slice(keyCount) as [Item, ...Item[]];
+  const [{ type }, ...results] = (await builder.describe(grouped)).slice(keyCount) as [Field, ...Field[]];
   // Spark moves only numbers and booleans. With any other aggregate, it computes each cell, also from no rows.
   const fillsCells = results.some((result) => !isNumeric(result.type) && result.type.id !== "BOOLEAN");
   const items = values.flatMap((value) => {
     // As a DOUBLE, 0.1 equals no FLOAT.
-    const constant =
-      isText || type.id === "FLOAT" ? `CAST(${builder.parameter(value)} AS ${type.sql})` : builder.parameter(value);
-    const isValue = `${quoteName(column)} IS NOT DISTINCT FROM ${constant}`;
-    return aggregates.map(([name, , declared], index): Item => {
+    const isCast = isText || type.id === "FLOAT";
+    const isValue = template(
+      [pivoted.value, builder.parameterNode(value)],
+      (x, constant) => `${x} IS NOT DISTINCT FROM ${isCast ? `CAST(${constant} AS ${type.sql})` : constant}`,
+    );
+    return computed.map(({ name, value: result, declared }, index): Item => {
       const label = aggregates.length === 1 ? String(value) : `${value}_${name}`;
-      const cell = `first(${quoteName(name)}) FILTER (WHERE ${isValue})`;
-      const filled = `CASE WHEN bool_or(${isValue}) THEN ${cell} ELSE first(${EMPTY}${index}) END`;
-      return [label || "(empty)", fillsCells ? filled : cell, declared];
+      const cell = template([result, isValue], (x, test) => `first(${x}) FILTER (WHERE ${test})`, ["aggregate"]);
+      const filled = template<Bound>(
+        [isValue, cell, { kind: "column", id: `${EMPTY}${index}` }],
+        (test, found, empty) => `CASE WHEN bool_or(${test}) THEN ${found} ELSE first(${empty}) END`,
+      );
+      return { name: label || "(empty)", value: fillsCells ? filled : cell, declared };
     });
   });
-  if (!fillsCells) return aggregate(grouped, keys, "", items);
-  const nulls = columns.map(({ type }, index) => `CAST(NULL AS ${type.sql}) AS ${quoteName(input.names[index] ?? "")}`);
-  const cells = aggregates.map(([, sql], index) => `${sql} AS ${EMPTY}${index}`);
-  const empty = `SELECT ${cells.join(", ")} FROM (SELECT ${nulls.join(", ")} WHERE FALSE)`;
-  return aggregate({ ...grouped, sql: `SELECT * FROM (${grouped.sql}), (${empty})` }, keys, "", items);
+  if (!fillsCells) return aggregate(grouped, keyItems, items);
+  const cells = aggregates.map(({ value }, index) => ({ name: `${EMPTY}${index}`, value }));
+  const empty = aggregate(filter(input, literal("FALSE")), [], cells);
+  return aggregate(join(grouped, empty, "inner", []), keyItems, items);
 }
 
 const STATISTIC = /^(count|(approx_)?count_distinct|mean|stddev|min|max|(100|\d\d?(\.\d+)?)%)$/;
@@ -93,61 +102,74 @@ export function requireStatistics(statistics: readonly string[]): void {
 
 /** Returns one row, whose column `lists` has the quantiles of each named column. */
 export async function quantiles(
-  input: Resolved,
+  input: Frame,
   names: readonly string[],
   fractions: readonly number[],
   builder: QueryBuilder,
-): Promise<Resolved> {
-  const columns = await builder.describe(input.sql);
-  const lists = names.map((name) => {
-    const { type } = columns[positionOf(name, input)] as Field;
+): Promise<Frame> {
+  const fields = await builder.describe(input);
+  const lists = columnsNamed(input, names).map((column) => {
+    const { name } = column;
+    const { type } = fieldOf(column, fields);
     if (!isNumeric(type))
       throw new VolleyError(
         "SQL_ANALYSIS",
         `approxQuantile takes numbers, but "${name}" is a ${type.sql}. Cast it first`,
       );
-    const value = `nullif(${typed("double", quoteName(name))}, CAST('NaN' AS DOUBLE))`;
-    return fractions.length === 0 ? "[]" : `coalesce(quantile_disc(${value}, ${builder.parameter(fractions)}), [])`;
+    if (fractions.length === 0) return literal("[]");
+    return template<Bound>(
+      [call("as_double", columnNode(column)), builder.parameterNode(fractions)],
+      (x, list) => `coalesce(quantile_disc(nullif(${x}, CAST('NaN' AS DOUBLE)), ${list}), [])`,
+    );
   });
-  return aggregate(input, [], "", [["lists", `[${lists.join(", ")}]`]]);
+  return aggregate(
+    input,
+    [],
+    [{ name: "lists", value: template(lists, (...sql) => `[${sql.join(", ")}]`, ["aggregate"]) }],
+  );
+}
+
+function fieldOf({ id }: FrameColumn, fields: readonly Field[]): Field {
+  return fields.find(({ name }) => name === id) as Field;
 }
 
 /** `names` are the columns to describe. Without any, those are the numeric and the text columns. */
 export async function describeColumns(
-  input: Resolved,
+  input: Frame,
   names: readonly string[],
   statistics: readonly string[],
   builder: QueryBuilder,
-): Promise<Resolved> {
-  const columns = await builder.describe(input.sql);
-  const positions =
+): Promise<Frame> {
+  const fields = await builder.describe(input);
+  const isDescribed = ({ type }: Field) => isNumeric(type) || type.id === "VARCHAR";
+  const columns =
     names.length > 0
-      ? names.map((name) => positionOf(name, input))
-      : columns.flatMap(({ type }, index) => (isNumeric(type) || type.id === "VARCHAR" ? [index] : []));
-  const lists = positions.map((position): Item => {
-    const name = input.names[position]!;
-    const { type } = columns[position]!;
-    const value = quoteName(name);
-    // As in Spark, text counts where it is a number.
-    const isText = type.id === "VARCHAR";
-    const number = isText ? `TRY_CAST(${value} AS DOUBLE)` : value;
-    // DuckDB's stddev fails on a value that is not finite.
-    const deviation =
-      isFloat(type) || isText
-        ? `CASE WHEN bool_and(isfinite(${number})) IS FALSE THEN CAST('nan' AS DOUBLE) ELSE stddev(CASE WHEN isfinite(${number}) THEN ${number} END) END`
-        : `stddev(${number})`;
-    const write = (statistic: string) => {
-      if (/^(count|min|max)$/.test(statistic)) return `${statistic}(${value})`;
-      if (statistic.endsWith("distinct")) return `count(DISTINCT ${value})`;
-      if (!isNumeric(type) && !isText) return "NULL";
-      if (statistic.endsWith("%")) return `quantile_disc(${number}, ${statistic.slice(0, -1)} * 0.01)`;
-      return statistic === "mean" ? `avg(${number})` : deviation;
-    };
-    return [name, `[${statistics.map((statistic) => `CAST(${write(statistic)} AS VARCHAR)`).join(", ")}]`];
+      ? columnsNamed(input, names)
+      : visibleColumns(input).filter((column) => isDescribed(fieldOf(column, fields)));
+  const lists = columns.map((column): Item => {
+    const { type } = fieldOf(column, fields);
+    const write = (value: string) =>
+      `[${statistics.map((statistic) => `CAST(${statisticOf(value, type, statistic)} AS VARCHAR)`).join(", ")}]`;
+    return { name: column.name, value: template([columnNode(column)], write, ["aggregate", "unstable"]) };
   });
-  const row = aggregate(input, [], "", [["summary", `[${statistics.map(quoteString).join(", ")}]`], ...lists]);
-  return selectFrom(
-    itemsOf(row).map(([name, sql]) => [name, `unnest(${sql})`]),
-    `(${row.sql})`,
+  const labels = { name: "summary", value: literal(`[${statistics.map(quoteString).join(", ")}]`) };
+  const row = aggregate(input, [], [labels, ...lists]);
+  return project(
+    row,
+    itemsOf(row).map(({ name, value }) => ({ name, value: explode(value) })),
   );
+}
+
+function statisticOf(value: string, type: SqlType, statistic: string): string {
+  if (/^(count|min|max)$/.test(statistic)) return `${statistic}(${value})`;
+  if (statistic.endsWith("distinct")) return `count(DISTINCT ${value})`;
+  // As in Spark, text counts where it is a number.
+  const isText = type.id === "VARCHAR";
+  if (!isNumeric(type) && !isText) return "NULL";
+  const number = isText ? `TRY_CAST(${value} AS DOUBLE)` : value;
+  if (statistic.endsWith("%")) return `quantile_disc(${number}, ${statistic.slice(0, -1)} * 0.01)`;
+  if (statistic === "mean") return `avg(${number})`;
+  if (!isFloat(type) && !isText) return `stddev(${number})`;
+  // DuckDB's stddev fails on a value that is not finite.
+  return `CASE WHEN bool_and(isfinite(${number})) IS FALSE THEN CAST('nan' AS DOUBLE) ELSE stddev(CASE WHEN isfinite(${number}) THEN ${number} END) END`;
 }

@@ -7,7 +7,7 @@ import type { RowFilter } from "../execution/delta/changes.js";
 import { type MergeClause, VISIBLE } from "../execution/delta/merge-clauses.js";
 import { callbackTable, type RowExpression, refuseQuotedColumns } from "../execution/delta/row-expressions.js";
 import { hasQualifier } from "../execution/named-tables.js";
-import { allTokens, is, tokenize } from "../spark/tokens.js";
+import { allTokens, is, tokenize } from "../spark/text/tokens.js";
 import { invalidArgument } from "./arguments.js";
 import { requireColumn } from "./column.js";
 import { columnsOf } from "./data-frame.js";
@@ -57,14 +57,14 @@ export function expressionOf(
       "INVALID_ARGUMENT",
       `a function given to ${method} receives only the ${roles.join(" and the ")}`,
     );
-  const sides = roles.map((role) => columnsOf(`${callbackTable(role)}.`));
-  const [{ render }, check] = trackColumns(method, result, () => requireColumn(given(...sides), method));
-  return { render, check };
+  const sides = roles.map((role) => columnsOf(callbackTable(role)));
+  const [{ node }, check] = trackColumns(method, result, () => requireColumn(given(...sides), method));
+  return { expression: node, check };
 }
 
 export function textExpression(text: string, parameters: Parameters): RowExpression {
-  const { render } = sparkColumn([withColons(text)], [], fromText(text, parameters).parameters);
-  return { render, doubleQuoted: doubleQuotedIn(text) };
+  const { node } = sparkColumn([withColons(text)], [], fromText(text, parameters).parameters);
+  return { expression: node, doubleQuoted: doubleQuotedIn(text) };
 }
 
 function doubleQuotedIn(text: string): string[] {
@@ -81,7 +81,7 @@ export function rowFilter(session: SessionState, text: string, parameters: Param
       return {
         ...node,
         async build(builder) {
-          const { names } = await builder.resolve(rows);
+          const names = (await builder.resolve(rows)).columns.map((column) => column.name);
           refuseQuotedColumns(doubleQuotedIn(text), names);
           return node.build(builder);
         },

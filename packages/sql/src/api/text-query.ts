@@ -7,7 +7,7 @@ import { withoutQuotedParts } from "../base/sql-text.js";
 import type { FindTable } from "../execution/named-tables.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
-import { translate } from "../spark/translate.js";
+import { translate } from "../spark/text/translate.js";
 import { invalidArgument, requireUnquotedParameters, requireUnquotedValues } from "./arguments.js";
 import { hasTable } from "./catalog.js";
 import { Column } from "./column.js";

@@ -1,7 +1,7 @@
 import { checkOptions } from "volley/extend";
 import { FunctionDefinition } from "../execution/user-function.js";
 import { invalidArgument, requireNames } from "./arguments.js";
-import { Column, type Missing, type Operand, renderOperand } from "./column.js";
+import { Column, expressionOf, type Missing, type Operand } from "./column.js";
 import type { ValueOf } from "./row-types.js";
 
 /** A user-defined function. Call it with columns, or pass it to `session.udf.register` to call it from SQL text. */
@@ -47,12 +47,8 @@ export function udf<const Args extends readonly string[], Returns extends string
   if (!Array.isArray(args)) throw invalidArgument("udf", "an array of type names as args", args);
   requireNames([...args, returns], "udf");
   const definition = new FunctionDefinition(f as (...values: unknown[]) => unknown, args, returns, passNulls);
-  const apply = (...operands: unknown[]) => {
-    const renders = operands.map(renderOperand);
-    return new Column(
-      (builder) => `${builder.function(definition)}(${renders.map((render) => render(builder)).join(", ")})`,
-    );
-  };
+  const apply = (...operands: unknown[]) =>
+    new Column({ kind: "udf", definition, operands: operands.map(expressionOf) });
   definitions.set(apply, definition);
   return apply as Udf<Args, Returns>;
 }

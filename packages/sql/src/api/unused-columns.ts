@@ -5,32 +5,34 @@
 
 import { VolleyError } from "volley";
 import type { QueryBuilder } from "../execution/query-builder.js";
+import type { Scope } from "../expression/bind.js";
+import type { Expression } from "../expression/node.js";
 
 /** "condition" is the result of a boolean operator. Whether the others are boolean is known only once the query binds. */
 export type ColumnKind = "condition" | "reference" | "parameter" | "expression" | "generator" | "window";
 
-interface Renderable {
-  readonly render: (builder: QueryBuilder) => string;
+interface Built {
+  readonly node: Expression;
 }
 
-/** Throws INVALID_ARGUMENT if an unused column of a callback is boolean. `from` is the FROM clause that it refers to. */
-export type UnusedCheck = (from: string, builder: QueryBuilder) => Promise<void>;
+/** Throws INVALID_ARGUMENT if an unused column of a callback is boolean. */
+export type UnusedCheck = (scope: Scope, builder: QueryBuilder) => Promise<void>;
 
 /** The columns of the running callback that are not yet part of another column or of its result. */
-let unused: Map<Renderable, ColumnKind> | undefined;
+let unused: Map<Built, ColumnKind> | undefined;
 
 /** The number of generators, such as `explode`, and of window functions that the running callback has built. */
 let generators = 0;
 let windows = 0;
 
-export function markBuilt(column: Renderable, kind: ColumnKind): void {
+export function markBuilt(column: Built, kind: ColumnKind): void {
   if (kind === "generator") generators++;
   if (kind === "window") windows++;
   // A lambda need not use its parameters.
   if (kind !== "parameter") unused?.set(column, kind);
 }
 
-export function markUsed(column: Renderable): void {
+export function markUsed(column: Built): void {
   unused?.delete(column);
 }
 
@@ -44,7 +46,7 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
   const outer = unused;
   const outerGenerators = generators;
   const outerWindows = windows;
-  const own = new Map<Renderable, ColumnKind>();
+  const own = new Map<Built, ColumnKind>();
   unused = own;
   let value: T;
   try {
@@ -67,10 +69,9 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
   }
   if ([...own.values()].includes("condition")) throw unusedCondition(method);
   const suspects = [...own].filter(([, kind]) => kind === "expression" || kind === "window" || result === "condition");
-  const check: UnusedCheck = async (from, builder) => {
-    for (const [{ render }] of suspects) {
-      const columns = await builder.describeIfValid(`SELECT ${render(builder)} FROM ${from}`);
-      if (columns?.[0]?.type.id === "BOOLEAN") throw unusedCondition(method);
+  const check: UnusedCheck = async (scope, builder) => {
+    for (const [{ node }] of suspects) {
+      if ((await builder.typeIfValid(node, scope))?.id === "BOOLEAN") throw unusedCondition(method);
     }
   };
   return [value, check];

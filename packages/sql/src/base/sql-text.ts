@@ -9,6 +9,15 @@ export const UUID_SALT = `${GENERATED_PREFIX}uuid_salt`;
 /** The DuckDB variable that holds the index of a task in its stage. */
 export const TASK_INDEX = `${GENERATED_PREFIX}task_index`;
 
+/** The JavaScript function that numbers the rows for `rand(seed)`. Its argument tells the calls of a query apart. */
+export const ROW_POSITION = `${GENERATED_PREFIX}udf_0_`;
+
+/** The function whose results increase with the order of the rows, also from task to task. They need not be consecutive. */
+export const INPUT_POSITION = `${GENERATED_PREFIX}input_position`;
+
+/** The DuckDB variable that holds the least result of `INPUT_POSITION` in a task. */
+export const FIRST_POSITION = `${GENERATED_PREFIX}first_position`;
+
 /**
  * The option that turns off DuckDB's own `key=value` columns. As a parameter, which is always false, it also stops DuckDB
  * from planning a query when it is prepared, only to plan it again when it starts.
@@ -59,16 +68,6 @@ export function quotedParts(sql: string): string[] {
 /** Replaces each quoted name in SQL text. `replace` receives the name with its quotes. */
 export function replaceQuotedNames(sql: string, replace: (name: string) => string): string {
   return sql.replace(COMMENT_OR_QUOTED, (part) => (part.startsWith('"') ? replace(part) : part));
-}
-
-const QUOTED_OR_WORD = new RegExp(`${COMMENT_OR_QUOTED.source}|[\\p{L}\\p{N}_$]+`, "gu");
-
-/** Replaces the name in each call of an unqualified function. `replace` returns undefined to keep it. */
-export function replaceCalledNames(sql: string, replace: (name: string) => string | undefined): string {
-  return sql.replace(QUOTED_OR_WORD, (part: string, _: unknown, index: number) => {
-    if (sql[index - 1] === "." || !/^\s*\(/.test(sql.slice(index + part.length))) return part;
-    return replace(part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part) ?? part;
-  });
 }
 
 /** Returns SQL text without its strings, quoted names and comments. */

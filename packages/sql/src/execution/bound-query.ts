@@ -5,9 +5,14 @@ import { mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/ext
 import { findExistingTable } from "volley/formats";
 import { declareListings, type InputListing } from "volley/internal";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
-import { quoteName } from "../base/sql-text.js";
+import { GENERATED_PREFIX } from "../base/sql-text.js";
+import { hasTrait } from "../expression/facts.js";
+import { literal, template } from "../expression/node.js";
+import { itemsOf, requireDistinctNames } from "../frame/columns.js";
+import { project, visible } from "../frame/merge.js";
+import { allFacts, type Frame } from "../frame/node.js";
+import { mayVary } from "../frame/share.js";
 import { type LogicalPlan, namesOf } from "../logical/nodes.js";
-import { findAll, type QueryTree } from "../logical/syntax-tree.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import { measuredTable } from "../sources/pieces-table.js";
@@ -29,6 +34,8 @@ import { LARGE_TASKS, MEDIUM_TASKS, SMALL_TASKS, type TaskSize } from "./task-si
 const NEEDS_PARTITIONS = "its result is read partition by partition";
 const OUT_OF_MEMORY = "one DuckDB query ran out of memory";
 
+const DERIVED = `${GENERATED_PREFIX}rows`;
+
 let nextQueryId = 0;
 
 function partitionColumnsOf(output: Output): readonly string[] {
@@ -40,23 +47,32 @@ function partitionColumnsOf(output: Output): readonly string[] {
 export class BoundQuery {
   readonly columns: readonly Field[];
   readonly #builder: QueryBuilder;
-  readonly #sql: string;
+  readonly frame: Frame;
 
-  private constructor(builder: QueryBuilder, sql: string, columns: readonly Field[]) {
+  private constructor(builder: QueryBuilder, frame: Frame, columns: readonly Field[]) {
     this.#builder = builder;
-    this.#sql = sql;
+    this.frame = frame;
     this.columns = columns;
   }
 
-  static async of(node: QueryNode, action: Action, useCache = true): Promise<BoundQuery> {
+  /** Binds the result of a DataFrame. Its columns must have different names, unless the action only describes it. */
+  static async of(node: QueryNode, action: Action): Promise<BoundQuery> {
     const builder = BoundQuery.builderFor(action);
-    const query = await builder.resolve(node, useCache);
-    return new BoundQuery(builder, query.sql, await builder.columnsOf(query));
+    const frame = visible(await builder.resolve(node));
+    const fields = await builder.columnsOf(frame);
+    if (!action.isDryRun) requireDistinctNames(frame.columns);
+    const columns = fields.map((field, index) => ({ ...field, name: frame.columns[index]?.name ?? field.name }));
+    return new BoundQuery(builder, frame, columns);
+  }
+
+  /** Binds all columns of a frame, under their ids. */
+  static async ofFrame(builder: QueryBuilder, frame: Frame): Promise<BoundQuery> {
+    return new BoundQuery(builder, frame, await builder.columnsOf(frame));
   }
 
   static builderFor(action: Action): QueryBuilder {
-    const builder: QueryBuilder = new QueryBuilder(action, async ({ sql }) =>
-      new BoundQuery(builder, sql, await builder.describe(sql)).#store(),
+    const builder: QueryBuilder = new QueryBuilder(action, async (frame) =>
+      (await BoundQuery.ofFrame(builder, frame)).#store(),
     );
     return builder;
   }
@@ -64,8 +80,8 @@ export class BoundQuery {
   /** Returns a query of these rows. `write` receives them as a table with the columns `fragment.c0` and so on. */
   async derive(write: (fragment: string, builder: QueryBuilder) => Promise<string>): Promise<BoundQuery> {
     const names = this.columns.map((_, index) => `c${index}`);
-    const sql = await write(`(${this.#sql}) AS fragment(${names.join(", ")})`, this.#builder);
-    return new BoundQuery(this.#builder, sql, await this.#builder.describe(sql));
+    const sql = await write(`${DERIVED} AS fragment(${names.join(", ")})`, this.#builder);
+    return BoundQuery.ofFrame(this.#builder, await this.#builder.text([{ name: DERIVED, frame: this.frame }], sql));
   }
 
   /** Whether it calls a function of the user. */
@@ -74,13 +90,13 @@ export class BoundQuery {
   }
 
   async schema(): Promise<{ name: string; type: string }[]> {
-    const types = await this.#builder.typeNames(this.#sql);
+    const types = await this.#builder.typeNames(this.frame);
     return this.columns.map(({ name }, index) => ({ name, type: types[index]! }));
   }
 
   /** Returns the columns of a table that stores the result. */
   tableColumns(): Promise<readonly TableColumn[]> {
-    return this.#builder.tableColumns(this.#sql, this.columns);
+    return this.#builder.tableColumns(this.frame, this.columns);
   }
 
   async explain(): Promise<string> {
@@ -92,7 +108,7 @@ export class BoundQuery {
   withExactValues(): BoundQuery {
     return new BoundQuery(
       this.#builder,
-      this.#sql,
+      this.frame,
       this.columns.map(({ name, type }) => ({ name, type, declared: valueTypeOf(type) })),
     );
   }
@@ -102,24 +118,21 @@ export class BoundQuery {
     const narrow = (type: SqlType) => (type.id === "HUGEINT" ? scalarType("BIGINT") : type);
     const columns = this.columns.map((column) => ({ ...column, type: withScalars(column.type, narrow) }));
     const isSame = columns.every(({ type }, index) => type.sql === this.columns[index]?.type.sql);
-    if (isSame || !this.#builder.hasOnlySums(this.#sql)) return this;
+    if (isSame || !this.#builder.hasOnlySums(this.frame)) return this;
     const problem = 'a sum of integers is saved as BIGINT, unless you cast it to "decimal(38, 0)"';
-    const items = this.columns.map((column, index) => {
-      const name = `c${index}`;
-      const saved = columns[index] as Field;
-      return `${saved.type.sql === column.type.sql ? name : exactCast(name, column, saved, problem)} AS ${quoteName(column.name)}`;
+    const items = itemsOf(this.frame).map((item, index) => {
+      const [column, saved] = [this.columns[index], columns[index]] as [Field, Field];
+      if (saved.type.sql === column.type.sql) return item;
+      return { ...item, value: template([item.value], (sql) => exactCast(sql, column, saved, problem)) };
     });
-    const names = columns.map((_, index) => `c${index}`);
-    return new BoundQuery(
-      this.#builder,
-      `SELECT ${items.join(", ")} FROM (${this.#sql}) AS sums(${names.join(", ")})`,
-      columns,
-    );
+    return new BoundQuery(this.#builder, project(this.frame, items), columns);
   }
 
   /** Returns the same rows, sorted by the column at `index`. */
   orderedBy(index: number): BoundQuery {
-    return new BoundQuery(this.#builder, `SELECT * FROM (${this.#sql}) ORDER BY ${index + 1}`, this.columns);
+    const { frame } = this;
+    const keys = [literal(String(index + 1))];
+    return new BoundQuery(this.#builder, { kind: "sort", input: frame, keys, columns: frame.columns }, this.columns);
   }
 
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */
@@ -184,33 +197,29 @@ export class BoundQuery {
     await this.run(
       output,
       savedColumns(this.columns, settings, table, action),
-      table.keys.length > 0 ? await this.reasonToKeepOrder() : undefined,
+      table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
       (rdd: RDD<OutputPiece>) =>
         saveFiles(rdd, directory, savePieces.bind(undefined, settings, savedKeys(this.columns, table)), options),
     );
   }
 
   /** Several threads do not keep the order of the rows that they write to partition directories. */
-  async reasonToKeepOrder(): Promise<string | undefined> {
-    const tree = await this.#builder.action.analyzer.parse(this.#builder.withShared(this.#sql));
-    // The ORDER BY of a window or of an aggregate function is not a modifier of a query.
-    const queries = findAll(tree, (node): node is QueryTree => "modifiers" in node);
-    const isOrdered = queries.some(({ modifiers }) => modifiers.some(({ orders = [] }) => orders.length > 0));
-    return isOrdered ? "it writes sorted rows to partition directories" : undefined;
+  reasonToKeepOrder(): string | undefined {
+    return hasTrait(allFacts(this.frame), "sort") ? "it writes sorted rows to partition directories" : undefined;
   }
 
   /** Whether the query may have other rows when it runs again. */
-  async mayVary(): Promise<boolean> {
-    return this.#builder.mayVary((await this.parts()).sql);
+  mayVary(): Promise<boolean> {
+    return mayVary(this.frame, this.#builder);
   }
 
   /** See `QueryBuilder.parts`. */
   parts(): ReturnType<QueryBuilder["parts"]> {
-    return this.#builder.parts(this.#sql);
+    return this.#builder.parts(this.frame);
   }
 
   optimizedPlan(): Promise<LogicalPlan> {
-    return this.#builder.optimizedPlan(this.#sql, this.columns.length);
+    return this.#builder.optimizedPlan(this.frame);
   }
 
   /** Returns what the query's tables have read, once it has run. */
@@ -228,10 +237,9 @@ export class BoundQuery {
 
   async #runner(distribution: Distribution, size: TaskSize): Promise<StageRunner> {
     const builder = this.#builder;
-    const width = this.columns.length;
     const query = await ("slots" in distribution
-      ? builder.compileWhole(this.#sql, width, distribution.slots)
-      : builder.compile(this.#sql, width, size.mayEnlargeSplits));
+      ? builder.compileWhole(this.frame, distribution.slots)
+      : builder.compile(this.frame, size.mayEnlargeSplits));
     return new StageRunner(query, builder.action, size.broadcastShare);
   }
 
@@ -246,10 +254,15 @@ export class BoundQuery {
   }
 
   /** Adds the plan to the event log, for the web UI. */
-  #postPlan(id: string, distribution: Distribution, runner: StageRunner, root: Relation): void {
+  #postPlan(
+    id: string,
+    distribution: Distribution,
+    runner: StageRunner,
+    root: Relation,
+    hide: (text: string) => string,
+  ): void {
     const { context, site } = this.#builder.action;
     const label = this.#labeler(runner);
-    const hide = this.#builder.parametersHider(this.#sql);
     const readable = (text: string) => label(hide(text));
     const stages = describePlan(root, (stageId) => runner.metricsOf(stageId), readable);
     const plan = `${describeDistribution(distribution)}\n${explainPlan(root, readable)}`;
@@ -300,7 +313,8 @@ export class BoundQuery {
     use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
   ): Promise<R> {
     const id = String(nextQueryId++);
-    const post = (root: Relation) => this.#postPlan(id, distribution, runner, root);
+    const hide = await this.#builder.parametersHider(this.frame);
+    const post = (root: Relation) => this.#postPlan(id, distribution, runner, root, hide);
     const { context, site } = this.#builder.action;
     const result = await runner.runStages(post, (message) =>
       postEvent(context, {
@@ -311,7 +325,7 @@ export class BoundQuery {
       }),
     );
     const rdd = runner.toRdd<T>(result.fragments, items, output);
-    declareListings(rdd, this.#builder.listings(), this.#builder.definitionOf(this.#sql));
+    declareListings(rdd, this.#builder.listings(), await this.#builder.definitionOf(this.frame));
     const value = await site.attribute(() => use(rdd, taskCount(result)));
     if (runner.metricsOf() !== undefined) post(result);
     return value;

@@ -2,16 +2,16 @@
 
 import { type RDD, type StorageLevel, VolleyError } from "volley";
 import { measuredTable } from "../sources/pieces-table.js";
-import type { Action, Table } from "../sources/table.js";
+import type { Action } from "../sources/table.js";
 import type { Piece } from "../task/pieces.js";
 import { BoundQuery } from "./bound-query.js";
-import type { QueryNode } from "./query-builder.js";
+import type { QueryNode, StoredFrame } from "./query-builder.js";
 
 export class Cache {
   readonly level: StorageLevel;
   readonly #node: QueryNode;
-  #filling: Promise<Table> | undefined;
-  #filled: { table: Table; rdd: RDD<Piece>; callsFunctions: boolean } | undefined;
+  #filling: Promise<StoredFrame> | undefined;
+  #filled: { stored: StoredFrame; rdd: RDD<Piece>; callsFunctions: boolean } | undefined;
 
   constructor(node: QueryNode, level: StorageLevel) {
     this.#node = node;
@@ -19,8 +19,8 @@ export class Cache {
   }
 
   /** Returns the cached table, and computes it first unless the action only plans. */
-  async table(action: Action): Promise<Table | undefined> {
-    if (this.#filled !== undefined || action.isDryRun) return this.#filled?.table;
+  async table(action: Action): Promise<StoredFrame | undefined> {
+    if (this.#filled !== undefined || action.isDryRun) return this.#filled?.stored;
     const isOwn = this.#filling === undefined;
     this.#filling ??= this.#fill(action).finally(() => {
       this.#filling = undefined;
@@ -47,8 +47,9 @@ export class Cache {
     await this.#filled?.rdd.unpersist();
   }
 
-  async #fill(action: Action): Promise<Table> {
-    const query = await BoundQuery.of(this.#node, action, false);
+  async #fill(action: Action): Promise<StoredFrame> {
+    const builder = BoundQuery.builderFor(action);
+    const query = await BoundQuery.ofFrame(builder, await builder.resolve(this.#node, false));
     const columns = await query.tableColumns();
     const { rdd, partitions } = await query.pieces();
     rdd.persist(this.level);
@@ -57,9 +58,9 @@ export class Cache {
       // An RDD that was derived before `unpersist` keeps its rows.
       const reader = callsFunctions ? action.context.union([rdd]) : rdd;
       const options = { label: "cache", distributedFor: "it reads a cache", rdd: reader, partitions, columns };
-      const table = await measuredTable(options, action);
-      this.#filled = { table, rdd, callsFunctions };
-      return table;
+      const stored = { table: await measuredTable(options, action), columns: query.frame.columns };
+      this.#filled = { stored, rdd, callsFunctions };
+      return stored;
     } catch (error) {
       await Promise.allSettled([rdd.unpersist()]);
       throw error;

@@ -5,8 +5,8 @@
 
 import { VolleyError } from "volley";
 import { isSelect, type JoinTree, type QueryTree, selectTree, type TableTree } from "../logical/syntax-tree.js";
-import { isJoin, matchesByName, partsOf, STAR } from "../spark/clauses.js";
 import { mixesLocalTime } from "../spark/repeated-hour.js";
+import { isJoin, matchesByName, partsOf, STAR } from "../spark/text/clauses.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
 import { containsType, type Field, fieldType, isZoned, type SqlType, structType } from "../types/sql-type.js";
 import { type DescribePart, queriesIn, unknownTypes } from "./query-parts.js";

@@ -13,8 +13,8 @@ import {
   rewrite,
   rewriteChildren,
 } from "../logical/syntax-tree.js";
-import { typedCall } from "../spark/operators.js";
 import { isNested } from "../spark/ordering.js";
+import { typedCall } from "../spark/text/typed-calls.js";
 import type { Field } from "../types/sql-type.js";
 import { type DescribePart, queriesIn, unknownTypes } from "./query-parts.js";
 

@@ -1,62 +1,50 @@
-/** Turns the definition of a DataFrame into one SQL query, and collects its parameters, functions and tables. */
+/** Turns the definition of a DataFrame into a frame, and collects its parameters, functions and tables. It then plans the frame. */
 
 import { VolleyError } from "volley";
 import { type CallSite, postEvent, withCallSite } from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
-import { type InputListing, separatorHint, type WarningCode } from "volley/internal";
-import { containsKind, TypeInference, type ValueType } from "volley/schema";
+import type { InputListing, WarningCode } from "volley/internal";
+import { containsKind, TypeInference } from "volley/schema";
 import { boundPlan, constantsOf } from "../analysis/bound-plan.js";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
-import { restoreTypes, withCollations } from "../analysis/collations.js";
+import { withCollations } from "../analysis/collations.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { optimize } from "../analysis/optimize.js";
-import { isUnordered, type OrderContext, withStableOrder } from "../analysis/stable-order.js";
 import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
-import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
+import { GENERATED_PREFIX, ROW_POSITION } from "../base/sql-text.js";
+import { bind, type Scope } from "../expression/bind.js";
+import { type Facts, factsOf, factsOfText, hasTrait, NO_FACTS } from "../expression/facts.js";
+import type { Bound, Expression, ParameterNode } from "../expression/node.js";
+import { visibleColumns, withIds, wrongSeparatorHint } from "../frame/columns.js";
+import { allFacts, type Frame, type FrameColumn, framesIn, type NamedFrame, type ScanFrame } from "../frame/node.js";
+import { type OrderContext, rowsOf, withStableOrder } from "../frame/order.js";
+import { type PrintContext, Printer } from "../frame/print.js";
+import type { StoredRows } from "../frame/row-order.js";
+import { mayVary, type Reuse, reusedNodes } from "../frame/share.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
 import type { Action, RegisteredFunction, Table, TableScan, WholeTable } from "../sources/table.js";
-import { withSparkExpressions } from "../spark/operators.js";
 import { containsMap } from "../spark/ordering.js";
-import { ROW_POSITION, replaceCalls } from "../spark/placeholders.js";
+import { TYPED } from "../spark/text/placeholders.js";
+import { specialize } from "../spark/text/specialize.js";
 import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindParameters, type Parameters, type QueryParameter } from "../types/parameters.js";
-import { containsType, describeType, type Field, isZoned, type SqlType, type TableColumn } from "../types/sql-type.js";
+import { containsType, type Field, isZoned, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
-import { checkRepeatedLists } from "./repeated-lists.js";
-import { mayVary, type Reuse, reusedNodes } from "./shared-frames.js";
+import { keyOf, memoryOf } from "./session-memory.js";
 import type { CompiledQuery } from "./stage-runner.js";
-import { StepResolver } from "./step-resolver.js";
-import { FunctionDefinition, withCastArguments } from "./user-function.js";
-import { variesBetweenRuns } from "./varying-queries.js";
+import { FunctionDefinition } from "./user-function.js";
 
-/** A query, and the names of its columns. */
-export interface Resolved {
-  readonly sql: string;
-  readonly names: readonly string[];
-  /** The types that zod schemas gave the columns, by name in lower case. */
-  readonly declared?: DeclaredTypes | undefined;
-}
-
-export type DeclaredTypes = ReadonlyMap<string, ValueType>;
-
-export function declaredTypes(columns: readonly Pick<Field, "name" | "declared">[]): DeclaredTypes {
-  return new Map(columns.flatMap(({ name, declared }) => (declared ? [[name.toLowerCase(), declared] as const] : [])));
-}
-
-export function declaredIn(query: Resolved, name: string): ValueType | undefined {
-  return query.declared?.get(name.toLowerCase());
-}
-
-/** With the wrong separator, a CSV file has one column that is named like its whole header. */
-export function wrongSeparatorHint(names: readonly string[]): string {
-  return names.length === 1 ? separatorHint(names[0]!, "\0") : "";
+/** A table that holds the rows of a frame, under the ids of its columns. */
+export interface StoredFrame {
+  readonly table: Table;
+  readonly columns: readonly FrameColumn[];
 }
 
 /** The definition of a DataFrame. */
@@ -74,11 +62,11 @@ export interface QueryNode {
   readonly readsStorage?: boolean;
   /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy, unless it can be stale. */
   copyOf?: QueryNode;
-  build(builder: QueryBuilder): Promise<Resolved>;
+  build(builder: QueryBuilder): Promise<Frame>;
   /** Returns the number of rows, if it is known without a query. */
   readonly count?: ((action: Action) => Promise<number | undefined>) | undefined;
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
-  cached?: ((builder: QueryBuilder) => Promise<Table | undefined>) | undefined;
+  cached?: ((builder: QueryBuilder) => Promise<StoredFrame | undefined>) | undefined;
 }
 
 const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
@@ -90,13 +78,16 @@ const MAP_AS_LIST = /UNNEST\(\) can only .* not MAP|'len\(MAP/;
 const EXPLODE_HINT =
   "\nTo explode a map, write explode(mapEntries(map)), or map_entries in SQL text. Each entry has the fields key and value.";
 
-const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false, { isSerial: true });
+const ROW_POSITIONS = new FunctionDefinition(nextRowPosition, ["integer"], "bigint", false, {
+  isSerial: true,
+  macro: ROW_POSITION,
+});
 
 export class QueryBuilder {
   readonly action: Action;
   /** The queries that are read instead of these versions of Delta tables. */
   replacedSnapshots: ReadonlyMap<DeltaSnapshot, QueryNode> | undefined;
-  readonly #resolved = new Map<QueryNode, Resolved>();
+  readonly #resolved = new Map<QueryNode, Frame>();
   readonly #inProgress = new Set<QueryNode>();
   readonly #parameters = new Map<string, QueryParameter>();
   readonly #checked = new Map<string, unknown>();
@@ -107,39 +98,25 @@ export class QueryBuilder {
   readonly #names = new NameGenerator();
   /** The types of the parameters that contain a Date, with TIMESTAMP for it, by name. */
   readonly #dates = new Map<string, SqlType>();
-  /** The columns of the queries that have been bound, by their text. */
-  readonly #described = new Map<string, Field[]>();
-  /** The results of `#executable`, by the text with placeholders. */
-  readonly #executables = new Map<string, string>();
-  readonly #sparkExpressions = new Map<string, string>();
   readonly #warnings = new Set<string>();
   #readsCache = false;
   /** Whether a query that has been bound depends on the current time. */
   #variesBetweenRuns = false;
   #reused: Reuse | undefined;
-  /** The queries that are computed once for all of their uses, by name. Each may read the earlier ones. */
-  readonly #shared = new Map<string, string>();
+  #sharedCount = 0;
   readonly #scans = new Map<string, TableScan>();
+  #printer: Printer;
+  readonly #store: (frame: Frame) => Promise<Table>;
 
-  readonly #steps: StepResolver;
-  readonly #store: (query: Resolved) => Promise<Table>;
-
-  /** `store` runs a query of this builder, and returns a table of its result. */
-  constructor(action: Action, store: (query: Resolved) => Promise<Table>) {
+  /** `store` runs a frame of this builder, and returns a table of its result. */
+  constructor(action: Action, store: (frame: Frame) => Promise<Table>) {
     this.action = action;
     this.#store = store;
-    this.#steps = new StepResolver({
-      action,
-      expand: (sql) => this.#expand(sql),
-      withShared: (sql) => this.withShared(sql),
-      parametersIn: (sql) => this.#usedIn(sql),
-      columnsOfTable: (id) => this.#tables.get(id)?.columns ?? [],
-      bind: (sql) => this.#bind(sql),
-    });
+    this.#printer = new Printer(this.#printContext());
   }
 
-  /** Returns the query of a DataFrame. Calls must not overlap. `useCache` is false to compute the rows to cache. */
-  async resolve(node: QueryNode, useCache = true): Promise<Resolved> {
+  /** Returns the frame of a DataFrame. Calls must not overlap. `useCache` is false to compute the rows to cache. */
+  async resolve(node: QueryNode, useCache = true): Promise<Frame> {
     const known = this.#resolved.get(node);
     if (known !== undefined) return known;
     try {
@@ -148,13 +125,12 @@ export class QueryBuilder {
       this.#reused ??= await reusedNodes(node, this);
       const { cached } = this.#reused.copies.get(node) ?? node;
       this.#readsCache ||= useCache && cached !== undefined;
-      const table = useCache ? await cached?.(this) : undefined;
-      let resolved = table === undefined ? await node.build(this) : await this.table(table);
-      if (this.#reused.nodes.has(node)) resolved = await this.#share(resolved, this.#reused.plannedApart.has(node));
-      this.#resolved.set(node, resolved);
-      this.#steps.addInput(resolved.sql);
-      node.names = resolved.names;
-      return resolved;
+      const stored = useCache ? await cached?.(this) : undefined;
+      let frame = stored === undefined ? await node.build(this) : await this.storedFrame(stored);
+      if (this.#reused.nodes.has(node)) frame = await this.#share(frame, this.#reused.plannedApart.has(node));
+      this.#resolved.set(node, frame);
+      node.names = visibleColumns(frame).map(({ name }) => name);
+      return frame;
     } catch (error) {
       throw withCallSite(error, node.site);
     } finally {
@@ -162,37 +138,34 @@ export class QueryBuilder {
     }
   }
 
-  /** A query that always has the same rows is repeated instead, so that each use can skip columns and row groups. */
-  async #share(query: Resolved, isPlannedApart: boolean): Promise<Resolved> {
-    await this.describe(query.sql);
-    if (!(await this.mayVary(query.sql))) return query;
-    if (isPlannedApart && !this.action.isDryRun) {
-      const stored = { ...(await this.#store(query)), isUnordered: () => this.isUnordered(query.sql) };
-      return { ...query, sql: (await this.table(stored)).sql };
+  /** A frame that always has the same rows is repeated instead, so that each use can skip columns and row groups. */
+  async #share(frame: Frame, isPlannedApart: boolean): Promise<Frame> {
+    const { columns } = frame;
+    // Each plan reads the clock once.
+    const readsClockTwice = isPlannedApart && hasTrait(allFacts(frame), "clock");
+    if (!readsClockTwice && !(await mayVary(frame, this))) return frame;
+    if (!isPlannedApart || this.action.isDryRun)
+      return { kind: "shared", input: frame, name: `${GENERATED_PREFIX}shared_${this.#sharedCount++}_`, columns };
+    return this.storedFrame({ table: { ...(await this.#store(frame)), rows: () => this.rowsOf(frame) }, columns });
+  }
+
+  /** Describes the order and the columns of a frame's rows, for a table that holds them. */
+  async rowsOf(frame: Frame): Promise<StoredRows> {
+    return rowsOf(await this.#printer.print(frame), await this.#orderContext(frame));
+  }
+
+  async #orderContext(root: Frame, tableNames?: ReadonlyMap<number, string>): Promise<OrderContext> {
+    const tables = new Map<number | string, StoredRows>();
+    for (const scan of framesIn(root).filter((frame) => frame.kind === "scan")) {
+      const columns = scan.stored.map(({ name }) => ({ name, variation: "fixed" as const }));
+      tables.set(
+        tableNames?.get(scan.table) ?? scan.table,
+        (await this.tableOf(scan).rows?.()) ?? { order: "fixed", columns },
+      );
     }
-    const name = `${GENERATED_PREFIX}shared_${this.#shared.size}_`;
-    this.#shared.set(name, query.sql);
-    const reader = `SELECT * FROM ${name}`;
-    this.#steps.addShared(reader, query.sql);
-    return { ...query, sql: reader };
-  }
-
-  /** Whether a query may have other rows when it runs again. */
-  async mayVary(sql: string): Promise<boolean> {
-    const readsVarying = [...this.#tables].some(([id, table]) => table.mayVary && sql.includes(tableQuery(id, table)));
-    return readsVarying || mayVary(sql, this.action.analyzer);
-  }
-
-  /** Whether the rows of a query may come in another order when it runs again. */
-  isUnordered(sql: string): Promise<boolean> {
-    return isUnordered(this.withShared(sql), this.#orderContext());
-  }
-
-  #orderContext(): OrderContext {
     return {
       analyzer: this.action.analyzer,
-      positionFunction: ROW_POSITIONS.macro,
-      isUnordered: async (id) => (await this.#tables.get(id)?.isUnordered?.()) === true,
+      tables,
       onUnstableDraws: () =>
         this.warn(
           "SQL_UNSTABLE_DRAWS",
@@ -202,18 +175,37 @@ export class QueryBuilder {
     };
   }
 
-  /** Adds the definitions of the shared queries that a query reads. */
-  withShared(sql: string): string {
-    const definitions: string[] = [];
-    for (const [name, query] of [...this.#shared].reverse()) {
-      if ([sql, ...definitions].some((text) => text.includes(name)))
-        definitions.unshift(`${name} AS MATERIALIZED (${query})`);
-    }
-    return definitions.length === 0 ? sql : `WITH ${definitions.join(", ")} SELECT * FROM (${sql})`;
+  async bind(expression: Expression, scope: Scope): Promise<Bound> {
+    const bound = await bind(expression, scope, this);
+    await this.addDraws(factsOf(bound));
+    return bound;
+  }
+
+  /** Adds the function that `rand(seed)` calls, if the facts need it. */
+  async addDraws(facts: Facts): Promise<void> {
+    if (hasTrait(facts, "draw")) await this.function(ROW_POSITIONS, "rand");
+  }
+
+  /** Returns the SQL of an expression over the inputs of a scope. */
+  async sqlOf(expression: Bound, scope: Scope): Promise<string> {
+    return (await this.#printer.resolver(scope.inputs)).sql(expression);
+  }
+
+  /** Returns the type of an expression, or undefined if it does not bind. */
+  async typeIfValid(expression: Expression, scope: Scope): Promise<SqlType | undefined> {
+    return ifValid(async () => {
+      const resolver = await this.#printer.resolver(scope.inputs);
+      return (await resolver.operand(await this.bind(expression, scope))).type;
+    });
   }
 
   /** Returns the SQL that refers to a value. The value is bound, and never becomes part of the text. */
   parameter(value: unknown, label = "value"): string {
+    return `$${this.parameterNode(value, { label }).name}`;
+  }
+
+  /** With `isChecked`, for a value in the user's own SQL, binding fails if it is used in a way that has no effect. */
+  parameterNode(value: unknown, { label = "value", isChecked = false } = {}): ParameterNode {
     const name = `${GENERATED_PREFIX}p${this.#parameters.size + 1}_`;
     const description = `the parameter $${label}`;
     const inferred = new TypeInference({ subject: description, integers: true }).addAll([value]).type();
@@ -225,52 +217,65 @@ export class QueryBuilder {
     this.#parameters.set(name, parameter);
     this.#labels.set(name, label);
     if (this.action.settings.timeZone !== "UTC" && containsKind(inferred, "date")) this.#dates.set(name, type);
-    return `$${name}`;
+    if (isChecked) this.#checked.set(name, value);
+    return { kind: "parameter", name };
   }
 
-  /** Like `parameter`, for a value in the user's own SQL. Binding fails if it is used in a way that has no effect. */
-  checkedParameter(value: unknown): string {
-    const sql = this.parameter(value);
-    this.#checked.set(sql.slice(1), value);
-    return sql;
-  }
-
-  /** Returns the name by which the query calls a user-defined function. */
-  function(definition: RegisteredFunction, label = "udf"): string {
+  /** Adds a user-defined function to the query, which calls it by the name of its macro. */
+  function(definition: RegisteredFunction, label = "udf"): Promise<UserFunction> {
     this.#definitions.add(definition);
     this.#labels.set(definition.macro, label);
-    return definition.macro;
+    return definition.declare(this.action.analyzer);
   }
 
-  async table(table: Table): Promise<Resolved> {
+  async table(table: Table): Promise<Frame> {
     const replacement = table.delta && this.replacedSnapshots?.get(table.delta.snapshot);
     if (replacement !== undefined) return this.resolve(replacement);
     const id = await this.action.analyzer.declareTable(table.columns, table.estimatedRows);
     this.#tables.set(id, table);
-    const { columns } = table;
-    return {
-      sql: tableQuery(id, table),
-      names: namesOf(columns),
-      declared: declaredTypes(columns),
-    };
+    const columns = table.columns.map(({ name, declared }) => ({ name, id: name, declared }));
+    return { kind: "scan", table: id, stored: table.columns, columns };
   }
 
-  /** Returns the columns of a table that stores the result of a query. `columns` is the result of `describe`. */
-  async tableColumns(query: string, fields: readonly Field[]): Promise<readonly TableColumn[]> {
-    const sql = await this.#executable(query);
-    const hasOnlySums = this.hasOnlySums(query);
+  async storedFrame({ table, columns }: StoredFrame): Promise<Frame> {
+    return { ...(await this.table(table)), columns };
+  }
+
+  tableOf({ table }: ScanFrame): Table {
+    return this.#tables.get(table) as Table;
+  }
+
+  /** Returns the frame of a query in SQL, which reads `inputs` by their names, and their columns by their ids. */
+  async text(inputs: readonly NamedFrame[], sql: string, isSpark = false): Promise<Frame> {
+    const { analyzer } = this.action;
+    const facts = factsOfText(sql, await analyzer.parse(sql), analyzer.functions, isSpark);
+    await this.addDraws(facts);
+    const frame = { kind: "text", inputs, sql, facts, columns: [] } as const;
+    return { ...frame, columns: withIds(await this.describe(frame)) };
+  }
+
+  /** Returns the columns of such a query, or undefined if it does not bind. */
+  describeIfValid(inputs: readonly NamedFrame[], sql: string): Promise<Field[] | undefined> {
+    return ifValid(() => this.#fields({ kind: "text", inputs, sql, facts: NO_FACTS, columns: [] }));
+  }
+
+  /** Returns the columns of a table that stores the result of a frame. `fields` is the result of `columnsOf`. */
+  async tableColumns(frame: Frame, fields: readonly Field[]): Promise<readonly TableColumn[]> {
+    const sql = await this.#printer.print(frame);
+    const hasOnlySums = this.hasOnlySums(frame);
     const columns = fields.map((field) => ({ ...field, hasOnlySums }));
     return withCollations(this.action.analyzer, { sql, parameters: this.#parametersOf(sql), columns });
   }
 
-  /** Whether a query neither reads nor names a 128-bit integer, so that it has one only as a sum of smaller integers. */
-  hasOnlySums(query: string): boolean {
+  /** Whether a frame neither reads nor names a 128-bit integer, so that it has one only as a sum of smaller integers. */
+  hasOnlySums(frame: Frame): boolean {
     const columns = [...this.#tables.values()].flatMap((table) =>
       table.columns.filter((column) => !column.hasOnlySums),
     );
     const types = [...columns, ...this.#parameters.values()].map(({ type }) => type.sql);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
-    return ![this.withShared(query), ...types, ...named].some((text) => /\bu?(hugeint|int128)\b/i.test(text));
+    const isHuge = (name: string) => /\bu?(hugeint|int128)\b/i.test(name);
+    return !hasTrait(allFacts(frame), "hugeint") && ![...types, ...named].some(isHuge);
   }
 
   /** Whether a map may come from a table, a parameter or a function. Only those of Spark's functions are sorted by key. */
@@ -289,8 +294,8 @@ export class QueryBuilder {
   }
 
   /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
-  async parts(query: string) {
-    const sql = await this.#executable(query);
+  async parts(frame: Frame) {
+    const sql = await this.#printer.print(frame);
     const parameters = this.#usedIn(sql).map(({ type, value }) => [type.sql, value]);
     return { sql, parameters, tables: this.#tables as ReadonlyMap<number, Table> };
   }
@@ -305,54 +310,37 @@ export class QueryBuilder {
     return Math.max(1, ...[...this.#tables.values()].map(({ estimatedRows }) => estimatedRows));
   }
 
-  /** Binds a query and returns its columns. An error points to the first DataFrame that does not bind. */
-  async describe(sql: string): Promise<Field[]> {
-    const known = this.#described.get(sql);
-    if (known !== undefined) return known;
+  /** Binds a frame and returns its columns, by their ids. An error points to the first DataFrame that does not bind. */
+  async describe(frame: Frame): Promise<Field[]> {
     try {
-      let columns = await this.#describe(sql);
-      if (await this.#bindInstants(await this.#executable(sql))) {
-        this.#steps.reset();
-        this.#executables.clear();
-        this.#described.clear();
-        columns = await this.#describe(sql);
-      }
-      await this.#checkInstants(await this.#executable(sql));
-      this.#described.set(sql, columns);
-      return columns;
+      await this.#fields(frame);
+      if (await this.#bindInstants(frame)) this.#printer = new Printer(this.#printContext());
+      return await this.#fields(frame);
     } catch (error) {
-      for (const [node, resolved] of this.#resolved) {
-        await this.#describe(resolved.sql).catch((first: unknown) => Promise.reject(withCallSite(first, node.site)));
-      }
+      for (const [node, resolved] of this.#resolved)
+        await this.#fields(resolved).catch((first: unknown) => Promise.reject(withCallSite(first, node.site)));
       throw error;
     }
   }
 
-  /** Like `describe`, but returns undefined for a query that does not bind. */
-  async describeIfValid(sql: string): Promise<Field[] | undefined> {
-    try {
-      return await this.#describe(sql);
-    } catch (error) {
-      if (VolleyError.is(error, "SQL_ANALYSIS")) return undefined;
-      throw error;
-    }
+  /** Like `describe`, for a frame that is going to run. It also returns the types that zod schemas gave the columns. */
+  async columnsOf(frame: Frame): Promise<Field[]> {
+    const fields = await this.describe(frame);
+    await this.#checkInstants(frame);
+    this.#variesBetweenRuns ||= hasTrait(allFacts(frame), "clock", "random");
+    return fields.map((field, index) => ({ ...field, declared: frame.columns[index]?.declared }));
   }
 
-  /** Like `describe`, but also returns the types that zod schemas gave the columns. */
-  async columnsOf(query: Resolved): Promise<Field[]> {
-    return (await this.describe(query.sql)).map((column) => ({ ...column, declared: declaredIn(query, column.name) }));
-  }
-
-  /** Returns the types of a query's columns as `DESCRIBE` writes them. */
-  async typeNames(query: string): Promise<string[]> {
-    const sql = await this.#executable(query);
+  /** Returns the types of a frame's columns as `DESCRIBE` writes them. */
+  async typeNames(frame: Frame): Promise<string[]> {
+    const sql = await this.#printer.print(frame);
     const rows = await this.action.analyzer.query(`DESCRIBE ${sql}`, this.#parametersOf(sql));
     return rows.map((row) => String(row[1]));
   }
 
-  /** Returns the logical plan of a query that `describe` has accepted, and prepares its scans. */
-  async logicalPlan(sql: string, width: number, mayEnlargeSplits = false): Promise<LogicalPlan> {
-    const plan = await this.optimizedPlan(sql, width);
+  /** Returns the logical plan of a frame that `describe` has accepted, and prepares its scans. */
+  async logicalPlan(frame: Frame, mayEnlargeSplits = false): Promise<LogicalPlan> {
+    const plan = await this.#optimize(await this.#executable(frame), frame.columns.length);
     for (const [node, request] of scanRequests(plan)) {
       const table = this.#tables.get(node.table)!;
       const { source, ...scan } = await table.scan(request, mayEnlargeSplits);
@@ -365,13 +353,13 @@ export class QueryBuilder {
     return plan;
   }
 
-  /** Like `logicalPlan`, but prepares no scans. */
-  async optimizedPlan(sql: string, width: number): Promise<LogicalPlan> {
-    return this.#optimize(await this.#executable(sql), width);
+  /** Like `logicalPlan`, but only to be read: it prepares no scans, and does not fix the order of the rows. */
+  async optimizedPlan(frame: Frame): Promise<LogicalPlan> {
+    return this.#optimize(await this.#printer.print(frame), frame.columns.length);
   }
 
-  async compile(sql: string, width: number, mayEnlargeSplits: boolean): Promise<CompiledQuery> {
-    const plan = await this.logicalPlan(sql, width, mayEnlargeSplits);
+  async compile(frame: Frame, mayEnlargeSplits: boolean): Promise<CompiledQuery> {
+    const plan = await this.logicalPlan(frame, mayEnlargeSplits);
     return { plan, scans: this.#scans, functions: await this.#declareFunctions() };
   }
 
@@ -387,14 +375,17 @@ export class QueryBuilder {
   }
 
   /** Returns the plan that runs a query unchanged in one task. There must be no `reasonToDistribute`. */
-  async compileWhole(body: string, width: number, slots: number): Promise<CompiledQuery> {
-    const sql = await this.#executable(body);
-    const tables = [...this.#tables].filter(([id, table]) => sql.includes(tableQuery(id, table)));
+  async compileWhole(frame: Frame, slots: number): Promise<CompiledQuery> {
+    const width = frame.columns.length;
+    const read = new Set(framesIn(frame).flatMap((each) => (each.kind === "scan" ? each.table : [])));
+    const tables = [...this.#tables].filter(([id]) => read.has(id));
     const needsRequests = tables.some(([, { whole }]) => (whole as WholeTable).needsRequests);
-    const requests = needsRequests ? [...scanRequests(await this.#optimize(sql, width))] : undefined;
+    const requests = needsRequests
+      ? [...scanRequests(await this.#optimize(await this.#executable(frame), width))]
+      : undefined;
     const scans = new Map<string, TableScan>();
     const inputs: OpaqueNode["inputs"][number][] = [];
-    let text = sql;
+    const tableNames = new Map<number, string>();
     for (const [id, table] of tables) {
       const bindings = table.columns.map((_, index) => ({ name: this.#names.next(), index }));
       const node = { kind: "scan", id: this.#names.next("scan_"), table: id, bindings } as const;
@@ -402,11 +393,11 @@ export class QueryBuilder {
       scans.set(node.id, await (table.whole as WholeTable).scan(bindings, own));
       const name = this.#names.next(`${GENERATED_PREFIX}input_`);
       inputs.push({ name, plan: { node, outputs: namesOf(bindings) } });
-      const aliases = namesOf(table.columns).map(quoteName).join(", ");
-      text = text.replaceAll(tableQuery(id, table), () => `SELECT * FROM ${name} AS ${name}(${aliases})`);
+      tableNames.set(id, name);
     }
+    const sql = await this.#executable(frame, tableNames);
     const columns = Array.from({ length: width }, () => this.#names.next());
-    const node = { kind: "opaque", query: { sql: text }, columns, inputs, reason: "", step: "Query" } as const;
+    const node = { kind: "opaque", query: { sql }, columns, inputs, reason: "", step: "Query" } as const;
     return { plan: { node, outputs: columns }, scans, functions: [], whole: { slots, parameters: this.#usedIn(sql) } };
   }
 
@@ -416,10 +407,10 @@ export class QueryBuilder {
   }
 
   /** Returns what decides the rows of a planned query, without the ids that depend on earlier queries. */
-  definitionOf(sql: string) {
+  async definitionOf(frame: Frame) {
     const ids = [...this.#tables.keys()];
     const tables = [...this.#tables.values()];
-    const text = this.withShared(sql).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
+    const text = (await this.#printer.print(frame)).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
     const definition = [
       this.restoreNames(text),
       this.action.settings.timeZone,
@@ -437,9 +428,9 @@ export class QueryBuilder {
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */
-  parametersHider(sql: string): (plan: string) => string {
+  async parametersHider(frame: Frame): Promise<(plan: string) => string> {
     const values = Array.from(this.#parameters.values(), ({ value }) => value);
-    return constantsHider(this.withShared(sql), values);
+    return constantsHider(await this.#printer.print(frame), values);
   }
 
   /** Replaces the generated names of parameters and functions with the user's. */
@@ -447,52 +438,51 @@ export class QueryBuilder {
     return text.replace(GENERATED_NAME, (name) => this.#labels.get(name.replace(/call$/, "")) ?? name);
   }
 
-  /** Returns the whole text of a query as DuckDB runs it, with the shared queries and without placeholders. */
-  async #executable(query: string): Promise<string> {
-    const known = this.#executables.get(query);
-    if (known !== undefined) return known;
-    const { macro } = ROW_POSITIONS;
-    let sites = 0;
-    const ordered = await withStableOrder((await this.#steps.resolve(query)).sql, this.#orderContext());
-    const sql = replaceCalls(ordered, macro, () => `${macro}(${sites++})`);
-    this.#executables.set(query, sql);
-    return sql;
+  /** Returns the whole text of a frame as DuckDB runs it. In a task, the tables have `tableNames`, by their ids. */
+  async #executable(frame: Frame, tableNames?: ReadonlyMap<number, string>): Promise<string> {
+    const sql = await this.#printer.print(frame, tableNames);
+    if (!hasTrait(allFacts(frame), "ordered")) return sql;
+    return withStableOrder(sql, await this.#orderContext(frame, tableNames));
   }
 
-  /** Replaces all placeholders but the typed operations. */
-  async #expand(sql: string): Promise<string> {
-    const { analyzer } = this.action;
-    const written = await withSparkExpressions(sql, analyzer, this.#sparkExpressions);
-    const checked = await checkRepeatedLists(written, analyzer, (message) => this.warn("SQL_FUNCTION_CALLS", message));
-    const typed = (await this.#declareFunctions()).reduce(withCastArguments, checked);
-    // The calls get their numbers once the steps have been put together.
-    const positioned = replaceCalls(typed, ROW_POSITION, () => `${this.function(ROW_POSITIONS, "rand")}(0)`);
-    await this.#declareFunctions();
-    return positioned;
+  #printContext(): PrintContext {
+    const { analyzer, settings } = this.action;
+    const { timeZone } = settings;
+    const memory = memoryOf(settings);
+    const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
+    const describe = (sql: string) => this.#bind(sql);
+    return {
+      timeZone,
+      types: memory.types,
+      parameter: (name) => this.#parameters.get(name) as QueryParameter,
+      describe,
+      describeStep: (sql, hasText) =>
+        memory.columns.getOrCompute(`${hasText} ${keyOf(sql, this.#usedIn(sql))}`, async () => {
+          if (hasText) await this.#checkText(sql);
+          return describe(sql);
+        }),
+      specialize: async (sql, enclose) => {
+        if (!sql.includes(TYPED)) return sql;
+        const parameters = this.#usedIn(enclose(sql));
+        const query = { sql, enclose, timeZone, parameters, columnsOfTable, bind: describe };
+        return memory.texts.getOrCompute(keyOf(enclose(sql), parameters), () => specialize(analyzer, query));
+      },
+    };
   }
 
-  async #bind(sql: string): Promise<{ columns: Field[]; varies: boolean }> {
-    const { analyzer } = this.action;
-    const tree = await analyzer.parse(sql);
+  async #checkText(sql: string): Promise<void> {
+    const tree = await this.action.analyzer.parse(sql);
     checkQuery(tree, { generated: true });
-    const varies = variesBetweenRuns(tree, analyzer.functions.volatile);
     if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
-    const { values, types } = this.#parametersOf(sql);
-    return analyzer.withConnection(async (connection) => {
-      // The types of a prepared statement are not final until its parameters are bound.
-      const result = await connection.run(`SELECT * FROM (${sql}) LIMIT 0`, values, types);
-      const columns = result
-        .columnNames()
-        .map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
-      return { columns, varies };
-    });
   }
 
-  async #describe(query: string): Promise<Field[]> {
+  #bind(sql: string): Promise<Field[]> {
+    return this.action.analyzer.describe(sql, this.#parametersOf(sql));
+  }
+
+  async #fields(frame: Frame): Promise<Field[]> {
     try {
-      const { columns, varies } = await this.#steps.resolve(query);
-      this.#variesBetweenRuns ||= varies;
-      return columns;
+      return await this.#printer.fields(frame);
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
       // The text of a DataFrame's query is generated, so a position in it would not help.
@@ -503,11 +493,12 @@ export class QueryBuilder {
     }
   }
 
-  async #checkInstants(sql: string): Promise<void> {
+  async #checkInstants(frame: Frame): Promise<void> {
     const { analyzer, settings } = this.action;
     const isUtc = settings.timeZone === "UTC";
     const hasInstants = ({ columns }: Table) => columns.some(({ type }) => containsType(type, isZoned));
     if (isUtc && ![...this.#tables.values()].some(hasInstants)) return;
+    const sql = await this.#printer.print(frame);
     const constants = await constantsOf(analyzer, this.#parametersOf(sql));
     const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
     const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
@@ -516,8 +507,9 @@ export class QueryBuilder {
   }
 
   /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether a type has changed. */
-  async #bindInstants(sql: string): Promise<boolean> {
+  async #bindInstants(frame: Frame): Promise<boolean> {
     if (this.#dates.size === 0) return false;
+    const sql = await this.#printer.print(frame);
     const parameters = this.#parametersOf(sql);
     const dates = new Map([...this.#dates].filter(([name]) => name in parameters.values));
     if (dates.size === 0) return false;
@@ -545,7 +537,7 @@ export class QueryBuilder {
     const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
     return optimize(this.action.analyzer, {
       ...query,
-      positionFunction: ROW_POSITIONS.macro,
+      positionFunction: ROW_POSITION,
       warn: (message) => this.warn("SQL_FUNCTION_CALLS", message),
     });
   }
@@ -562,6 +554,12 @@ export class QueryBuilder {
   }
 }
 
-function tableQuery(id: number, { columns }: Table): string {
-  return `SELECT ${restoreTypes(columns)} FROM ${TABLE_FUNCTION}(${id})`;
+/** Returns undefined if a query does not bind. */
+async function ifValid<T>(describe: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await describe();
+  } catch (error) {
+    if (VolleyError.is(error, "SQL_ANALYSIS")) return undefined;
+    throw error;
+  }
 }

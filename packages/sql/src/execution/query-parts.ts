@@ -1,7 +1,8 @@
 /** Binds a part of a query on its own, with the common tables and the outer rows that it can read. */
 
 import { VolleyError } from "volley";
-import { GENERATED_PREFIX, withTables } from "../base/sql-text.js";
+import { GENERATED_PREFIX } from "../base/sql-text.js";
+import type { NamedFrame } from "../frame/node.js";
 import {
   type CommonTableTree,
   isSelect,
@@ -11,7 +12,7 @@ import {
   type SelectTree,
   type TableTree,
 } from "../logical/syntax-tree.js";
-import { isJoin } from "../spark/clauses.js";
+import { isJoin } from "../spark/text/clauses.js";
 import type { Field } from "../types/sql-type.js";
 import type { QueryBuilder } from "./query-builder.js";
 
@@ -28,7 +29,7 @@ const PART = `${GENERATED_PREFIX}part`;
 
 /** `print` returns the SQL of a tree. */
 export function partDescriber(
-  views: readonly { name: string; sql: string }[],
+  views: readonly NamedFrame[],
   builder: QueryBuilder,
   print: (tree: QueryTree) => Promise<string>,
 ): DescribePart {
@@ -42,7 +43,7 @@ export function partDescriber(
       const lateral: JoinTree = { ...join, left: scope.rows, right };
       return { ...wrapper, from_table: lateral };
     };
-    return builder.describeIfValid(withTables(views, await print(scopes.reduceRight(wrap, part))));
+    return builder.describeIfValid(views, await print(scopes.reduceRight(wrap, part)));
   };
   return async (part, scopes) => {
     // Most parts are not correlated, and bind faster without the outer rows.

@@ -1,31 +1,29 @@
 /** `posexplode` evaluates its list once for the positions and once for the elements, so both must give the same list. */
 
 import { VolleyError } from "volley";
-import type { Analyzer } from "../analysis/analyzer.js";
-import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
+import { type Facts, factsOfText, hasTrait } from "../expression/facts.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
-import { REPEATED_LIST, replaceCalls } from "../spark/placeholders.js";
-import { isRandom } from "./varying-queries.js";
+import { operationIn } from "../spark/text/placeholders.js";
+import type { QueryBuilder } from "./query-builder.js";
 
 /**
- * Returns the query without its `REPEATED_LIST` placeholders. Only the user knows whether a JavaScript function is random.
+ * Checks a list by its facts. Only the user knows whether a JavaScript function is random.
  *
  * @throws SQL_UNSUPPORTED
  */
-export async function checkRepeatedLists(
-  sql: string,
-  analyzer: Analyzer,
-  warn: (message: string) => void,
-): Promise<string> {
-  if (!sql.includes(REPEATED_LIST)) return sql;
-  const lists = findAll(await analyzer.parse(sql), isExpression).filter((node) => node.function_name === REPEATED_LIST);
-  const parts = findAll(lists, isExpression);
-  if (parts.some((node) => isRandom(node, analyzer.functions.volatile)))
+export function checkRepeatedList(facts: Facts, builder: QueryBuilder): void {
+  if (hasTrait(facts, "random", "draw"))
     throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot take a random list. Make it a column first");
-  if (parts.some((node) => node.function_name?.startsWith(FUNCTION_PREFIX)))
-    warn(
+  if (hasTrait(facts, "udf"))
+    builder.warn(
+      "SQL_FUNCTION_CALLS",
       "posexplode calls the JavaScript function in its list twice for each row, and its rows are wrong if the results differ. " +
         "Make the list a column first.",
     );
-  return replaceCalls(sql, REPEATED_LIST, (list) => list);
+}
+
+/** Checks each such list in the syntax tree of Spark's SQL. */
+export function checkRepeatedLists(tree: object, builder: QueryBuilder): void {
+  const lists = findAll(tree, isExpression).filter((node) => operationIn(node) === "repeated_list");
+  checkRepeatedList(factsOfText("", lists, builder.action.analyzer.functions, true), builder);
 }

@@ -5,30 +5,32 @@ import { isValidDate, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
-import { quoteName, withTables } from "../base/sql-text.js";
+import { factsOfText } from "../expression/facts.js";
+import { itemsOf } from "../frame/columns.js";
+import { project, withPlainNames } from "../frame/merge.js";
+import type { Frame, NamedFrame } from "../frame/node.js";
 import {
-  columnReference,
   type ExpressionTree,
   findAll,
   isExpression,
   isTable,
   type QueryTree,
   rewrite,
-  rewriteChildren,
   type SelectTree,
 } from "../logical/syntax-tree.js";
-import { withSparkClauses } from "../spark/clauses.js";
-import { printSparkQuery, withColumnNames } from "../spark/operators.js";
-import { CALL, REPEATED_LIST, TYPED } from "../spark/placeholders.js";
-import { withWrittenText } from "../spark/written-text.js";
+import { withSparkClauses } from "../spark/text/clauses.js";
+import { TYPED } from "../spark/text/placeholders.js";
+import { printSparkQuery, withColumnNames } from "../spark/text/typed-calls.js";
+import { withWrittenText } from "../spark/text/written-text.js";
 import { refuseConvertedKeys } from "./converted-keys.js";
 import { refuseMapKeys } from "./map-keys.js";
 import { mixedColumnIn } from "./mixed-columns.js";
 import { type FindTable, withNamedTables } from "./named-tables.js";
 import { withNestedOrder } from "./nested-order.js";
-import type { QueryBuilder, QueryNode, Resolved } from "./query-builder.js";
+import type { QueryBuilder, QueryNode } from "./query-builder.js";
 import { partDescriber, queriesIn } from "./query-parts.js";
-import type { FunctionDefinition } from "./user-function.js";
+import { checkRepeatedLists } from "./repeated-lists.js";
+import { type FunctionDefinition, withUserFunctions } from "./user-function.js";
 
 export interface TextQuery {
   readonly text: string;
@@ -65,7 +67,7 @@ export async function viewsIn(query: TextQuery, builder: QueryBuilder): Promise<
   return [...names, ...repeated].flatMap((name) => views.get(name) ?? []);
 }
 
-async function parseText(query: TextQuery, builder: QueryBuilder) {
+export async function parseText(query: TextQuery, builder: QueryBuilder) {
   const { analyzer } = builder.action;
   const { sparkText } = query;
   const isSpark = sparkText !== undefined;
@@ -75,48 +77,54 @@ async function parseText(query: TextQuery, builder: QueryBuilder) {
   checkQuery(tree, {
     generated: false,
     views: new Set(query.views.keys()),
-    placeholders: isSpark ? [CALL, REPEATED_LIST, TYPED] : [],
+    placeholders: isSpark ? [TYPED] : [],
   });
   return withNamedTables(tree, query.views, query.findTable);
 }
 
-/** Views become common table expressions around the query, so that DuckDB applies its own scoping rules to them. */
-export async function resolveText(query: TextQuery, builder: QueryBuilder): Promise<Resolved> {
-  const { analyzer } = builder.action;
-  const isSpark = query.sparkText !== undefined;
+export async function resolveText(query: TextQuery, builder: QueryBuilder): Promise<Frame> {
   const { tree, views } = await parseText(query, builder);
-
-  const tables: { name: string; sql: string }[] = [];
-  const declared = new Map<string, ValueType>();
+  const tables: NamedFrame[] = [];
   for (const name of new Set(findAll(tree, isTable).map(({ table_name = "" }) => table_name.toLowerCase()))) {
     const view = views.get(name);
-    if (view === undefined) continue;
-    const resolved = await builder.resolve(view);
-    tables.push({ name, sql: resolved.sql });
-    for (const [column, type] of resolved.declared ?? []) {
-      if (!declared.has(column)) declared.set(column, type);
-    }
+    if (view !== undefined) tables.push({ name, frame: withPlainNames(await builder.resolve(view)) });
+  }
+  return resolveTree(tree, tables, query, builder);
+}
+
+/** Returns the frame of a parsed query, which reads `tables`. */
+export async function resolveTree(
+  tree: QueryTree,
+  tables: readonly NamedFrame[],
+  query: TextQuery,
+  builder: QueryBuilder,
+): Promise<Frame> {
+  const { analyzer } = builder.action;
+  const isSpark = query.sparkText !== undefined;
+  const declared = new Map<string, ValueType>();
+  for (const column of tables.toReversed().flatMap(({ frame }) => frame.columns)) {
+    if (column.declared !== undefined) declared.set(column.id.toLowerCase(), column.declared);
   }
   forgetComputedCollections(tree, declared);
   declareAliases(tree, declared);
-  let bound = bindNames(tree, query, builder);
+  let bound = await withUserFunctions(withParameters(tree, query, builder), query.functions, builder);
   const print = async (part: QueryTree) =>
     isSpark
       ? printSparkQuery(part, analyzer)
       : (await analyzer.print([await withColumnNames(part, analyzer, callsFunction)])).join();
-  const withViews = (body: string) => (tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body));
   const describePart = partDescriber(tables, builder, print);
   if (isSpark) {
+    checkRepeatedLists(bound, builder);
+    await builder.addDraws(factsOfText("", bound, analyzer.functions, true));
     const queryToScopes = new Map(Array.from(queriesIn(bound), ({ query, scopes }) => [query, scopes]));
     const namesOf = async (part: QueryTree, select: SelectTree) =>
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);
     bound = await withSparkClauses(bound, { aggregates: analyzer.functions.aggregates, namesOf });
     const unordered = bound;
-    bound = await withNestedOrder(bound, describePart, async () => builder.describe(withViews(await print(unordered))));
+    bound = await withNestedOrder(bound, describePart, async () => builder.text(tables, await print(unordered), true));
   }
-  const sql = withViews(await print(bound));
+  const frame = await builder.text(tables, await print(bound), isSpark);
 
-  const generated = (await builder.describe(sql)).map(({ name }) => name);
   const conflict = await mixedColumnIn(bound, describePart, builder);
   if (conflict !== undefined) {
     if (isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
@@ -129,9 +137,11 @@ export async function resolveText(query: TextQuery, builder: QueryBuilder): Prom
     await refuseConvertedKeys(bound, describePart, builder.action.settings.timeZone);
     if (builder.hasStoredMaps) await refuseMapKeys(bound, describePart);
   }
-  const names = generated.map((name) => builder.restoreNames(name));
-  if (names.every((name, index) => name === generated[index])) return { sql, names, declared };
-  return { sql: `SELECT * FROM (${sql}) AS renamed(${names.map(quoteName).join(", ")})`, names, declared };
+  const columns = frame.columns.map((column) => ({ ...column, declared: declared.get(column.name.toLowerCase()) }));
+  const items = itemsOf({ ...frame, columns }).map((item) => ({ ...item, name: builder.restoreNames(item.name) }));
+  return items.every(({ name }, index) => name === columns[index]?.name)
+    ? { ...frame, columns }
+    : project(frame, items);
 }
 
 /** The arguments of a registered function get casts, which must not appear in the name of its column. */
@@ -165,7 +175,7 @@ function declareAliases(tree: QueryTree, declared: Map<string, ValueType>): void
   }
 }
 
-function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builder: QueryBuilder): QueryTree {
+function withParameters(tree: QueryTree, { parameters }: TextQuery, builder: QueryBuilder): QueryTree {
   const identifiers = new Map<string, string>();
   // The uses of a Date may need different types, but an expression must be the same as its copy in GROUP BY.
   const groups = findAll(tree, (node): node is SelectTree => "group_expressions" in node).map(
@@ -196,22 +206,7 @@ function bindNames(tree: QueryTree, { parameters, functions }: TextQuery, builde
       if (items.length === 0) return { ...bind(node.type === "COMPARE_NOT_IN"), alias: node.alias };
       return { ...node, children: [rewrite(operand, replace), ...items.map(bind)] };
     }
-    if (node.identifier !== undefined) return { ...node, identifier: identifierOf(node.identifier) };
-    const definition = node.class === "FUNCTION" ? functions.get(node.function_name?.toLowerCase() ?? "") : undefined;
-    if (definition === undefined) return undefined;
-    const name = builder.function(definition, node.function_name);
-    const path = "qualified_name" in node ? (node.qualified_name as { path: string[] }).path : [];
-    // In a method call such as `x.f()`, the qualifier is the first argument.
-    const call = rewriteChildren(node, replace);
-    const operands = call.arguments ?? [];
-    const isMethod = path.length > 1 && operands.length < definition.typeNames.length - 1;
-    const receiver = { expression: { ...columnReference(""), column_names: path.slice(0, -1) } };
-    return {
-      ...call,
-      function_name: name,
-      qualified_name: { path: [name] },
-      arguments: isMethod ? [receiver, ...operands] : operands,
-    };
+    return node.identifier === undefined ? undefined : { ...node, identifier: identifierOf(node.identifier) };
   };
   return rewrite(tree, replace);
 }

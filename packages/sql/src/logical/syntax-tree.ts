@@ -29,6 +29,13 @@ export interface ExpressionTree {
   readonly subquery?: { readonly node: QueryTree };
   readonly relation_name?: string;
   readonly exclude_list?: readonly string[];
+  /** Whether a star is written as `COLUMNS(...)`. */
+  readonly columns?: boolean;
+  /** The variables of a lambda. */
+  readonly lhs?: ExpressionTree;
+  /** The bounds of a window's frame, such as `CURRENT_ROW_ROWS`. */
+  readonly start?: string;
+  readonly end?: string;
 }
 
 export interface OrderTree {
@@ -176,6 +183,10 @@ export function columnReference(name: string): ExpressionTree {
   return { class: "COLUMN_REF", type: "COLUMN_REF", alias: "", column_names: [name] };
 }
 
+export function stringConstant(text: string): ExpressionTree {
+  return { class: "CONSTANT", type: "VALUE_CONSTANT", literal: { kind: "STRING", text } };
+}
+
 /** Returns a reference to the table `name` that keeps the aliases and the sample clause of `replaced`. */
 export function tableReference(name: string, replaced: TableTree, columns = replaced.column_name_alias): TableTree {
   const table = { type: "BASE_TABLE", table_name: name, qualified_name: { path: [name] } };
@@ -198,6 +209,13 @@ export function selectTree(item: ExpressionTree, table?: TableTree): SelectTree 
     qualify: null,
     sample: null,
   };
+}
+
+/** Returns `(SELECT item)`, with the alias of the item. */
+export function scalarSubquery(item: ExpressionTree): ExpressionTree {
+  const subquery = { node: selectTree(item), named_param_map: [] };
+  const parts = { subquery_type: "SCALAR", subquery, comparison_type: "INVALID" };
+  return { class: "SUBQUERY", type: "SUBQUERY", alias: item.alias ?? "", ...parts };
 }
 
 /** Returns the value of an integer constant, which may be wrapped in a cast. */

@@ -6,6 +6,7 @@ import type { RefreshInput } from "volley/formats";
 import type { InputListing, WarningCode } from "volley/internal";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
+import type { StoredRows } from "../frame/row-order.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import type { PlannerSettings } from "../planner/context.js";
@@ -62,8 +63,8 @@ export interface Table {
   readonly delta?: RefreshInput;
   /** Whether two scans may return different rows. */
   readonly mayVary?: boolean;
-  /** Whether the order of the rows may differ between actions. By default it is fixed. */
-  readonly isUnordered?: () => Promise<boolean>;
+  /** Set if it holds the result of a query. By default, the order of its rows and all of its columns are fixed. */
+  readonly rows?: () => Promise<StoredRows>;
   /** The RDD that the rows come from, which `durable` compares between runs. */
   readonly origin?: RDD<unknown>;
   /** What else decides the rows of the table's files, such as the options of its reader. */

@@ -4,7 +4,7 @@
  */
 
 import { IS_UTC } from "../base/sql-text.js";
-import { instantAt, MICROSECONDS_PER_DAY } from "./casts.js";
+import { instantAt, MICROSECONDS_PER_DAY } from "./instants.js";
 import { failure, once } from "./templates.js";
 
 /** The forms in which DuckDB prints an interval with a unit below a day. */

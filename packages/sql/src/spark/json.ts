@@ -2,8 +2,11 @@
 
 import { VolleyError } from "volley";
 import { quoteName, quoteString } from "../base/sql-text.js";
-import { sparkCast, TRY_CAST } from "./casts.js";
+import { scalarType } from "../types/sql-type.js";
+import { sparkCast } from "./casts.js";
 import { floatingText } from "./numbers.js";
+import { Operand, type Sql } from "./operand.js";
+import { TRY_CAST } from "./parse-text.js";
 import { eachItem, failure, once, sortedMap } from "./templates.js";
 
 /** Converts a JSON value. */
@@ -85,7 +88,9 @@ class SchemaParser {
     const name = (this.#tokens.shift() ?? "").toLowerCase().replace(/\s/g, "");
     const [, kinds] = SCALARS.find(([names]) => names.test(name)) ?? [];
     if (kinds !== undefined)
-      return checked(kinds, name, (json) => sparkCast(`json_extract_string(${json}, '$')`, name, TRY_CAST));
+      return checked(kinds, name, (json) =>
+        sparkCast(new Operand(`json_extract_string(${json}, '$')`, scalarType("VARCHAR")), name, TRY_CAST),
+      );
     if (!["struct", "array", "map"].includes(name)) throw this.#invalid();
     this.#expect(...(name === "map" ? ["<", "string", ","] : ["<"]));
     const inner = name === "struct" ? this.#fields() : this.#type();
@@ -139,7 +144,7 @@ export function jsonPath(path: string): string[] {
 }
 
 /** Spark also reads some objects that are not JSON, such as those with single quotes, so these fail instead of giving null. */
-export function getJsonObject(value: string, path: string): string {
+export function getJsonObject(value: Sql, path: Sql): string {
   const textOf = (json: string) => {
     const text = `json_extract_string(${json}, '$')`;
     return `CASE WHEN json_type(${json}) = 'DOUBLE' AND regexp_matches(${text}, '[.eE]')

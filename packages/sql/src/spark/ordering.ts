@@ -3,8 +3,9 @@
  * Operands and results are SQL text.
  */
 
-import { quoteName, quoteString, withoutQuotedText } from "../base/sql-text.js";
+import { quoteName, quoteString } from "../base/sql-text.js";
 import { childType, type SqlType } from "../types/sql-type.js";
+import type { Operand } from "./operand.js";
 import { eachItem, once, sortedMap } from "./templates.js";
 
 export const isNested = ({ id }: SqlType) => id === "STRUCT" || id === "TUPLE" || id === "LIST";
@@ -41,23 +42,9 @@ export function nestedExtreme(name: string, values: readonly { sql: string; type
   return original(`${name}(${values.map(({ sql, type }) => keyed(sql, type)).join(", ")})`);
 }
 
-/** Rewrites a whole call of `min` or `max`, with its FILTER and OVER, for values of `type`. */
-export function extremeAggregate(call: string, type: SqlType): string {
-  if (!isNested(type)) return call;
-  const start = call.indexOf("(") + 1;
-  const end = closingBracket(call);
-  const value = call.slice(start, end).replace(/^\s*DISTINCT\b/i, "");
-  return original(`${call.slice(0, start)}${keyed(value.trim(), type)}${call.slice(end)}`);
-}
-
-/** Returns the position of the bracket that closes the first one. */
-function closingBracket(sql: string): number {
-  let depth = 0;
-  for (const { 0: bracket, index } of withoutQuotedText(sql).matchAll(/[()]/g)) {
-    depth += bracket === "(" ? 1 : -1;
-    if (depth === 0) return index;
-  }
-  return sql.length;
+/** Returns `min` or `max` of a value. `call` writes the aggregate of its operand. */
+export function extremeOf(call: (value: string) => string, { sql, type }: Operand): string {
+  return isNested(type) ? original(call(keyed(sql, type))) : call(sql);
 }
 
 export function containsMap(type: SqlType): boolean {
@@ -82,7 +69,7 @@ export function withSortedMaps(value: string, type: SqlType): string {
 }
 
 /** `order` is the operands of `list_sort` after the list. */
-export function sortedList(list: string, type: SqlType, order: string): string {
+export function sortedList({ sql: list, type }: Operand, order: string): string {
   if (type.id !== "LIST" || !isNested(childType(type))) return `list_sort(${list}, ${order})`;
   return eachItem(`list_sort(${eachItem(list, (item) => keyed(item, childType(type)))}, ${order})`, original);
 }

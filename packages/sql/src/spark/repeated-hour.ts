@@ -6,7 +6,7 @@
 import { IS_UTC } from "../base/sql-text.js";
 import { anyScalar } from "../types/changed-values.js";
 import { INSTANT, type SqlType } from "../types/sql-type.js";
-import { hasZone, instantAt } from "./casts.js";
+import { hasZone, instantAt } from "./instants.js";
 import { failure, once } from "./templates.js";
 
 const PROBLEM = "has a local time that occurs twice in the session's timeZone. Cast both sides to timestamp";

@@ -7,3 +7,11 @@ export function unsupported(construct: string): VolleyError {
     `${construct} is not in the supported subset of Spark's SQL. Write it in DuckDB's SQL, with session.sql or expr. To change a table, make such a query the source of a merge`,
   );
 }
+
+/** DuckDB cannot nest generated ids in a window. A window without an order already has their order, but no other does. */
+export function misplacedId(): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    "monotonically_increasing_id can be in a window only as its whole, ascending order. Add it as a column first",
+  );
+}

@@ -3,8 +3,9 @@
 import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import { childType, isFloat, isInteger, type SqlType } from "../types/sql-type.js";
-import { localTimeAt } from "./casts.js";
+import { localTimeAt } from "./instants.js";
 import { floatingText } from "./numbers.js";
+import type { Operand } from "./operand.js";
 import { eachItem, failure, once } from "./templates.js";
 
 /** Spark and DuckDB write nested values and intervals differently, so those fail. */
@@ -27,7 +28,7 @@ function floatText(x: string): string {
 }
 
 /** Returns the text of each element of a list, or a list with the text of a scalar. */
-export function itemTexts(x: string, type: SqlType): string {
+export function itemTexts({ sql: x, type }: Operand): string {
   return type.id === "LIST" ? eachItem(x, (item) => scalarText(item, childType(type))) : `[${scalarText(x, type)}]`;
 }
 
@@ -40,6 +41,7 @@ export function castText(x: string, type: SqlType): string {
 
 /** Returns null for null. As in Spark, a struct leaves out its null fields, and a list or a map keeps its nulls. */
 export function jsonText(value: string, type: SqlType): string {
+  if (type.id === "UNKNOWN") return `CAST(${value} AS VARCHAR)`;
   const orNull = (x: string, index: number) => `coalesce(${jsonText(x, childType(type, index))}, 'null')`;
   if (type.id === "LIST") return `('[' || array_to_string(${eachItem(value, (item) => orNull(item, 0))}, ',') || ']')`;
   if (type.id === "MAP") {

@@ -7,7 +7,7 @@ import type { DuckDBConnection, DuckDBInstance, DuckDBPreparedStatement, DuckDBR
 import { TaskContext, VolleyError } from "volley";
 import { deferTermination } from "volley/internal";
 import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, parseError } from "../base/duckdb.js";
-import { FALSE_PARAMETER, quoteString } from "../base/sql-text.js";
+import { FALSE_PARAMETER, FIRST_POSITION, INPUT_POSITION, quoteString } from "../base/sql-text.js";
 import type { Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
 
@@ -68,6 +68,7 @@ async function startKernel(task: TaskContext): Promise<Kernel> {
   });
   const connection = await instance.connect();
   await connection.run(CORRECTED_FUNCTIONS);
+  await connection.run(`CREATE MACRO ${INPUT_POSITION}() AS getvariable('${FIRST_POSITION}') + row_number() OVER ()`);
   connection.closeSync();
   return { instance, slots: 1, threads: 1, connections: 0, pathToVersion: new Map() };
 }

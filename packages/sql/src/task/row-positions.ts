@@ -7,6 +7,11 @@ const MAX_ROWS_PER_TASK = 2 ** 33;
 
 const taskToCounts = new WeakMap<object, number[]>();
 
+/** Returns the position of the running task's first row, among all rows of its stage. */
+export function firstRowPosition(): number {
+  return runningTask().partitionId * MAX_ROWS_PER_TASK;
+}
+
 /** Returns the next position for the call with the number `site`. Every attempt of a task returns the same sequence. */
 export function nextRowPosition(site: unknown): number {
   const task = runningTask();
@@ -14,7 +19,7 @@ export function nextRowPosition(site: unknown): number {
   taskToCounts.set(task, counts);
   const count = counts[Number(site)] ?? 0;
   counts[Number(site)] = count + 1;
-  return task.partitionId * MAX_ROWS_PER_TASK + count;
+  return firstRowPosition() + count;
 }
 
 /** Starts the positions again, because the task runs its query a second time. */

@@ -7,8 +7,10 @@ import { addTaskMetrics, currentScan } from "volley/internal";
 import { executionError, FAULTY_OPTIMIZERS } from "../base/duckdb.js";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import {
+  FIRST_POSITION,
   fileList,
   GENERATED_PREFIX,
+  INPUT_POSITION,
   NO_HIVE_PARTITIONING,
   TASK_INDEX,
   UUID_SALT,
@@ -31,7 +33,7 @@ import { KernelConnection, newScratchDirectory, sharesOf } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
-import { resetRowPositions } from "./row-positions.js";
+import { firstRowPosition, resetRowPositions } from "./row-positions.js";
 import { isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
@@ -234,6 +236,7 @@ async function run(
   const salt = BigInt.asUintN(62, spec.uuidSalt + BigInt(partition));
   if (spec.sql.includes(UUID_SALT)) await connection.run(`SET VARIABLE ${UUID_SALT} = ${salt}`);
   if (spec.sql.includes(TASK_INDEX)) await connection.run(`SET VARIABLE ${TASK_INDEX} = ${partition}`);
+  if (spec.sql.includes(INPUT_POSITION)) await connection.run(`SET VARIABLE ${FIRST_POSITION} = ${firstRowPosition()}`);
 
   const files = scans.flat();
   const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);

@@ -8,7 +8,7 @@ import { quoteName } from "../base/sql-text.js";
 
 type NestedId = "LIST" | "ARRAY" | "MAP" | "STRUCT" | "TUPLE" | "UNION";
 
-/** These exist only while the types of an expression are derived. See spark/typed-operations.ts. */
+/** These exist only while the types of an expression are derived. See spark/functions/operators.ts. */
 type DerivedId = "UNKNOWN" | "MOVED_DATE" | "OTHER";
 
 /** The types without parameters. */

@@ -1,7 +1,7 @@
 /** Parses INSERT, UPDATE, DELETE and MERGE, after those words. `commonTables` is the WITH clause before a statement. */
 
 import { VolleyError } from "volley";
-import { is } from "../../spark/tokens.js";
+import { is } from "../../spark/text/tokens.js";
 import { type Cursor, unsupportedStatement } from "./cursor.js";
 import type { Assignment, Statement, Target, WhenClause } from "./statement.js";
 

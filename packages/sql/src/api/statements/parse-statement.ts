@@ -1,6 +1,6 @@
 /** Parses one statement of Spark's SQL. Nothing runs before the whole text has been accepted. */
 
-import { is, tokenize } from "../../spark/tokens.js";
+import { is, tokenize } from "../../spark/text/tokens.js";
 import { Cursor, unsupportedStatement } from "./cursor.js";
 import { parseDelete, parseInsert, parseMerge, parseUpdate, QUERY_STARTS } from "./parse-changes.js";
 import { parseAlter, parseCreate, parseDrop } from "./parse-definitions.js";

@@ -2,17 +2,11 @@
 
 import { VolleyError } from "volley";
 import { quoteName } from "../../base/sql-text.js";
-import { sparkCast } from "../../spark/casts.js";
+import { sparkCast, sparkName } from "../../spark/casts.js";
+import { Operand } from "../../spark/operand.js";
 import { eachItem, once } from "../../spark/templates.js";
 import { childType, type Field, isOneOf, type SqlType } from "../../types/sql-type.js";
 import { isSameName } from "../saved-columns.js";
-
-/** The types that `sparkCast` knows by another name. */
-const SPARK_NAMES: Readonly<Record<string, string>> = {
-  TIMESTAMP_TZ: "timestamp",
-  TIMESTAMP: "timestamp_ntz",
-  BLOB: "binary",
-};
 
 /**
  * How the fields of structs are paired. In an INSERT that names its columns, Delta for Spark may still pair fields by position,
@@ -33,7 +27,7 @@ export function assignedValue(sql: string, from: SqlType, column: Field, matchin
     assignedValue(value, childType(from, fromIndex), { name, type: childType(to, index) }, matching);
 
   if (from.id === "SQLNULL" || (from.id === "VARCHAR" && to.id === "VARCHAR")) return cast(sql);
-  if (to.children.length === 0) return cast(sparkCast(sql, SPARK_NAMES[to.id] ?? to.sql, { instead: "try_cast" }));
+  if (to.children.length === 0) return cast(sparkCast(new Operand(sql, from), sparkName(to), { instead: "try_cast" }));
   if (to.id === "LIST" && isOneOf(from, "LIST", "ARRAY")) return cast(eachItem(sql, (item) => part(item, 0)));
   if (to.id !== from.id || to.children.length !== from.children.length) throw mismatch();
   if (to.id === "MAP") {

@@ -14,11 +14,12 @@ import {
   unpackFiles,
 } from "volley/formats";
 import type { InputListing } from "volley/internal";
-import { quoteName, withTables } from "../../base/sql-text.js";
+import { quoteName } from "../../base/sql-text.js";
+import { withPlainNames } from "../../frame/merge.js";
 import { snapshotTable } from "../../sources/delta-table.js";
 import type { NarrowedSnapshot } from "../../sources/snapshot-table.js";
 import type { Action, Table } from "../../sources/table.js";
-import { FILTER_RESULT } from "../../spark/clauses.js";
+import { FILTER_RESULT } from "../../spark/text/clauses.js";
 import { tableSqlType } from "../../types/delta-types.js";
 import { BoundQuery } from "../bound-query.js";
 import type { QueryBuilder, QueryNode } from "../query-builder.js";
@@ -252,9 +253,9 @@ export function queryNode(
     site,
     async build(builder) {
       const tables = [];
-      for (const [name, node] of Object.entries(inputs)) tables.push({ name, sql: (await builder.resolve(node)).sql });
-      const sql = withTables(tables, await text(builder));
-      return { sql, names: (await builder.describe(sql)).map(({ name }) => name) };
+      for (const [name, node] of Object.entries(inputs))
+        tables.push({ name, frame: withPlainNames(await builder.resolve(node)) });
+      return builder.text(tables, await text(builder));
     },
   };
 }

@@ -4,8 +4,7 @@ import { VolleyError } from "volley";
 import { constraintsOf, type DeltaPlan, type TableField } from "volley/formats";
 import { INVALID_DATA_MARK } from "../../base/duckdb.js";
 import { GENERATED_PREFIX, quoteName, quoteString } from "../../base/sql-text.js";
-import { SPARK_TEXT } from "../../spark/placeholders.js";
-import { translate } from "../../spark/translate.js";
+import { translate } from "../../spark/text/translate.js";
 import type { BoundQuery } from "../bound-query.js";
 import type { QueryBuilder } from "../query-builder.js";
 import { conditionSql, sideColumn, targetSide } from "./row-expressions.js";
@@ -18,10 +17,11 @@ interface Rows {
 
 /** Returns the SQL that is true for a row which violates a constraint. It reads the columns by the names of `sideColumn`. */
 export async function violates(condition: string, { definition }: DeltaPlan, builder: QueryBuilder): Promise<string> {
-  const render = () => `${SPARK_TEXT}(${translate({ parts: [condition], values: [] }).parts.join("")})`;
+  const read = () => ({ parts: translate({ parts: [condition], values: [] }).parts, operands: [] });
+  const expression = { kind: "text", isSpark: true, read } as const;
   const scope = { builder, sides: [targetSide(definition.columns)], nowMs: Date.now() };
   try {
-    return `NOT coalesce(${await conditionSql({ render }, scope)}, FALSE)`;
+    return `NOT coalesce(${await conditionSql({ expression }, scope)}, FALSE)`;
   } catch (cause) {
     if (!VolleyError.is(cause)) throw cause;
     throw new VolleyError(cause.code, `cannot evaluate the constraint CHECK (${condition}): ${cause.message}`, {

@@ -4,13 +4,13 @@ import { type DeltaCommit, VolleyError } from "volley";
 import { type DeltaCall, existingState, openDelta } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
 import type { Action } from "../../sources/table.js";
-import type { Field } from "../../types/sql-type.js";
+import type { Field, SqlType } from "../../types/sql-type.js";
 import { BoundQuery } from "../bound-query.js";
 import type { QueryBuilder, QueryNode } from "../query-builder.js";
 import { assignedValue } from "./assignment.js";
 import { collect, queryNode } from "./changes.js";
 import { columnNamed } from "./merge-clauses.js";
-import { type RowExpression, targetSide } from "./row-expressions.js";
+import { type RowExpression, targetSide, typesOf, valueSql } from "./row-expressions.js";
 import { saveToDelta } from "./save.js";
 import { partitionText } from "./values.js";
 
@@ -88,7 +88,8 @@ function filledColumns(
 }
 
 async function constantSql(value: RowExpression, column: Field, builder: QueryBuilder): Promise<string> {
-  const sql = value.render(builder);
-  const [described] = await builder.describe(`SELECT ${sql} AS value`);
-  return assignedValue(sql, (described as Field).type, column, "position");
+  const scope = { builder, sides: [], nowMs: Date.now() };
+  const sql = await valueSql(value, scope);
+  const [type] = await typesOf([sql], scope);
+  return assignedValue(sql, type as SqlType, column, "position");
 }

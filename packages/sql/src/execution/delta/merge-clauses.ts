@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { quoteName } from "../../base/sql-text.js";
-import { is, tokenize } from "../../spark/tokens.js";
+import { is, tokenize } from "../../spark/text/tokens.js";
 import type { Field, SqlType } from "../../types/sql-type.js";
 import { hasQualifier } from "../named-tables.js";
 import { isSameName } from "../saved-columns.js";

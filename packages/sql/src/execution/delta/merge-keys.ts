@@ -2,7 +2,6 @@
 
 import { quoteName } from "../../base/sql-text.js";
 import { type ExpressionTree, findAll, isExpression } from "../../logical/syntax-tree.js";
-import { TYPED } from "../../spark/placeholders.js";
 import { type Field, integerBits, isFloat, isInteger, type SqlType } from "../../types/sql-type.js";
 import {
   printExpression,
@@ -24,9 +23,9 @@ interface MergeKey {
 export async function mergeKeys(on: RowExpression, target: Side, scope: Scope): Promise<MergeKey[]> {
   const columnToKey = new Map<Field, MergeKey>();
   for (const term of termsOf(await resolveExpression(on, scope))) {
-    const [operator, ...operands] = term.arguments?.map(({ expression }) => expression) ?? [];
-    const matchesNull = operator?.literal?.text === "IS NOT DISTINCT FROM";
-    if (term.function_name !== TYPED || !(matchesNull || operator?.literal?.text === "=")) continue;
+    const matchesNull = term.type === "COMPARE_NOT_DISTINCT_FROM";
+    if (!matchesNull && term.type !== "COMPARE_EQUAL") continue;
+    const operands = [term.left, term.right].flatMap((operand) => operand ?? []);
     const names = operands.map(({ column_names }) => column_names?.join("\0"));
     const column = target.columns.find(({ name }) => names.includes(`target.${name}`));
     const value = operands.find(isOfSource);

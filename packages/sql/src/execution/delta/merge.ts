@@ -64,7 +64,7 @@ export interface MergeResult extends DeltaCommit {
 /** @internal */
 export interface Merge {
   readonly source: QueryNode;
-  /** Without them, the prefix that `DataFrame.alias` has given to the columns is the qualifier. */
+  /** Without them, the qualifiers are those that `DataFrame.alias` has given to the columns. */
   readonly sourceQualifiers?: Qualifiers;
   readonly targetQualifiers: Qualifiers;
   readonly on: RowExpression;
@@ -140,12 +140,9 @@ function checkClauses(clauses: readonly MergeClause[]): void {
   }
 }
 
-function sourceSide({ columns }: BoundQuery, { sourceQualifiers }: Merge): Side {
-  const [alias = ""] = columns[0]?.name.split(".") ?? [];
-  if (sourceQualifiers !== undefined || !columns.every(({ name }) => name.startsWith(`${alias}.`)))
-    return { role: "source", qualifiers: sourceQualifiers ?? [], columns };
-  const unaliased = columns.map(({ name, type }) => ({ name: name.slice(alias.length + 1), type }));
-  return { role: "source", qualifiers: [[alias]], columns: unaliased };
+function sourceSide({ columns, frame }: BoundQuery, { sourceQualifiers }: Merge): Side {
+  const aliases = new Set(frame.columns.flatMap(({ qualifier }) => qualifier?.toLowerCase() ?? []));
+  return { role: "source", qualifiers: sourceQualifiers ?? Array.from(aliases, (alias) => [alias]), columns };
 }
 
 /** With schema evolution, the table gets those columns of the source that a clause assigns. */

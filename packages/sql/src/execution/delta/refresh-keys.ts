@@ -3,6 +3,9 @@
 import type { DeltaCommit } from "volley";
 import { type ChangedFiles, type DataFile, type DeltaSnapshot, type TableField, unpackFiles } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
+import { template } from "../../expression/node.js";
+import { itemsOf } from "../../frame/columns.js";
+import { project, withPlainNames } from "../../frame/merge.js";
 import { snapshotTable } from "../../sources/delta-table.js";
 import type { Action, Table } from "../../sources/table.js";
 import { tableSqlType } from "../../types/delta-types.js";
@@ -168,15 +171,14 @@ export async function replaceKeys(
     site: action.site,
     inputs: () => [query],
     async build(builder) {
-      const { sql } = await builder.resolve(query);
-      const given = await builder.describe(sql);
-      const items = snapshot.columns.map(
-        ({ name, type }, index) =>
-          `${tableValue(`result.c${index}`, given[index]!.type, type, name)} AS ${quoteName(name)}`,
-      );
-      const aliases = given.map((_, index) => `c${index}`).join(", ");
-      const names = snapshot.columns.map(({ name }) => name);
-      return { sql: `SELECT ${items.join(", ")} FROM (${sql}) AS result(${aliases})`, names };
+      const frame = withPlainNames(await builder.resolve(query));
+      const given = await builder.describe(frame);
+      const columns = itemsOf(frame).map(({ value }) => value);
+      const items = snapshot.columns.map(({ name, type }, index) => ({
+        name,
+        value: template(columns.slice(index, index + 1), (sql) => tableValue(sql, given[index]!.type, type, name)),
+      }));
+      return project(frame, items);
     },
   };
   const inputs: Record<string, QueryNode> = { converted, keys };

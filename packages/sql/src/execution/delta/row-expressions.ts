@@ -7,6 +7,13 @@ import { VolleyError } from "volley";
 import type { TableField } from "volley/formats";
 import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
 import { GENERATED_PREFIX, quoteName } from "../../base/sql-text.js";
+import type { Scope as Names } from "../../expression/bind.js";
+import { factsOf, hasTrait, NO_FACTS } from "../../expression/facts.js";
+import { type Expression, template } from "../../expression/node.js";
+import { rowOfNulls } from "../../expression/resolve.js";
+import { withIds } from "../../frame/columns.js";
+import { project } from "../../frame/merge.js";
+import type { Frame } from "../../frame/node.js";
 import {
   type ExpressionTree,
   findAll,
@@ -16,19 +23,17 @@ import {
   type SelectTree,
   selectTree,
 } from "../../logical/syntax-tree.js";
-import { withSparkExpressions } from "../../spark/operators.js";
-import { ROW_POSITION } from "../../spark/placeholders.js";
 import { tableSqlType } from "../../types/delta-types.js";
-import type { Field, SqlType } from "../../types/sql-type.js";
+import { type Field, type SqlType, scalarType } from "../../types/sql-type.js";
 import { hasQualifier } from "../named-tables.js";
 import type { QueryBuilder } from "../query-builder.js";
 import { isSameName } from "../saved-columns.js";
 import { varies } from "../varying-queries.js";
 
 export interface RowExpression {
-  render(builder: QueryBuilder): string;
-  /** Checks a callback against a FROM clause that has the tables of `callbackTable`. */
-  check?(from: string, builder: QueryBuilder): Promise<void>;
+  readonly expression: Expression;
+  /** Checks a callback, whose columns have the sides of `callbackTable`. */
+  check?(names: Names, builder: QueryBuilder): Promise<void>;
   /** The strings that the user has written in double quotes. */
   readonly doubleQuoted?: readonly string[];
 }
@@ -78,7 +83,7 @@ export async function conditionSql(condition: RowExpression, scope: Scope): Prom
   const { volatile } = scope.builder.action.analyzer.functions;
   for (const node of findAll(tree, isExpression)) {
     const name = node.function_name ?? "";
-    if (varies(node, volatile) || name.startsWith(FUNCTION_PREFIX) || name === ROW_POSITION)
+    if (varies(node, volatile) || name.startsWith(FUNCTION_PREFIX))
       throw notPerRow("a condition whose result may vary, as with a random number or a JavaScript function,");
   }
   const sql = await printExpression(tree, scope);
@@ -89,9 +94,11 @@ export async function conditionSql(condition: RowExpression, scope: Scope): Prom
 
 export async function typesOf(values: readonly string[], { builder, sides }: Scope): Promise<SqlType[]> {
   if (values.length === 0) return [];
-  const from = sides.map((side) => `(SELECT ${sideItems(side)} FROM ${rowOfNulls(side)})`);
-  const items = values.map((sql, index) => `${sql} AS ${GENERATED_PREFIX}value${index}`);
-  return (await builder.describe(`SELECT ${items.join(", ")} FROM ${from.join(", ")}`)).map(({ type }) => type);
+  const items = values.map((sql, index) => ({
+    name: `${GENERATED_PREFIX}value${index}`,
+    value: template([], () => sql),
+  }));
+  return (await builder.describe(project(nullsOf(sides), items))).map(({ type }) => type);
 }
 
 export async function printExpression(tree: ExpressionTree, { builder }: Scope): Promise<string> {
@@ -106,26 +113,22 @@ export async function resolveExpression(
   const { analyzer } = builder.action;
   const names = sides.flatMap(({ columns }) => columns.map(({ name }) => name));
   refuseQuotedColumns(expression.doubleQuoted ?? [], names);
-  await expression.check?.(sides.map(rowOfNulls).join(", "), builder);
-  const sql = await withSparkExpressions(expression.render(builder), analyzer, new Map());
+  const frame = nullsOf(sides);
+  const scope = namesOf(frame, sides);
+  await expression.check?.(scope, builder);
+  const value = await builder.bind(expression.expression, scope);
+  if (hasTrait(factsOf(value), "subquery")) throw notPerRow("a subquery");
+  if (hasTrait(factsOf(value), "window", "star", "generator", "aggregate"))
+    throw notPerRow("an aggregate, a window function, a generator or *");
+  // This checks the expression, and decides the types of its Dates.
+  await builder.describe(project(frame, [{ name: `${GENERATED_PREFIX}value`, value }]));
+  const sql = await builder.sqlOf(value, scope);
   const instant = `make_timestamptz(${nowMs}000)`;
   const query = (await analyzer.parse(`SELECT ${instant}, CAST(${instant} AS DATE), (${sql})`)) as SelectTree;
   const [now, today, tree] = query.select_list;
   return rewrite(tree as ExpressionTree, (node) => {
-    if (!isExpression(node)) return undefined;
-    const called = node.function_name?.toLowerCase() ?? "";
-    if (node.class === "SUBQUERY") throw notPerRow("a subquery");
-    if (
-      node.class === "WINDOW" ||
-      node.class === "STAR" ||
-      called === "unnest" ||
-      analyzer.functions.aggregates.has(called)
-    )
-      throw notPerRow("an aggregate, a window function, a generator or *");
-    const path = node.column_names && resolvePath(node.column_names, sides);
-    if (path !== undefined) return { ...node, column_names: path };
-    if (!readsClock(node)) return undefined;
-    const name = node.column_names?.join() ?? called;
+    if (!isExpression(node) || !readsClock(node)) return undefined;
+    const name = node.column_names?.join() ?? node.function_name ?? "";
     if (/^(now|(get_)?current_timestamp)$/i.test(name)) return { ...now, alias: node.alias };
     return /^(today|current_date)$/i.test(name) ? { ...today, alias: node.alias } : undefined;
   });
@@ -158,13 +161,37 @@ function resolvePath(path: readonly string[], sides: readonly Side[]): string[] 
     [...side.qualifiers, [callbackTable(side.role)]].some((each) => hasQualifier(path, each)),
   );
   if (found !== undefined || !mayBeOfSide) return found;
-  const known = sides.map(({ role, columns }) => `The ${role} has ${columns.map(({ name }) => name).join(", ")}`);
-  throw new VolleyError("SQL_ANALYSIS", `there is no column ${written}. ${known.join(". ")}`);
+  throw missingColumn(written, sides);
 }
 
-function rowOfNulls({ role, columns }: Side): string {
-  const items = columns.map(({ name, type }) => `NULL::${type.sql} AS ${quoteName(name)}`);
-  return `(SELECT ${items.join(", ")}) AS ${callbackTable(role)}`;
+/** Returns a row of nulls with the names of `sideColumn`. */
+function nullsOf(sides: readonly Side[]): Frame {
+  const fields = sides.flatMap(({ role, columns }) =>
+    columns.map(({ name, type }) => ({ name: `${role}.${name}`, type })),
+  );
+  const all = [...fields, { name: `${GENERATED_PREFIX}row`, type: scalarType("BOOLEAN") }];
+  return { kind: "text", inputs: [], sql: rowOfNulls(all), facts: NO_FACTS, columns: withIds(all) };
+}
+
+function namesOf(frame: Frame, sides: readonly Side[]): Names {
+  return {
+    inputs: [{ frame }],
+    findPath: (path) => resolvePath(path, sides),
+    find(name, table) {
+      const own = sides.filter(({ role }) => table === undefined || table === callbackTable(role));
+      const isPlain =
+        !name.includes(".") || own.some(({ columns }) => columns.some((each) => isSameName(each.name, name)));
+      const path = isPlain ? [...(table === undefined ? [] : [table]), name] : name.split(".");
+      const [id, field] = resolvePath(path, own) ?? [];
+      if (id === undefined || field !== undefined) throw missingColumn(name, own);
+      return { kind: "column", id, name };
+    },
+  };
+}
+
+function missingColumn(written: string, sides: readonly Side[]): VolleyError {
+  const known = sides.map(({ role, columns }) => `The ${role} has ${columns.map(({ name }) => name).join(", ")}`);
+  return new VolleyError("SQL_ANALYSIS", `there is no column ${written}. ${known.join(". ")}`);
 }
 
 function notPerRow(construct: string): VolleyError {

@@ -16,6 +16,9 @@ import {
   type TableField,
 } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
+import { literal } from "../../expression/node.js";
+import { itemsOf } from "../../frame/columns.js";
+import { project } from "../../frame/merge.js";
 import { findAll, isExpression } from "../../logical/syntax-tree.js";
 import { piecesTable } from "../../sources/pieces-table.js";
 import type { Action } from "../../sources/table.js";
@@ -163,8 +166,7 @@ function encodedRows(action: Action, { plan, files, others, absent }: EncodedUps
       const table = await builder.table(
         piecesTable({ label: "rows", rdd, partitions, columns, ...size, distributedFor: "it reads an RDD" }),
       );
-      const nulls = absent.map((name) => `, NULL AS ${quoteName(name)}`).join("");
-      return { sql: `SELECT *${nulls} FROM (${table.sql})`, names: [...table.names, ...absent] };
+      return project(table, [...itemsOf(table), ...absent.map((name) => ({ name, value: literal("NULL") }))]);
     },
   };
 }

@@ -1,77 +1,87 @@
-/** Spark's functions of groups and windows. */
+/** Spark's functions of groups and windows. In SQL text, they are written while the types of their operands are UNKNOWN. */
 
-import { VolleyError } from "volley";
-import { typed } from "../placeholders.js";
+import type { Trait } from "../../expression/traits.js";
+import { listType } from "../../types/sql-type.js";
+import { Operand } from "../operand.js";
+import { extremeOf } from "../ordering.js";
 import { eachItem, once } from "../templates.js";
-import { asDouble, entry, isTrue, native, type SparkFunction } from "./entry.js";
+import { type Clauses, integer, isTrue, type SparkFunction, signature, unlessNull } from "./entry.js";
 import { structOf } from "./nested.js";
+import { averageOf, sumOf } from "./operators.js";
 
-const windowed = (name: string, takes = "") => native(name, takes, { kind: "call" });
+type Write = (clauses: Clauses, ...operands: Operand[]) => string;
+
+/** The traits of an aggregate that has one right result, of one that adds up values, and of all others. */
+const EXACT: readonly Trait[] = ["aggregate"];
+const SUMMED: readonly Trait[] = ["aggregate", "sum"];
+const UNSTABLE: readonly Trait[] = ["aggregate", "unstable"];
+/** The traits of a window function that tells tied rows apart. */
+const BY_POSITION: readonly Trait[] = ["ordered", "unstable"];
+
+function call(takes: string, traits: readonly Trait[], write: Write): SparkFunction {
+  return { ...signature(takes), kind: "call", traits, write: (operands, clauses) => write(clauses, ...operands) };
+}
+
+/** Like `call`, for a function that may have DISTINCT. */
+function aggregate(takes: string, traits: readonly Trait[], write: Write): SparkFunction {
+  return { ...call(takes, traits, write), kind: "aggregate" };
+}
+
+function plain(name: string): Write {
+  return ({ call }, ...operands) => call(name, ...operands);
+}
+
+function ofDoubles(name: string): Write {
+  return ({ call, apply }, ...operands) => call(name, ...operands.map((x) => apply("as_double", x)));
+}
+
+/** Without a window, the call stays bare, so that SQL text can append one. */
+function ranking(name: string): Write {
+  return ({ call, hasWindow }, ...operands) => (hasWindow ? integer(call(name, ...operands)) : call(name, ...operands));
+}
+
 const withoutNulls = (list: string) => `coalesce(list_filter(${list}, lambda item: item IS NOT NULL), [])`;
 
 function offset(name: string): SparkFunction {
-  const write = (x: string, rows = "1", fallback?: string) =>
-    `${name}(${x}, ${rows}${fallback === undefined ? "" : `, ${typed("fallback", fallback, x)}`})`;
-  return entry("number rank? number?", write, { kind: "call" });
-}
-
-function countDistinct(...values: string[]): string {
-  if (values.length === 1) return `count(DISTINCT ${typed("distinct_key", ...values)})`;
-  const key = (...columns: string[]) =>
-    `CASE WHEN ${columns.map((x) => `${x} IS NOT NULL`).join(" AND ")} THEN ${structOf(columns.map((x, index) => [`f${index}`, x]))} END`;
-  return `count(DISTINCT ${typed("distinct_key", once(values, key))})`;
-}
-
-const AVERAGE = native("avg", "number", { kind: "aggregate", operation: "avg" });
-/** By this frame, stable-order.ts finds the windows whose input needs a fixed order. */
-const ROW_ID = "(row_number() OVER (ROWS UNBOUNDED PRECEDING) - 1)";
-
-/**
- * Appends a window to a call. DuckDB cannot nest `monotonically_increasing_id` in a window, but a window without an
- * order already has the order of those ids.
- *
- * @throws SQL_UNSUPPORTED
- */
-export function overWindow(call: string, window: string): string {
-  if (!window.includes(ROW_ID)) return `${call} OVER ${window}`;
-  if (
-    /^\(order by (asc )?nulls first ?\)$/i.test(
-      window.replace(typed("sort_key", ROW_ID), ROW_ID).replace(`${ROW_ID} `, ""),
-    )
-  )
-    return `${call.replace(/^(dense_)?rank\(/, "row_number(")} OVER (ROWS UNBOUNDED PRECEDING)`;
-  throw new VolleyError(
-    "SQL_UNSUPPORTED",
-    "monotonically_increasing_id can be in a window only as its whole, ascending order. Add it as a column first",
+  return call("number rank? number?", BY_POSITION, ({ call, apply }, x, rows?: Operand, fallback?: Operand) =>
+    call(name, x, rows ?? "1", ...(fallback === undefined ? [] : [apply("fallback", fallback, x)])),
   );
 }
 
-function ofNumbers(
-  name: string,
-  takes = "number",
-  more: Partial<SparkFunction> = { kind: "aggregate" },
-): SparkFunction {
-  return entry(takes, (...values) => `${name}(${values.map(asDouble).join(", ")})`, more);
+function countDistinct({ call, apply }: Clauses, ...values: Operand[]): string {
+  const keys = values.map((value) => apply("distinct_key", value));
+  const combined = (...parts: string[]) => structOf(parts.map((x, index) => [`f${index}`, x]));
+  return call("count", `DISTINCT ${keys.length === 1 ? keys[0] : unlessNull(keys, combined)}`);
 }
 
+/** By this frame, frame/order.ts finds the windows whose input needs a fixed order. */
+export const INPUT_ORDER = "ROWS UNBOUNDED PRECEDING";
+export const ROW_ID = `(row_number() OVER (${INPUT_ORDER}) - 1)`;
+
 /** DuckDB's correlation is NaN without variance, where Spark's is null. In both, it is NaN if a value is not finite. */
-function correlation(call: string): string {
+function correlation(clauses: Clauses, x: Operand, y: Operand): string {
   const nan = "CAST('NaN' AS DOUBLE)";
-  return `CASE WHEN isnan(${call.replace("corr", "covar_samp")}) THEN ${nan} ELSE nullif(${call}, ${nan}) END`;
+  return `CASE WHEN isnan(${ofDoubles("covar_samp")(clauses, x, y)}) THEN ${nan}
+    ELSE nullif(${ofDoubles("corr")(clauses, x, y)}, ${nan}) END`;
+}
+
+function extreme(name: string): SparkFunction {
+  return aggregate("number | text | list", EXACT, ({ call }, x) => extremeOf((value) => call(name, value), x));
 }
 
 function extremeBy(name: string): SparkFunction {
-  return entry("value order", (x, key) => `${name}(${x}, ${typed("sort_key", key)})`, { kind: "call" });
+  return call("value order", UNSTABLE, ({ call, apply }, x, key) => call(name, x, apply("sort_key", key)));
 }
 
-const IGNORE_NULLS = " IGNORE NULLS";
-const nullTreatment = (ignoresNulls: string) => (isTrue(ignoresNulls) ? IGNORE_NULLS : "");
-
 /** DuckDB takes IGNORE NULLS only with OVER, and FILTER only without it. */
-function lastOfGroup(call: string): string {
-  if (!call.endsWith(`${IGNORE_NULLS})`)) return call;
-  const value = call.slice("last(".length, -`${IGNORE_NULLS})`.length);
-  return `last(${value}) FILTER (WHERE ${value} IS NOT NULL)`;
+function last({ call, hasWindow }: Clauses, x: Operand, ignoresNulls?: Operand): string {
+  if (!isTrue(ignoresNulls)) return call("last", x);
+  return hasWindow ? call("last", `${x} IGNORE NULLS`) : `${call("last", x)} FILTER (WHERE ${x} IS NOT NULL)`;
+}
+
+function listagg({ call, apply }: Clauses, x: Operand, separator?: Operand): string {
+  const texts = apply("as_strings", new Operand(call("list", x), listType(x.type)));
+  return `list_aggregate(${texts}, 'string_agg', coalesce(${separator ?? "''"}, ''))`;
 }
 
 /**
@@ -79,96 +89,80 @@ function lastOfGroup(call: string): string {
  * the mean is large, so this keeps the values and subtracts their mean first.
  */
 function moment(power: number, finish: (ratio: string) => string): SparkFunction {
-  const ofList = (call: string) =>
-    once([call], (values) => {
+  return aggregate("number", SUMMED, (clauses, value) =>
+    once([ofDoubles("list")(clauses, value)], (values) => {
       const centered = once([`list_avg(${values})`], (mean) => eachItem(values, (x) => `${x} - ${mean}`));
       const ratio = once([centered], (deviations) => {
         const central = (exponent: number) => `list_avg(${eachItem(deviations, (x) => `pow(${x}, ${exponent})`)})`;
         return `${central(power)} / pow(${central(2)}, ${power / 2})`;
       });
       return `CASE WHEN list_max(${values}) - list_min(${values}) <> 0 THEN ${finish(ratio)} END`;
-    });
-  return ofNumbers("list", "number", { kind: "aggregate", finish: ofList });
+    }),
+  );
 }
 
-const FIRST = entry(
-  "value flag?",
-  (x, ignoresNulls = "false") => `${isTrue(ignoresNulls) ? "any_value" : "first"}(${x})`,
-  {
-    kind: "call",
-  },
+const statistic = (name: string) => aggregate("number", SUMMED, ofDoubles(name));
+const AVERAGE = aggregate("number", SUMMED, ({ call }, x) => averageOf((name) => call(name, x), x.type));
+const FIRST = call("value flag?", UNSTABLE, ({ call }, x, ignoresNulls?: Operand) =>
+  call(isTrue(ignoresNulls) ? "any_value" : "first", x),
 );
 
 export const AGGREGATE_FUNCTIONS = {
   any_value: FIRST,
   // DuckDB's estimate is often off by more than Spark's 5%. The exact count is within every bound.
-  approx_count_distinct: entry("value deviation?", (x) => countDistinct(x), { kind: "call" }),
+  approx_count_distinct: call("value deviation?", EXACT, (clauses, x) => countDistinct(clauses, x)),
   avg: AVERAGE,
-  collect_list: native("list", "value", { kind: "aggregate", finish: withoutNulls }),
-  collect_set: entry("value", (x) => `list(DISTINCT ${typed("distinct_key", x)})`, {
-    kind: "call",
-    finish: withoutNulls,
-  }),
-  corr: ofNumbers("corr", "number number", { kind: "call", finish: correlation }),
-  count: native("count", "value?", { kind: "aggregate" }),
-  count_distinct: entry("value value...", countDistinct, { kind: "call" }),
-  count_if: entry("boolean", (test) => `count(CASE WHEN ${test} THEN 1 END)`, { kind: "call" }),
-  covar_pop: ofNumbers("covar_pop", "number number", { kind: "call" }),
-  covar_samp: ofNumbers("covar_samp", "number number", { kind: "call" }),
-  cume_dist: windowed("cume_dist"),
-  dense_rank: windowed("dense_rank"),
+  collect_list: aggregate("value", UNSTABLE, ({ call }, x) => withoutNulls(call("list", x))),
+  collect_set: call("value", UNSTABLE, ({ call, apply }, x) =>
+    withoutNulls(call("list", `DISTINCT ${apply("distinct_key", x)}`)),
+  ),
+  corr: call("number number", SUMMED, correlation),
+  count: aggregate("value?", EXACT, plain("count")),
+  count_distinct: call("value value...", EXACT, countDistinct),
+  count_if: call("boolean", EXACT, ({ call }, test) => call("count", `CASE WHEN ${test} THEN 1 END`)),
+  covar_pop: call("number number", SUMMED, ofDoubles("covar_pop")),
+  covar_samp: call("number number", SUMMED, ofDoubles("covar_samp")),
+  cume_dist: call("", [], plain("cume_dist")),
+  dense_rank: call("", [], ranking("dense_rank")),
   first: FIRST,
-  grouping: windowed("grouping", "key"),
+  grouping: call("key", EXACT, plain("grouping")),
   kurtosis: moment(4, (ratio) => `${ratio} - 3`),
   lag: offset("lag"),
-  last: entry("value flag?", (x, ignoresNulls = "false") => `last(${x}${nullTreatment(ignoresNulls)})`, {
-    kind: "call",
-    finish: lastOfGroup,
-  }),
+  last: call("value flag?", UNSTABLE, last),
   lead: offset("lead"),
-  listagg: entry("text separator?", (x) => `list(${x})`, {
-    kind: "aggregate",
-    finish: (list, separator = "''") =>
-      `list_aggregate(${typed("strings", list)}, 'string_agg', coalesce(${separator}, ''))`,
-  }),
-  max: native("max", "number | text | list", { kind: "aggregate", operation: "min_or_max" }),
+  listagg: aggregate("text separator?", UNSTABLE, listagg),
+  max: extreme("max"),
   max_by: extremeBy("arg_max_null"),
   mean: AVERAGE,
   // DuckDB's median of decimals has their scale, which may lose half a unit.
-  median: entry("finite", (x) => `median(CAST(${x} AS DOUBLE))`, { kind: "aggregate" }),
-  min: native("min", "number | text | list", { kind: "aggregate", operation: "min_or_max" }),
+  median: aggregate("finite", EXACT, ({ call }, x) => call("median", `CAST(${x} AS DOUBLE)`)),
+  min: extreme("min"),
   min_by: extremeBy("arg_min_null"),
   // Of equally frequent values, DuckDB takes the first. Spark takes any, or the least if the flag is set.
-  mode: entry("value flag?", (x) => `mode(${x} ORDER BY ${typed("sort_key", x)})`, { kind: "call" }),
-  monotonically_increasing_id: entry("", () => ROW_ID, { kind: "call" }),
-  nth_value: entry(
-    "value rank flag?",
-    (x, rank, ignoresNulls = "false") => `nth_value(${x}, ${rank}${nullTreatment(ignoresNulls)})`,
-    { kind: "call" },
+  mode: call("value flag?", EXACT, ({ call, apply }, x) => call("mode", `${x} ORDER BY ${apply("sort_key", x)}`)),
+  monotonically_increasing_id: call("", ["window", ...BY_POSITION], () => ROW_ID),
+  nth_value: call("value rank flag?", ["unstable"], ({ call }, x, rank, ignoresNulls?: Operand) =>
+    call("nth_value", x, isTrue(ignoresNulls) ? `${rank} IGNORE NULLS` : rank),
   ),
-  ntile: windowed("ntile", "rank"),
-  percent_rank: windowed("percent_rank"),
-  percentile: entry("finite fraction", (x, fraction) => `quantile_cont(${asDouble(x)}, ${fraction})`, {
-    kind: "aggregate",
-  }),
+  ntile: call("rank", BY_POSITION, ranking("ntile")),
+  percent_rank: call("", [], plain("percent_rank")),
+  percentile: aggregate("finite fraction", EXACT, ({ call, apply }, x, fraction) =>
+    call("quantile_cont", apply("as_double", x), fraction),
+  ),
   // The exact percentile is within every accuracy.
-  percentile_approx: entry(
-    "finite fraction accuracy?",
-    (x, fraction) => `quantile_disc(${typed("percentile_value", x)}, ${fraction})`,
-    {
-      kind: "aggregate",
-    },
+  percentile_approx: aggregate("finite fraction accuracy?", EXACT, ({ call, apply }, x, fraction) =>
+    call("quantile_disc", apply("percentile_value", x), fraction),
   ),
-  product: ofNumbers("product"),
-  rank: windowed("rank"),
-  row_number: windowed("row_number"),
+  product: statistic("product"),
+  rank: call("", [], ranking("rank")),
+  row_number: call("", BY_POSITION, ranking("row_number")),
   skewness: moment(3, (ratio) => ratio),
-  stddev: ofNumbers("stddev"),
-  stddev_pop: ofNumbers("stddev_pop"),
-  stddev_samp: ofNumbers("stddev_samp"),
-  sum: native("sum", "number", { kind: "aggregate", operation: "sum" }),
-  sum_distinct: entry("number", (x) => `sum(DISTINCT ${x})`, { kind: "call", operation: "sum" }),
-  var_pop: ofNumbers("var_pop"),
-  var_samp: ofNumbers("var_samp"),
-  variance: ofNumbers("variance"),
+  stddev: statistic("stddev"),
+  stddev_pop: statistic("stddev_pop"),
+  stddev_samp: statistic("stddev_samp"),
+  sum: aggregate("number", SUMMED, ({ call }, x) => sumOf(call("sum", x), x.type)),
+  sum_distinct: call("number", SUMMED, ({ call }, x) => sumOf(call("sum", `DISTINCT ${x}`), x.type)),
+  var_pop: statistic("var_pop"),
+  var_samp: statistic("var_samp"),
+  variance: statistic("variance"),
 } satisfies Record<string, SparkFunction>;

@@ -2,15 +2,18 @@
 
 import { VolleyError } from "volley";
 import { quoteName } from "../../base/sql-text.js";
-import { isList } from "../casts.js";
 import { checkedSchema, fromJson, getJsonObject, jsonPath } from "../json.js";
-import { REPEATED_LIST, TYPED, typed, unquoted } from "../placeholders.js";
-import { choose, eachItem, failure, keptItems, once, sortedMap } from "../templates.js";
-import { asInteger, byType, entry, integer, isTrue, native, type SparkFunction, unlessNull } from "./entry.js";
+import { constantText, type Operand, type Sql } from "../operand.js";
+import { sortedList } from "../ordering.js";
+import { eachItem, failure, keptItems, once, sortedMap } from "../templates.js";
+import { sequence } from "../typed-functions.js";
+import { itemTexts, jsonText } from "../value-text.js";
+import { asInteger, entry, integer, isTrue, native, type SparkFunction, unlessNull } from "./entry.js";
+import { element, listOf, searchedItem, searchedList } from "./operators.js";
 
-function arrayContains(list: string, value: string): string {
+function arrayContains(list: Operand, value: Operand): string {
   return once(
-    [typed("searched_list", list, value), typed("searched_item", value, list)],
+    [searchedList(list, value), searchedItem(value, list)],
     (items, x) => `CASE WHEN list_contains(${items}, ${x}) THEN TRUE
       WHEN ${x} IS NOT NULL AND list_count(${items}) = len(${items}) THEN FALSE END`,
   );
@@ -21,36 +24,35 @@ export function structOf(fields: readonly (readonly [name: string, value: string
   return `struct_pack(${fields.map(([name, value]) => `${name} := ${value}`).join(", ")})`;
 }
 
-/** Returns `value[key]` for a number: the element of a list, counted from 0, or the value of a map. */
-export function itemAt(value: string, key: string): string {
-  return choose(value, (x) => `(${x})[CASE WHEN NOT ${isList(x)} THEN ${key} WHEN ${key} >= 0 THEN ${key} + 1 END]`);
-}
-
-function mapOf(...operands: string[]): string {
+function mapOf(...operands: Operand[]): string {
   if (operands.length % 2 === 1) throw new VolleyError("INVALID_ARGUMENT", "a map needs a value after each key");
-  const side = (first: number) => typed("array", ...operands.filter((_, index) => index % 2 === first));
+  const side = (first: number) => listOf(...operands.filter((_, index) => index % 2 === first));
   return sortedMap(side(0), side(1));
 }
 
-const isPresent = (item: string) => `${item} IS NOT NULL`;
-const hasNoNull = (list: string) => `list_count(${list}) = len(${list})`;
-const orNullItem = (list: string) => once([list], (x) => `CASE WHEN len(${x}) > 0 THEN ${x} ELSE [NULL] END`);
+const ASCENDING = "'ASC', 'NULLS FIRST'";
+const DESCENDING = "'DESC', 'NULLS LAST'";
+const GENERATOR = { kind: "generator", traits: ["generator"] } as const;
 
-function distinct(list: string): string {
+const isPresent = (item: string) => `${item} IS NOT NULL`;
+const hasNoNull = (list: Sql) => `list_count(${list}) = len(${list})`;
+const orNullItem = (list: Sql) => once([list], (x) => `CASE WHEN len(${x}) > 0 THEN ${x} ELSE [NULL] END`);
+
+function distinct(list: Sql): string {
   return once([list], (x) => `list_filter(${x}, lambda __item, __index: list_position(${x}, __item) = __index)`);
 }
 
 /** A function of two lists, which it receives with their common type. It is null if one of them is. */
 function ofLists(write: (first: string, second: string) => string): SparkFunction {
   return entry("integers integers | texts texts | doubles doubles", (first, second) =>
-    once([typed("array", first, second)], (both) => unlessNull([`${both}[1]`, `${both}[2]`], write)),
+    once([listOf(first, second)], (both) => unlessNull([`${both}[1]`, `${both}[2]`], write)),
   );
 }
 
 /** A function that looks for a value in a list. It is null if one of them is. */
 function search(write: (items: string, value: string) => string): SparkFunction {
   return entry("integers days | texts part | doubles number", (list, value) =>
-    unlessNull([typed("searched_list", list, value), typed("searched_item", value, list)], write),
+    unlessNull([searchedList(list, value), searchedItem(value, list)], write),
   );
 }
 
@@ -60,25 +62,16 @@ function overlap(first: string, second: string): string {
     WHEN len(${first}) = 0 OR len(${second}) = 0 OR (${hasNoNull(first)} AND ${hasNoNull(second)}) THEN FALSE END`;
 }
 
-function arrayJoin(list: string, separator: string, replacement?: string): string {
-  return unlessNull([typed("strings", list), separator, replacement ?? "''"], (texts, by, other) => {
+function arrayJoin(list: Operand, separator: Operand, replacement?: Operand): string {
+  return unlessNull([itemTexts(list), separator, replacement ?? "''"], (texts, by, other) => {
     const items = replacement === undefined ? texts : eachItem(texts, (text) => `coalesce(${text}, ${other})`);
     return `concat_ws(${by}, ${items})`;
   });
 }
 
-/** Matches a column or a field, and captures its name. */
-const NAMED = new RegExp(
-  String.raw`^(?:(?:\w+|"(?:""|[^"])*")\.)*(?:([a-z]\w*)|"((?:""|[^"])*)")$|^${TYPED}\('field', .*, '([^']*)'\)$`,
-  "is",
-);
-
 /** As in Spark, a field is named after its column, or else after its position. */
-function arraysZip(...values: string[]): string {
-  const names = values.map((sql, index) => {
-    const [, word, quoted, field] = NAMED.exec(sql) ?? [];
-    return quoteName(word ?? quoted?.replaceAll('""', '"') ?? field ?? String(index));
-  });
+function arraysZip(...values: Operand[]): string {
+  const names = values.map(({ known }, index) => quoteName(known.name ?? String(index)));
   return unlessNull(values, (...lists) =>
     eachItem(`range(1, greatest(${lists.map((list) => `len(${list})`).join(", ")}) + 1)`, (position) =>
       structOf(names.map((name, index) => [name, `${lists[index]}[${position}]`])),
@@ -86,17 +79,17 @@ function arraysZip(...values: string[]): string {
   );
 }
 
-function mapFromEntries(entries: string): string {
+function mapFromEntries(entries: Sql): string {
   return `map_from_entries(list_sort(map_entries(map_from_entries(${entries}))))`;
 }
 
 /** DuckDB returns the elements of all generators of a SELECT side by side. */
-function withPositions(complete: (list: string) => string): SparkFunction {
-  const position = (list: string) => `unnest(${complete(`CAST(range(len(${REPEATED_LIST}(${list}))) AS INTEGER[])`)})`;
-  return entry("list", (list) => `unnest(${complete(list)})`, { kind: "generator", position });
+function withPositions(complete: (list: Sql) => Sql): SparkFunction {
+  const position = (list: string) => `unnest(${complete(`CAST(range(len(${list})) AS INTEGER[])`)})`;
+  return entry("list", (list) => `unnest(${complete(list)})`, { ...GENERATOR, position });
 }
 
-function slice(value: string, position: string, size: string): string {
+function slice(value: Operand, position: Operand, size: Operand): string {
   return unlessNull([value, asInteger(position), asInteger(size)], (list, start, count) => {
     const first = `CASE WHEN ${start} < 0 THEN len(${list}) + ${start} + 1 ELSE ${start} END`;
     const problem = failure(
@@ -110,7 +103,7 @@ function slice(value: string, position: string, size: string): string {
 }
 
 export const NESTED_FUNCTIONS = {
-  array: byType("array", "number... | text..."),
+  array: entry("number... | text...", listOf),
   array_contains: entry("integers count | texts part", arrayContains),
   array_distinct: entry("list", distinct),
   array_except: ofLists((first, second) =>
@@ -120,24 +113,24 @@ export const NESTED_FUNCTIONS = {
     distinct(keptItems(first, (item) => `list_position(${second}, ${item}) > 0`)),
   ),
   array_join: entry("texts part part?", arrayJoin),
-  array_max: entry("list", (list) => `(${typed("sort_descending", list)})[1]`),
-  array_min: entry("list", (list) => `(${typed("sort_ascending", keptItems(list, isPresent))})[1]`),
+  array_max: entry("list", (list) => `(${sortedList(list, DESCENDING)})[1]`),
+  array_min: entry("list", (list) => `(${sortedList(list.with(keptItems(list, isPresent)), ASCENDING)})[1]`),
   array_position: search((items, x) => `CAST(coalesce(list_position(${items}, ${x}), 0) AS BIGINT)`),
   array_remove: search((items, x) => keptItems(items, (item) => `NOT list_contains([${item}], ${x})`)),
   array_repeat: entry("value count", (value, times) =>
-    once([value, asInteger(times)], (x, count) => eachItem(`range(${count})`, () => x)),
+    once([value.sql, asInteger(times)], (x, count) => eachItem(`range(${count})`, () => x)),
   ),
-  array_sort: byType("sort_nulls_last", "list"),
+  array_sort: entry("list", (list) => sortedList(list, "'ASC', 'NULLS LAST'")),
   array_union: ofLists((first, second) => distinct(`list_concat(${first}, ${second})`)),
   arrays_overlap: ofLists(overlap),
   arrays_zip: entry("list list...", arraysZip),
-  element_at: byType("element", "list count | map key"),
-  explode: native("unnest", "list", { kind: "generator" }),
-  explode_outer: entry("list", (list) => `unnest(${orNullItem(list)})`, { kind: "generator" }),
+  element_at: entry("list count | map key", element),
+  explode: native("unnest", "list", GENERATOR),
+  explode_outer: entry("list", (list) => `unnest(${orNullItem(list)})`, GENERATOR),
   flatten: entry("lists", (value) =>
     once([value], (lists) => `CASE WHEN ${hasNoNull(lists)} THEN flatten(${lists}) END`),
   ),
-  from_json: entry("json schema", (text, schema) => fromJson(text, unquoted(schema)), {
+  from_json: entry("json schema", (text, schema) => fromJson(text.sql, constantText(schema)), {
     constant: { index: 1, convert: checkedSchema, shapesSql: true },
   }),
   get_json_object: entry("json path", getJsonObject, { constant: { index: 1, convert: jsonPath } }),
@@ -156,11 +149,11 @@ export const NESTED_FUNCTIONS = {
   map_values: native("map_values", "map"),
   posexplode: withPositions((list) => list),
   posexplode_outer: withPositions(orNullItem),
-  sequence: byType("sequence", "days days days? | date date step? | instant instant step"),
+  sequence: entry("days days days? | date date step? | instant instant step", sequence),
   size: entry("list | map", (x) => integer(`cardinality(${x})`)),
   slice: entry("list count count", slice),
-  sort_array: entry("list flag?", (list, isAscending = "true") =>
-    typed(isTrue(isAscending) ? "sort_ascending" : "sort_descending", list),
+  sort_array: entry("list flag?", (list, isAscending?: Operand) =>
+    sortedList(list, isTrue(isAscending, true) ? ASCENDING : DESCENDING),
   ),
-  to_json: byType("json", "list | map | entries"),
+  to_json: entry("list | map | entries", ({ sql, type }) => jsonText(sql, type)),
 } satisfies Record<string, SparkFunction>;

@@ -1,14 +1,19 @@
 /** Spark's functions of numbers. */
 
+import { ROW_POSITION } from "../../base/sql-text.js";
+import { isInteger } from "../../types/sql-type.js";
 import { asText } from "../casts.js";
-import { ROW_POSITION, typed } from "../placeholders.js";
+import { asDouble, exact, isDecimal } from "../conversions.js";
+import type { Operand } from "../operand.js";
 import { eachItem, once } from "../templates.js";
-import { asBigint, asDouble, asInteger, byType, entry, native, type SparkFunction, unlessNull } from "./entry.js";
+import { bround, round, shift } from "../typed-functions.js";
+import { asBigint, asInteger, entry, native, type SparkFunction, unlessNull } from "./entry.js";
+import { calculate, integralDivision } from "./operators.js";
 
 /** Spark's logarithm is null where DuckDB's is NaN or infinite. */
-const positive = (x: string) => `nullif(greatest(${asDouble(x)}, 0), 0)`;
-function pmod(dividend: string, divisor: string): string {
-  const remainder = typed("%", dividend, divisor);
+const positive = (x: Operand) => `nullif(greatest(${asDouble(x)}, 0), 0)`;
+function pmod(dividend: Operand, divisor: Operand): string {
+  const remainder = calculate("%", dividend, divisor);
   return once(
     [remainder, divisor],
     (r, n) => `CASE WHEN ${r} < 0 THEN cast_to_type((${r} + ${n}) % ${n}, ${r}) ELSE ${r} END`,
@@ -22,7 +27,7 @@ const FACTORIALS = [1n];
 for (let n = 1n; n <= 20n; n++) FACTORIALS.push(n * (FACTORIALS.at(-1) ?? 1n));
 
 /** This and `log1p` cancel the rounding error near 0 by Kahan's method. */
-function expm1(value: string): string {
+function expm1(value: Operand): string {
   return once(
     [asDouble(value)],
     (x) => `CASE WHEN exp(${x}) = 1 THEN ${x}
@@ -30,7 +35,7 @@ function expm1(value: string): string {
   );
 }
 
-function log1p(value: string): string {
+function log1p(value: Operand): string {
   return once(
     [asDouble(value)],
     (x) => `CASE WHEN 1 + ${x} = 1 THEN ${x} WHEN ${x} >= 1 THEN ln(1 + ${x})
@@ -39,7 +44,7 @@ function log1p(value: string): string {
 }
 
 /** In Java, 1 and -1 to a power that is not finite are NaN. In DuckDB, most of those are 1. */
-function power(base: string, exponent: string): string {
+function power(base: Operand, exponent: Operand): string {
   return once(
     [asDouble(base), asDouble(exponent)],
     (x, y) => `CASE WHEN abs(${x}) = 1 AND NOT isfinite(${y}) THEN CAST('NaN' AS DOUBLE) ELSE pow(${x}, ${y}) END`,
@@ -47,7 +52,7 @@ function power(base: string, exponent: string): string {
 }
 
 /** Scaling by a power of two is exact, and keeps the squares from overflowing. */
-function hypot(first: string, second: string): string {
+function hypot(first: Operand, second: Operand): string {
   return unlessNull([asDouble(first), asDouble(second)], (x, y) => {
     const larger = `greatest(abs(${x}), abs(${y}))`;
     const scale = `pow(2, CASE WHEN ${larger} > 1e150 THEN -600 WHEN ${larger} < 1e-150 THEN 600 ELSE 0 END)`;
@@ -59,7 +64,7 @@ function hypot(first: string, second: string): string {
 const DIGITS = "'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ'";
 
 /** The number ends before the first character that is not a digit. It has 64 bits, and a sign only for a negative target base. */
-function conv(value: string, fromBase: string, toBase: string): string {
+function conv(value: Operand, fromBase: Operand, toBase: Operand): string {
   return once([`upper(trim(${asText(value)}, ' '))`, asInteger(fromBase), asInteger(toBase)], (text, from, to) => {
     const digits = `regexp_extract(${text}, '^-?([' || left(${DIGITS}, ${from}) || ']*)', 1)`;
     const values = eachItem(
@@ -84,11 +89,23 @@ function conv(value: string, fromBase: string, toBase: string): string {
 }
 
 /** `write` receives independent draws from 0 up to 1. With a seed, they are hashes of the row's position in its stage. */
-function draws(seed: string | undefined, write: (uniform: (index: number) => string) => string): string {
+function draws(seed: Operand | undefined, write: (uniform: (index: number) => string) => string): string {
   if (seed === undefined) return `(${write(() => "random()")})`;
-  return once([`${ROW_POSITION}()`, `coalesce(${asBigint(seed)}, 0)`], (position, key) =>
+  return once([`${ROW_POSITION}(0)`, `coalesce(${asBigint(seed)}, 0)`], (position, key) =>
     write((index) => `((hash(hash(hash(${key}) >> 1, ${position} * 2 + ${index})) >> 11) / ${2 ** 53})`),
   );
+}
+
+const RANDOM: Partial<SparkFunction> = { traits: (count) => (count === 0 ? ["random"] : ["draw", "ordered"]) };
+
+/** Spark's `ceil` and `floor` give a decimal for a decimal, and otherwise a BIGINT. */
+function whole(name: string) {
+  return (x: Operand): string => {
+    if (isInteger(x.type)) return `CAST(${x} AS BIGINT)`;
+    if (!isDecimal(x)) return `CAST(${name}(${x}) AS BIGINT)`;
+    const { precision, scale } = exact(x);
+    return `CAST(${name}(${x}) AS DECIMAL(${scale === 0 ? precision : precision - scale + 1},0))`;
+  };
 }
 
 export const NUMBER_FUNCTIONS = {
@@ -103,21 +120,21 @@ export const NUMBER_FUNCTIONS = {
   bitwise_not: entry("integer", (x) => `(~(${x}))`),
   bitwise_or: entry("integer integer", (x, y) => `(${x} | ${y})`),
   bitwise_xor: native("xor", "integer integer"),
-  bround: byType("bround", "number places?"),
+  bround: entry("number places?", bround),
   cbrt: ofDouble("cbrt"),
-  ceil: byType("ceil", "finite"),
+  ceil: entry("finite", whole("ceil")),
   conv: entry("digits base base", conv),
   cos: ofDouble("cos"),
   cosh: ofDouble("cosh"),
   cot: entry("number", (x) => `(1 / tan(${asDouble(x)}))`),
   degrees: ofDouble("degrees"),
-  div: byType("//", "exact exact"),
+  div: entry("exact exact", integralDivision),
   exp: ofDouble("exp"),
   expm1: entry("number", expm1),
   factorial: entry("count", (n) =>
     once([asInteger(n)], (index) => `CASE WHEN ${index} >= 0 THEN [${FACTORIALS.join(", ")}][${index} + 1] END`),
   ),
-  floor: byType("floor", "finite"),
+  floor: entry("finite", whole("floor")),
   hypot: entry("number number", hypot),
   isnan: entry("number", (x) => `coalesce(isnan(${x}), FALSE)`),
   ln: entry("number", (x) => `ln(${positive(x)})`),
@@ -132,7 +149,7 @@ export const NUMBER_FUNCTIONS = {
   log10: entry("number", (x) => `log10(${positive(x)})`),
   log1p: entry("number", log1p),
   log2: entry("number", (x) => `(ln(${positive(x)}) / ln(2))`),
-  mod: byType("%", "exact exact"),
+  mod: entry("exact exact", (x, y) => calculate("%", x, y)),
   nanvl: entry("number number", (value, other) =>
     once([asDouble(value), asDouble(other)], (x, y) => `CASE WHEN isnan(${x}) THEN ${y} ELSE ${x} END`),
   ),
@@ -141,10 +158,12 @@ export const NUMBER_FUNCTIONS = {
   pow: entry("number number", power),
   power: entry("number number", power),
   radians: ofDouble("radians"),
-  rand: entry("seed?", (seed?: string) => draws(seed, (uniform) => uniform(0))),
+  rand: entry("seed?", (seed?: Operand) => draws(seed, (uniform) => uniform(0)), RANDOM),
   // The Box-Muller transform
-  randn: entry("seed?", (seed?: string) =>
-    draws(seed, (uniform) => `sqrt(-2 * ln(1 - ${uniform(0)})) * cos(2 * pi() * ${uniform(1)})`),
+  randn: entry(
+    "seed?",
+    (seed?: Operand) => draws(seed, (uniform) => `sqrt(-2 * ln(1 - ${uniform(0)})) * cos(2 * pi() * ${uniform(1)})`),
+    RANDOM,
   ),
   rint: entry("number", (value) =>
     once(
@@ -152,9 +171,9 @@ export const NUMBER_FUNCTIONS = {
       (x) => `CASE WHEN abs(${x} - trunc(${x})) = 5e-1 THEN 2 * round(${x} / 2) ELSE round(${x}) END`,
     ),
   ),
-  round: byType("round", "number places?"),
-  shiftleft: byType("shift_left", "integer distance"),
-  shiftright: byType("shift_right", "integer distance"),
+  round: entry("number places?", round),
+  shiftleft: entry("integer distance", shift("left")),
+  shiftright: entry("integer distance", shift("right")),
   signum: entry("number", (value) =>
     once([asDouble(value)], (x) => `CASE WHEN isnan(${x}) THEN ${x} ELSE sign(${x}) END`),
   ),
@@ -163,5 +182,5 @@ export const NUMBER_FUNCTIONS = {
   sqrt: ofDouble("sqrt"),
   tan: ofDouble("tan"),
   tanh: ofDouble("tanh"),
-  try_divide: byType("try_divide", "finite finite"),
+  try_divide: entry("finite finite", (x, y) => calculate("/", x, y.with(`nullif(${y}, 0)`))),
 } satisfies Record<string, SparkFunction>;

@@ -2,29 +2,33 @@
 
 import { VolleyError } from "volley";
 import { quoteString } from "../../base/sql-text.js";
+import { scalarType } from "../../types/sql-type.js";
 import { asText } from "../casts.js";
-import { typed, unquoted } from "../placeholders.js";
+import { constantText, integerOperand, Operand, type Sql } from "../operand.js";
 import { plainText, re2Replacement, toRe2 } from "../regex.js";
 import { choose, eachItem, failure, keptItems, once } from "../templates.js";
-import { asInteger, byType, entry, integer, native, type SparkFunction, unlessNull } from "./entry.js";
+import { formatNumber, formatted, hex, reversed, sha2, textWithoutBytes } from "../typed-functions.js";
+import { itemTexts } from "../value-text.js";
+import { asInteger, entry, integer, native, type SparkFunction, unlessNull } from "./entry.js";
+import { concatenation } from "./operators.js";
 
 const REGEX = { index: 1, convert: (regex: string) => [toRe2(regex)] };
 function padding(name: string): SparkFunction {
   return entry(
     "text count padding?",
-    (text, size, pad = "' '") => `${name}(${typed("text_without_bytes", text)}, ${asInteger(size)}, ${pad})`,
+    (text, size, pad: Sql = "' '") => `${name}(${textWithoutBytes(text)}, ${asInteger(size)}, ${pad})`,
   );
 }
 
-const asLength = (size: string) => once([asInteger(size)], (n) => `CASE WHEN ${n} < 0 THEN 0 ELSE ${n} END`);
+const asLength = (size: Operand) => once([asInteger(size)], (n) => `CASE WHEN ${n} < 0 THEN 0 ELSE ${n} END`);
 
-function substring(text: string, start: string, ...size: string[]): string {
+function substring(text: Sql, start: Operand, ...size: Operand[]): string {
   const position = once([asInteger(start)], (n) => `CASE WHEN ${n} = 0 THEN 1 ELSE ${n} END`);
   return `substring(${[text, position, ...size.map(asLength)].join(", ")})`;
 }
 
 /** DuckDB's `regexp_extract` stops at the ninth group, but is faster than finding all matches. */
-function regexpExtract(value: string, regex: string, group = "1"): string {
+function regexpExtract(value: Operand, regex: Operand, group: Sql = "1"): string {
   const index = integer(group);
   return choose(
     value,
@@ -34,8 +38,8 @@ function regexpExtract(value: string, regex: string, group = "1"): string {
 }
 
 /** Java also replaces an empty match that directly follows another match, and RE2 does not. */
-function regexpReplace(value: string, regex: string, replacement: string): string {
-  const by = re2Replacement(replacement);
+function regexpReplace(value: Operand, regex: Operand, replacement: Operand): string {
+  const by = re2Replacement(replacement.sql);
   return choose(value, (text) => {
     const replaced = `regexp_replace(${text}, ${regex}, ${by}, 'g')`;
     const replacements = String.raw`strlen(regexp_replace(${text}, ${regex}, '\0.', 'g')) - strlen(${text})`;
@@ -47,16 +51,16 @@ function regexpReplace(value: string, regex: string, replacement: string): strin
 }
 
 /** A group that takes no part in a match is empty. */
-function allMatches(text: string, regex: string, group = "1"): string {
+function allMatches(text: Sql, regex: Sql, group: Sql = "1"): string {
   return eachItem(`regexp_extract_all(${text}, ${regex}, ${integer(group)})`, (match) => `coalesce(${match}, '')`);
 }
 
-function concatWs(separator: string, ...values: string[]): string {
-  return `concat_ws(${separator}, ${values.map((value) => typed("strings", value)).join(", ")})`;
+function concatWs(separator: Operand, ...values: Operand[]): string {
+  return `concat_ws(${separator}, ${values.map(itemTexts).join(", ")})`;
 }
 
 /** With a positive limit, the last part is the rest of the text. */
-function limitedSplit(value: string, regex: string, plain: string, limit: string): string {
+function limitedSplit(value: Operand, regex: Operand, plain: Operand, limit: Operand): string {
   return unlessNull([value, asInteger(limit)], (text, count) =>
     once([split(text, regex, plain)], (parts) => {
       const head = (list: string) => `list_slice(${list}, 1, ${count} - 1)`;
@@ -69,17 +73,17 @@ function limitedSplit(value: string, regex: string, plain: string, limit: string
 
 /** In Spark's SQL, the characters come before the text. */
 function trimming(name: string): SparkFunction {
-  return entry("text | characters text", (first, text?: string) =>
+  return entry("text | characters text", (first, text?: Operand) =>
     text === undefined ? `${name}(${asText(first)}, ' ')` : `${name}(${asText(text)}, ${first})`,
   );
 }
 
 /** DuckDB would count a negative length from the other end. */
 function textEnd(name: string): SparkFunction {
-  return entry("text count", (text, size) => `${name}(${typed("text_without_bytes", text)}, ${asLength(size)})`);
+  return entry("text count", (text, size) => `${name}(${textWithoutBytes(text)}, ${asLength(size)})`);
 }
 
-function split(value: string, regex: string, plain: string, limit?: string): string {
+function split(value: Operand, regex: Operand, plain: Operand, limit?: Operand): string {
   if (limit !== undefined) return limitedSplit(value, regex, plain, limit);
   return choose(
     value,
@@ -89,7 +93,7 @@ function split(value: string, regex: string, plain: string, limit?: string): str
 }
 
 /** DuckDB maps each letter on its own, to one letter. Unicode's full mapping differs in two of them. */
-function lower(operand: string): string {
+function lower(operand: Sql): string {
   const cased = "\\p{Lu}\\p{Ll}\\p{Lt}";
   const ignored = "\\p{Mn}\\p{Me}\\p{Cf}\\p{Lm}\\p{Sk}'.:·‘’";
   const finalSigma = quoteString(`([${cased}][${ignored}]*)Σ([${ignored}]*(?:[^${cased}${ignored}]|$))`);
@@ -99,13 +103,13 @@ function lower(operand: string): string {
   });
 }
 
-function initcap(text: string): string {
+function initcap(text: Sql): string {
   const capitalized = (word: string) =>
     `upper(replace(left(${word}, 1), 'ß', 'S')) || CASE WHEN ${word} LIKE 'ß%' THEN 's' ELSE '' END || substr(${word}, 2)`;
   return `array_to_string(${eachItem(`string_split(${lower(text)}, ' ')`, capitalized)}, ' ')`;
 }
 
-const asBytes = (x: string) => typed("bytes", x);
+const asBytes = (x: Operand) => (x.type.id === "BLOB" ? x.sql : `encode(${asText(x)})`);
 const characters = (text: string) => `regexp_extract_all(${text}, '(?s).')`;
 
 const CHARSET = {
@@ -130,34 +134,34 @@ function inCharset(value: string, charset: string): string {
   );
 }
 
-function encode(text: string, charset: string): string {
-  if (unquoted(charset) === "UTF-8") return `encode(${asText(text)})`;
+function encode(text: Operand, charset: Operand): string {
+  if (constantText(charset) === "UTF-8") return `encode(${asText(text)})`;
   const digits = eachItem(
-    characters(inCharset(asText(text), unquoted(charset))),
+    characters(inCharset(asText(text), constantText(charset))),
     (each) => `printf('%02x', unicode(${each}))`,
   );
   return `unhex(array_to_string(${digits}, ''))`;
 }
 
-function decode(bytes: string, charset: string): string {
-  if (unquoted(charset) === "UTF-8") return `decode(${asBytes(bytes)})`;
+function decode(bytes: Operand, charset: Operand): string {
+  if (constantText(charset) === "UTF-8") return `decode(${asBytes(bytes)})`;
   const decoded = eachItem(
     `regexp_extract_all(hex(${asBytes(bytes)}), '..')`,
     (pair) => `chr(CAST('0x' || ${pair} AS INTEGER))`,
   );
-  return inCharset(`array_to_string(${decoded}, '')`, unquoted(charset));
+  return inCharset(`array_to_string(${decoded}, '')`, constantText(charset));
 }
 
 /** Spark skips the characters that are not digits of base 64, and needs no padding. */
-function unbase64(value: string): string {
+function unbase64(value: Operand): string {
   const digits = `rtrim(regexp_replace(${asText(value)}, '[^A-Za-z0-9+/=]', '', 'g'), '=')`;
   return once([digits], (text) => `from_base64(${text} || repeat('=', (4 - length(${text}) % 4) % 4))`);
 }
 
 /** The format is a string constant with some of the specifiers of Java's `Formatter`. */
-function formatString(format: string, ...values: string[]): string {
+function formatString(format: Operand, ...values: Operand[]): string {
   const remaining = [...values];
-  const parts = (unquoted(format).match(/[^%]+|%[^a-zA-Z%]*.?/gs) ?? []).map((part) => {
+  const parts = (constantText(format).match(/[^%]+|%[^a-zA-Z%]*.?/gs) ?? []).map((part) => {
     if (!part.startsWith("%")) return quoteString(part);
     if (part === "%%" || part === "%n") return part === "%%" ? "'%'" : "chr(10)";
     if (!/^%(-?([1-9]\d*)?(\.\d+)?s|[-0]?,?([1-9]\d*)?(d|(\.\d+)?f))$/.test(part))
@@ -167,13 +171,13 @@ function formatString(format: string, ...values: string[]): string {
       );
     const value = remaining.shift();
     if (value === undefined) throw new VolleyError("INVALID_ARGUMENT", `format_string has no value for ${part}`);
-    return typed("formatted", value, quoteString(part));
+    return formatted(value, part);
   });
   return `(${["''", ...parts].join(" || ")})`;
 }
 
 /** DuckDB counts bytes, so other text is first translated to ASCII. */
-function levenshtein(left: string, right: string): string {
+function levenshtein(left: Operand, right: Operand): string {
   const distance = unlessNull([asText(left), asText(right)], (first, second) => {
     const both = `(${first} || ${second})`;
     const translated = once([`array_to_string(list_distinct(${characters(both)}), '')`], (alphabet) => {
@@ -186,7 +190,7 @@ function levenshtein(left: string, right: string): string {
   return integer(distance);
 }
 
-function locate(searched: string, value: string, from = "1"): string {
+function locate(searched: Operand, value: Operand, from = integerOperand(1n)): string {
   const position = once(
     [asText(searched), asText(value), asInteger(from)],
     (part, text, start) => `CASE WHEN ${start} IS NULL THEN 0 WHEN ${part} IS NULL OR ${text} IS NULL THEN NULL
@@ -196,17 +200,17 @@ function locate(searched: string, value: string, from = "1"): string {
   return integer(position);
 }
 
-function overlay(value: string, replacement: string, position: string, size = "-1"): string {
+function overlay(value: Operand, replacement: Operand, position: Operand, size = integerOperand(-1n)): string {
   return unlessNull(
-    [typed("text_without_bytes", value), asText(replacement), asInteger(position), asInteger(size)],
+    [textWithoutBytes(value), asText(replacement), asInteger(position), asInteger(size)],
     (text, by, start, count) => {
       const end = `${start} + CASE WHEN ${count} < 0 THEN length(${by}) ELSE ${count} END`;
-      return `left(${text}, greatest(${start} - 1, 0)) || ${by} || ${substring(text, `(${end})`)}`;
+      return `left(${text}, greatest(${start} - 1, 0)) || ${by} || ${substring(text, new Operand(`(${end})`, scalarType("BIGINT")))}`;
     },
   );
 }
 
-function splitPart(value: string, separator: string, position: string): string {
+function splitPart(value: Operand, separator: Operand, position: Operand): string {
   return unlessNull(
     [asText(value), asText(separator), asInteger(position)],
     (text, by, index) =>
@@ -215,7 +219,7 @@ function splitPart(value: string, separator: string, position: string): string {
 }
 
 /** Occurrences of the separator may overlap, as those of `aa` do in `aaa`. */
-function substringIndex(value: string, separator: string, occurrences: string): string {
+function substringIndex(value: Operand, separator: Operand, occurrences: Operand): string {
   return unlessNull([asText(value), asText(separator), asInteger(occurrences)], (text, by, count) => {
     const starts = keptItems(
       `range(1, length(${text}) + 1)`,
@@ -235,18 +239,18 @@ export const TEXT_FUNCTIONS = {
     (x) => `array_to_string(regexp_extract_all(to_base64(${asBytes(x)}), '.{1,76}'), chr(13) || chr(10))`,
   ),
   concat: entry("value value...", (first, ...others) =>
-    others.length === 0 ? asText(first) : typed("||", first, ...others),
+    others.length === 0 ? asText(first) : concatenation(first, ...others),
   ),
   concat_ws: entry("part value value... | part texts value...", concatWs),
   contains: native("contains", "text part"),
   decode: entry("bytes charset", decode, { constant: CHARSET }),
   encode: entry("text charset", encode, { constant: CHARSET }),
   endswith: native("ends_with", "text part"),
-  format_number: byType("format_number", "number places"),
+  format_number: entry("number places", formatNumber),
   format_string: entry("format value...", formatString, {
     constant: { index: 0, convert: (format) => [format], shapesSql: true },
   }),
-  hex: byType("hex", "text | integer | bytes"),
+  hex: entry("text | integer | bytes", hex),
   initcap: entry("text", initcap),
   instr: entry("text part", (text, part) => integer(`instr(${text}, ${part})`)),
   left: textEnd("left"),
@@ -267,14 +271,14 @@ export const TEXT_FUNCTIONS = {
     constant: REGEX,
   }),
   repeat: entry("text count", (text, times) => `repeat(${asText(text)}, ${asInteger(times)})`),
-  replace: entry("text part part?", (text, search, by = "''") => `replace(${text}, ${search}, ${by})`),
-  reverse: byType("reverse", "text | list | integer"),
+  replace: entry("text part part?", (text, search, by: Sql = "''") => `replace(${text}, ${search}, ${by})`),
+  reverse: entry("text | list | integer", reversed),
   right: textEnd("right"),
   rlike: native("regexp_matches", "text regex", { constant: REGEX }),
   rpad: padding("rpad"),
   rtrim: trimming("rtrim"),
   sha1: entry("text | bytes", (x) => `sha1(${asBytes(x)})`),
-  sha2: byType("sha2", "text bits | bytes bits"),
+  sha2: entry("text bits | bytes bits", sha2),
   split: entry("text separator days?", split, {
     constant: { index: 1, convert: (regex) => [toRe2(regex), plainText(regex)] },
   }),

@@ -2,23 +2,13 @@
 
 import { VolleyError } from "volley";
 import { IS_UTC, quoteString } from "../../base/sql-text.js";
-import {
-  asDate,
-  asInstant,
-  asLocalTime,
-  fromText,
-  instantAt,
-  isInstant,
-  isTemporal,
-  localTimeAt,
-  MICROSECONDS_PER_DAY,
-  type OnError,
-  sparkCast,
-  TRY_CAST,
-} from "../casts.js";
+import { INSTANT, isFloat, isTimestamp, isZoned } from "../../types/sql-type.js";
+import { asDate, asInstant, asLocalTime, sparkCast } from "../casts.js";
 import { OFFSET_MARK, parsingSteps, printingSteps } from "../date-patterns.js";
-import { unquoted } from "../placeholders.js";
-import { choose, failure, once } from "../templates.js";
+import { instantAt, localTimeAt, MICROSECONDS_PER_DAY } from "../instants.js";
+import { constantText, Operand, type Sql } from "../operand.js";
+import { fromText, type OnError, TRY_CAST } from "../parse-text.js";
+import { failure, once } from "../templates.js";
 import { asInteger, entry, integer, isTrue, type SparkFunction, unlessNull } from "./entry.js";
 
 const DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
@@ -34,11 +24,13 @@ const UNIT_ALIASES: Readonly<Record<string, string>> = {
 const PRINTING = { index: 1, convert: (pattern: string) => printingSteps(pattern) };
 const PARSING = { index: 1, convert: parsingSteps };
 
-const ofDate = (name: string) => entry("time", (x) => integer(`${name}(${asDate(x)})`));
-const ofTime = (name: string) => entry("time", (x) => integer(`${name}(${asLocalTime(x)})`));
-const dayOfWeek = (x: string) => integer(`dayofweek(${asDate(x)}) + 1`);
+const ofDate = (name: string) => (x: Operand) => integer(`${name}(${asDate(x)})`);
+const ofTime = (name: string) => (x: Operand) => integer(`${name}(${asLocalTime(x)})`);
+const dayOfWeek = (x: Operand) => integer(`dayofweek(${asDate(x)}) + 1`);
+const CLOCK = { traits: ["clock"] } as const;
+
 /** Converts `value` to a DATE or a TIMESTAMPTZ. `steps` are the results of `parsingSteps`, or none without a pattern. */
-function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: string, steps: readonly string[]): string {
+function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: Operand, steps: readonly Sql[]): string {
   const [regex, rewrite, format] = steps;
   if (format === undefined) return type === "DATE" ? asDate(value, onError) : asInstant(value, onError);
   const convert = (time: string, hasZone: string) =>
@@ -50,11 +42,9 @@ function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: string, s
     const time = `try_strptime(CASE WHEN ${rewrite} = '' THEN ${text} ELSE ${rewritten} END, ${format})`;
     return `CASE WHEN regexp_matches(${text}, ${regex}) THEN ${convert(time, `contains(${format}, '%z')`)} END`;
   };
-  return choose(
-    value,
-    (x) => `CASE WHEN ${isTemporal(x)} THEN ${convert(x, isInstant(x))}
-      ELSE ${fromText(x, parse, type, onError, "does not fit the datetime pattern")} END`,
-  );
+  if (value.type.id !== "DATE" && !isTimestamp(value.type) && value.type.id !== "UNKNOWN")
+    return fromText(value, parse, type, onError, "does not fit the datetime pattern");
+  return type === "DATE" ? asDate(value) : asInstant(value);
 }
 
 function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction {
@@ -62,31 +52,32 @@ function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction 
 }
 
 /** Spark reads an inferred column in the session's time zone, and a `timestamp_ntz` in UTC. A TIMESTAMP can be either. */
-function unixTimestamp(value = "current_timestamp", ...given: string[]): string {
+function unixTimestamp(value = new Operand("current_timestamp", INSTANT), ...given: Operand[]): string {
   const steps = given.length > 0 ? given : parsingSteps(DEFAULT_PATTERN).map(quoteString);
-  const instant = (x: string) => parsed("TIMESTAMPTZ", { instead: "tryToTimestamp" }, x, steps);
+  const seconds = (x: Operand) =>
+    `epoch_us(${parsed("TIMESTAMPTZ", { instead: "tryToTimestamp" }, x, steps)}) / 1000000`;
   const problem =
     "has no time zone, which unix_timestamp needs. Cast it to timestamp to read it in the session's timeZone";
-  const seconds = (x: string) =>
-    `CASE WHEN typeof(${x}) LIKE 'TIMESTAMP%' AND NOT (${isInstant(x)} OR ${IS_UTC})
-      THEN ${failure(`CAST(${x} AS VARCHAR)`, problem, "DOUBLE")} ELSE epoch_us(${instant(x)}) / 1000000 END`;
-  return `CAST(trunc(${choose(value, seconds)}) AS BIGINT)`;
+  const checked = (x: Operand) =>
+    `CASE WHEN ${IS_UTC} THEN ${seconds(x)} ELSE ${failure(`CAST(${x} AS VARCHAR)`, problem, "DOUBLE")} END`;
+  const isLocal = isTimestamp(value.type) && !isZoned(value.type);
+  return `CAST(trunc(${isLocal ? once([value], checked) : seconds(value)}) AS BIGINT)`;
 }
 
 /** `offsets` are the fields of the format that print the offset from UTC. */
-function dateFormat(value: string, format: string, ...offsets: string[]): string {
+function dateFormat(value: Operand, format: Sql, ...offsets: Sql[]): string {
   if (offsets.length === 0) return `strftime(${asLocalTime(value)}, ${format})`;
   const mark = quoteString(OFFSET_MARK);
   return once([asInstant(value)], (instant) => {
     const local = localTimeAt(instant);
     const seconds = `((epoch_us(${local}) - epoch_us(${instant})) // 1000000)`;
-    const fill = (text: string, field: string) =>
+    const fill = (text: string, field: Sql) =>
       `replace(${text}, ${mark} || ${field} || ${mark}, ${offsetText(seconds, field)})`;
-    return offsets.reduce(fill, `strftime(${local}, ${format})`);
+    return offsets.reduce<string>(fill, `strftime(${local}, ${format})`);
   });
 }
 
-function offsetText(seconds: string, field: string): string {
+function offsetText(seconds: string, field: Sql): string {
   return once([seconds], (offset) => {
     const colon = `CASE WHEN ${field} IN ('XXX', 'XXXXX', 'ZZZZZ') THEN ':' ELSE '' END`;
     const minutes = `abs(${offset}) // 60 % 60`;
@@ -99,12 +90,10 @@ function offsetText(seconds: string, field: string): string {
   });
 }
 
-function fromUnixtime(seconds: string, ...given: string[]): string {
+function fromUnixtime(seconds: Operand, ...given: Operand[]): string {
   const [format = "", ...offsets] = given.length > 0 ? given : printingSteps(DEFAULT_PATTERN).map(quoteString);
   const instant = `to_timestamp(${sparkCast(seconds, "bigint", TRY_CAST)})`;
-  return offsets.length > 0
-    ? dateFormat(instant, format, ...offsets)
-    : `strftime(${choose(instant, localTimeAt)}, ${format})`;
+  return dateFormat(new Operand(instant, INSTANT), format, ...offsets);
 }
 
 function truncationUnit(written: string): string[] {
@@ -113,7 +102,7 @@ function truncationUnit(written: string): string[] {
   throw new VolleyError("INVALID_ARGUMENT", `dateTrunc takes one of ${UNITS.join(", ")} as unit, not "${written}"`);
 }
 
-function dateTrunc(unit: string, value: string): string {
+function dateTrunc(unit: Operand, value: Operand): string {
   return once([asInstant(value)], (instant) => {
     const local = `CAST(${instant} AS TIMESTAMP)`;
     const truncated = (time: string) => `system.main.date_trunc(${unit}, ${time})`;
@@ -125,7 +114,7 @@ function dateTrunc(unit: string, value: string): string {
 }
 
 /** A part of a month counts as a fraction of 31 days, unless both days have the same number or both end their months. */
-function monthsBetween(end: string, start: string, rounds = "true"): string {
+function monthsBetween(end: Operand, start: Operand, rounds?: Operand): string {
   const difference = once([asInstant(end), asInstant(start)], (...instants) => {
     const minus = (part: (day: string, instant: string) => string) =>
       `(${instants.map((instant) => part(`CAST(${instant} AS DATE)`, instant)).join(" - ")})`;
@@ -137,7 +126,7 @@ function monthsBetween(end: string, start: string, rounds = "true"): string {
     const areLast = instants.map((instant) => `CAST(${instant} AS DATE) = last_day(CAST(${instant} AS DATE))`);
     return `${months} + CASE WHEN ${days} = 0 OR (${areLast.join(" AND ")}) THEN 0e0 ELSE (${days} * 86400 + ${seconds}) / 2678400e0 END`;
   });
-  return isTrue(rounds) ? `(floor(${difference} * 1e8 + 5e-1) / 1e8)` : difference;
+  return isTrue(rounds, true) ? `(floor(${difference} * 1e8 + 5e-1) / 1e8)` : difference;
 }
 
 const WEEKDAYS = "sunday monday tuesday wednesday thursday friday saturday".split(" ");
@@ -149,27 +138,27 @@ function weekdayNumber(written: string): string[] {
   throw new VolleyError("INVALID_ARGUMENT", `nextDay takes a day of the week, such as "Mon", not "${written}"`);
 }
 
-function nextDay(date: string, weekday: string): string {
+function nextDay(date: Operand, weekday: Operand): string {
   return once([asDate(date)], (day) => `${day} + ${integer(`(${integer(weekday)} + 6 - dayofweek(${day})) % 7 + 1`)}`);
 }
 
 /** The fields of `extract`, by their names in Spark. */
-const FIELDS: readonly (readonly [names: string, sql: (x: string) => string])[] = [
-  ["year y years yr yrs", ofDate("year").sql],
-  ["yearofweek", ofDate("isoyear").sql],
-  ["quarter qtr", ofDate("quarter").sql],
-  ["month mon mons months", ofDate("month").sql],
-  ["week w weeks", ofDate("weekofyear").sql],
-  ["day d days", ofDate("day").sql],
+const FIELDS: readonly (readonly [names: string, sql: (x: Operand) => string])[] = [
+  ["year y years yr yrs", ofDate("year")],
+  ["yearofweek", ofDate("isoyear")],
+  ["quarter qtr", ofDate("quarter")],
+  ["month mon mons months", ofDate("month")],
+  ["week w weeks", ofDate("weekofyear")],
+  ["day d days", ofDate("day")],
   ["dayofweek dow", dayOfWeek],
-  ["dayofweek_iso dow_iso", ofDate("isodow").sql],
-  ["doy", ofDate("dayofyear").sql],
-  ["hour h hours hr hrs", ofTime("hour").sql],
-  ["minute m min mins minutes", ofTime("minute").sql],
+  ["dayofweek_iso dow_iso", ofDate("isodow")],
+  ["doy", ofDate("dayofyear")],
+  ["hour h hours hr hrs", ofTime("hour")],
+  ["minute m min mins minutes", ofTime("minute")],
   ["second s sec seconds secs", (x) => `CAST(microsecond(${asLocalTime(x)}) * 0.000001 AS DECIMAL(8,6))`],
 ];
 
-function fieldNamed(name: string): (x: string) => string {
+function fieldNamed(name: string): (x: Operand) => string {
   const [, sql] = FIELDS.find(([names]) => names.split(" ").includes(name.toLowerCase())) ?? [];
   if (sql !== undefined) return sql;
   const known = FIELDS.map(([names]) => names.split(" ")[0]).join(", ");
@@ -181,7 +170,7 @@ function checkedField(name: string): string[] {
   return [name];
 }
 
-const EXTRACT = entry("field time", (name, x) => fieldNamed(unquoted(name))(x), {
+const EXTRACT = entry("field time", (name, x) => fieldNamed(constantText(name))(x), {
   constant: { index: 0, convert: checkedField, shapesSql: true },
 });
 
@@ -192,19 +181,17 @@ function periodUnit(written: string): string[] {
 }
 
 /** Spark drops what a double has below a microsecond. */
-function timestampSeconds(seconds: string): string {
-  const microseconds = choose(
-    seconds,
-    (x) => `CASE WHEN typeof(${x}) NOT IN ('DOUBLE', 'FLOAT') THEN CAST(CAST(${x} AS DECIMAL(25,6)) * 1000000 AS BIGINT)
-      WHEN isfinite(CAST(${x} AS DOUBLE)) THEN CAST(trunc(CAST(${x} AS DOUBLE) * 1e6) AS BIGINT) END`,
-  );
+function timestampSeconds(seconds: Operand): string {
+  const microseconds = isFloat(seconds.type)
+    ? once([`CAST(${seconds} AS DOUBLE)`], (x) => `CASE WHEN isfinite(${x}) THEN CAST(trunc(${x} * 1e6) AS BIGINT) END`)
+    : `CAST(CAST(${seconds} AS DECIMAL(25,6)) * 1000000 AS BIGINT)`;
   return `make_timestamptz(${microseconds})`;
 }
 
 const FIXED_OFFSET = String.raw`'^(?:UTC|GMT|UT)?(?:Z|([+-])(\d\d?)(?::?(\d\d))?)$'`;
 
 /** Moves an instant by the offset of a zone, which is a name or a fixed offset. `direction` is from or to UTC. */
-function inZone(value: string, timeZone: string, direction: "from" | "to"): string {
+function inZone(value: Operand, timeZone: Operand, direction: "from" | "to"): string {
   return unlessNull([`epoch_us(${asInstant(value)})`, timeZone], (micros, zone) => {
     const part = (group: number) => `regexp_extract(${zone}, ${FIXED_OFFSET}, ${group})`;
     const signed = (group: number) => `CAST(${part(1)} || '0' || ${part(group)} AS BIGINT)`;
@@ -224,8 +211,8 @@ function inZone(value: string, timeZone: string, direction: "from" | "to"): stri
 
 export const TIME_FUNCTIONS = {
   add_months: entry("time count", (date, months) => `CAST(${asDate(date)} + to_months(${asInteger(months)}) AS DATE)`),
-  current_date: entry("", () => "CAST(current_timestamp AS DATE)"),
-  current_timestamp: entry("", () => "current_timestamp"),
+  current_date: entry("", () => "CAST(current_timestamp AS DATE)", CLOCK),
+  current_timestamp: entry("", () => "current_timestamp", CLOCK),
   date: entry("time", (x) => asDate(x)),
   date_add: entry("time days", (date, days) => `(${asDate(date)} + ${integer(days)})`),
   date_format: entry("time printing", dateFormat, { constant: PRINTING }),
@@ -233,22 +220,22 @@ export const TIME_FUNCTIONS = {
   date_sub: entry("time days", (date, days) => `(${asDate(date)} - ${integer(days)})`),
   date_trunc: entry("unit time", dateTrunc, { constant: { index: 0, convert: truncationUnit } }),
   datediff: entry("time time", (end, start) => integer(`${asDate(end)} - ${asDate(start)}`)),
-  day: ofDate("day"),
-  dayofmonth: ofDate("day"),
+  day: entry("time", ofDate("day")),
+  dayofmonth: entry("time", ofDate("day")),
   dayofweek: entry("time", dayOfWeek),
-  dayofyear: ofDate("dayofyear"),
+  dayofyear: entry("time", ofDate("dayofyear")),
   extract: EXTRACT,
   from_unixtime: entry("seconds printing?", fromUnixtime, { constant: PRINTING }),
   from_utc_timestamp: entry("time zone", (x, zone) => inZone(x, zone, "from")),
-  hour: ofTime("hour"),
+  hour: entry("time", ofTime("hour")),
   last_day: entry("time", (x) => `last_day(${asDate(x)})`),
   make_date: entry("year count count", (...parts) => `make_date(${parts.map(asInteger).join(", ")})`),
-  minute: ofTime("minute"),
-  month: ofDate("month"),
+  minute: entry("time", ofTime("minute")),
+  month: entry("time", ofDate("month")),
   months_between: entry("time time flag?", monthsBetween),
   next_day: entry("time weekday", nextDay, { constant: { index: 1, convert: weekdayNumber } }),
-  quarter: ofDate("quarter"),
-  second: ofTime("second"),
+  quarter: entry("time", ofDate("quarter")),
+  second: entry("time", ofTime("second")),
   timestamp_seconds: entry("seconds", timestampSeconds),
   to_date: parsing("DATE", { instead: "tryToDate" }),
   to_timestamp: parsing("TIMESTAMPTZ", { instead: "tryToTimestamp" }),
@@ -258,7 +245,10 @@ export const TIME_FUNCTIONS = {
   }),
   try_to_date: parsing("DATE", "null"),
   try_to_timestamp: parsing("TIMESTAMPTZ", "null"),
-  unix_timestamp: entry("dated? parsing?", unixTimestamp, { constant: PARSING }),
-  weekofyear: ofDate("weekofyear"),
-  year: ofDate("year"),
+  unix_timestamp: entry("dated? parsing?", unixTimestamp, {
+    constant: PARSING,
+    traits: (count) => (count === 0 ? ["clock"] : []),
+  }),
+  weekofyear: entry("time", ofDate("weekofyear")),
+  year: entry("time", ofDate("year")),
 } satisfies Record<string, SparkFunction>;

@@ -1,23 +1,24 @@
 /**
- * Replaces the typed operations of a query by the SQL for the types of their operands.
+ * Replaces the placeholders in the user's SQL by the SQL for the types of their operands.
  *
- * DuckDB's binder finds those types, in a copy of the query in which each operand passes through a probe. An operation can
+ * DuckDB's binder finds those types, in a copy of the query in which each operand passes through a probe. A function can
  * change the type of its result, as a division of decimals does, so this repeats until the SQL stays the same.
  */
 
 import { VolleyError } from "volley";
-import type { Analyzer } from "../analysis/analyzer.js";
-import { boundPlan, constantsOf, planOrError, type StandIns } from "../analysis/bound-plan.js";
-import { bindParameters, type QueryParameter } from "../types/parameters.js";
-import { decimalOf, isInteger, scalarType } from "../types/sql-type.js";
-import { ZONE_AFTER_TIME } from "./casts.js";
-import { type Operand, type TypedOperation, UNKNOWN } from "./operands.js";
+import type { Analyzer } from "../../analysis/analyzer.js";
+import { boundPlan, constantsOf, planOrError, type StandIns } from "../../analysis/bound-plan.js";
+import { bindParameters, type QueryParameter } from "../../types/parameters.js";
+import { isOperationName, OPERATIONS, type OperationName, writeCall } from "../function-table.js";
+import { literalOperand, Operand, parameterOperand, UNKNOWN } from "../operand.js";
 import { cutAtCalls, joinPieces, type Pieces, type Placeholder, TYPED, unquoted } from "./placeholders.js";
 import { Probe, typeInError, typesInPlan } from "./probes.js";
-import { TYPED_OPERATIONS } from "./typed-operations.js";
 
 export interface TypedQuery {
+  /** A query or an expression. */
   readonly sql: string;
+  /** Returns a query that binds, and contains the given form of `sql`. */
+  readonly enclose: (sql: string) => string;
   readonly parameters: readonly QueryParameter[];
   readonly timeZone: string;
   readonly columnsOfTable: StandIns["columnsOfTable"];
@@ -34,11 +35,11 @@ export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise
   let sql = query.sql;
   for (const sharesProbes of MATCHES_COPIES.test(query.sql) ? [false, true] : [false]) {
     const writer = new QueryWriter(query, sharesProbes);
-    const isResolved = await findTypes(writer, analyzer, standIns);
+    const isResolved = await findTypes(writer, query, analyzer, standIns);
     sql = writer.write();
     if (isResolved) return sql;
   }
-  await query.bind(sql);
+  await query.bind(query.enclose(sql));
   throw new VolleyError(
     "SQL_UNSUPPORTED",
     "the types of some operands cannot be determined. Compute the keys of GROUP BY in a subquery, and refer to them by name",
@@ -46,13 +47,19 @@ export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise
 }
 
 /** Sets the types of the writer's probes. Returns false if the query does not bind with them. */
-async function findTypes(writer: QueryWriter, analyzer: Analyzer, standIns: StandIns): Promise<boolean> {
+async function findTypes(
+  writer: QueryWriter,
+  query: TypedQuery,
+  analyzer: Analyzer,
+  standIns: StandIns,
+): Promise<boolean> {
   let failedText: string | undefined;
   for (let round = 0; round <= 3 * writer.operationCount + 2; round++) {
     const probes = new Map<Probe, string>();
     const text = writer.write(probes);
+    if (probes.size === 0) return true;
     if (text === failedText) return false;
-    const plan = await planOrError(analyzer, text, standIns);
+    const plan = await planOrError(analyzer, query.enclose(text), standIns);
     if (typeof plan === "string") {
       failedText = text;
       writer.hasFailed = true;
@@ -85,7 +92,7 @@ async function typeAlone(probe: Probe, sql: string, analyzer: Analyzer, standIns
 
 /** One call of an operation. */
 interface Call {
-  readonly operation: TypedOperation;
+  readonly name: OperationName;
   readonly operands: readonly Pieces[];
   /** The probe of each operand. */
   readonly probes: Probe[];
@@ -103,7 +110,7 @@ function withoutSpelling(sql: string): string {
 }
 
 class QueryWriter {
-  /** Set once the probes have failed to bind. See `TypedOperation.needsType`. */
+  /** Set once the probes have failed to bind. See `Operation.needsType`. */
   hasFailed = false;
   readonly #pieces: Pieces;
   readonly #parameters: ReadonlyMap<string, QueryParameter>;
@@ -135,9 +142,9 @@ class QueryWriter {
     if (known !== undefined) return known;
     const [first = [], ...operands] = placeholder.operands;
     const name = unquoted(joinPieces(first, () => ""));
-    if (!Object.hasOwn(TYPED_OPERATIONS, name))
+    if (!isOperationName(name))
       throw new VolleyError("SQL_UNSUPPORTED", "a query cannot call Volley's internal functions");
-    const call = { operation: TYPED_OPERATIONS[name as keyof typeof TYPED_OPERATIONS], operands, probes: [] };
+    const call = { name, operands, probes: [] };
     this.#calls.set(placeholder, call);
     return call;
   }
@@ -164,62 +171,48 @@ class QueryWriter {
   }
 
   #writeCall(placeholder: Placeholder, probes: Map<Probe, string> | undefined): Operand {
-    const { operation, operands: written } = this.#callOf(placeholder);
-    const needsType = operation.needsType === "always" || (operation.needsType !== undefined && this.hasFailed);
+    const { name, operands: written } = this.#callOf(placeholder);
+    const operation = OPERATIONS[name];
+    const needsType = operation.needsType === true && this.hasFailed;
     const own: string[] = [];
     const operands = written.map((pieces, index): Operand => {
       const inner = operation.resultType && onlyCall(pieces);
-      if (inner && this.#callOf(inner).operation.resultType) return this.#writeCall(inner, probes);
+      if (inner && OPERATIONS[this.#callOf(inner).name].resultType) return this.#writeCall(inner, probes);
       const sql = joinPieces(pieces, (call) => this.#writeCall(call, probes).sql);
-      const constant = this.#constant(sql);
+      // Constants need no probe, which would also keep DuckDB from converting them freely.
+      const parameter = this.#parameters.get(sql);
+      const constant = parameter ? parameterOperand(parameter, this.#timeZone) : literalOperand(sql, this.#timeZone);
       if (constant !== undefined) return constant;
       const probe = this.#probeOf(placeholder, index);
-      const { type } = probe;
-      if (probes === undefined) return { sql, type };
+      const hasSubquery = /\(SELECT /.test(sql);
+      const operand = new Operand(sql, probe.type, { name: this.#nameOf(pieces), hasSubquery });
+      if (probes === undefined) return operand;
       const probed =
-        needsType && type === UNKNOWN ? probe.failingAround(sql) : probe.around(operation.typedBy?.(sql) ?? sql);
+        needsType && probe.type === UNKNOWN ? probe.failingAround(sql) : probe.around(operation.typedBy?.(sql) ?? sql);
       probes.set(probe, probed);
       own.push(probed);
-      return { sql: operation.typedBy ? sql : probed, type };
+      return operation.typedBy ? operand : operand.with(probed);
     });
     const anyIsNull = (values: readonly string[]) => values.map((value) => `${value} IS NULL`).join(" OR ");
-    if (operation.isComparison && own.length > 0) return { sql: `(${anyIsNull(own)})`, type: UNKNOWN };
-    const sql = operation.write(...operands);
+    if (operation.isComparison && own.length > 0) return new Operand(`(${anyIsNull(own)})`, UNKNOWN);
+    const sql = writeCall(name, operands);
     const unused = own.filter((probe) => !sql.includes(probe));
     const type = operation.resultType?.(...operands) ?? UNKNOWN;
-    return { sql: unused.length === 0 ? sql : `(CASE WHEN ${anyIsNull(unused)} THEN NULL ELSE ${sql} END)`, type };
+    return new Operand(unused.length === 0 ? sql : `(CASE WHEN ${anyIsNull(unused)} THEN NULL ELSE ${sql} END)`, type);
   }
 
-  #text(sql: string, value: string): Operand {
-    return {
-      sql,
-      type: scalarType("VARCHAR"),
-      hasFixedOffset: this.#timeZone === "UTC" || ZONE_AFTER_TIME.test(value),
-    };
-  }
-
-  /** Constants need no probe, which would also keep DuckDB from converting them freely. */
-  #constant(sql: string): Operand | undefined {
-    const parameter = this.#parameters.get(sql);
-    if (parameter?.value === null || /^null$/i.test(sql)) return { sql, type: scalarType("SQLNULL") };
-    if (typeof parameter?.value === "string") return { ...this.#text(sql, parameter.value), isParameter: true };
-    if (parameter !== undefined) {
-      const { type, value } = parameter;
-      return { sql, type, isParameter: true, integer: isInteger(type) ? BigInt(value as number | bigint) : undefined };
-    }
-    if (/^'[^']*(''[^']*)*'$/.test(sql)) return this.#text(sql, sql.slice(1, -1));
-    const [, whole, fraction] = /^-?(?=\.?\d)0*(\d*)(?:\.(\d*))?$/.exec(sql) ?? [];
-    if (whole === undefined || whole.length + (fraction?.length ?? 0) > MAX_CONSTANT_DIGITS) return undefined;
-    const integer = fraction === undefined ? BigInt(sql) : undefined;
-    if (integer !== undefined && BigInt.asIntN(64, integer) === integer)
-      return { sql, type: scalarType(BigInt.asIntN(32, integer) === integer ? "INTEGER" : "BIGINT"), integer };
-    const scale = fraction?.length ?? 0;
-    return { sql, type: decimalOf({ precision: Math.max(1, whole.length + scale), scale }) };
+  /** Returns the name of the column or the field, if that is all that an operand is. */
+  #nameOf(pieces: Pieces): string | undefined {
+    const inner = onlyCall(pieces);
+    const call = inner && this.#callOf(inner);
+    if (call?.name === "field") return unquoted(joinPieces(call.operands[1] ?? [], () => ""));
+    const [, word, quoted] = PATH.exec(joinPieces(pieces, () => "()")) ?? [];
+    return word ?? quoted?.replaceAll('""', '"');
   }
 }
 
-/** DuckDB reads a longer constant as a double. */
-const MAX_CONSTANT_DIGITS = 37;
+/** Matches a path of names, and captures the last. */
+const PATH = /^(?:(?:\w+|"(?:""|[^"])*")\.)*(?:([a-z]\w*)|"((?:""|[^"])*)")$/i;
 
 function onlyCall(pieces: Pieces): Placeholder | undefined {
   const [call, other] = pieces.filter((piece) => typeof piece !== "string" || piece.trim() !== "");

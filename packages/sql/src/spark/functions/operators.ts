@@ -1,11 +1,8 @@
-/**
- * The operations whose SQL depends on the types of their operands. Until a type is known, an operation must write SQL that
- * binds, and preferably the SQL for the most common types, which spares `specialize` a round.
- */
+/** The operators, and the conversions that Volley applies itself. Users cannot call these entries by name. */
 
 import { VolleyError } from "volley";
-import { IS_UTC } from "../base/sql-text.js";
-import { anyScalar, isRoundedToFloat } from "../types/changed-values.js";
+import { IS_UTC, withoutQuotedText } from "../../base/sql-text.js";
+import { anyScalar, isRoundedToFloat } from "../../types/changed-values.js";
 import {
   childType,
   containsType,
@@ -21,19 +18,8 @@ import {
   listType,
   type SqlType,
   scalarType,
-} from "../types/sql-type.js";
-import { asDate, hasZone, textAsNumber } from "./casts.js";
-import { FUNCTION_OPERATIONS } from "./function-operations.js";
-import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "./intervals.js";
-import {
-  type ArithmeticOperator,
-  decimalArithmetic,
-  decimalType,
-  doubleAsDecimal,
-  integralQuotient,
-  MAX_PRECISION,
-  resultDigits,
-} from "./numbers.js";
+} from "../../types/sql-type.js";
+import { asDate, sparkCast } from "../casts.js";
 import {
   asDouble,
   BIGINT_DIGITS,
@@ -43,15 +29,27 @@ import {
   isDecimal,
   isExact,
   isNumber,
-  type Operand,
-  type TypedOperation,
-  UNKNOWN,
   wrongType,
-} from "./operands.js";
-import { extremeAggregate, isNested, nestedExtreme, sortedList, sortKey, withSortedMaps } from "./ordering.js";
-import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "./repeated-hour.js";
-import { eachItem, failure, once } from "./templates.js";
-import { scalarText } from "./value-text.js";
+} from "../conversions.js";
+import { hasZone } from "../instants.js";
+import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "../intervals.js";
+import {
+  type ArithmeticOperator,
+  decimalArithmetic,
+  decimalType,
+  doubleAsDecimal,
+  integralQuotient,
+  MAX_PRECISION,
+  resultDigits,
+} from "../numbers.js";
+import { constantText, Operand, UNKNOWN } from "../operand.js";
+import { extremeOf, isNested, nestedExtreme, sortKey, withSortedMaps } from "../ordering.js";
+import { type OnError, TRY_CAST, textAsNumber } from "../parse-text.js";
+import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "../repeated-hour.js";
+import { eachItem, failure, isName, once } from "../templates.js";
+import { dropField, setField } from "../typed-functions.js";
+import { itemTexts, scalarText } from "../value-text.js";
+import { type Operation, operation } from "./entry.js";
 
 const DOUBLE = scalarType("DOUBLE");
 /** A date plus whole days or months. It is a date in Spark, and a TIMESTAMP in DuckDB. */
@@ -105,14 +103,14 @@ function searchedTime(text: Operand, column: Operand): string {
 }
 
 /** The value of `array_contains`. Here Spark widens a FLOAT only next to a decimal. */
-function searchedItem(value: Operand, { sql, type }: Operand): string {
-  const item = { sql, type: type.id === "LIST" ? childType(type) : UNKNOWN };
+export function searchedItem(value: Operand, { sql, type }: Operand): string {
+  const item = new Operand(sql, type.id === "LIST" ? childType(type) : UNKNOWN);
   if (value.type.id === INSTANT.id) return value.sql;
   return [value, item].some(isDecimal) ? searched(value, item) : withMatchingTimes(value, [item]);
 }
 
 /** The list of `array_contains`. */
-function searchedList({ sql, type }: Operand, value: Operand): string {
+export function searchedList({ sql, type }: Operand, value: Operand): string {
   const wanted = listType(value.type);
   if (value.type.id !== INSTANT.id || !mixesLocalTime(type, wanted)) return outsideRepeatedHour(sql, type, [wanted]);
   return eachItem(sql, (item) => firstInstant(item, childType(type)));
@@ -124,7 +122,7 @@ function percentileValue(value: Operand): string {
 }
 
 /** Converts a TIMESTAMP or text as Spark's cast does. The type of a Date is left to `instantParameters`. */
-function amongInstants({ sql, type, isParameter, hasFixedOffset }: Operand): string {
+function amongInstants({ sql, type, known: { isParameter, hasFixedOffset } }: Operand): string {
   if (hasFixedOffset) return sql;
   return isParameter && type.id === "TIMESTAMP" ? sql : firstInstant(sql, type);
 }
@@ -194,34 +192,34 @@ function arithmeticType(operator: ArithmeticOperator, left: Operand, right: Oper
   return width(left) >= width(right) ? left.type : right.type;
 }
 
-function arithmetic(operator: ArithmeticOperator): TypedOperation {
-  const write = (left: Operand, right: Operand) => {
-    const both = [left, right];
-    const type = arithmeticType(operator, left, right);
-    if (operator === "-" && left.type.id === "DATE" && right.type.id === "DATE")
-      throw new VolleyError(
-        "SQL_UNSUPPORTED",
-        "a date minus a date is an interval in Spark. For the days, use datediff",
-      );
-    if (operator === "-" && has(both, INSTANT.id) && has(both, "TIMESTAMP"))
-      return `(${amongInstants(left)} - ${amongInstants(right)})`;
-    const [time, interval] = movement(operator, left, right) ?? [];
-    if (interval && time?.type.id === INSTANT.id) return movedInstant(time.sql, operator, interval.sql);
-    if (interval && time && isDate(time)) return movedDate(time.sql, operator, interval.sql);
-    if (type.id === "DECIMAL") return decimalArithmetic(operator, exact(left), exact(right), decimalDigits(type));
-    const converts = type.id === "DOUBLE" && (mixesFloat(both) || both.some(isDecimal));
-    if (converts) return `(${asDouble(left)} ${operator} ${asDouble(right)})`;
-    if (operator === "/" && left.type.id !== "INTERVAL") return `(${asDouble(left)} / ${right.sql})`;
-    // DuckDB would give an integer constant the narrower type of the other operand.
-    const isWidened = isInteger(type) && both.some((operand) => isOneOf(operand.type, "TINYINT", "SMALLINT"));
-    const [first, second] = both.map(({ sql }) => (isWidened ? `CAST(${sql} AS ${type.sql})` : sql));
-    return `(${first} ${operator} ${second})`;
-  };
-  return { write, resultType: (left, right) => arithmeticType(operator, left, right) };
+export function calculate(operator: ArithmeticOperator, left: Operand, right: Operand): string {
+  const both = [left, right];
+  const type = arithmeticType(operator, left, right);
+  if (operator === "-" && left.type.id === "DATE" && right.type.id === "DATE")
+    throw new VolleyError("SQL_UNSUPPORTED", "a date minus a date is an interval in Spark. For the days, use datediff");
+  if (operator === "-" && has(both, INSTANT.id) && has(both, "TIMESTAMP"))
+    return `(${amongInstants(left)} - ${amongInstants(right)})`;
+  const [time, interval] = movement(operator, left, right) ?? [];
+  if (interval && time?.type.id === INSTANT.id) return movedInstant(time.sql, operator, interval.sql);
+  if (interval && time && isDate(time)) return movedDate(time.sql, operator, interval.sql);
+  if (type.id === "DECIMAL") return decimalArithmetic(operator, exact(left), exact(right), decimalDigits(type));
+  const converts = type.id === "DOUBLE" && (mixesFloat(both) || both.some(isDecimal));
+  if (converts) return `(${asDouble(left)} ${operator} ${asDouble(right)})`;
+  if (operator === "/" && left.type.id !== "INTERVAL") return `(${asDouble(left)} / ${right.sql})`;
+  // DuckDB would give an integer constant the narrower type of the other operand.
+  const isWidened = isInteger(type) && both.some((operand) => isOneOf(operand.type, "TINYINT", "SMALLINT"));
+  const [first, second] = both.map(({ sql }) => (isWidened ? `CAST(${sql} AS ${type.sql})` : sql));
+  return `(${first} ${operator} ${second})`;
+}
+
+function arithmetic(operator: ArithmeticOperator): Operation {
+  return operation((left, right) => calculate(operator, left, right), {
+    resultType: (left, right) => arithmeticType(operator, left, right),
+  });
 }
 
 /** Constant text needs no conversion, because DuckDB gives it the type of the other operands. */
-const isComputedText = ({ type, hasFixedOffset }: Operand) => type.id === "VARCHAR" && hasFixedOffset === undefined;
+const isComputedText = ({ type, known }: Operand) => type.id === "VARCHAR" && known.hasFixedOffset === undefined;
 
 /** Spark drops the offset of text next to a `timestamp_ntz`, and applies it next to an inferred column. Both are a TIMESTAMP here. */
 function withoutOffset(operand: Operand): Operand {
@@ -229,7 +227,7 @@ function withoutOffset(operand: Operand): Operand {
   const problem = "has a zone, and is compared with a time that has none. Cast both sides to timestamp";
   const checked = (text: string) => `CASE WHEN ${hasZone(text)} AND NOT (${IS_UTC} AND ends_with(${text}, 'Z'))
     THEN ${failure(text, problem, "VARCHAR")} ELSE ${text} END`;
-  return { ...operand, sql: once([operand.sql], checked) };
+  return operand.with(once([operand.sql], checked));
 }
 
 /** Converts text that is compared with a date or a time. With `isOrdered`, DuckDB would refuse to compare them. */
@@ -237,14 +235,30 @@ function comparable(operands: readonly Operand[], isOrdered: boolean): string[] 
   if (!operands.some(isComputedText) || has(operands, INSTANT.id)) return ofCommonType(operands);
   const times = operands.filter(({ type }) => type.id === "TIMESTAMP");
   // A parameter is a Date, which is an instant.
-  if (times.some(({ isParameter }) => isParameter)) return operands.map(amongInstants);
+  if (times.some(({ known }) => known.isParameter)) return operands.map(amongInstants);
   if (times.length > 0 && isOrdered) return operands.map(withoutOffset).map(amongInstants);
   if (!has(operands, "DATE") || !isOrdered) return ofCommonType(operands);
-  return operands.map((operand) => (isComputedText(operand) ? asDate(operand.sql) : operand.sql));
+  return operands.map((operand) => (isComputedText(operand) ? asDate(operand) : operand.sql));
 }
 
-function comparison(write: (...sql: string[]) => string, isOrdered = false): TypedOperation {
-  return { write: (...operands) => `(${write(...comparable(operands, isOrdered))})`, isComparison: true };
+/** `isOrdered` is whether the result depends on the order of the values. */
+function compare(operands: readonly Operand[], isOrdered: boolean, write: (...sql: string[]) => string): string {
+  const asKey = (operand: Operand) => {
+    if (!isOrdered || !isNested(operand.type)) return operand;
+    refuseNestedMix(operands);
+    return new Operand(sortKey(withMatchingTimes(operand, operands), operand.type), scalarType("OTHER"));
+  };
+  return `(${write(...comparable(operands.map(asKey), isOrdered))})`;
+}
+
+function comparison(write: (...sql: string[]) => string, isOrdered = false): Operation {
+  return operation((...operands) => compare(operands, isOrdered, write), { isComparison: true });
+}
+
+/** DuckDB may not accept the operands as they are, so this is only a boolean until their types are known. */
+export function equals(...operands: [Operand, Operand]): string {
+  if (has(operands, "UNKNOWN")) return `(${operands.map((x) => `${x} IS NULL`).join(" OR ")})`;
+  return compare(operands, false, (left, right) => `${left} = ${right}`);
 }
 
 /** DuckDB would take any number but 0 for true, so that `id = 7 OR 8` selected every row. */
@@ -256,43 +270,45 @@ function condition({ sql, type }: Operand): string {
 const infix = (operator: string) =>
   comparison((left, right) => `${left} ${operator} ${right}`, /^[<>]=?$/.test(operator));
 
-function choice(name: string): TypedOperation {
-  return { write: (...operands) => `${name}(${ofCommonType(operands).join(", ")})` };
+export function listOf(...operands: Operand[]): string {
+  return `list_value(${ofCommonType(operands).join(", ")})`;
 }
 
-/** A comparison that depends on the order of the values. */
-function ordered({ write }: TypedOperation): TypedOperation {
-  const asKey = (operand: Operand, _: number, all: readonly Operand[]): Operand => {
-    if (!isNested(operand.type)) return operand;
-    refuseNestedMix(all);
-    return { sql: sortKey(withMatchingTimes(operand, all), operand.type), type: scalarType("OTHER") };
-  };
-  return { write: (...operands) => write(...operands.map(asKey)), isComparison: true };
+/**
+ * If an expression occurs twice in a SELECT, DuckDB computes it for all rows, unless it is inside a CASE or a lambda. A
+ * later operand could then fail for a row that does not need it.
+ */
+export function coalesce(...operands: Operand[]): string {
+  if (operands.length > 1 && operands[0]?.known.isConstant && operands[0].type.id === "SQLNULL")
+    return coalesce(...operands.slice(1));
+  const [first = "", ...others] = ofCommonType(operands);
+  const plain = `coalesce(${[first, ...others].join(", ")})`;
+  if (
+    others.every(
+      (sql, index) => isName(sql) || (sql === operands[index + 1]?.sql && operands[index + 1]?.known.isConstant),
+    )
+  )
+    return plain;
+  if (operands[0]?.known.name !== undefined && isName(first))
+    return `(CASE WHEN ${first} IS NULL THEN ${plain} ELSE ${first} END)`;
+  // A lambda cannot have a subquery, and a constant in one would lose its freedom to take another type.
+  if (operands.some(({ known }, index) => (index === 0 ? known.isConstant : known.hasSubquery))) return plain;
+  return `${eachItem(`[${first}]`, (value) => `coalesce(${[value, ...others].join(", ")})`)}[1]`;
 }
 
-function extreme(name: string): TypedOperation {
-  const write = (...operands: Operand[]) => {
+export function extreme(name: "greatest" | "least") {
+  return (...operands: Operand[]): string => {
     const hasKeys = operands.some(({ type }) => isNested(type)) && !has(operands, "UNKNOWN");
-    return hasKeys ? nestedExtreme(name, operands) : choice(name).write(...operands);
+    return hasKeys ? nestedExtreme(name, operands) : `${name}(${ofCommonType(operands).join(", ")})`;
   };
-  return { write };
 }
 
 /** The operands are conditions and values in turn, and then the value for all other rows. */
-function caseOf(...operands: Operand[]): string {
+export function caseOf(...operands: Operand[]): string {
   const isCondition = (index: number) => index % 2 === 0 && index < operands.length - 1;
   const values = ofCommonType(operands.filter((_, index) => !isCondition(index)));
   const branches = values.slice(0, -1).map((value, index) => `WHEN ${operands[2 * index]?.sql} THEN ${value}`);
   return `(CASE ${branches.join(" ")} ELSE ${values.at(-1)} END)`;
-}
-
-/** The operand is the whole call, with its FILTER and OVER. The maximum has the type of the aggregated values. */
-function aggregate(write: (call: (name: string) => string, digits: Digits) => string): TypedOperation {
-  const renamed = (sql: string, name: string) => sql.replace(/^\w+/, name);
-  return {
-    write: ({ sql, type }) => (type.id === "DECIMAL" ? write((name) => renamed(sql, name), decimalDigits(type)) : sql),
-    typedBy: (sql) => renamed(sql, "max"),
-  };
 }
 
 function withMoreDigits({ precision, scale }: Digits, morePrecision: number, moreScale = 0): Digits {
@@ -302,33 +318,44 @@ function withMoreDigits({ precision, scale }: Digits, morePrecision: number, mor
   };
 }
 
-function average(call: (name: string) => string, digits: Digits): string {
-  const sum = { sql: call("sum"), ...withMoreDigits(digits, SUM_DIGITS) };
+/** `type` is that of the summed values. */
+export function sumOf(call: string, type: SqlType): string {
+  if (type.id !== "DECIMAL") return call;
+  return `CAST(${call} AS ${decimalType(withMoreDigits(type, SUM_DIGITS))})`;
+}
+
+/** `call` writes an aggregate of the values, which have `type`. */
+export function averageOf(call: (name: string) => string, type: SqlType): string {
+  if (type.id !== "DECIMAL") return call("avg");
+  const sum = { sql: call("sum"), ...withMoreDigits(type, SUM_DIGITS) };
   const count = { sql: call("count"), precision: BIGINT_DIGITS, scale: 0 };
-  return decimalArithmetic("/", sum, count, withMoreDigits(digits, AVERAGE_DIGITS, AVERAGE_DIGITS));
+  return decimalArithmetic("/", sum, count, withMoreDigits(type, AVERAGE_DIGITS, AVERAGE_DIGITS));
 }
 
-function toDecimal(cast: string): TypedOperation {
-  const write = (value: Operand, precision: Operand, scale: Operand) => {
-    const digits = { precision: Number(precision.integer), scale: Number(scale.integer) };
-    if (!isFloat(value.type)) return `${cast}(${value.sql} AS ${decimalType(digits)})`;
-    return doubleAsDecimal(value.type.id === "FLOAT" ? asDouble(value) : value.sql, digits, cast);
-  };
-  return { write };
+/** In SQL text, the operand is a whole call with its FILTER and OVER. Its maximum has the type of the aggregated values. */
+const renamed = (call: string, name: string) => call.replace(/^\w+/, name);
+const OF_CALL = { typedBy: (call: string) => renamed(call, "max") };
+
+/** Rewrites such a call of `min` or `max`. */
+function extremeOfCall({ sql, type }: Operand): string {
+  if (!isNested(type)) return sql;
+  const start = sql.indexOf("(") + 1;
+  const end = closingBracket(sql);
+  const value = sql.slice(start, end).replace(/^\s*DISTINCT\b/i, "");
+  return extremeOf((key) => sql.slice(0, start) + key + sql.slice(end), new Operand(value.trim(), type));
 }
 
-/** Spark's `ceil` and `floor` give a decimal for a decimal, and otherwise a BIGINT. */
-function whole(name: string): TypedOperation {
-  const write = (value: Operand) => {
-    if (isInteger(value.type)) return `CAST(${value.sql} AS BIGINT)`;
-    if (!isDecimal(value)) return `CAST(${name}(${value.sql}) AS BIGINT)`;
-    const { precision, scale } = exact(value);
-    return `CAST(${name}(${value.sql}) AS DECIMAL(${scale === 0 ? precision : precision - scale + 1},0))`;
-  };
-  return { write };
+/** Returns the position of the bracket that closes the first one. */
+function closingBracket(sql: string): number {
+  let depth = 0;
+  for (const { 0: bracket, index } of withoutQuotedText(sql).matchAll(/[()]/g)) {
+    depth += bracket === "(" ? 1 : -1;
+    if (depth === 0) return index;
+  }
+  return sql.length;
 }
 
-function integralDivision(...operands: Operand[]): string {
+export function integralDivision(...operands: Operand[]): string {
   const [left, right] = operands as [Operand, Operand];
   const other = operands.find((operand) => !isExact(operand) && !isOneOf(operand.type, "UNKNOWN", "SQLNULL"));
   if (other !== undefined) throw wrongType("div", "integers and decimals", other.type);
@@ -336,7 +363,7 @@ function integralDivision(...operands: Operand[]): string {
   return `CAST(CAST(${left.sql} AS BIGINT) // ${right.sql} AS BIGINT)`;
 }
 
-function concatenation(...operands: Operand[]): string {
+export function concatenation(...operands: Operand[]): string {
   if (has(operands, "LIST")) return `(${ofCommonType(operands).join(" || ")})`;
   const isNative = has(operands, "UNKNOWN") || operands.every(({ type }) => type.id === "BLOB");
   const convert = ({ sql, type }: Operand) => (isNative || type.id === "VARCHAR" ? sql : scalarText(sql, type));
@@ -353,73 +380,73 @@ function fallback(value: Operand, { type }: Operand): string {
 }
 
 /** An element of a list, a field of a struct, or the value of a key in a map. */
-function element({ sql, type }: Operand, key: Operand): string {
+export function element({ sql, type }: Operand, key: Operand): string {
   if (type.id !== "MAP") return `(${sql})[${key.sql}]`;
-  return `(${sql})[${withMatchingTimes(key, [{ sql, type: childType(type) }], true)}]`;
+  return `(${sql})[${withMatchingTimes(key, [new Operand(sql, childType(type))], true)}]`;
 }
 
 /** The name is a string constant. In a list of structs, the result is the list of their fields. */
 function field({ sql, type }: Operand, name: Operand): string {
   const extract = (struct: string) => `struct_extract(${struct}, ${name.sql})`;
   if (type.id === "SQLNULL") return "NULL";
-  if (type.id === "MAP") return element({ sql, type }, name);
+  if (type.id === "MAP") return element(new Operand(sql, type), name);
   return type.id === "LIST" && childType(type).id === "STRUCT" ? eachItem(sql, extract) : extract(sql);
 }
 
-export const TYPED_OPERATIONS = {
+/** `value[key]` for a number: the element of a list, counted from 0, or the value of a map. */
+function item({ sql, type }: Operand, key: Operand): string {
+  return isOneOf(type, "LIST", "ARRAY") ? `(${sql})[CASE WHEN ${key} >= 0 THEN ${key} + 1 END]` : `(${sql})[${key}]`;
+}
+
+/** The second operand is the name of the type, as a string constant. */
+const cast = (onError: OnError) => operation((value, type) => sparkCast(value, constantText(type), onError));
+
+export const OPERATORS = {
   "+": arithmetic("+"),
   "-": arithmetic("-"),
   "*": arithmetic("*"),
   "/": arithmetic("/"),
   "%": arithmetic("%"),
-  "//": { write: integralDivision },
-  "||": { write: concatenation },
-  try_divide: {
-    write: (left, right) => arithmetic("/").write(left, { ...right, sql: `nullif(${right.sql}, 0)` }),
-  },
-
-  searched: { write: searched },
-  searched_time: { write: searchedTime, typedBy: (sql) => sql },
-  searched_list: { write: searchedList },
-  searched_item: { write: searchedItem },
+  "//": operation(integralDivision),
+  "||": operation(concatenation),
   "=": infix("="),
   "<>": infix("<>"),
-  "<": ordered(infix("<")),
-  "<=": ordered(infix("<=")),
-  ">": ordered(infix(">")),
-  ">=": ordered(infix(">=")),
+  "<": infix("<"),
+  "<=": infix("<="),
+  ">": infix(">"),
+  ">=": infix(">="),
   "IS DISTINCT FROM": infix("IS DISTINCT FROM"),
   "IS NOT DISTINCT FROM": infix("IS NOT DISTINCT FROM"),
   IN: comparison((value, ...list) => `${value} IN (${list.join(", ")})`),
-  BETWEEN: ordered(comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`, true)),
-  CASE: { write: caseOf },
-  condition: { write: condition },
-  array: choice("list_value"),
-  coalesce: choice("coalesce"),
-  greatest: extreme("greatest"),
-  least: extreme("least"),
-  min_or_max: { write: ({ sql, type }) => extremeAggregate(sql, type), typedBy: (sql) => sql },
-  sort_key: { write: ({ sql, type }) => sortKey(sql, type) },
-  distinct_key: { write: ({ sql, type }) => withSortedMaps(sql, type) },
-  percentile_value: { write: percentileValue },
-  sort_ascending: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS FIRST'") },
-  sort_nulls_last: { write: ({ sql, type }) => sortedList(sql, type, "'ASC', 'NULLS LAST'") },
-  sort_descending: { write: ({ sql, type }) => sortedList(sql, type, "'DESC', 'NULLS LAST'") },
+  BETWEEN: comparison((value, low, high) => `${value} BETWEEN ${low} AND ${high}`, true),
+  CASE: operation(caseOf),
 
-  sum: aggregate((call, digits) => `CAST(${call("sum")} AS ${decimalType(withMoreDigits(digits, SUM_DIGITS))})`),
-  avg: aggregate(average),
-  ceil: whole("ceil"),
-  floor: whole("floor"),
-  to_decimal: toDecimal("CAST"),
-  try_to_decimal: toDecimal("TRY_CAST"),
-  decimal_to_double: { write: (value) => (isDecimal(value) ? asDouble(value) : value.sql) },
-  instant: { write: amongInstants },
-  fallback: { write: fallback },
-  frame_offset: { write: ({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql) },
+  cast: cast({ instead: "try_cast" }),
+  try_cast: cast("null"),
+  /** Its error names the method of a column. */
+  column_cast: cast(TRY_CAST),
+  field: operation(field, { needsType: true }),
+  item: operation(item),
+  element: operation(element),
+  set_field: operation(setField),
+  drop_field: operation(dropField),
 
-  ...FUNCTION_OPERATIONS,
-  element: { write: element },
-  field: { write: field, needsType: "after a failure" },
-} satisfies Record<string, TypedOperation>;
+  as_double: operation(asDouble),
+  as_instant: operation(amongInstants),
+  as_strings: operation(itemTexts),
+  condition: operation(condition),
+  distinct_key: operation(({ sql, type }) => withSortedMaps(sql, type)),
+  fallback: operation(fallback),
+  percentile_value: operation(percentileValue),
+  /** The list of `posexplode`, where it is evaluated a second time. See `checkRepeatedList`. */
+  repeated_list: operation(String),
+  sort_key: operation(({ sql, type }) => sortKey(sql, type)),
 
-export type OperationName = keyof typeof TYPED_OPERATIONS;
+  // Only SQL text needs these.
+  frame_offset: operation(({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql)),
+  searched: operation(searched),
+  searched_time: operation(searchedTime, { typedBy: String }),
+  sum_call: operation(({ sql, type }) => sumOf(sql, type), OF_CALL),
+  avg_call: operation(({ sql, type }) => averageOf((name) => renamed(sql, name), type), OF_CALL),
+  extreme_call: operation(extremeOfCall, { typedBy: String }),
+} satisfies Record<string, Operation>;

@@ -1,31 +1,24 @@
 /**
- * Calls that appear in SQL text in place of an expression that cannot be written yet. They are valid syntax, so the text can be
- * parsed, printed and merged with other text in the meantime, but none of them reaches DuckDB's binder.
+ * In SQL that the user wrote, only DuckDB knows the scopes, and so the types. A placeholder stands there for an entry of the
+ * table of functions until `specialize` has found them. It is valid syntax, so the text can be parsed and printed meanwhile.
  */
 
-import { GENERATED_PREFIX, quoteString, withoutQuotedText } from "../base/sql-text.js";
-import type { OperationName } from "./typed-operations.js";
+import { GENERATED_PREFIX, quoteString, withoutQuotedText } from "../../base/sql-text.js";
+import type { ExpressionTree } from "../../logical/syntax-tree.js";
+import { isOperationName, type OperationName } from "../function-table.js";
+import type { Sql } from "../operand.js";
 
-/** An operation whose SQL depends on the types of its operands. `specialize` replaces it. */
+/** The name of the placeholder. Its first argument is the name of the entry. */
 export const TYPED = `${GENERATED_PREFIX}typed`;
-/** A function in Spark's SQL text. It is replaced after the operators around it, so that those are all the user's. */
-export const CALL = `${GENERATED_PREFIX}call`;
-/** Encloses the text of `sparkExpr`, whose operators do not have Spark's meaning yet. */
-export const SPARK_TEXT = `${GENERATED_PREFIX}spark`;
-/** Encloses a column that is interpolated in `sparkExpr`, and keeps its own meaning. */
-export const INTERPOLATED = `${GENERATED_PREFIX}interpolated`;
 
-/** The position of a row among those of its stage. The query builder replaces it by a function that counts in each task. */
-export const ROW_POSITION = `${GENERATED_PREFIX}row_position`;
-/** Encloses the list of `posexplode` where it is evaluated a second time. The query builder checks and removes it. */
-export const REPEATED_LIST = `${GENERATED_PREFIX}repeated_list`;
-
-export function typed(operation: OperationName, ...operands: string[]): string {
-  return `${TYPED}(${[quoteString(operation), ...operands].join(", ")})`;
+export function typed(name: OperationName, ...operands: Sql[]): string {
+  return `${TYPED}(${[quoteString(name), ...operands].join(", ")})`;
 }
 
-export function deferredCall(name: string, operands: readonly string[]): string {
-  return `${CALL}(${[quoteString(name), ...operands].join(", ")})`;
+/** Returns the entry that a node of a syntax tree stands for, if it is a placeholder. */
+export function operationIn({ function_name, arguments: [first] = [] }: ExpressionTree): OperationName | undefined {
+  const name = first?.expression.literal?.text ?? "";
+  return function_name === TYPED && isOperationName(name) ? name : undefined;
 }
 
 /** SQL text, cut at the calls of one function. */

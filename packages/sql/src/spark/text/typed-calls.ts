@@ -1,7 +1,7 @@
-/** Gives the operators in translated text Spark's meaning, in the syntax tree, and then writes the functions. */
+/** Gives the operators in translated text Spark's meaning. It replaces them by placeholders, in the syntax tree. */
 
-import type { Analyzer } from "../analysis/analyzer.js";
-import { GENERATED_PREFIX } from "../base/sql-text.js";
+import type { Analyzer } from "../../analysis/analyzer.js";
+import { GENERATED_PREFIX } from "../../base/sql-text.js";
 import {
   columnReference,
   type ExpressionTree,
@@ -13,24 +13,10 @@ import {
   rewrite,
   rewriteChildren,
   selectTree,
-} from "../logical/syntax-tree.js";
-import { sparkCast } from "./casts.js";
-import { withSparkClauses } from "./clauses.js";
-import { SPARK_FUNCTIONS, type SparkFunctionName } from "./function-table.js";
-import type { SparkFunction } from "./functions/entry.js";
-import { itemAt } from "./functions/nested.js";
-import {
-  CALL,
-  cutAtCalls,
-  INTERPOLATED,
-  type Pieces,
-  replaceCalls,
-  SPARK_TEXT,
-  TYPED,
-  typed,
-  unquoted,
-} from "./placeholders.js";
-import type { OperationName } from "./typed-operations.js";
+  stringConstant,
+} from "../../logical/syntax-tree.js";
+import { type OperationName, SPARK_FUNCTIONS } from "../function-table.js";
+import { replaceCalls, TYPED, unquoted } from "./placeholders.js";
 
 const OPERATORS: readonly OperationName[] = ["+", "-", "*", "/", "%", "//", "||"];
 const COMPARISONS: Readonly<Record<string, OperationName>> = {
@@ -46,59 +32,18 @@ const COMPARISONS: Readonly<Record<string, OperationName>> = {
   COMPARE_BETWEEN: "BETWEEN",
 };
 
-/** Returns the SQL of a translated query. It has typed operations, but no other placeholders. */
+/** Returns the SQL of a translated query, with placeholders for its operators. */
 export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Promise<string> {
   const framed = rewrite(await withColumnNames(tree, analyzer), withFrameOffsets);
-  const [sql = ""] = await analyzer.print([rewrite(framed, asTypedOperation)]);
-  return replaceCalls(sql, CALL, (name, ...operands) => writeCall(unquoted(name), operands));
-}
-
-/** Does the same for each `sparkExpr` in a query. `known` holds the results so far, by their text. */
-export async function withSparkExpressions(
-  sql: string,
-  analyzer: Analyzer,
-  known: Map<string, string>,
-): Promise<string> {
-  if (!sql.includes(SPARK_TEXT)) return sql;
-  const resolve = async (pieces: Pieces): Promise<string> => {
-    const strings: string[] = [];
-    for (const piece of pieces) {
-      if (typeof piece === "string") {
-        strings.push(piece);
-        continue;
-      }
-      const operands: string[] = [];
-      for (const operand of piece.operands) operands.push(await resolve(operand));
-      const text = `SELECT (${operands.join(", ")}\n) AS value`;
-      const printed =
-        known.get(text) ??
-        (await printSparkQuery(await withSparkClauses(await analyzer.parse(text), analyzer.functions), analyzer));
-      known.set(text, printed);
-      const expression = printed.replace(/^SELECT | AS "?value"?$/g, "");
-      strings.push(`(${replaceCalls(expression, INTERPOLATED, (column) => `(${column})`)})`);
-    }
-    return strings.join("");
-  };
-  return resolve(cutAtCalls(sql, SPARK_TEXT));
+  return (await analyzer.print([rewrite(framed, asTypedOperation)])).join();
 }
 
 /** The offsets of a window's frame may be intervals, whose hours Spark counts differently. */
 function withFrameOffsets(node: object): object | undefined {
-  if (isExpression(node) && node.function_name === INTERPOLATED) return node;
   if (!("start_expr" in node && "end_expr" in node)) return undefined;
   const copy = rewriteChildren(node, withFrameOffsets);
   const offset = (bound: unknown) => bound && typedCall("frame_offset", [bound as ExpressionTree]);
   return { ...copy, start_expr: offset(copy.start_expr), end_expr: offset(copy.end_expr) };
-}
-
-function writeCall(name: string, operands: readonly string[]): string {
-  const [value = "", second = ""] = operands;
-  if (name === "cast") return sparkCast(value, unquoted(second), { instead: "try_cast" });
-  if (name === "try_cast") return sparkCast(value, unquoted(second), "null");
-  if (name === "field" || name === "element") return typed(name, value, second);
-  if (name === "item") return itemAt(value, second);
-  const entry: SparkFunction = SPARK_FUNCTIONS[name as SparkFunctionName];
-  return entry.sql(...operands);
 }
 
 /** Returns the operation of a node, and its operands. */
@@ -175,11 +120,12 @@ function asTypedOperation(node: object): object | undefined {
   if (!isExpression(node)) return undefined;
   if (node.subquery_type === "ANY") return withSearchedValue(rewriteChildren(node, asTypedOperation));
   const { function_name: name, alias } = node;
-  if (name === INTERPOLATED) return node;
   if (node.class === "CONJUNCTION" || node.type === "OPERATOR_NOT")
     return { ...node, children: node.children?.map(asCondition) };
-  if (name === "sum" || name === "avg") return typedCall(name, [{ ...withTypedParts(node), alias: "" }], alias);
-  if (name === "min" || name === "max") return typedCall("min_or_max", [{ ...withTypedParts(node), alias: "" }], alias);
+  if (name === "sum" || name === "avg")
+    return typedCall(`${name}_call`, [{ ...withTypedParts(node), alias: "" }], alias);
+  if (name === "min" || name === "max")
+    return typedCall("extreme_call", [{ ...withTypedParts(node), alias: "" }], alias);
   if (node.class === "WINDOW" || node.order_bys?.orders.length) return withTypedParts(node);
   const [operation, operands = []] = operationOf(node) ?? [];
   if (operation === undefined) return undefined;
@@ -211,7 +157,6 @@ export function typedCall(
   operands: readonly (ExpressionTree | undefined)[],
   alias = "",
 ): ExpressionTree {
-  const constant = { class: "CONSTANT", type: "VALUE_CONSTANT", literal: { kind: "STRING", text: name } };
   const call = {
     class: "FUNCTION",
     type: "FUNCTION",
@@ -222,7 +167,7 @@ export function typedCall(
     distinct: false,
     is_operator: false,
     export_state: false,
-    arguments: [constant, ...operands].map((expression) => ({ expression })),
+    arguments: [stringConstant(name), ...operands].map((expression) => ({ expression })),
   };
   return call as ExpressionTree;
 }
@@ -248,10 +193,12 @@ export async function withColumnNames(
 function readable(query: string): string {
   const asWritten = (quoted: string, ...operands: string[]) => {
     const name = unquoted(quoted);
-    const [value, second = ""] = operands;
-    if (name.endsWith("cast")) return `${name}(${value} as ${unquoted(second)})`;
+    const [value = "", second = ""] = operands;
+    if (name === "cast" || name === "try_cast") return `${name}(${value} as ${unquoted(second)})`;
     if (name === "field") return `${value}.${unquoted(second)}`;
-    return name === "item" || name === "element" ? `${value}[${second}]` : `${name}(${operands.join(", ")})`;
+    if (name === "item" || name === "element") return `${value}[${second}]`;
+    // All other entries are conversions that the user has not written.
+    return Object.hasOwn(SPARK_FUNCTIONS, name) ? `${name}(${operands.join(", ")})` : value;
   };
-  return replaceCalls(replaceCalls(query.slice("SELECT ".length), CALL, asWritten), TYPED, (_, first = "") => first);
+  return replaceCalls(query.slice("SELECT ".length), TYPED, asWritten);
 }

@@ -1,9 +1,8 @@
-/** The typed operations that serve single functions. typed-operations.ts states the rules for writing one. */
+/** The functions whose SQL differs for nearly every type of their operands. */
 
 import { VolleyError } from "volley";
 import { IS_UTC, quoteName, quoteString } from "../base/sql-text.js";
 import {
-  childType,
   decimalDigits,
   decimalOf,
   integerBits,
@@ -13,7 +12,7 @@ import {
   type SqlType,
   scalarType,
 } from "../types/sql-type.js";
-import { textAsNumber } from "./casts.js";
+import { asDouble, exact, isDecimal, isExact, isNumber, truncated, wrongType } from "./conversions.js";
 import { hasTimeUnit } from "./intervals.js";
 import {
   DOUBLE_DIGITS,
@@ -24,29 +23,13 @@ import {
   MAX_PRECISION,
   roundedDouble,
 } from "./numbers.js";
-import {
-  asDouble,
-  exact,
-  isDecimal,
-  isExact,
-  isNumber,
-  type Operand,
-  type TypedOperation,
-  UNKNOWN,
-  wrongType,
-} from "./operands.js";
-import { unquoted } from "./placeholders.js";
+import { constantText, Operand, UNKNOWN } from "./operand.js";
 import { eachItem, failure, keptItems, once } from "./templates.js";
-import { castText, itemTexts, jsonText, scalarText } from "./value-text.js";
-
-/** A conversion of one value to text. `provisional` writes it while the type is unknown. */
-function unary(write: (sql: string, type: SqlType) => string, provisional: (sql: string) => string): TypedOperation {
-  return { write: ({ sql, type }) => (type === UNKNOWN ? provisional(sql) : write(sql, type)) };
-}
+import { scalarText } from "./value-text.js";
 
 const plainText = (sql: string) => `CAST(${sql} AS VARCHAR)`;
 
-function round(value: Operand, digits?: Operand): string {
+export function round(value: Operand, digits?: Operand): string {
   const { sql, type } = value;
   const isText = type.id === "VARCHAR";
   if (!isFloat(type) && !isDecimal(value) && !isText) return `round(${sql}, ${digits?.sql ?? 0})`;
@@ -60,26 +43,27 @@ function round(value: Operand, digits?: Operand): string {
   return `CAST(${rounded} AS ${decimalType({ precision, scale })})`;
 }
 
-function hex(sql: string, type: SqlType): string {
+export function hex({ sql, type }: Operand): string {
+  if (type === UNKNOWN) return plainText(sql);
   if (isInteger(type)) return `hex(CAST(${sql} AS BIGINT))`;
   if (["VARCHAR", "BLOB", "SQLNULL"].includes(type.id)) return `hex(${sql})`;
   throw wrongType("hex", "an integer, a string or bytes", type);
 }
 
 /** Spark pads and overlays binary values byte by byte, which their text cannot do. */
-function textWithoutBytes(sql: string, type: SqlType): string {
+export function textWithoutBytes({ sql, type }: Operand): string {
   if (type.id === "BLOB") throw wrongType("each of left, right, lpad, rpad and overlay", "text", type);
   return scalarText(sql, type);
 }
 
-function sha2(value: Operand, { integer: bits }: Operand): string {
+export function sha2(value: Operand, { known: { integer: bits } }: Operand): string {
   if (bits !== 256n && bits !== 0n)
     throw new VolleyError("SQL_UNSUPPORTED", "sha2 supports only the constant 256 as length");
   return `sha256(${value.type.id === "BLOB" ? value.sql : scalarText(value.sql, value.type)})`;
 }
 
 function placesOf(name: string, digits: Operand | undefined): number {
-  if (digits === undefined || digits.integer !== undefined) return Number(digits?.integer ?? 0);
+  if (digits === undefined || digits.known.integer !== undefined) return Number(digits?.known.integer ?? 0);
   throw new VolleyError("SQL_UNSUPPORTED", `${name} takes an integer constant as the number of places`);
 }
 
@@ -91,7 +75,7 @@ function scaled(digit: number, exponent: number): string {
 }
 
 /** Rounds half to even. It truncates the halves that follow an even digit, and leaves all other values to `round`. */
-function bround(value: Operand, digits?: Operand): string {
+export function bround(value: Operand, digits?: Operand): string {
   const { sql, type } = value;
   const places = placesOf("bround", digits);
   if (Math.abs(places) > MAX_DOUBLE_DIGITS)
@@ -100,7 +84,13 @@ function bround(value: Operand, digits?: Operand): string {
   const truncatedHalf = (x: string) =>
     `CASE WHEN abs(${x}) % ${scaled(2, -places)} = ${scaled(5, -places - 1)} THEN ${x} - ${x} % ${scaled(1, -places)} END`;
   if (isExact(value))
-    return round({ type, sql: once([sql], (x) => `coalesce(CAST(${truncatedHalf(x)} AS ${type.sql}), ${x})`) }, digits);
+    return round(
+      new Operand(
+        once([sql], (x) => `coalesce(CAST(${truncatedHalf(x)} AS ${type.sql}), ${x})`),
+        type,
+      ),
+      digits,
+    );
   const adjusted = once([asDouble(value)], (x) => {
     const shortest = `CAST(CAST(${x} AS VARCHAR) AS DECIMAL(${MAX_PRECISION - 1},${places + MAX_DOUBLE_DIGITS + 1}))`;
     const truncated = `CAST(CAST(${once([shortest], truncatedHalf)} AS VARCHAR) AS DOUBLE)`;
@@ -109,20 +99,9 @@ function bround(value: Operand, digits?: Operand): string {
   return `CAST(${roundedDouble(adjusted, places)} AS ${type.id === "FLOAT" ? "FLOAT" : "DOUBLE"})`;
 }
 
-/** Spark drops the fraction of a number that stands where an integer is expected, whereas DuckDB's cast rounds it. */
-function truncated(value: Operand): string {
-  if (value.type.id === "VARCHAR") return textAsNumber(value.sql, "bigint");
-  return isNumber(value) && !isInteger(value.type) ? `trunc(${value.sql})` : value.sql;
-}
-
-function truncatedItems(sql: string, type: SqlType): string {
-  if (isOneOf(type, "LIST", "ARRAY")) return eachItem(sql, (item) => truncatedItems(item, childType(type)));
-  return isFloat(type) || type.id === "DECIMAL" ? `trunc(${sql})` : sql;
-}
-
 /** As in Java, only the lowest bits of the distance count, and the bits that leave the value are lost. */
-function shift(direction: "left" | "right"): TypedOperation {
-  const write = (value: Operand, distance: Operand) => {
+export function shift(direction: "left" | "right") {
+  return (value: Operand, distance: Operand): string => {
     if (!isInteger(value.type) && !isPending(value)) throw wrongType(`shift${direction}`, "an integer", value.type);
     const isLong = integerBits(value.type) > 32 || value.type.id === "UINTEGER";
     const [bits, type] = isLong ? [64n, "BIGINT"] : [32n, "INTEGER"];
@@ -132,7 +111,6 @@ function shift(direction: "left" | "right"): TypedOperation {
     const product = `CAST(${value.sql} AS HUGEINT) * (CAST(1 AS HUGEINT) << ${by})`;
     return `CAST(((${product} + ${half}) & ${2n * half - 1n}) - ${half} AS ${type})`;
   };
-  return { write };
 }
 
 /** Returns the digits of a number that is not negative, with commas between the thousands. */
@@ -149,12 +127,12 @@ function decimalText(sql: string, scale: number): string {
 }
 
 /** Java rounds the exact value of a double half to even, but prints no more digits than its shortest text has. */
-function formatNumber(value: Operand, digits: Operand): string {
+export function formatNumber(value: Operand, digits: Operand): string {
   const places = placesOf("format_number", digits);
   if (places < 0) return "CAST(NULL AS VARCHAR)";
   return once([isExact(value) ? value.sql : asDouble(value)], (x) => {
     const type = isExact(value) ? value.type : scalarType("DOUBLE");
-    const rounded = bround({ sql: `abs(${x})`, type }, digits);
+    const rounded = bround(new Operand(`abs(${x})`, type), digits);
     if (isExact(value)) return `CASE WHEN ${x} < 0 THEN '-' ELSE '' END || ${withCommas(decimalText(rounded, places))}`;
     const text = `CASE WHEN abs(${x}) < 1e${DOUBLE_DIGITS - 1 - places} THEN printf('%.${places}f', abs(${x}))
       ELSE ${decimalText(`CAST(${rounded} AS VARCHAR)`, places)} END`;
@@ -163,10 +141,10 @@ function formatNumber(value: Operand, digits: Operand): string {
   });
 }
 
-/** Returns the text of a value for one specifier of `format_string`, which is a string constant. */
-function formatted(value: Operand, specifier: Operand): string {
+/** Returns the text of a value for one specifier of `format_string`. */
+export function formatted(value: Operand, specifier: string): string {
   const [written, flags = "", width = "0", precision, conversion] =
-    /^%([-0,]*)(\d+)?(?:\.(\d+))?(.)$/.exec(unquoted(specifier.sql)) ?? [];
+    /^%([-0,]*)(\d+)?(?:\.(\d+))?(.)$/.exec(specifier) ?? [];
   const padded = (text: string, pad = " ", size = width) =>
     once(
       [text],
@@ -197,14 +175,14 @@ function formatted(value: Operand, specifier: Operand): string {
 }
 
 /** DuckDB would keep a letter and its accents together, whereas Spark reverses the code points. */
-function reversed({ sql, type }: Operand): string {
+export function reversed({ sql, type }: Operand): string {
   if (type === UNKNOWN) return sql;
   if (isOneOf(type, "LIST", "ARRAY")) return `list_reverse(${sql})`;
   return `array_to_string(list_reverse(string_split(${scalarText(sql, type)}, '')), '')`;
 }
 
 /** Each element is computed from the start, so that the 31st of a month stays the 31st after February. */
-function sequence(start: Operand, stop: Operand, step?: Operand): string {
+export function sequence(start: Operand, stop: Operand, step?: Operand): string {
   const both = [start, stop];
   if (both.some(isPending)) return `[${start.sql}]`;
   const isTime = start.type.id === stop.type.id && isOneOf(start.type, "DATE", "TIMESTAMP", "TIMESTAMP_TZ");
@@ -235,8 +213,8 @@ function withField(value: string, [name = "", ...rest]: readonly string[], field
 }
 
 /** The path is a string constant. */
-function setField(struct: Operand, path: Operand, value: Operand): string {
-  return withField(struct.sql, unquoted(path.sql).split("."), value.sql);
+export function setField(struct: Operand, path: Operand, value: Operand): string {
+  return withField(struct.sql, constantText(path).split("."), value.sql);
 }
 
 function withoutField(sql: string, type: SqlType, [name = "", ...rest]: readonly string[]): string {
@@ -252,34 +230,7 @@ function withoutField(sql: string, type: SqlType, [name = "", ...rest]: readonly
   });
 }
 
-/** The path is a string constant. Until the type is known, the unchanged struct would give other operations the wrong fields. */
-function dropField(struct: Operand, path: Operand): string {
-  return struct.type === UNKNOWN ? struct.sql : withoutField(struct.sql, struct.type, unquoted(path.sql).split("."));
+/** The path is a string constant. */
+export function dropField(struct: Operand, path: Operand): string {
+  return withoutField(struct.sql, struct.type, constantText(path).split("."));
 }
-
-export const FUNCTION_OPERATIONS = {
-  round: { write: round },
-  bround: { write: bround },
-  double: { write: asDouble },
-  truncated: { write: truncated },
-  truncated_items: unary(truncatedItems, (sql) => sql),
-  shift_left: shift("left"),
-  shift_right: shift("right"),
-  format_number: { write: formatNumber },
-  formatted: { write: formatted },
-  bytes: unary(
-    (sql, type) => (type.id === "BLOB" ? sql : `encode(${scalarText(sql, type)})`),
-    (sql) => `encode(${plainText(sql)})`,
-  ),
-  reverse: { write: reversed },
-  sequence: { write: sequence },
-  set_field: { write: setField },
-  drop_field: { write: dropField, needsType: "always" },
-  text: unary(scalarText, plainText),
-  text_without_bytes: unary(textWithoutBytes, plainText),
-  strings: unary(itemTexts, (sql) => `[${plainText(sql)}]`),
-  string: unary(castText, plainText),
-  json: unary(jsonText, plainText),
-  hex: unary(hex, plainText),
-  sha2: { write: sha2 },
-} satisfies Record<string, TypedOperation>;

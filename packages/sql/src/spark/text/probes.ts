@@ -1,10 +1,10 @@
 /** A probe passes an operand through a struct whose field has a numbered name, by which DuckDB's binder reports its type. */
 
-import { type PlanField, typeOf } from "../analysis/plan-types.js";
-import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { findAll } from "../logical/syntax-tree.js";
-import type { SqlType } from "../types/sql-type.js";
-import { UNKNOWN } from "./operands.js";
+import { type PlanField, typeOf } from "../../analysis/plan-types.js";
+import { GENERATED_PREFIX } from "../../base/sql-text.js";
+import { findAll } from "../../logical/syntax-tree.js";
+import type { SqlType } from "../../types/sql-type.js";
+import { UNKNOWN } from "../operand.js";
 
 const PREFIX = `${GENERATED_PREFIX}type`;
 const END = `${GENERATED_PREFIX}end`;

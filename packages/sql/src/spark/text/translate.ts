@@ -1,22 +1,23 @@
 /**
  * Translates a closed subset of Spark's SQL to DuckDB's. It works on tokens and brackets, without a grammar: it rewrites
  * what differs, refuses every function and operator that it does not know, and leaves the syntax to DuckDB's parser.
- * What depends on names or types is decided later, in the syntax tree: see clauses.ts and operators.ts.
+ * What depends on names or types is decided later, in the syntax tree: see clauses.ts and typed-calls.ts.
  */
 
 import { VolleyError } from "volley";
-import { quoteName, quoteString } from "../base/sql-text.js";
-import { SPARK_FUNCTIONS } from "./function-table.js";
-import { overWindow } from "./functions/aggregate.js";
-import type { SparkFunction } from "./functions/entry.js";
-import { structOf } from "./functions/nested.js";
-import { deferredCall, INTERPOLATED } from "./placeholders.js";
-import { toRe2 } from "./regex.js";
+import { quoteName, quoteString } from "../../base/sql-text.js";
+import { SPARK_FUNCTIONS, type SparkFunctionName, writeCall } from "../function-table.js";
+import { INPUT_ORDER, ROW_ID } from "../functions/aggregate.js";
+import type { Clauses, SparkFunction } from "../functions/entry.js";
+import { structOf } from "../functions/nested.js";
+import { Operand, UNKNOWN } from "../operand.js";
+import { toRe2 } from "../regex.js";
+import { SYNONYMS } from "../synonyms.js";
+import { VALUE_MARK } from "../templates.js";
+import { misplacedId, unsupported } from "../unsupported.js";
+import { typed } from "./placeholders.js";
 import { isReservedName, trimCall, withFinalOrder, withoutRepeatedKeys } from "./spellings.js";
-import { SYNONYMS } from "./synonyms.js";
-import { VALUE_MARK } from "./templates.js";
 import { is, splitAtCommas, type Token, tokenize, words } from "./tokens.js";
-import { unsupported } from "./unsupported.js";
 
 export interface SparkText {
   /** The text around the interpolated `values`. */
@@ -193,7 +194,7 @@ class Translator {
         const name = this.#name(field, true);
         // Only DuckDB's binder can tell a table from a struct in a path of names.
         const isPath = !term.sql.endsWith(")");
-        term = { sql: isPath ? `${term.sql}.${name}` : deferredCall("field", [term.sql, stringLiteral(field.text)]) };
+        term = { sql: isPath ? `${term.sql}.${name}` : typed("field", term.sql, stringLiteral(field.text)) };
       } else return { ...term, isTable: /^(from|join)$/.test(previous?.keyword ?? "") };
     }
   }
@@ -242,7 +243,7 @@ class Translator {
   #value(token: Token): string {
     const { name, value } = this.#valueOf(token);
     const mark = this.#bind(name, value);
-    return this.#text.isExpression?.(value) === true ? `${INTERPOLATED}(${mark})` : mark;
+    return this.#text.isExpression?.(value) === true ? `(${mark})` : mark;
   }
 
   #bind(name: string, value: unknown): string {
@@ -269,15 +270,14 @@ class Translator {
   }
 
   #index(sql: string, [key, extra]: readonly Token[]): string {
-    if (key?.kind === "string" && extra === undefined) return deferredCall("element", [sql, stringLiteral(key.text)]);
-    if (key?.kind === "number" && extra === undefined && /^\d+$/.test(key.text))
-      return deferredCall("item", [sql, key.text]);
+    if (key?.kind === "string" && extra === undefined) return typed("element", sql, stringLiteral(key.text));
+    if (key?.kind === "number" && extra === undefined && /^\d+$/.test(key.text)) return typed("item", sql, key.text);
     throw unsupported("a computed index");
   }
 
   #cast(sql: string, type: string, isTry: boolean): string {
     if (!CAST_TYPE.test(type.toLowerCase())) throw unsupported(`a cast to ${type}`);
-    return deferredCall(isTry ? "try_cast" : "cast", [sql, quoteString(type)]);
+    return typed(isTry ? "try_cast" : "cast", sql, quoteString(type));
   }
 
   /** Returns an operand of a call, in brackets if it has operators. */
@@ -310,34 +310,53 @@ class Translator {
     const isDistinct = is(items[0]?.[0], "distinct");
     if (isDistinct) items[0]?.shift();
     const variant = isDistinct ? DISTINCT_VARIANTS.get(name) : undefined;
-    const { call, entry, operands } = this.#function(variant ?? name, items);
+    const { called, entry, operands } = this.#function(variant ?? name, items);
     const addsDistinct = isDistinct && variant === undefined;
     if (addsDistinct && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
     if (entry.kind === "generator" && ++this.#generators > 1) throw unsupported("a second generator in one SELECT");
-    let sql = addsDistinct ? call.replace("(", "(DISTINCT ") : call;
     if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls"))
       throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
-    if (is(rest[0], "within") && is(rest[1], "group")) {
-      if (name !== "listagg") throw unsupported(`WITHIN GROUP after ${name}`);
-      sql = `${sql.slice(0, -1)} ${this.#sequence(rest.splice(0, 3)[2]?.children ?? [])})`;
-    }
-    if (is(rest[0], "filter") && rest[1]?.kind === "(") sql += ` FILTER ${this.#sequence(rest.splice(0, 2).slice(1))}`;
-    this.#hasWindow ||= is(rest[0], "over");
+    const hasClauses = is(rest[0], "over") || (is(rest[0], "filter") && rest[1]?.kind === "(");
+    if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
+    const clauses = this.#clauses(name, addsDistinct, rest);
     // Spark computes the window after it has exploded the rows, and DuckDB before.
     if (this.#hasWindow && this.#generators > 0) throw unsupported("a generator and a window function in one SELECT");
-    const hasClauses = is(rest[0], "over") || sql !== call;
-    if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
-    if (is(rest[0], "over")) sql = overWindow(sql, this.#sequence(rest.splice(0, 2).slice(1)));
-    if (entry.position !== undefined)
-      return { sql: `${entry.position(operands[0] ?? "")} AS pos, ${sql}`, columnName: "col", hasPosition: true };
+    // The syntax tree has to show the aggregates, windows and generators, so they get no placeholder.
+    const sql = entry.kind === undefined ? typed(called, ...operands) : entry.write(operands, clauses);
+    if (entry.position !== undefined) {
+      const position = entry.position(typed("repeated_list", ...operands));
+      return { sql: `${position} AS pos, ${sql}`, columnName: "col", hasPosition: true };
+    }
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
-    const isGenerated =
-      name !== written || entry.finish !== undefined || entry.constant !== undefined || /\b(CASE|lambda)\b/.test(sql);
-    return { sql: entry.finish?.(sql, ...operands.slice(1)) ?? sql, columnName: isGenerated ? columnName : undefined };
+    const isGenerated = name !== written || entry.constant !== undefined || /\b(CASE|lambda|list)\b/.test(sql);
+    return { sql, columnName: isGenerated ? columnName : undefined };
   }
 
-  #function(name: string, items: readonly Token[][]): { call: string; entry: SparkFunction; operands: string[] } {
+  /** Removes WITHIN GROUP, FILTER and OVER from the start of `rest`. */
+  #clauses(name: string, isDistinct: boolean, rest: Token[]): Clauses {
+    let order = "";
+    if (is(rest[0], "within") && is(rest[1], "group")) {
+      if (name !== "listagg") throw unsupported(`WITHIN GROUP after ${name}`);
+      order = ` ${this.#sequence(rest.splice(0, 3)[2]?.children ?? [])}`;
+    }
+    const take = (keyword: string) => ` ${keyword} ${this.#sequence(rest.splice(0, 2).slice(1))}`;
+    const filter = is(rest[0], "filter") && rest[1]?.kind === "(" ? take("FILTER") : "";
+    const hasWindow = is(rest[0], "over");
+    this.#hasWindow ||= hasWindow;
+    const written = hasWindow ? take("OVER") : "";
+    const followsIds = written.includes(ROW_ID);
+    if (followsIds && !/^ over \(order by (asc )?nulls first ?\)$/i.test(written.replace(`${ROW_ID} `, "")))
+      throw misplacedId();
+    const window = followsIds ? ` OVER (${INPUT_ORDER})` : written;
+    const call: Clauses["call"] = (called, ...operands) => {
+      const numbering = followsIds && /^(dense_)?rank$/.test(called) ? "row_number" : called;
+      return `${numbering}(${isDistinct ? "DISTINCT " : ""}${operands.join(", ")}${order})${filter}${window}`;
+    };
+    return { call, apply: typed, hasWindow };
+  }
+
+  #function(name: string, items: readonly Token[][]) {
     if (name === "input_file_name")
       throw new VolleyError(
         "SQL_UNSUPPORTED",
@@ -345,7 +364,8 @@ class Translator {
           'Pass the option pathColumn to the reader, as in session.read.csv(path, { pathColumn: "file" })',
       );
     if (!Object.hasOwn(SPARK_FUNCTIONS, name)) throw unsupported(`the function ${name}`);
-    const entry: SparkFunction = SPARK_FUNCTIONS[name as keyof typeof SPARK_FUNCTIONS];
+    const called = name as SparkFunctionName;
+    const entry: SparkFunction = SPARK_FUNCTIONS[called];
     const [least, most] = entry.operands;
     if (items.length < least || items.length > most) throw unsupported(`${name} with ${items.length} operands`);
     if (items.some((item) => is(item.at(-1), "*")) && (name !== "count" || items[0]?.length !== 1))
@@ -353,7 +373,7 @@ class Translator {
     const operands = items.flatMap((item, index) =>
       index === entry.constant?.index ? this.#constant(item, entry.constant, name) : [this.#argument(item)],
     );
-    return { call: entry.kind === undefined ? deferredCall(name, operands) : entry.sql(...operands), entry, operands };
+    return { called, entry, operands: operands.map((sql) => new Operand(sql, UNKNOWN)) };
   }
 
   #struct(name: string, items: readonly Token[][]): string {
@@ -379,7 +399,7 @@ class Translator {
     if (!is(generator, "explode", "explode_outer") || list?.kind !== "(")
       throw unsupported(`LATERAL VIEW ${generator?.text}`);
     const name = isOuter || is(generator, "explode_outer") ? "explode_outer" : "explode";
-    const { call } = this.#function(name, splitAtCommas(list.children));
+    const call = writeCall(name, this.#function(name, splitAtCommas(list.children)).operands);
     const takeName = () => {
       const [next] = rest;
       const isName = next?.kind === "name" || (next?.kind === "word" && !KEYWORDS.has(next.text.toLowerCase()));

@@ -1,10 +1,9 @@
 /** Finds the DataFrames that a query has to compute once, so that all of their uses see the same rows. */
 
-import type { Analyzer } from "../analysis/analyzer.js";
-import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { TABLE_FUNCTION } from "../logical/builder.js";
-import { findAll, isExpression } from "../logical/syntax-tree.js";
-import type { QueryBuilder, QueryNode } from "./query-builder.js";
+import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
+import { hasTrait } from "../expression/facts.js";
+import { containsType, isFloat } from "../types/sql-type.js";
+import { type Frame, framesIn, inputsOf, ownFacts } from "./node.js";
 
 export interface Reuse {
   /** The DataFrames that a query uses more than once. */
@@ -43,17 +42,22 @@ export async function reusedNodes(root: QueryNode, builder: QueryBuilder): Promi
   return { nodes, plannedApart, copies };
 }
 
-/** Whether the rows of a query may depend on chance, on a user's function, or on the order of its input. */
-export async function mayVary(sql: string, analyzer: Analyzer): Promise<boolean> {
-  const { volatile, aggregates } = analyzer.functions;
-  const varies = (node: object): node is object => {
-    if (!isExpression(node)) {
-      const { sample, limit, offset, distinct_on_targets: keys } = node as Record<string, unknown>;
-      return Boolean(sample ?? limit ?? offset) || (Array.isArray(keys) && keys.length > 0);
-    }
-    const name = node.function_name?.toLowerCase() ?? "";
-    const isUserFunction = name.startsWith(GENERATED_PREFIX) && name !== TABLE_FUNCTION;
-    return node.class === "WINDOW" || isUserFunction || volatile.has(name) || aggregates.has(name);
-  };
-  return findAll(await analyzer.parse(sql), varies).length > 0;
+/** Whether the rows of a frame may depend on chance, on a user's function, or on the order of its input. */
+export async function mayVary(root: Frame, builder: QueryBuilder): Promise<boolean> {
+  for (const frame of framesIn(root)) {
+    const facts = ownFacts(frame);
+    if (hasTrait(facts, "random", "draw", "udf", "unstable")) return true;
+    if (frame.kind === "scan" && builder.tableOf(frame).mayVary === true) return true;
+    if (hasTrait(facts, "sum") && (await hasFloats(frame, builder))) return true;
+  }
+  return false;
+}
+
+/** Whether a node reads or returns floating-point numbers. */
+async function hasFloats(frame: Frame, builder: QueryBuilder): Promise<boolean> {
+  const { columns } = ownFacts(frame);
+  const fields = [...(await builder.describe(frame))];
+  for (const input of inputsOf(frame))
+    fields.push(...(await builder.describe(input)).filter(({ name }) => columns.has(name.toLowerCase())));
+  return fields.some(({ type }) => containsType(type, isFloat));
 }

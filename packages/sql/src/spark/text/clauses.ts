@@ -15,8 +15,8 @@ import {
   type SelectTree,
   selectTree,
   type TableTree,
-} from "../logical/syntax-tree.js";
-import { unsupported } from "./unsupported.js";
+} from "../../logical/syntax-tree.js";
+import { unsupported } from "../unsupported.js";
 
 /** What the query's surroundings know. */
 export interface ClauseContext {

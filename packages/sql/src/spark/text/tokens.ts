@@ -1,7 +1,7 @@
 /** Splits Spark's SQL into tokens, nested by their brackets. Comments are dropped, and strings and names are decoded. */
 
 import { VolleyError } from "volley";
-import { VALUE_MARK } from "./templates.js";
+import { VALUE_MARK } from "../templates.js";
 
 export interface Token {
   /** A "word" is a keyword or a name, and a "name" was in backticks. A "value" is interpolated, and a "parameter" is `:name`. */

@@ -1,0 +1,79 @@
+/** The frames of `union`, `intersect` and `except`, which match the columns of the two sides by name. */
+
+import { VolleyError } from "volley";
+import { refuseConversion } from "../execution/converted-keys.js";
+import { mixedColumn } from "../execution/mixed-columns.js";
+import type { QueryBuilder } from "../execution/query-builder.js";
+import { type Bound, call } from "../expression/node.js";
+import { findColumn, itemOf, itemsOf, matchingColumns, withIds } from "../frame/columns.js";
+import { project, withPlainNames } from "../frame/merge.js";
+import type { Frame, SetFrame } from "../frame/node.js";
+import { mixesLocalTime } from "../spark/repeated-hour.js";
+import { isRoundedToFloat } from "../types/changed-values.js";
+import { fieldType, INSTANT, type SqlType, structType } from "../types/sql-type.js";
+import { type Names, withoutNames } from "./projections.js";
+
+type Operator = SetFrame["operator"];
+
+/**
+ * DuckDB would turn numbers and dates into text if the other side has text, and round numbers if it has a FLOAT. Those
+ * become doubles, as in Spark, and local times next to instants become Spark's instants.
+ */
+export async function setOperation(
+  method: string,
+  operator: Operator,
+  sides: readonly [Frame, Frame],
+  builder: QueryBuilder,
+): Promise<Frame> {
+  const left = withPlainNames(sides[0]);
+  const right = withPlainNames(sides[1]);
+  const result = combine(left, operator, right);
+  const typesOf = async (frame: Frame) => structType(await builder.describe(frame));
+  const types = [await typesOf(left), await typesOf(right)] as const;
+  const { timeZone } = builder.action.settings;
+  // The type of a Date depends on what it meets, so only the result shows which columns have instants.
+  const combined = timeZone !== "UTC" && mixesLocalTime(...types) ? await typesOf(result) : undefined;
+  const nameToConversion = new Map<string, "as_double" | "as_instant">();
+  for (const { name } of result.columns) {
+    const [one, other = one] = types.flatMap((side) => fieldType(side, [name]) ?? []) as [SqlType, SqlType?];
+    const conflict = mixedColumn(name, one, other);
+    if (conflict !== undefined)
+      throw new VolleyError("SQL_ANALYSIS", `${method}: ${conflict}. Cast one of them, or read both with one schema`);
+    const common = combined && fieldType(combined, [name]);
+    if (one.children.length === 0 && isRoundedToFloat(one, other))
+      nameToConversion.set(name.toLowerCase(), "as_double");
+    else if (common?.children.length !== 0 || !mixesLocalTime(one, other))
+      refuseConversion(method, { name, type: one }, other, timeZone);
+    else if (common.id === INSTANT.id) nameToConversion.set(name.toLowerCase(), "as_instant");
+  }
+  if (nameToConversion.size === 0) return result;
+  const converted = (side: Frame) =>
+    project(
+      side,
+      itemsOf(side).map((item) => {
+        const conversion = nameToConversion.get(item.name.toLowerCase());
+        return conversion === undefined ? item : { name: item.name, value: call<Bound>(conversion, item.value) };
+      }),
+    );
+  return combine(converted(left), operator, converted(right));
+}
+
+function combine(left: Frame, operator: Operator, right: Frame): Frame {
+  const isByName = operator === "UNION ALL BY NAME";
+  // Only a union has rows of the right side.
+  const declaredOnRight = (name: string) =>
+    operator.startsWith("UNION") ? matchingColumns(right.columns, name)[0]?.declared : undefined;
+  const own = left.columns.map((column) => ({ ...column, declared: column.declared ?? declaredOnRight(column.name) }));
+  const added = right.columns.filter(
+    ({ name }) => !own.some((column) => column.name.toLowerCase() === name.toLowerCase()),
+  );
+  if (isByName) return { kind: "set", left, right, operator, columns: withIds([...own, ...added]) };
+  for (const { name } of added) findColumn(left.columns, name);
+  const reordered = left.columns.map(({ name }) => ({ ...itemOf(findColumn(right.columns, name)), name }));
+  return { kind: "set", left, right: project(right, reordered), operator, columns: own };
+}
+
+export function unitedNames(left: Names, right: Names): Names {
+  const added = left && withoutNames(right, left);
+  return added && [...(left ?? []), ...added];
+}

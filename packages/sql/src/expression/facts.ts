@@ -1,0 +1,160 @@
+/** What is known of an expression or a query without its types. Rules decide by these facts, and never by the SQL. */
+
+import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
+import { ROW_POSITION } from "../base/sql-text.js";
+import { isRandom } from "../execution/varying-queries.js";
+import {
+  type ExpressionTree,
+  type FunctionCatalog,
+  findAll,
+  isExpression,
+  type ModifierTree,
+  readsClock,
+} from "../logical/syntax-tree.js";
+import { OPERATIONS, type OperationName } from "../spark/function-table.js";
+import { operationIn } from "../spark/text/placeholders.js";
+import { type Bound, childrenOf } from "./node.js";
+import type { Trait } from "./traits.js";
+
+export interface Facts {
+  /** The ids of the columns that it reads, in lower case. For SQL text, these are all names that could be columns. */
+  readonly columns: ReadonlySet<string>;
+  /** The names of its parameters, apart from those in the text of a query. */
+  readonly parameters: ReadonlySet<string>;
+  /** Its traits, each with the name of a function or a clause that has it, for errors. */
+  readonly traits: ReadonlyMap<Trait, string>;
+}
+
+export const NO_FACTS: Facts = { columns: new Set(), parameters: new Set(), traits: new Map() };
+
+const HUGEINT = /\bu?(hugeint|int128)\b/i;
+
+/** DuckDB's aggregate and window functions that have one right result, and those that add up values. */
+const EXACT = /^(count(_star|_if)?|min|max|bool_(and|or)|median|quantile_\w+|(dense_|percent_)?rank|cume_dist)$/;
+const SUMMED = /^(sum|avg|mean|product|corr|(stddev|var|covar)\w*)$/;
+
+/** The window functions that tell tied rows apart. */
+export const BY_POSITION = /^(row_number|ntile|lag|lead)$/;
+
+export function withTraits(traits: readonly Trait[], cause: string): Facts {
+  return { ...NO_FACTS, traits: new Map(traits.map((trait) => [trait, cause])) };
+}
+
+export function combineFacts(all: readonly Facts[]): Facts {
+  const [only, another] = all.filter((facts) => facts !== NO_FACTS);
+  if (another === undefined) return only ?? NO_FACTS;
+  return {
+    columns: new Set(all.flatMap(({ columns }) => [...columns])),
+    parameters: new Set(all.flatMap(({ parameters }) => [...parameters])),
+    traits: new Map(all.flatMap(({ traits }) => [...traits])),
+  };
+}
+
+export function hasTrait({ traits }: Facts, ...wanted: Trait[]): boolean {
+  return wanted.some((trait) => traits.has(trait));
+}
+
+const nodeToFacts = new WeakMap<Bound, Facts>();
+
+/** Returns the facts of a node and of all that is below it. */
+export function factsOf(node: Bound): Facts {
+  const facts = nodeToFacts.get(node) ?? combineFacts([...childrenOf(node).map(factsOf), ownFacts(node)]);
+  nodeToFacts.set(node, facts);
+  return facts;
+}
+
+function ownFacts(node: Bound): Facts {
+  switch (node.kind) {
+    case "column":
+      return { ...NO_FACTS, columns: new Set([node.id.toLowerCase()]) };
+    case "parameter":
+      return { ...NO_FACTS, parameters: new Set([node.name]) };
+    case "literal":
+      return HUGEINT.test(node.sql) ? withTraits(["hugeint"], "cast") : NO_FACTS;
+    case "call":
+      return withTraits(traitsOfCall(node.name, node.operands.length), node.name);
+    case "window":
+      return withTraits(overWindow(traitsOfCall(node.name, node.operands.length - 1)), node.name);
+    case "template":
+      return withTraits(node.traits, node.traits.join());
+    case "lambda":
+      return NO_FACTS;
+    case "fragment":
+      return node.facts;
+  }
+}
+
+function traitsOfCall(name: OperationName, operandCount: number): readonly Trait[] {
+  const { traits = [] } = OPERATIONS[name];
+  return typeof traits === "function" ? traits(operandCount) : traits;
+}
+
+function overWindow(traits: readonly Trait[]): Trait[] {
+  return ["window", ...traits.filter((trait) => trait !== "aggregate")];
+}
+
+/** Returns the facts of SQL text, from DuckDB's syntax tree of it. Only in Spark's SQL are ties broken for its own sake. */
+export function factsOfText(sql: string, tree: object, functions: FunctionCatalog, isSpark: boolean): Facts {
+  const columns = new Set<string>();
+  const traits = new Map<Trait, string>([["text", "SQL"]]);
+  if (HUGEINT.test(sql)) traits.set("hugeint", "cast");
+  for (const node of findAll(tree, (node): node is object => !Array.isArray(node))) {
+    if (!isExpression(node)) {
+      for (const [trait, clause] of traitsOfClause(node)) traits.set(trait, clause);
+      continue;
+    }
+    for (const name of node.column_names ?? []) columns.add(name.toLowerCase());
+    const cause = operationIn(node) ?? node.function_name ?? node.column_names?.join(".") ?? node.class;
+    for (const trait of traitsOfTree(node, functions)) traits.set(trait, cause);
+    if (isSpark && node.class === "WINDOW" && BY_POSITION.test(cause)) traits.set("ordered", cause);
+  }
+  return { ...NO_FACTS, columns, traits };
+}
+
+/** Returns the traits of one node of a syntax tree, without those of its operands. */
+export function traitsOfTree(node: ExpressionTree, { aggregates, volatile }: FunctionCatalog): readonly Trait[] {
+  const operation = operationIn(node);
+  if (operation !== undefined) return traitsOfCall(operation, (node.arguments?.length ?? 1) - 1);
+  const name = node.function_name?.toLowerCase() ?? "";
+  if (node.class === "WINDOW") {
+    const hasRows = `${node.start} ${node.end}`.includes("ROWS");
+    if (followsInputOrder(node)) return ["window", "unstable", "ordered"];
+    return hasRows ? ["window", "unstable"] : overWindow(traitsOfAggregate(name));
+  }
+  if (aggregates.has(name) || node.type === "GROUPING_FUNCTION") return traitsOfAggregate(name || "count");
+  if (node.class === "SUBQUERY") return ["subquery"];
+  if (node.class === "STAR" || node.class === "POSITIONAL_REFERENCE") return ["star"];
+  if (/^(unnest|unlist|generate_subscripts|regexp_split_to_table)$/.test(name)) return ["generator"];
+  if (name === ROW_POSITION) return ["draw", "ordered"];
+  if (name.startsWith(FUNCTION_PREFIX)) return ["udf"];
+  if (readsClock(node)) return ["clock"];
+  return isRandom(node, volatile) ? ["random"] : [];
+}
+
+function traitsOfAggregate(name: string): Trait[] {
+  if (EXACT.test(name)) return ["aggregate"];
+  return ["aggregate", SUMMED.test(name) ? "sum" : "unstable"];
+}
+
+/** Generated ids have a window with this frame and without keys. */
+export function followsInputOrder({ end, partitions = [], orders = [] }: ExpressionTree): boolean {
+  return end === "CURRENT_ROW_ROWS" && partitions.length + orders.length === 0;
+}
+
+interface ClauseTree extends Partial<ModifierTree> {
+  readonly sample?: { readonly seed?: number } | null;
+  readonly modifiers?: readonly ModifierTree[];
+  readonly group_expressions?: readonly unknown[];
+}
+
+function* traitsOfClause(node: ClauseTree): Generator<[Trait, string]> {
+  const { type, sample, limit, offset, modifiers = [], distinct_on_targets: keys = [], group_expressions = [] } = node;
+  if (sample) yield [Number(sample.seed) >= 0 ? "unstable" : "random", "SAMPLE"];
+  if (limit || offset) yield ["limit", "LIMIT"];
+  if (limit || offset || keys.length > 0) yield ["unstable", keys.length > 0 ? "DISTINCT ON" : "LIMIT"];
+  if (group_expressions.length > 0) yield ["aggregate", "GROUP BY"];
+  if (modifiers.some(({ orders = [] }) => orders.length > 0)) yield ["sort", "ORDER BY"];
+  if (type === "DISTINCT_MODIFIER") yield ["distinct", "DISTINCT"];
+  if (type === "JOIN") yield ["join", "JOIN"];
+  if (type === "SET_OPERATION_NODE") yield ["set", "UNION, INTERSECT or EXCEPT"];
+}

@@ -1,0 +1,202 @@
+/**
+ * Writes the SQL of bound expressions, operands first. DuckDB says what type an operand has: it binds the operand alone,
+ * against a row of nulls. The operands of all expressions that are waiting at the same time are bound in one query.
+ */
+
+import { setImmediate } from "node:timers/promises";
+import { quoteName } from "../base/sql-text.js";
+import { keyOf } from "../execution/session-memory.js";
+import { OPERATIONS, writeCall } from "../spark/function-table.js";
+import { literalOperand, Operand, parameterOperand, UNKNOWN } from "../spark/operand.js";
+import type { QueryParameter } from "../types/parameters.js";
+import { childType, type Field, listType, mapType, type SqlType, structType } from "../types/sql-type.js";
+import { combineFacts, type Facts, factsOf, hasTrait } from "./facts.js";
+import { type Bound, type CallNode, type ColumnNode, type FragmentNode, interpolate, type LambdaNode } from "./node.js";
+
+/** The columns of an input, by their ids. */
+export interface TypedInput {
+  readonly fields: readonly Field[];
+  readonly side?: string | undefined;
+  /** The query to bind against. By default, it is a row of nulls. */
+  readonly sql?: string | undefined;
+}
+
+/** The questions that only DuckDB can answer. */
+export interface TypeContext {
+  readonly timeZone: string;
+  parameter(name: string): QueryParameter;
+  /** Binds a query and returns its columns. */
+  describe(sql: string): Promise<Field[]>;
+  /** Replaces the placeholders in the user's SQL. `enclose` returns a query that contains it. */
+  specialize(sql: string, enclose: (sql: string) => string): Promise<string>;
+  /** The types of operands that earlier actions of the session have found. */
+  readonly types: { get(key: string): SqlType | undefined; set(key: string, type: SqlType): void };
+}
+
+interface Request {
+  readonly sql: string;
+  readonly facts: Facts;
+}
+
+export function rowOfNulls(fields: readonly Field[]): string {
+  return `SELECT ${fields.map(({ name, type }) => `NULL::${type.sql} AS ${quoteName(name)}`).join(", ") || "NULL"}`;
+}
+
+export function columnSql({ id, side }: Pick<ColumnNode, "id" | "side">): string {
+  return side === undefined ? quoteName(id) : `${quoteName(side)}.${quoteName(id)}`;
+}
+
+export class Resolver {
+  readonly #inputs: readonly TypedInput[];
+  readonly #context: TypeContext;
+  #batch: { readonly requests: Request[]; readonly fields: Promise<Field[]> } | undefined;
+
+  constructor(inputs: readonly TypedInput[], context: TypeContext) {
+    this.#inputs = inputs;
+    this.#context = context;
+  }
+
+  all(nodes: readonly Bound[]): Promise<string[]> {
+    return inOrder(nodes.map((node) => this.sql(node)));
+  }
+
+  async sql(node: Bound): Promise<string> {
+    switch (node.kind) {
+      case "column":
+        return columnSql(node);
+      case "parameter":
+        return `$${node.name}`;
+      case "literal":
+        return node.sql;
+      case "call":
+        return (await this.#call(node)).sql;
+      case "window": {
+        const [window] = await this.all(node.operands.slice(-1));
+        const operands = await inOrder(node.operands.slice(0, -1).map((operand) => this.operand(operand)));
+        return writeCall(node.name, operands, window);
+      }
+      case "template":
+        return node.write(...(await this.all(node.operands)));
+      case "lambda":
+        return this.#lambda(node);
+      case "fragment":
+        return this.#fragment(node);
+    }
+  }
+
+  /** Returns the SQL of an expression with its type. */
+  async operand(node: Bound): Promise<Operand> {
+    const { timeZone } = this.#context;
+    if (node.kind === "parameter") return parameterOperand(this.#context.parameter(node.name), timeZone);
+    const constant = node.kind === "literal" ? literalOperand(node.sql, timeZone) : undefined;
+    if (constant !== undefined) return constant;
+    const sql = await this.sql(node);
+    const facts = factsOf(node);
+    const type = (node.kind === "column" ? this.#columnType(node) : undefined) ?? (await this.#typeOf({ sql, facts }));
+    return new Operand(sql, withoutArrays(type), { name: nameOf(node), hasSubquery: hasTrait(facts, "subquery") });
+  }
+
+  /** The type of the result is UNKNOWN, unless the entry can tell it. */
+  async #call({ name, operands: nodes }: CallNode<Bound>): Promise<Operand> {
+    const { resultType } = OPERATIONS[name];
+    const isTerm = (node: Bound): node is CallNode<Bound> =>
+      resultType !== undefined && node.kind === "call" && OPERATIONS[node.name].resultType !== undefined;
+    const operands = await inOrder(nodes.map((node) => (isTerm(node) ? this.#call(node) : this.operand(node))));
+    return new Operand(writeCall(name, operands), resultType?.(...operands) ?? UNKNOWN);
+  }
+
+  async #lambda(node: LambdaNode<Bound>): Promise<string> {
+    const operands = await this.all(node.operands);
+    const facts = combineFacts(node.operands.map(factsOf));
+    const variables = Object.entries(node.variables(...operands));
+    const fields = await inOrder(
+      variables.map(async ([name, sql]) => ({ name, type: await this.#typeOf({ sql, facts }) })),
+    );
+    // These variables hide any outer ones of the same names.
+    const outer = this.#inputs.map((input) => ({
+      ...input,
+      fields: input.fields.filter((field) => !fields.some(({ name }) => name === field.name)),
+    }));
+    return node.write(...operands, await new Resolver([...outer, { fields }], this.#context).sql(node.body));
+  }
+
+  async #fragment(node: FragmentNode): Promise<string> {
+    const sql = `(${interpolate(node.parts, await this.all(node.operands))})`;
+    return this.#context.specialize(sql, (written) => this.#select([written], factsOf(node)));
+  }
+
+  #columnType({ id, side }: ColumnNode): SqlType | undefined {
+    const inputs = this.#inputs.filter((input) => input.side === side);
+    return inputs.flatMap(({ fields }) => fields).find(({ name }) => name === id)?.type;
+  }
+
+  async #typeOf(request: Request): Promise<SqlType> {
+    const { types, parameter } = this.#context;
+    const parameters = Array.from(request.facts.parameters, (name) => parameter(name));
+    const key = keyOf(this.#select([request.sql], request.facts), parameters);
+    const known = types.get(key);
+    if (known !== undefined) return known;
+    this.#batch ??= this.#startBatch();
+    const { requests, fields } = this.#batch;
+    const index = requests.push(request) - 1;
+    const { type } = (await fields)[index] as Field;
+    types.set(key, type);
+    return type;
+  }
+
+  #startBatch() {
+    const requests: Request[] = [];
+    const bindAll = async () => {
+      await setImmediate();
+      this.#batch = undefined;
+      const select = (some: readonly Request[]) =>
+        this.#context.describe(
+          this.#select(
+            some.map(({ sql }) => sql),
+            combineFacts(some.map(({ facts }) => facts)),
+          ),
+        );
+      // An operand with a star may be several columns.
+      if (!requests.some(({ facts }) => hasTrait(facts, "star"))) return select(requests);
+      return inOrder(requests.map(async (request) => (await select([request]))[0] as Field));
+    };
+    return { requests, fields: bindAll() };
+  }
+
+  /** Returns a query in which the items bind. Grouped by all columns, it takes aggregates as well as other items. */
+  #select(items: readonly string[], facts: Facts): string {
+    const isRead = ({ name }: Field) => hasTrait(facts, "star") || facts.columns.has(name.toLowerCase());
+    const tables = this.#inputs.map(({ fields, side, sql = rowOfNulls(fields.filter(isRead)) }) =>
+      side === undefined ? `(${sql})` : `(${sql}) AS ${quoteName(side)}`,
+    );
+    const keys = this.#inputs.flatMap(({ fields, side }) =>
+      fields.filter(isRead).map(({ name }) => columnSql({ id: name, side })),
+    );
+    const grouping = hasTrait(facts, "aggregate") && keys.length > 0 ? ` GROUP BY ${keys.join(", ")}` : "";
+    return `SELECT ${items.join(", ")} FROM ${tables.join(", ")}${grouping}`;
+  }
+}
+
+/** Waits for all, and throws the error of the first that has one. No query then outlives its action. */
+async function inOrder<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  const results = await Promise.allSettled(promises);
+  return results.map((result) => {
+    if (result.status === "rejected") throw result.reason;
+    return result.value;
+  });
+}
+
+function nameOf(node: Bound): string | undefined {
+  if (node.kind === "column") return node.name;
+  const field = node.kind === "call" && node.name === "field" ? node.operands[1] : undefined;
+  return field?.kind === "literal" ? literalOperand(field.sql, "UTC")?.known.text : undefined;
+}
+
+/** For Spark's functions, an array of a fixed length is a list. */
+function withoutArrays(type: SqlType): SqlType {
+  if (type.id === "ARRAY" || type.id === "LIST") return listType(withoutArrays(childType(type)));
+  if (type.id === "MAP") return mapType(withoutArrays(childType(type, 0)), withoutArrays(childType(type, 1)));
+  return type.id === "STRUCT"
+    ? structType(type.children.map((field) => ({ ...field, type: withoutArrays(field.type) })))
+    : type;
+}

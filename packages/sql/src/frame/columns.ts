@@ -1,0 +1,142 @@
+/** Finds the columns of a frame by their names and qualifiers, as Spark does. Names are not case-sensitive. */
+
+import { VolleyError } from "volley";
+import { separatorHint } from "volley/internal";
+import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
+import type { Scope } from "../expression/bind.js";
+import type { ColumnNode } from "../expression/node.js";
+import type { Frame, FrameColumn, Item } from "./node.js";
+
+type Columns = readonly FrameColumn[];
+
+export function sameName(first: string | undefined, second: string): boolean {
+  return first?.toLowerCase() === second.toLowerCase();
+}
+
+export function visibleColumns({ columns }: Frame): FrameColumn[] {
+  return columns.filter(({ isHidden }) => !isHidden);
+}
+
+function qualifiedName({ name, qualifier }: FrameColumn): string {
+  return qualifier === undefined ? name : `${qualifier}.${name}`;
+}
+
+/** Returns all columns that a name can mean. A column whose own name has a dot wins over a qualifier. */
+export function matchingColumns<Column extends FrameColumn>(columns: readonly Column[], name: string): Column[] {
+  const plain = columns.filter((column) => !column.isHidden && sameName(column.name, name));
+  if (plain.length > 0 || !name.includes(".")) return plain;
+  return columns.filter((column) => column.qualifier !== undefined && sameName(qualifiedName(column), name));
+}
+
+/** @throws SQL_ANALYSIS unless the name means exactly one column */
+export function findColumn<Column extends FrameColumn>(columns: readonly Column[], name: string): Column {
+  const found = matchingColumns(columns, name);
+  const [column, another] = found;
+  if (column === undefined) throw missingColumn(columns, name);
+  if (another !== undefined)
+    throw new VolleyError("SQL_ANALYSIS", `the name "${name}" is ambiguous. ${howToChoose(found)}`);
+  return column;
+}
+
+export function missingColumn(columns: Columns, name: string): VolleyError {
+  const names = columns.map(qualifiedName);
+  return new VolleyError(
+    "SQL_ANALYSIS",
+    `there is no column "${name}"; the columns are ${names.map(quoteName).join(", ")}${wrongSeparatorHint(names)}`,
+  );
+}
+
+/** With the wrong separator, a CSV file has one column that is named like its whole header. */
+export function wrongSeparatorHint([name, another]: readonly string[]): string {
+  return name !== undefined && another === undefined ? separatorHint(name, "\0") : "";
+}
+
+/** Says how to tell columns of one name apart. */
+function howToChoose(columns: Columns): string {
+  const [first, second] = columns.map(qualifiedName);
+  const { name } = columns[0] as FrameColumn;
+  if (first !== second && columns.every(({ qualifier }) => qualifier !== undefined))
+    return `Choose one, as in select("${first}"), or remove the other, as in drop("${second}")`;
+  return `Rename one of them. After a join, give each side a name, as in left.alias("l").join(right.alias("r"), …), and then write select("l.${name}") or drop("r.${name}")`;
+}
+
+/** @throws SQL_ANALYSIS if two columns have one name, which rows, files and views cannot have */
+export function requireDistinctNames(columns: Columns): void {
+  const { name } = columns.find((column) => column.id !== column.name && !column.isHidden) ?? {};
+  if (name === undefined) return;
+  const advice = howToChoose(matchingColumns(columns, name));
+  throw new VolleyError("SQL_ANALYSIS", `the result would have two columns named "${name}". ${advice}`);
+}
+
+/** Gives each column its id. Columns that share a name all get generated ones, so that SQL text cannot pick one by chance. */
+export function withIds(items: readonly Omit<FrameColumn, "id">[]): FrameColumn[] {
+  const nameToCount = new Map<string, number>();
+  for (const { name, isHidden } of items) {
+    if (!isHidden) nameToCount.set(name.toLowerCase(), (nameToCount.get(name.toLowerCase()) ?? 0) + 1);
+  }
+  return items.map(({ name, qualifier, isHidden, declared }, index) => {
+    const isUnique = !isHidden && nameToCount.get(name.toLowerCase()) === 1;
+    return { name, id: isUnique ? name : `${GENERATED_PREFIX}column${index}_`, qualifier, isHidden, declared };
+  });
+}
+
+export function columnNode({ id, name }: FrameColumn, side?: string): ColumnNode {
+  return { kind: "column", id, name, side };
+}
+
+/** Returns the item that passes a column through. */
+export function itemOf(column: FrameColumn, side?: string): Item {
+  return { ...column, value: columnNode(column, side) };
+}
+
+export function itemsOf({ columns }: Frame): Item[] {
+  return columns.map((column) => itemOf(column));
+}
+
+/** Returns the columns that names mean, spelled as they are there. `s.*` means all with that qualifier, and `*` all. */
+export function columnsNamed(frame: Frame, names: readonly string[]): FrameColumn[] {
+  return names.flatMap((written) => {
+    const starred = matchingColumns(frame.columns, written).length === 0 ? starColumns(frame, written) : [];
+    if (starred.length > 0) return starred;
+    const column = findColumn(frame.columns, written);
+    return { ...column, name: written.slice(-column.name.length), isHidden: false };
+  });
+}
+
+/** Returns the columns of `*` or `s.*`, and none for any other name. */
+export function starColumns(frame: Frame, written: string): FrameColumn[] {
+  if (written === "*") return visibleColumns(frame);
+  const columns = frame.columns.filter(
+    ({ qualifier }) => qualifier !== undefined && sameName(`${qualifier}.*`, written),
+  );
+  return columns.map((column) => ({ ...column, isHidden: false }));
+}
+
+/** Returns the scope of an expression over one frame, or over the two sides of a join. */
+export function scopeOf(frame: Frame, right?: Frame): Scope {
+  const inputs: Scope["inputs"] =
+    right === undefined
+      ? [{ frame }]
+      : [
+          { frame, side: "left" },
+          { frame: right, side: "right" },
+        ];
+  const columns = inputs.flatMap(({ frame, side }) => frame.columns.map((column) => ({ ...column, side })));
+  return {
+    inputs,
+    find(name, side) {
+      const column = findColumn(side === undefined ? columns : columns.filter((each) => each.side === side), name);
+      return columnNode(column, column.side);
+    },
+    findPath(path) {
+      const [first = "", second = ""] = path;
+      const isQualified = columns.some(({ qualifier, name }) => sameName(qualifier, first) && sameName(name, second));
+      const name = isQualified ? `${first}.${second}` : first;
+      const candidates = isQualified ? columns.filter(({ qualifier }) => sameName(qualifier, first)) : columns;
+      if (matchingColumns(candidates, name).length === 0) return undefined;
+      const { id, side } = findColumn(candidates, name);
+      if (!isQualified && sameName(id, first)) return undefined;
+      return [...(side === undefined ? [] : [side]), id, ...path.slice(isQualified ? 2 : 1)];
+    },
+  };
+}

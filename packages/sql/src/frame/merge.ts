@@ -1,0 +1,106 @@
+/**
+ * Creates SELECT nodes, and merges each into the one below it where that is safe. DuckDB's planning time grows with the
+ * number of nested queries times the number of their columns.
+ */
+
+import { VolleyError } from "volley";
+import { factsOf, hasTrait } from "../expression/facts.js";
+import { type Bound, childrenOf } from "../expression/node.js";
+import { SPARK_FUNCTIONS } from "../spark/function-table.js";
+import { itemOf, itemsOf, requireDistinctNames, visibleColumns, withIds } from "./columns.js";
+import type { Frame, Item, SelectFrame } from "./node.js";
+
+/** Substituting an expression that is used twice doubles its size, so a chain of them has to end. */
+const MAX_SUBSTITUTED_NODES = 24;
+
+/** Returns the columns `items`, which are expressions over `input`. */
+export function project(input: Frame, items: readonly Item[]): Frame {
+  if (items.every(({ isHidden }) => isHidden))
+    throw new VolleyError("SQL_ANALYSIS", "a DataFrame must have at least one column");
+  const values = items.map(({ value }) => value);
+  const own = { kind: "select", input, columns: withIds(items), values, conditions: [] } as const;
+  if (!canMerge(input) || values.some(needsOwnSelect)) return own;
+  const rebased = rebase(values, input);
+  return rebased === undefined ? own : { ...own, input: input.input, values: rebased, conditions: input.conditions };
+}
+
+/** Returns the rows of `input` that pass a condition. */
+export function filter(input: Frame, condition: Bound): Frame {
+  const values = itemsOf(input).map(({ value }) => value);
+  const own = { kind: "select", input, columns: input.columns, values, conditions: [condition] } as const;
+  const rebased = canMerge(input) && isPlain(condition) ? rebase([...values, condition], input) : undefined;
+  if (rebased === undefined || input.kind !== "select") return own;
+  const conditions = [...input.conditions, ...rebased.slice(-1)];
+  return { ...own, input: input.input, values: rebased.slice(0, -1), conditions };
+}
+
+/** Removes the hidden columns. */
+export function visible(frame: Frame): Frame {
+  const columns = visibleColumns(frame);
+  if (columns.length === frame.columns.length) return frame;
+  return project(
+    frame,
+    columns.map((column) => itemOf(column)),
+  );
+}
+
+/** Returns a frame whose columns SQL can read by their names. Throws SQL_ANALYSIS if two have the same. */
+export function withPlainNames(frame: Frame): Frame {
+  requireDistinctNames(frame.columns);
+  return visible(frame);
+}
+
+/** These change or depend on the other rows or columns of their SELECT. */
+function needsOwnSelect(node: Bound): boolean {
+  return hasTrait(factsOf(node), "window", "generator", "aggregate", "subquery", "star", "draw");
+}
+
+/** A condition that is not plain could see other rows, or fail, if it were reordered with a later one. */
+function canMerge(frame: Frame): frame is SelectFrame {
+  return frame.kind === "select" && !frame.values.some(needsOwnSelect) && frame.conditions.every(isPlain);
+}
+
+/** Whether an expression is cheap, and means the same wherever and however often it is written. */
+function isPlain(node: Bound): boolean {
+  const isCostly = node.kind === "call" && (Object.hasOwn(SPARK_FUNCTIONS, node.name) || node.name.endsWith("cast"));
+  return !isCostly && node.kind !== "lambda" && factsOf(node).traits.size === 0 && childrenOf(node).every(isPlain);
+}
+
+function sizeOf(node: Bound): number {
+  return childrenOf(node).reduce((size, child) => size + sizeOf(child), 1);
+}
+
+/** Returns expressions over the columns of `below` as expressions over its input, unless that could change values or errors. */
+function rebase(nodes: readonly Bound[], below: SelectFrame): Bound[] | undefined {
+  const idToValue = new Map(below.columns.map(({ id }, index) => [id.toLowerCase(), below.values[index] as Bound]));
+  const inputIds = new Set(below.input.columns.map(({ id }) => id.toLowerCase()));
+  const isChanged = (id: string) => {
+    const value = idToValue.get(id);
+    return value === undefined ? inputIds.has(id) : value.kind !== "column" || value.id.toLowerCase() !== id;
+  };
+  const substitute = (node: Bound): Bound => {
+    if (node.kind === "column") return idToValue.get(node.id.toLowerCase()) ?? node;
+    return "operands" in node ? { ...node, operands: node.operands.map(substitute) } : node;
+  };
+  // A parameter on its own takes its type from the expression around it, which a column does not.
+  const isSubstitutable = (value: Bound | undefined) =>
+    value !== undefined && isPlain(value) && factsOf(value).columns.size > 0;
+
+  const used = new Set<string>();
+  const rebased: Bound[] = [];
+  for (const node of nodes) {
+    const changed = [...factsOf(node).columns].filter(isChanged);
+    // A column is either passed on once, or substituted where that makes no difference.
+    const isPassed = node.kind === "column" && !used.has(node.id.toLowerCase());
+    const value = changed.length === 0 ? node : substitute(node);
+    const canSubstitute = () =>
+      isPlain(node) &&
+      changed.every((id) => isSubstitutable(idToValue.get(id))) &&
+      sizeOf(value) <= MAX_SUBSTITUTED_NODES;
+    if (changed.length > 0 && !isPassed && !canSubstitute()) return undefined;
+    for (const id of changed) used.add(id);
+    rebased.push(value);
+  }
+  // An expression that is left out would no longer be checked.
+  return [...idToValue].every(([id, value]) => used.has(id) || value.kind === "column") ? rebased : undefined;
+}

@@ -1,0 +1,171 @@
+/**
+ * Prints a frame as SQL. This is the only place that nests the queries of DataFrames. The SQL of a node depends only on the
+ * types of its inputs, so each is written and bound alone, with a row of nulls in place of each input.
+ */
+
+import { VolleyError } from "volley";
+import { restoreTypes } from "../analysis/collations.js";
+import { GENERATED_PREFIX, quoteName, withTables } from "../base/sql-text.js";
+import { hasTrait } from "../expression/facts.js";
+import type { Bound } from "../expression/node.js";
+import { Resolver, rowOfNulls, type TypeContext, type TypedInput } from "../expression/resolve.js";
+import { TABLE_FUNCTION } from "../logical/builder.js";
+import type { Field } from "../types/sql-type.js";
+import { type DistinctFrame, type Frame, framesIn, inputsOf, ownFacts } from "./node.js";
+
+/** The alias of the input of `dropDuplicates`. By it, ties.ts finds the calls of `first` that need an order. */
+export const DUPLICATES = `${GENERATED_PREFIX}duplicates`;
+
+export interface PrintContext extends TypeContext {
+  /** Like `describe`, and remembered by the session. With `hasText`, it first checks what the user's SQL calls and reads. */
+  describeStep(sql: string, hasText: boolean): Promise<Field[]>;
+}
+
+/** Returns the SQL of a node from that of its inputs. */
+type Write = (...inputs: string[]) => string;
+
+interface Step {
+  readonly write: Write;
+  /** The columns, by their ids. */
+  readonly fields: Field[];
+}
+
+function namedScan(table: string, fields: readonly Field[]): string {
+  return `SELECT * FROM ${table} AS ${table}(${fields.map(({ name }) => quoteName(name)).join(", ")})`;
+}
+
+/** It remembers its results, which are valid until the type of a parameter changes. Calls must not overlap. */
+export class Printer {
+  readonly #context: PrintContext;
+  readonly #steps = new Map<Frame, Step>();
+
+  constructor(context: PrintContext) {
+    this.#context = context;
+  }
+
+  /** Binds a frame and returns its columns, by their ids. */
+  async fields(frame: Frame): Promise<Field[]> {
+    if (!this.#steps.has(frame)) {
+      for (const each of framesIn(frame)) this.#steps.set(each, this.#steps.get(each) ?? (await this.#bind(each)));
+    }
+    return (this.#steps.get(frame) as Step).fields;
+  }
+
+  /** Returns the whole query of a frame, with the shared queries that it reads. `tableNames` replace the scans. */
+  async print(root: Frame, tableNames?: ReadonlyMap<number, string>): Promise<string> {
+    await this.fields(root);
+    const frameToSql = new Map<Frame, string>();
+    const sqlOf = (frame: Frame) => frameToSql.get(frame) as string;
+    const nameToShared = new Map<string, string>();
+    for (const frame of framesIn(root)) {
+      const table = frame.kind === "scan" ? tableNames?.get(frame.table) : undefined;
+      const { write, fields } = this.#steps.get(frame) as Step;
+      frameToSql.set(frame, table === undefined ? write(...inputsOf(frame).map(sqlOf)) : namedScan(table, fields));
+      if (frame.kind === "shared") nameToShared.set(frame.name, sqlOf(frame.input));
+    }
+    const definitions = Array.from(nameToShared, ([name, sql]) => `${name} AS MATERIALIZED (${sql})`);
+    return definitions.length === 0 ? sqlOf(root) : `WITH ${definitions.join(", ")} SELECT * FROM (${sqlOf(root)})`;
+  }
+
+  /** Returns the resolver of expressions over some frames. */
+  async resolver(inputs: readonly { readonly frame: Frame; readonly side?: string }[]): Promise<Resolver> {
+    const typed: TypedInput[] = [];
+    for (const { frame, side } of inputs) typed.push({ fields: await this.fields(frame), side });
+    return new Resolver(typed, this.#context);
+  }
+
+  async #bind(frame: Frame): Promise<Step> {
+    const inputs: TypedInput[] = inputsOf(frame).map((input, index) => ({
+      fields: (this.#steps.get(input) as Step).fields,
+      side: frame.kind === "join" ? ["left", "right"][index] : undefined,
+    }));
+    try {
+      return await this.#bindWith(frame, inputs);
+    } catch (error) {
+      if (!VolleyError.is(error) || inputs.length === 0) throw error;
+      // SQL cannot name every type that an input may have. If the node itself is wrong, this throws its error.
+      const real: TypedInput[] = [];
+      for (const [index, input] of inputsOf(frame).entries())
+        real.push({ ...(inputs[index] as TypedInput), sql: await this.print(input) });
+      return this.#bindWith(frame, real);
+    }
+  }
+
+  async #bindWith(frame: Frame, inputs: readonly TypedInput[]): Promise<Step> {
+    const standIns = () => inputs.map(({ fields, sql }) => sql ?? rowOfNulls(fields));
+    const write = await this.#writer(frame, new Resolver(inputs, this.#context), standIns);
+    if (frame.kind === "scan")
+      return { write, fields: await this.#context.describeStep(rowOfNulls(frame.stored), false) };
+    const [input] = inputs;
+    if (input !== undefined && /^(limit|shared|distinct)$/.test(frame.kind))
+      return { write, fields: [...input.fields] };
+    return { write, fields: await this.#context.describeStep(write(...standIns()), hasTrait(ownFacts(frame), "text")) };
+  }
+
+  async #writer(frame: Frame, resolver: Resolver, standIns: () => string[]): Promise<Write> {
+    const selectList = async (values: readonly Bound[], first = 0) =>
+      (await resolver.all(values.slice(first))).map(
+        (sql, index) => `${sql} AS ${quoteName(frame.columns[first + index]?.id ?? "")}`,
+      );
+    const allOf = async (conditions: readonly Bound[]) => `(${(await resolver.all(conditions)).join(") AND (")})`;
+    switch (frame.kind) {
+      case "scan":
+        return () => `SELECT ${restoreTypes(frame.stored)} FROM ${TABLE_FUNCTION}(${frame.table})`;
+      case "select": {
+        const { input, values, conditions, columns } = frame;
+        // A star binds faster than a list of the same columns.
+        const keepsAll = input.columns.every(({ id }, index) => {
+          const value = values[index];
+          return value?.kind === "column" && value.id === id && columns[index]?.id === id;
+        });
+        const items = keepsAll ? ["*", ...(await selectList(values, input.columns.length))] : await selectList(values);
+        const where = conditions.length === 0 ? "" : ` WHERE ${await allOf(conditions)}`;
+        return (rows) => `SELECT ${items.join(", ")} FROM (${rows})${where}`;
+      }
+      case "aggregate": {
+        const items = await selectList(frame.values);
+        const keys = (await resolver.all(frame.keys)).join(", ");
+        // Over no rows, Spark has no row for the grand total.
+        const groups = frame.grouping === "" ? keys : `${frame.grouping} (${keys}) HAVING count(*) > 0`;
+        return (rows) => `SELECT ${items.join(", ")} FROM (${rows}) GROUP BY ${keys === "" ? "()" : groups}`;
+      }
+      case "distinct":
+        return (rows) => distinctRows(frame, rows);
+      case "join": {
+        const items = await selectList(frame.values);
+        const on = frame.conditions.length === 0 ? "TRUE" : await allOf(frame.conditions);
+        return (left, right) =>
+          `SELECT ${items.join(", ")} FROM (${left}) AS "left" ${frame.how.toUpperCase()} JOIN (${right}) AS "right" ON ${on}`;
+      }
+      case "set":
+        return (left, right) => `(${left}) ${frame.operator} (${right})`;
+      case "sort": {
+        const keys = await resolver.all(frame.keys);
+        return (rows) => `SELECT * FROM (${rows}) ORDER BY ${keys.join(", ")}`;
+      }
+      case "limit":
+        return (rows) => `SELECT * FROM (${rows}) ${frame.clause} ${frame.count}`;
+      case "shared":
+        return () => `SELECT * FROM ${frame.name}`;
+      case "text": {
+        // As common tables, the inputs follow DuckDB's own scoping rules.
+        const withInputs = (body: string, inputs: readonly string[]) => {
+          const tables = frame.inputs.map(({ name }, index) => ({ name, sql: inputs[index] as string }));
+          return tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);
+        };
+        const inputs = standIns();
+        const body = await this.#context.specialize(frame.sql, (sql) => withInputs(sql, inputs));
+        return (...rows) => withInputs(body, rows);
+      }
+    }
+  }
+}
+
+/** With a grouping, DuckDB reads only the columns that a later step uses, and each task removes duplicates before a shuffle. */
+function distinctRows({ columns, keys }: DistinctFrame, rows: string): string {
+  if (keys.length === columns.length) return `SELECT DISTINCT * FROM (${rows})`;
+  const items = columns.map(({ id }) =>
+    keys.includes(id) ? quoteName(id) : `first(${quoteName(id)}) AS ${quoteName(id)}`,
+  );
+  return `SELECT ${items.join(", ")} FROM (${rows}) AS ${DUPLICATES} GROUP BY ${keys.map(quoteName).join(", ")}`;
+}

@@ -1,0 +1,237 @@
+/**
+ * The part of order.ts that breaks ties. It gives `row_number`, `ntile`, `lag`, `lead` and `dropDuplicates` one more key: the
+ * position of the row if its input has an order, and otherwise a hash of the columns that cannot vary.
+ *
+ * The key is computed below the first window, and passed up as a column. Later windows therefore agree with that one,
+ * whichever columns the steps between them add or remove.
+ */
+
+import type { Analyzer } from "../analysis/analyzer.js";
+import { GENERATED_PREFIX, INPUT_POSITION, quoteName, quoteString } from "../base/sql-text.js";
+import { BY_POSITION, followsInputOrder, traitsOfTree } from "../expression/facts.js";
+import {
+  columnReference,
+  type ExpressionTree,
+  findAll,
+  groupsByAll,
+  isExpression,
+  isSelect,
+  type OrderTree,
+  ownExpressions,
+  type QueryTree,
+  rewrite,
+  rewriteChildren,
+  type SelectTree,
+  selectTree,
+  type TableTree,
+} from "../logical/syntax-tree.js";
+import { STAR } from "../spark/text/clauses.js";
+import { sameName } from "./columns.js";
+import { DUPLICATES } from "./print.js";
+import {
+  ascending,
+  distinctOf,
+  groupKeys,
+  keysOfWindow,
+  ordersOf,
+  type RowOrder,
+  withCompleteOrder,
+} from "./row-order.js";
+import type { VaryingColumn } from "./varying-columns.js";
+
+const TIE = `${GENERATED_PREFIX}tie`;
+const TIE_COLUMN = columnReference(TIE);
+const WITHOUT_TIE = { ...STAR, exclude_list: [TIE] };
+
+/** How a SELECT gets its key. */
+interface Tie {
+  /** The key, as the select list can read it. */
+  readonly key: ExpressionTree;
+  /** Set if a subquery around the FROM clause has to compute the column TIE, from this expression. */
+  readonly computed?: ExpressionTree;
+}
+
+export async function withoutTies(tree: QueryTree, order: RowOrder, analyzer: Analyzer): Promise<QueryTree> {
+  const plan = new TiePlan(order, analyzer);
+  for (const select of findAll(tree, isSelect)) {
+    if ((removesDuplicates(select) || tiedWindows(select).length > 0) && canChange(select)) await plan.add(select);
+  }
+  return plan.apply(tree);
+}
+
+const removesDuplicates = (select: SelectTree) => select.from_table.alias === DUPLICATES;
+
+/** An item without an alias is named after its SQL, which therefore must not change. */
+function tiedWindows(select: SelectTree): ExpressionTree[] {
+  const items = select.select_list.filter(({ alias }) => alias);
+  return ownExpressions({ ...selectTree(STAR), select_list: items }).filter(
+    (node) =>
+      node.class === "WINDOW" &&
+      BY_POSITION.test(node.function_name ?? "") &&
+      !followsInputOrder(node) &&
+      !/^EXPR_\w+_RANGE/m.test(`${node.start}\n${node.end}`),
+  );
+}
+
+/** DuckDB's own forms of the star, such as `COLUMNS(*)`, would also see the column TIE. */
+function canChange(select: SelectTree): boolean {
+  const isOwnStar = (item: ExpressionTree) => item.class === "STAR" && item.columns;
+  return select.from_table.type !== "EMPTY" && !select.select_list.some(isOwnStar);
+}
+
+class TiePlan {
+  readonly #order: RowOrder;
+  readonly #analyzer: Analyzer;
+  readonly #selectToTie = new Map<object, Tie>();
+  /** The queries that pass their key on, as their last column. */
+  readonly #carriers = new Set<object>();
+  /** The sorts whose order a position follows. */
+  readonly #sorts = new Set<object>();
+
+  constructor(order: RowOrder, analyzer: Analyzer) {
+    this.#order = order;
+    this.#analyzer = analyzer;
+  }
+
+  async add(select: SelectTree): Promise<void> {
+    if (!this.#selectToTie.has(select)) this.#selectToTie.set(select, await this.#tieOf(select));
+  }
+
+  async #tieOf(select: SelectTree): Promise<Tie> {
+    if (this.#groups(select) && !removesDuplicates(select)) {
+      const call = await this.#parse("row(NULL)");
+      const keys = groupKeys(select, (item) => this.#readsGroup(item)).map((expression) => ({ expression }));
+      return { key: { ...call, arguments: [...(call.arguments ?? []), ...keys] } };
+    }
+    const from = select.from_table;
+    if (from.type === "JOIN") return { key: await this.#hash(from) };
+    const input = this.#order.queryOf(from);
+    if (input !== undefined && this.#canCarry(input)) {
+      this.#carriers.add(input);
+      await this.add(input);
+      return { key: TIE_COLUMN };
+    }
+    const sorts = input === undefined ? [] : this.#order.reorderingQueries([input], true);
+    if (sorts.some((query) => ordersOf(query).length === 0))
+      return { key: TIE_COLUMN, computed: await this.#hash(from) };
+    for (const sort of sorts) {
+      this.#sorts.add(sort);
+      if (this.#takesKey(sort)) await this.add(sort);
+    }
+    return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`) };
+  }
+
+  /** Whether a query has a window, or reads one, and neither adds nor reorders rows after that. */
+  #canCarry(query: QueryTree): query is SelectTree {
+    if (!isSelect(query) || !canChange(query) || ordersOf(query).length > 0 || distinctOf(query) !== undefined)
+      return false;
+    const own = ownExpressions(query);
+    if (own.some((node) => traitsOfTree(node, this.#analyzer.functions).includes("generator"))) return false;
+    if (own.some((node) => node.class === "WINDOW" && keysOfWindow(node).length > 0)) return true;
+    const input = this.#order.queryOf(query.from_table);
+    return input !== undefined && !this.#groups(query) && this.#canCarry(input);
+  }
+
+  /** Whether the ties of a sort can follow the order of its own input. */
+  #takesKey(sort: QueryTree): sort is SelectTree {
+    const isComplete = ordersOf(sort).some(({ expression }) => expression.class === "STAR");
+    return isSelect(sort) && canChange(sort) && distinctOf(sort) === undefined && !isComplete;
+  }
+
+  #readsGroup(tree: object): boolean {
+    const has = (node: ExpressionTree) => traitsOfTree(node, this.#analyzer.functions);
+    return findAll(tree, isExpression).some((node) => has(node).includes("aggregate") || has(node).includes("window"));
+  }
+
+  #groups(select: SelectTree): boolean {
+    const isAggregate = (node: ExpressionTree) => traitsOfTree(node, this.#analyzer.functions).includes("aggregate");
+    return select.group_expressions.length > 0 || groupsByAll(select) || ownExpressions(select).some(isAggregate);
+  }
+
+  /** Returns a hash of the fixed columns. The others follow by their values, unless they are random. */
+  async #hash(from: TableTree): Promise<ExpressionTree> {
+    const columns = this.#order.columns.ofTable(from);
+    const varying = columns.filter(({ variation }) => variation !== "fixed");
+    const isLeftOut = ({ name }: VaryingColumn) => varying.some((other) => sameName(other.name, name));
+    const names = varying.map(({ name }) => `lower(${quoteString(name)})`);
+    const fixed = names.length === 0 ? "*" : `lambda c: lower(c) NOT IN (${names.join(", ")})`;
+    const keys = columns
+      .filter((column) => isLeftOut(column) && column.variation !== "random" && column.name !== "")
+      .map(({ name, table }) => (table ? `${quoteName(table)}.${quoteName(name)}` : quoteName(name)));
+    if (!columns.every(isLeftOut)) keys.unshift(`CAST(hash(*COLUMNS(${fixed})) >> 1 AS BIGINT)`);
+    const fields = keys.map((key, index) => `key${index} := ${key}`);
+    return this.#parse(keys.length > 1 ? `struct_pack(${fields.join(", ")})` : `coalesce(${keys[0] ?? 0})`);
+  }
+
+  async #parse(expression: string): Promise<ExpressionTree> {
+    const { select_list: items } = (await this.#analyzer.parse(`SELECT ${expression}`)) as SelectTree;
+    return items[0] as ExpressionTree;
+  }
+
+  async apply(tree: QueryTree): Promise<QueryTree> {
+    if (this.#selectToTie.size === 0) return tree;
+    const template = (await this.#analyzer.parse("FROM (SELECT 1) ORDER BY COLUMNS(*)")) as SelectTree;
+    const asTable = (node: SelectTree, { alias, table_name = "" }: TableTree): TableTree => ({
+      ...template.from_table,
+      alias: alias || table_name,
+      subquery: { ...template.from_table.subquery, node },
+    });
+    const readers = new Set(
+      Array.from(this.#selectToTie.keys(), (select) => (select as SelectTree).from_table as object),
+    );
+    const replace = (node: object): object | undefined => {
+      const commonTable = "table_name" in node ? this.#order.queryOf(node as TableTree) : undefined;
+      // A common table that carries the key may have other readers.
+      if (commonTable !== undefined && this.#carriers.has(commonTable) && !readers.has(node))
+        return asTable(selectTree(WITHOUT_TIE, node as TableTree), node as TableTree);
+      const tie = this.#selectToTie.get(node);
+      if (tie !== undefined) return this.#withTie(node as SelectTree, tie, replace, asTable);
+      if (!this.#sorts.has(node)) return undefined;
+      return withCompleteOrder(rewriteChildren(node as QueryTree, replace), ordersOf(template)[0] as OrderTree);
+    };
+    return rewrite(tree, replace);
+  }
+
+  #withTie(
+    original: SelectTree,
+    { key, computed }: Tie,
+    replace: (node: object) => object | undefined,
+    asTable: (node: SelectTree, like: TableTree) => TableTree,
+  ): SelectTree {
+    const windows = new Set<object>(tiedWindows(original));
+    const withKey = (node: object): object | undefined => {
+      if (!isExpression(node) || !windows.has(node)) return replace(node);
+      const window = rewriteChildren(node, withKey);
+      return { ...window, orders: [...(window.orders ?? []), ascending(key)] };
+    };
+    const select = rewriteChildren(original, withKey);
+    const from = select.from_table;
+    const items = select.select_list.map((item) => {
+      if (removesDuplicates(original) && item.function_name === "first")
+        return { ...item, order_bys: { ...item.order_bys, orders: [ascending(key)] } };
+      const isAll =
+        item.class === "STAR" && (!item.relation_name || sameName(from.alias || from.table_name, item.relation_name));
+      return isAll && key === TIE_COLUMN ? { ...item, exclude_list: [...(item.exclude_list ?? []), TIE] } : item;
+    });
+    if (this.#carriers.has(original)) items.push({ ...key, alias: TIE });
+    const modifiers = select.modifiers.map((modifier) =>
+      this.#sorts.has(original) && modifier.orders !== undefined
+        ? { ...modifier, orders: [...modifier.orders, ascending(key)] }
+        : modifier,
+    );
+    const result = { ...select, select_list: items, modifiers };
+    if (computed === undefined) return result;
+    // Below the positions, a filter can still skip row groups.
+    const filter = canMoveFilter(select) ? select.where_clause : null;
+    const keyed = { ...selectTree(STAR, from), select_list: [STAR, { ...computed, alias: TIE }], where_clause: filter };
+    return { ...result, from_table: asTable(keyed, from), where_clause: filter === null ? select.where_clause : null };
+  }
+}
+
+/** A subquery would lose the order of the rows, and DuckDB lets a filter refer to the select list. */
+function canMoveFilter({ where_clause: filter, select_list: items }: SelectTree): boolean {
+  const isAlias = (name = "") => items.some(({ alias }) => sameName(alias, name));
+  return findAll(filter, isExpression).every(
+    (node) => node.class !== "SUBQUERY" && !(node.column_names !== undefined && isAlias(node.column_names[0])),
+  );
+}

@@ -1,0 +1,33 @@
+/** Converts between instants, local times and text in the session's time zone. Operands and results are SQL text. */
+
+import { IS_UTC } from "../base/sql-text.js";
+import { ZONE_AFTER_TIME } from "./operand.js";
+import { once } from "./templates.js";
+
+export const MICROSECONDS_PER_DAY = 86_400_000_000;
+
+/** Returns the condition that the text of a timestamp ends in an offset or a zone. */
+export function hasZone(text: string): string {
+  return `${text} NOT LIKE '____-__-__ __:__:__' AND regexp_matches(${text}, '${ZONE_AFTER_TIME.source}')`;
+}
+
+export function parseInstant(text: string): string {
+  // DuckDB would also take 01-02-03 for a day of the year 1.
+  return `CASE WHEN ltrim(${text}, ' ') NOT LIKE '____-%' THEN NULL WHEN ${hasZone(text)} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
+    ELSE ${instantAt(`TRY_CAST(${text} AS TIMESTAMP)`)} END`;
+}
+
+/** Returns the instant of a local TIMESTAMP. If the clock shows it twice, Spark takes the first, and DuckDB the second. */
+export function instantAt(local: string): string {
+  const inZone = once([local], (time) => {
+    // `hasTimeUnit` would take an interval of 24 hours for one that the user wrote.
+    const byEarlierOffset = `make_timestamptz(epoch_us(CAST(${time} - INTERVAL 1 DAY AS TIMESTAMPTZ)) + ${MICROSECONDS_PER_DAY})`;
+    return `CASE WHEN CAST(${byEarlierOffset} AS TIMESTAMP) = ${time} THEN ${byEarlierOffset} ELSE CAST(${time} AS TIMESTAMPTZ) END`;
+  });
+  return `CASE WHEN ${IS_UTC} THEN make_timestamptz(epoch_us(${local})) ELSE ${inZone} END`;
+}
+
+/** In UTC, this avoids the calendar of DuckDB's time zones, which is several times slower. */
+export function localTimeAt(instant: string): string {
+  return `CASE WHEN ${IS_UTC} THEN make_timestamp(epoch_us(${instant})) ELSE CAST(${instant} AS TIMESTAMP) END`;
+}
