@@ -39,6 +39,7 @@ describe.each([
   it.each([
     ["files", rows, input],
     ["a sort with ties", rows.orderBy(() => F.col("g").desc()), input.toSorted((a, b) => b.g - a.g)],
+    ["a sort in one partition", rows.orderBy("g").repartition(1), input.toSorted((a, b) => a.g - b.g)],
     ["a union", inGroup(2)[0].union(inGroup(0)[0]), [...inGroup(2)[1], ...inGroup(0)[1]]],
     [
       "another window",
@@ -83,7 +84,11 @@ describe.each([
   });
 
   it("breaks the ties of a SELECT that joins or groups", async () => {
-    for (const from of ["t join (select distinct k j from t) on k = j", "t group by k, v"]) {
+    for (const from of [
+      "t join (select distinct k j from t) on k = j",
+      "t group by k, v",
+      "(select k, v, count(*) c, lag(k) over (order by count(*)) l from t group by all)",
+    ]) {
       const ranked = session.sparkSql(`select v, row_number() over (partition by k order by 1) n from ${from}`);
       const parts = [F.col("n").eq(1), F.col("n").gt(1)].map((test) => valuesOf(ranked.where(() => test)));
       expect(new Set((await Promise.all(parts)).flat()).size).toBe(input.length);

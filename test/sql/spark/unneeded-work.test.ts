@@ -32,6 +32,11 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect((await errorOf(needed.collect())).message).toContain("does not fit the datetime pattern");
   });
 
+  it("repeats an earlier item that a later one names", async () => {
+    const totals = rows.agg(() => ({ n: F.count(), twice: F.col<number>("n").times(2) }));
+    expect(await totals.first()).toEqual({ n: 1, twice: 2 });
+  });
+
   it("casts constants as it casts columns", async () => {
     const casts =
       "cast(1.9 as bigint) a, cast('2024-01-02' as date) b, try_cast('2024-02-30' as date) c, cast(-1.9 as int) d";

@@ -93,6 +93,8 @@ export class Analyzer {
   readonly functions: FunctionCatalog;
   readonly #connection: DuckDBConnection;
   readonly #tableIds: number[] = [];
+  /** A query is parsed once to find its views, and right afterwards to be resolved. */
+  #lastParsed: { readonly sql: string; readonly tree: QueryTree } | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
   private constructor(connection: DuckDBConnection, functions: FunctionCatalog) {
@@ -176,6 +178,12 @@ export class Analyzer {
 
   /** @throws SQL_PARSE, or SQL_UNSUPPORTED if the text is not exactly one query */
   async parse(sql: string): Promise<QueryTree> {
+    const tree = this.#lastParsed?.sql === sql ? this.#lastParsed.tree : await this.#parse(sql);
+    this.#lastParsed = { sql, tree };
+    return tree;
+  }
+
+  async #parse(sql: string): Promise<QueryTree> {
     if (sql.includes("\0"))
       throw new VolleyError("SQL_PARSE", "the text has a NUL character; use a parameter or chr(0)");
     const [[json]] = (await this.query("SELECT json_serialize_sql($sql)", textParameter("sql", sql))) as [[string]];

@@ -1,9 +1,10 @@
 /** The frames of those DataFrame methods that keep, compute or rename columns. */
 
+import type { Scope } from "../expression/bind.js";
 import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
-import { factsOf } from "../expression/facts.js";
+import { factsOf, hasTrait } from "../expression/facts.js";
 import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
 import {
   columnNode,
@@ -48,8 +49,15 @@ export async function bindItems(
   input: Frame,
   builder: QueryBuilder,
 ): Promise<Item[]> {
-  const scope = scopeOf(input);
   const items: Item[] = [];
+  const own = scopeOf(input);
+  // As in Spark, a name that the input lacks may be that of an earlier item. Its expression is repeated.
+  const find: Scope["find"] = (name, side) => {
+    const earlier = items.find((item) => sameName(item.name, name))?.value;
+    const canRepeat = earlier !== undefined && !hasTrait(factsOf(earlier), "random", "draw", "udf", "generator");
+    return canRepeat && matchingColumns(input.columns, name).length === 0 ? earlier : own.find(name, side);
+  };
+  const scope = { ...own, find };
   for (const [name, column] of columns) {
     const value = await builder.bind(column.node, scope);
     const kept =

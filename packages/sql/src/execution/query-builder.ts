@@ -1,5 +1,6 @@
 /** Turns the definition of a DataFrame into a frame, and collects its parameters, functions and tables. It then plans the frame. */
 
+import type { QueryTree } from "../logical/syntax-tree.js";
 import { VolleyError } from "volley";
 import { type CallSite, postEvent, withCallSite } from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
@@ -105,6 +106,8 @@ export class QueryBuilder {
   #reused: Reuse | undefined;
   #sharedCount = 0;
   readonly #scans = new Map<string, TableScan>();
+  /** The frames that are planned apart, and whose order a later step follows. */
+  readonly #followed = new Set<Frame>();
   #printer: Printer;
   readonly #store: (frame: Frame) => Promise<Table>;
 
@@ -149,8 +152,9 @@ export class QueryBuilder {
     return this.storedFrame({ table: { ...(await this.#store(frame)), rows: () => this.rowsOf(frame) }, columns });
   }
 
-  /** Describes the order and the columns of a frame's rows, for a table that holds them. */
+  /** Describes the order and the columns of a frame's rows, for a later step that follows that order. */
   async rowsOf(frame: Frame): Promise<StoredRows> {
+    this.#followed.add(frame);
     return rowsOf(await this.#printer.print(frame), await this.#orderContext(frame));
   }
 
@@ -160,7 +164,7 @@ export class QueryBuilder {
       const columns = scan.stored.map(({ name }) => ({ name, variation: "fixed" as const }));
       tables.set(
         tableNames?.get(scan.table) ?? scan.table,
-        (await this.tableOf(scan).rows?.()) ?? { order: "fixed", columns },
+        (await this.tableOf(scan).rows?.()) ?? { isUnordered: false, columns },
       );
     }
     return {
@@ -245,10 +249,15 @@ export class QueryBuilder {
     return this.#tables.get(table) as Table;
   }
 
-  /** Returns the frame of a query in SQL, which reads `inputs` by their names, and their columns by their ids. */
-  async text(inputs: readonly NamedFrame[], sql: string, isSpark = false): Promise<Frame> {
+  /**
+   * Returns the frame of a query in SQL, which reads `inputs` by their names, and their columns by their ids. `parsed` is
+   * the tree from which the user's text was printed.
+   */
+  async text(inputs: readonly NamedFrame[], sql: string, parsed?: { tree: QueryTree; isSpark: boolean }): Promise<Frame> {
     const { analyzer } = this.action;
-    const facts = factsOfText(sql, await analyzer.parse(sql), analyzer.functions, isSpark);
+    const { tree, isSpark } = parsed ?? { tree: await analyzer.parse(sql), isSpark: false };
+    this.#checkText(tree);
+    const facts = factsOfText(sql, tree, analyzer.functions, isSpark);
     await this.addDraws(facts);
     const frame = { kind: "text", inputs, sql, facts, columns: [] } as const;
     return { ...frame, columns: withIds(await this.describe(frame)) };
@@ -441,8 +450,9 @@ export class QueryBuilder {
   /** Returns the whole text of a frame as DuckDB runs it. In a task, the tables have `tableNames`, by their ids. */
   async #executable(frame: Frame, tableNames?: ReadonlyMap<number, string>): Promise<string> {
     const sql = await this.#printer.print(frame, tableNames);
-    if (!hasTrait(allFacts(frame), "ordered")) return sql;
-    return withStableOrder(sql, await this.#orderContext(frame, tableNames));
+    const isFollowed = this.#followed.has(frame);
+    if (!isFollowed && !hasTrait(allFacts(frame), "ordered")) return sql;
+    return withStableOrder(sql, await this.#orderContext(frame, tableNames), isFollowed);
   }
 
   #printContext(): PrintContext {
@@ -458,7 +468,7 @@ export class QueryBuilder {
       describe,
       describeStep: (sql, hasText) =>
         memory.columns.getOrCompute(`${hasText} ${keyOf(sql, this.#usedIn(sql))}`, async () => {
-          if (hasText) await this.#checkText(sql);
+          if (hasText) this.#checkText(await analyzer.parse(sql));
           return describe(sql);
         }),
       specialize: async (sql, enclose) => {
@@ -470,8 +480,7 @@ export class QueryBuilder {
     };
   }
 
-  async #checkText(sql: string): Promise<void> {
-    const tree = await this.action.analyzer.parse(sql);
+  #checkText(tree: QueryTree): void {
     checkQuery(tree, { generated: true });
     if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
   }

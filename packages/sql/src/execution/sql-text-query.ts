@@ -112,6 +112,7 @@ export async function resolveTree(
     isSpark
       ? printSparkQuery(part, analyzer)
       : (await analyzer.print([await withColumnNames(part, analyzer, callsFunction)])).join();
+  const frameOf = async (query: QueryTree) => builder.text(tables, await print(query), { tree: query, isSpark });
   const describePart = partDescriber(tables, builder, print);
   if (isSpark) {
     checkRepeatedLists(bound, builder);
@@ -121,9 +122,9 @@ export async function resolveTree(
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);
     bound = await withSparkClauses(bound, { aggregates: analyzer.functions.aggregates, namesOf });
     const unordered = bound;
-    bound = await withNestedOrder(bound, describePart, async () => builder.text(tables, await print(unordered), true));
+    bound = await withNestedOrder(bound, describePart, () => frameOf(unordered));
   }
-  const frame = await builder.text(tables, await print(bound), isSpark);
+  const frame = await frameOf(bound);
 
   const conflict = await mixedColumnIn(bound, describePart, builder);
   if (conflict !== undefined) {

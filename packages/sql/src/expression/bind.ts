@@ -6,14 +6,14 @@ import { argumentTypes } from "../execution/user-function.js";
 import type { Frame } from "../frame/node.js";
 import { factsOf } from "./facts.js";
 import { bindText } from "./fragment.js";
-import { type Bound, type ColumnNode, call, type Expression, stringLiteral, template, type ValueNode } from "./node.js";
+import { type Bound, call, type Expression, stringLiteral, template, type ValueNode } from "./node.js";
 
 /** The columns that an expression can read. */
 export interface Scope {
   /** Of several inputs, each has the name of a side. */
   readonly inputs: readonly { readonly frame: Frame; readonly side?: string }[];
   /** Finds a name of the typed API. Throws SQL_ANALYSIS if it is unknown or ambiguous. */
-  find(name: string, side: string | undefined): ColumnNode;
+  find(name: string, side: string | undefined): Bound;
   /** Returns how a path of names in SQL text is written for DuckDB, or undefined to leave it as it is. */
   findPath(path: readonly string[]): readonly string[] | undefined;
 }

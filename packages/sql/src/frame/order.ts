@@ -35,10 +35,11 @@ export interface OrderContext {
 
 const TEMPLATE = "FROM (SELECT 1) QUALIFY count(*) OVER () > 0 ORDER BY COLUMNS(*), row(*COLUMNS(*))";
 
-export async function withStableOrder(sql: string, context: OrderContext): Promise<string> {
+/** With `isFollowed`, a later query follows the order of the result. */
+export async function withStableOrder(sql: string, context: OrderContext, isFollowed: boolean): Promise<string> {
   const { analyzer, tables } = context;
   const sorted = await withSortedInputs(await analyzer.parse(sql), context);
-  const untied = await withoutTies(sorted, new RowOrder(sorted, tables, analyzer.functions), analyzer);
+  const untied = await withoutTies(sorted, new RowOrder(sorted, tables, analyzer.functions), analyzer, isFollowed);
   return (await analyzer.print([withNumberedDraws(untied)])).join();
 }
 
@@ -46,9 +47,8 @@ export async function withStableOrder(sql: string, context: OrderContext): Promi
 export async function rowsOf(sql: string, { analyzer, tables }: OrderContext): Promise<StoredRows> {
   const tree = await analyzer.parse(sql);
   const rows = new RowOrder(tree, tables, analyzer.functions);
-  const columns = rows.columns.ofQuery(tree);
-  if (rows.reorderingQueries([tree]).some((query) => ordersOf(query).length === 0)) return { order: "none", columns };
-  return { order: rows.reorderingQueries([tree], true).length === 0 ? "fixed" : "sorted", columns };
+  const isUnordered = rows.reorderingQueries([tree]).some((query) => ordersOf(query).length === 0);
+  return { isUnordered, columns: rows.columns.ofQuery(tree) };
 }
 
 /** Each call counts its own rows. */

@@ -99,7 +99,9 @@ export class Printer {
     const [input] = inputs;
     if (input !== undefined && /^(limit|shared|distinct)$/.test(frame.kind))
       return { write, fields: [...input.fields] };
-    return { write, fields: await this.#context.describeStep(write(...standIns()), hasTrait(ownFacts(frame), "text")) };
+    // A text node was checked when it was built.
+    const hasText = frame.kind !== "text" && hasTrait(ownFacts(frame), "text");
+    return { write, fields: await this.#context.describeStep(write(...standIns()), hasText) };
   }
 
   async #writer(frame: Frame, resolver: Resolver, standIns: () => string[]): Promise<Write> {

@@ -19,7 +19,8 @@ import { type VaryingColumn, VaryingColumns } from "./varying-columns.js";
 
 /** The rows of a table. One that holds the result of a query has the order and the columns of that. */
 export interface StoredRows {
-  readonly order: "fixed" | "sorted" | "none";
+  /** Whether they come neither straight from a scan nor from a sort. */
+  readonly isUnordered: boolean;
   readonly columns: readonly VaryingColumn[];
 }
 
@@ -49,16 +50,12 @@ export class RowOrder {
     return input === undefined ? [] : [input];
   }
 
-  /**
-   * Returns the queries that decide the order of the rows of `roots`, unless a scan does. With `countsTies`, that includes
-   * the scan of a stored sort, whose ties can no longer be ordered.
-   */
-  reorderingQueries(roots: readonly QueryTree[], countsTies = false): QueryTree[] {
+  /** Returns the queries that decide the order of the rows of `roots`, unless a scan does. */
+  reorderingQueries(roots: readonly QueryTree[]): QueryTree[] {
     const found: QueryTree[] = [];
     const reached = new Set(roots);
     for (const query of reached) {
-      const order = isSelect(query) ? this.#stored(query.from_table)?.order : undefined;
-      const isUnordered = order === "none" || (countsTies && order === "sorted");
+      const isUnordered = isSelect(query) && this.#stored(query.from_table)?.isUnordered === true;
       if (isUnordered || reorders(query) || explodesCollectedList(query, this.#definitions)) found.push(query);
       else {
         for (const input of this.inputsOf(query)) reached.add(input);

@@ -51,11 +51,12 @@ interface Tie {
   readonly computed?: ExpressionTree;
 }
 
-export async function withoutTies(tree: QueryTree, order: RowOrder, analyzer: Analyzer): Promise<QueryTree> {
+export async function withoutTies(tree: QueryTree, order: RowOrder, analyzer: Analyzer, isFollowed: boolean): Promise<QueryTree> {
   const plan = new TiePlan(order, analyzer);
   for (const select of findAll(tree, isSelect)) {
     if ((removesDuplicates(select) || tiedWindows(select).length > 0) && canChange(select)) await plan.add(select);
   }
+  if (isFollowed) await plan.addSorts(tree);
   return plan.apply(tree);
 }
 
@@ -97,11 +98,25 @@ class TiePlan {
     if (!this.#selectToTie.has(select)) this.#selectToTie.set(select, await this.#tieOf(select));
   }
 
+  /** Breaks the ties of the sorts that decide the order of a query's rows. Returns false if those rows have no order. */
+  async addSorts(query: QueryTree): Promise<boolean> {
+    const sorts = this.#order.reorderingQueries([query]);
+    if (sorts.some((sort) => ordersOf(sort).length === 0)) return false;
+    for (const sort of sorts) {
+      this.#sorts.add(sort);
+      if (this.#takesKey(sort)) await this.add(sort);
+    }
+    return true;
+  }
+
   async #tieOf(select: SelectTree): Promise<Tie> {
     if (this.#groups(select) && !removesDuplicates(select)) {
       const call = await this.#parse("row(NULL)");
       const keys = groupKeys(select, (item) => this.#readsGroup(item)).map((expression) => ({ expression }));
-      return { key: { ...call, arguments: [...(call.arguments ?? []), ...keys] } };
+      const key = { ...call, arguments: [...(call.arguments ?? []), ...keys] };
+      if (!groupsByAll(select)) return { key };
+      // With GROUP BY ALL, an item cannot have both aggregates and keys.
+      return { key: { ...(await this.#parse("any_value(0)")), arguments: [{ expression: key }] } };
     }
     const from = select.from_table;
     if (from.type === "JOIN") return { key: await this.#hash(from) };
@@ -111,13 +126,8 @@ class TiePlan {
       await this.add(input);
       return { key: TIE_COLUMN };
     }
-    const sorts = input === undefined ? [] : this.#order.reorderingQueries([input], true);
-    if (sorts.some((query) => ordersOf(query).length === 0))
-      return { key: TIE_COLUMN, computed: await this.#hash(from) };
-    for (const sort of sorts) {
-      this.#sorts.add(sort);
-      if (this.#takesKey(sort)) await this.add(sort);
-    }
+    const isOrdered = input === undefined || (await this.addSorts(input));
+    if (!isOrdered) return { key: TIE_COLUMN, computed: await this.#hash(from) };
     return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`) };
   }
 
@@ -169,7 +179,7 @@ class TiePlan {
   }
 
   async apply(tree: QueryTree): Promise<QueryTree> {
-    if (this.#selectToTie.size === 0) return tree;
+    if (this.#selectToTie.size + this.#sorts.size === 0) return tree;
     const template = (await this.#analyzer.parse("FROM (SELECT 1) ORDER BY COLUMNS(*)")) as SelectTree;
     const asTable = (node: SelectTree, { alias, table_name = "" }: TableTree): TableTree => ({
       ...template.from_table,

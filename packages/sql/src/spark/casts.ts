@@ -11,9 +11,9 @@ import {
   type SqlType,
   type TypeId,
 } from "../types/sql-type.js";
-import { asDouble, isDecimal } from "./conversions.js";
+import { asDouble, exact, isDecimal } from "./conversions.js";
 import { instantAt, localTimeAt, parseInstant } from "./instants.js";
-import { doubleAsDecimal } from "./numbers.js";
+import { DOUBLE_DIGITS, doubleAsDecimal } from "./numbers.js";
 import type { Operand } from "./operand.js";
 import { fromText, type OnError, parseFractional, parseInteger, withFractionAdvice } from "./parse-text.js";
 import { choose, eachItem } from "./templates.js";
@@ -56,6 +56,8 @@ export function sparkCast(x: Operand, written: string, onError: OnError): string
   if (name === "binary") return isText(x) ? `encode(${x})` : cast(x.sql);
   if (INTEGER.test(type)) {
     if (isText(x)) return fromText(x, (text) => parseInteger(text, type), type, withFractionAdvice(onError));
+    // A long list of constants is planned faster without the calls.
+    if (x.known.isConstant && /^-?\d+\.\d*$/.test(x.sql)) return cast(x.sql.split(".")[0] as string);
     if (isFloat(x.type) || isDecimal(x)) return cast(`trunc(${x})`);
     return cast(isTimestamp(x.type) ? `floor(${unixSeconds(x)})` : x.sql);
   }
@@ -64,7 +66,7 @@ export function sparkCast(x: Operand, written: string, onError: OnError): string
     if (isText(x)) return fromText(x, (text) => parseFractional(text, type), type, onError);
     if (isTimestamp(x.type)) return cast(unixSeconds(x));
     const [, precision, scale = "0"] = /^(?:dec|decimal|numeric) ?\( *(\d+) *(?:, *(\d+) *)?\)$/.exec(type) ?? [];
-    if (precision === undefined) return cast(isDecimal(x) ? asDouble(x) : x.sql);
+    if (precision === undefined) return cast(isDecimal(x) && exact(x).precision > DOUBLE_DIGITS ? asDouble(x) : x.sql);
     if (!isFloat(x.type)) return cast(x.sql);
     const digits = { precision: Number(precision), scale: Number(scale) };
     return doubleAsDecimal(x.type.id === "FLOAT" ? asDouble(x) : x.sql, digits, `${keyword}CAST`);

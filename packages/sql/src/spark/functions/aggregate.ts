@@ -1,11 +1,11 @@
 /** Spark's functions of groups and windows. In SQL text, they are written while the types of their operands are UNKNOWN. */
 
 import type { Trait } from "../../expression/traits.js";
-import { listType } from "../../types/sql-type.js";
+import { listType, scalarType } from "../../types/sql-type.js";
 import { Operand } from "../operand.js";
 import { extremeOf } from "../ordering.js";
 import { eachItem, once } from "../templates.js";
-import { type Clauses, integer, isTrue, type SparkFunction, signature, unlessNull } from "./entry.js";
+import { type Clauses, isTrue, type SparkFunction, signature, unlessNull } from "./entry.js";
 import { structOf } from "./nested.js";
 import { averageOf, sumOf } from "./operators.js";
 
@@ -37,7 +37,10 @@ function ofDoubles(name: string): Write {
 
 /** Without a window, the call stays bare, so that SQL text can append one. */
 function ranking(name: string): Write {
-  return ({ call, hasWindow }, ...operands) => (hasWindow ? integer(call(name, ...operands)) : call(name, ...operands));
+  return ({ call, apply, hasWindow }, ...operands) => {
+    const sql = call(name, ...operands);
+    return hasWindow ? apply("as_integer", new Operand(sql, scalarType("BIGINT"))) : sql;
+  };
 }
 
 const withoutNulls = (list: string) => `coalesce(list_filter(${list}, lambda item: item IS NOT NULL), [])`;

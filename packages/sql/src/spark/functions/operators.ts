@@ -49,7 +49,7 @@ import { firstInstant, mixesLocalTime, outsideRepeatedHour } from "../repeated-h
 import { eachItem, failure, isName, once } from "../templates.js";
 import { dropField, setField } from "../typed-functions.js";
 import { itemTexts, scalarText } from "../value-text.js";
-import { type Operation, operation } from "./entry.js";
+import { integer, type Operation, operation } from "./entry.js";
 
 const DOUBLE = scalarType("DOUBLE");
 /** A date plus whole days or months. It is a date in Spark, and a TIMESTAMP in DuckDB. */
@@ -433,6 +433,7 @@ export const OPERATORS = {
 
   as_double: operation(asDouble),
   as_instant: operation(amongInstants),
+  as_integer: operation(integer),
   as_strings: operation(itemTexts),
   condition: operation(condition),
   distinct_key: operation(({ sql, type }) => withSortedMaps(sql, type)),
