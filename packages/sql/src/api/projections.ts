@@ -1,11 +1,11 @@
 /** The frames of those DataFrame methods that keep, compute or rename columns. */
 
-import type { Scope } from "../expression/bind.js";
 import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { factsOf, hasTrait } from "../expression/facts.js";
 import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
+import type { Scope } from "../frame/columns.js";
 import {
   columnNode,
   columnsNamed,

@@ -5,8 +5,8 @@
 
 import { VolleyError } from "volley";
 import type { QueryBuilder } from "../execution/query-builder.js";
-import type { Scope } from "../expression/bind.js";
 import type { Expression } from "../expression/node.js";
+import type { Scope } from "../frame/columns.js";
 
 /** "condition" is the result of a boolean operator. Whether the others are boolean is known only once the query binds. */
 export type ColumnKind = "condition" | "reference" | "parameter" | "expression" | "generator" | "window";

@@ -1,6 +1,5 @@
 /** Turns the definition of a DataFrame into a frame, and collects its parameters, functions and tables. It then plans the frame. */
 
-import type { QueryTree } from "../logical/syntax-tree.js";
 import { VolleyError } from "volley";
 import { type CallSite, postEvent, withCallSite } from "volley/extend";
 import type { DeltaSnapshot } from "volley/formats";
@@ -14,19 +13,20 @@ import { instantParameters, withInstants, withoutInstants } from "../analysis/in
 import { optimize } from "../analysis/optimize.js";
 import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, ROW_POSITION } from "../base/sql-text.js";
-import { bind, type Scope } from "../expression/bind.js";
+import { bind } from "../expression/bind.js";
 import { type Facts, factsOf, factsOfText, hasTrait, NO_FACTS } from "../expression/facts.js";
 import type { Bound, Expression, ParameterNode } from "../expression/node.js";
-import { visibleColumns, withIds, wrongSeparatorHint } from "../frame/columns.js";
+import { keyOf, memoryOf } from "../expression/session-memory.js";
+import { type Scope, visibleColumns, withIds, wrongSeparatorHint } from "../frame/columns.js";
 import { allFacts, type Frame, type FrameColumn, framesIn, type NamedFrame, type ScanFrame } from "../frame/node.js";
 import { type OrderContext, rowsOf, withStableOrder } from "../frame/order.js";
 import { type PrintContext, Printer } from "../frame/print.js";
-import type { StoredRows } from "../frame/row-order.js";
-import { mayVary, type Reuse, reusedNodes } from "../frame/share.js";
+import { mayVary } from "../frame/share.js";
 import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
-import type { Action, RegisteredFunction, Table, TableScan, WholeTable } from "../sources/table.js";
+import type { QueryTree } from "../logical/syntax-tree.js";
+import type { Action, RegisteredFunction, StoredRows, Table, TableScan, WholeTable } from "../sources/table.js";
 import { containsMap } from "../spark/ordering.js";
 import { TYPED } from "../spark/text/placeholders.js";
 import { specialize } from "../spark/text/specialize.js";
@@ -38,7 +38,7 @@ import { containsType, type Field, isZoned, type SqlType, type TableColumn } fro
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
-import { keyOf, memoryOf } from "./session-memory.js";
+import { type Reuse, reusedNodes } from "./reused-nodes.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import { FunctionDefinition } from "./user-function.js";
 
@@ -253,7 +253,11 @@ export class QueryBuilder {
    * Returns the frame of a query in SQL, which reads `inputs` by their names, and their columns by their ids. `parsed` is
    * the tree from which the user's text was printed.
    */
-  async text(inputs: readonly NamedFrame[], sql: string, parsed?: { tree: QueryTree; isSpark: boolean }): Promise<Frame> {
+  async text(
+    inputs: readonly NamedFrame[],
+    sql: string,
+    parsed?: { tree: QueryTree; isSpark: boolean },
+  ): Promise<Frame> {
     const { analyzer } = this.action;
     const { tree, isSpark } = parsed ?? { tree: await analyzer.parse(sql), isSpark: false };
     this.#checkText(tree);
@@ -475,7 +479,7 @@ export class QueryBuilder {
         if (!sql.includes(TYPED)) return sql;
         const parameters = this.#usedIn(enclose(sql));
         const query = { sql, enclose, timeZone, parameters, columnsOfTable, bind: describe };
-        return memory.texts.getOrCompute(keyOf(enclose(sql), parameters), () => specialize(analyzer, query));
+        return memory.specialized.getOrCompute(keyOf(enclose(sql), parameters), () => specialize(analyzer, query));
       },
     };
   }

@@ -6,6 +6,8 @@ import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { factsOfText } from "../expression/facts.js";
+import { checkRepeatedLists } from "../expression/repeated-lists.js";
+import { withUserFunctions } from "../expression/user-calls.js";
 import { itemsOf } from "../frame/columns.js";
 import { project, withPlainNames } from "../frame/merge.js";
 import type { Frame, NamedFrame } from "../frame/node.js";
@@ -29,8 +31,7 @@ import { type FindTable, withNamedTables } from "./named-tables.js";
 import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
 import { partDescriber, queriesIn } from "./query-parts.js";
-import { checkRepeatedLists } from "./repeated-lists.js";
-import { type FunctionDefinition, withUserFunctions } from "./user-function.js";
+import type { FunctionDefinition } from "./user-function.js";
 
 export interface TextQuery {
   readonly text: string;

@@ -1,25 +1,14 @@
 /** Looks up the leaves of an expression: names become columns, values parameters, and the user's SQL is parsed. */
 
-import type { QueryBuilder } from "../execution/query-builder.js";
-import { checkRepeatedList } from "../execution/repeated-lists.js";
-import { argumentTypes } from "../execution/user-function.js";
-import type { Frame } from "../frame/node.js";
+import type { Binder, Names } from "./binder.js";
 import { factsOf } from "./facts.js";
 import { bindText } from "./fragment.js";
 import { type Bound, call, type Expression, stringLiteral, template, type ValueNode } from "./node.js";
-
-/** The columns that an expression can read. */
-export interface Scope {
-  /** Of several inputs, each has the name of a side. */
-  readonly inputs: readonly { readonly frame: Frame; readonly side?: string }[];
-  /** Finds a name of the typed API. Throws SQL_ANALYSIS if it is unknown or ambiguous. */
-  find(name: string, side: string | undefined): Bound;
-  /** Returns how a path of names in SQL text is written for DuckDB, or undefined to leave it as it is. */
-  findPath(path: readonly string[]): readonly string[] | undefined;
-}
+import { checkRepeatedList } from "./repeated-lists.js";
+import { argumentTypes } from "./user-calls.js";
 
 /** Binds one node after the other, so that the parameters have the same numbers in every action. */
-export async function bind(node: Expression, scope: Scope, builder: QueryBuilder): Promise<Bound> {
+export async function bind(node: Expression, scope: Names, builder: Binder): Promise<Bound> {
   const bindAll = async (nodes: readonly Expression[]) => {
     const bound: Bound[] = [];
     for (const each of nodes) bound.push(await bind(each, scope, builder));
@@ -57,7 +46,7 @@ export async function bind(node: Expression, scope: Scope, builder: QueryBuilder
   }
 }
 
-function bindValue({ value, source }: ValueNode, builder: QueryBuilder): Bound {
+function bindValue({ value, source }: ValueNode, builder: Binder): Bound {
   const parameter = builder.parameterNode(value, { isChecked: source === "text" });
   // In another zone, the query builder chooses the type, because a Date may also stand for a day.
   const isInstant = source === "lit" && value instanceof Date && builder.action.settings.timeZone === "UTC";

@@ -1,8 +1,9 @@
 /** What is known of an expression or a query without its types. Rules decide by these facts, and never by the SQL. */
 
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
+import { isRandom } from "../analysis/varying-expressions.js";
 import { ROW_POSITION } from "../base/sql-text.js";
-import { isRandom } from "../execution/varying-queries.js";
+import type { Trait } from "../base/traits.js";
 import {
   type ExpressionTree,
   type FunctionCatalog,
@@ -14,7 +15,6 @@ import {
 import { OPERATIONS, type OperationName } from "../spark/function-table.js";
 import { operationIn } from "../spark/text/placeholders.js";
 import { type Bound, childrenOf } from "./node.js";
-import type { Trait } from "./traits.js";
 
 export interface Facts {
   /** The ids of the columns that it reads, in lower case. For SQL text, these are all names that could be columns. */

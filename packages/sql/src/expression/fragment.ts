@@ -3,9 +3,6 @@
 import { VolleyError } from "volley";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { GENERATED_PREFIX, withoutQuotedText } from "../base/sql-text.js";
-import type { QueryBuilder } from "../execution/query-builder.js";
-import { checkRepeatedLists } from "../execution/repeated-lists.js";
-import { withUserFunctions } from "../execution/user-function.js";
 import {
   type ExpressionTree,
   findAll,
@@ -17,9 +14,11 @@ import {
 } from "../logical/syntax-tree.js";
 import { withSparkClauses } from "../spark/text/clauses.js";
 import { printSparkQuery } from "../spark/text/typed-calls.js";
-import type { Scope } from "./bind.js";
+import type { Binder, Names } from "./binder.js";
 import { factsOfText, withTraits } from "./facts.js";
 import { type Bound, type Expression, type Interpolated, interpolate, type TextNode, template } from "./node.js";
+import { checkRepeatedLists } from "./repeated-lists.js";
+import { withUserFunctions } from "./user-calls.js";
 
 const OPERAND = `${GENERATED_PREFIX}operand`;
 const MARKER = new RegExp(String.raw`\$?${OPERAND}(\d+)_`, "g");
@@ -32,8 +31,8 @@ const nodeToParsed = new WeakMap<TextNode, { readonly text: string; readonly tre
 
 export async function bindText(
   node: TextNode,
-  scope: Scope,
-  builder: QueryBuilder,
+  scope: Names,
+  builder: Binder,
   bindAll: (nodes: readonly Expression[]) => Promise<Bound[]>,
 ): Promise<Bound> {
   const { analyzer, functions } = builder.action;
@@ -75,7 +74,7 @@ async function parseExpression(node: TextNode, text: string, analyzer: Analyzer)
 }
 
 /** Gives qualified columns their ids. It returns the same tree if nothing changes. */
-export function withColumns<Tree extends object>(tree: Tree, scope: Scope): Tree {
+export function withColumns<Tree extends object>(tree: Tree, scope: Names): Tree {
   const nodes = findAll(tree, isExpression);
   const declared = nodes.flatMap(({ lhs }) => findAll(lhs, isExpression));
   const variables = new Set(declared.map(({ column_names }) => column_names?.join().toLowerCase()));

@@ -4,10 +4,10 @@
  */
 
 import { quoteString } from "../base/sql-text.js";
+import type { Trait } from "../base/traits.js";
 import type { RegisteredFunction } from "../sources/table.js";
 import type { OperationName } from "../spark/function-table.js";
 import type { Facts } from "./facts.js";
-import type { Trait } from "./traits.js";
 
 /** A tree whose leaves have not been looked up yet. */
 export type Expression =

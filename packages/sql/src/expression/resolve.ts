@@ -5,13 +5,13 @@
 
 import { setImmediate } from "node:timers/promises";
 import { quoteName } from "../base/sql-text.js";
-import { keyOf } from "../execution/session-memory.js";
 import { OPERATIONS, writeCall } from "../spark/function-table.js";
 import { literalOperand, Operand, parameterOperand, UNKNOWN } from "../spark/operand.js";
 import type { QueryParameter } from "../types/parameters.js";
 import { childType, type Field, listType, mapType, type SqlType, structType } from "../types/sql-type.js";
 import { combineFacts, type Facts, factsOf, hasTrait } from "./facts.js";
 import { type Bound, type CallNode, type ColumnNode, type FragmentNode, interpolate, type LambdaNode } from "./node.js";
+import { keyOf } from "./session-memory.js";
 
 /** The columns of an input, by their ids. */
 export interface TypedInput {
@@ -42,7 +42,7 @@ export function rowOfNulls(fields: readonly Field[]): string {
   return `SELECT ${fields.map(({ name, type }) => `NULL::${type.sql} AS ${quoteName(name)}`).join(", ") || "NULL"}`;
 }
 
-export function columnSql({ id, side }: Pick<ColumnNode, "id" | "side">): string {
+function columnSql({ id, side }: Pick<ColumnNode, "id" | "side">): string {
   return side === undefined ? quoteName(id) : `${quoteName(side)}.${quoteName(id)}`;
 }
 

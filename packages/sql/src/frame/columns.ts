@@ -3,7 +3,7 @@
 import { VolleyError } from "volley";
 import { separatorHint } from "volley/internal";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
-import type { Scope } from "../expression/bind.js";
+import type { Names } from "../expression/binder.js";
 import type { ColumnNode } from "../expression/node.js";
 import type { Frame, FrameColumn, Item } from "./node.js";
 
@@ -68,7 +68,7 @@ export function requireDistinctNames(columns: Columns): void {
   throw new VolleyError("SQL_ANALYSIS", `the result would have two columns named "${name}". ${advice}`);
 }
 
-/** Gives each column its id. Columns that share a name all get generated ones, so that SQL text cannot pick one by chance. */
+/** Gives each column its id. Columns that share a name all get generated ones, so that SQL text cannot silently read one of them. */
 export function withIds(items: readonly Omit<FrameColumn, "id">[]): FrameColumn[] {
   const nameToCount = new Map<string, number>();
   for (const { name, isHidden } of items) {
@@ -110,6 +110,11 @@ export function starColumns(frame: Frame, written: string): FrameColumn[] {
     ({ qualifier }) => qualifier !== undefined && sameName(`${qualifier}.*`, written),
   );
   return columns.map((column) => ({ ...column, isHidden: false }));
+}
+
+/** The frames that an expression reads. Of several, each has the name of a side. */
+export interface Scope extends Names {
+  readonly inputs: readonly { readonly frame: Frame; readonly side?: string }[];
 }
 
 /** Returns the scope of an expression over one frame, or over the two sides of a join. */

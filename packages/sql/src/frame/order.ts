@@ -22,7 +22,8 @@ import {
   rewriteChildren,
   type SelectTree,
 } from "../logical/syntax-tree.js";
-import { inputKeys, ordersOf, RowOrder, reordersInput, type StoredRows, withCompleteOrder } from "./row-order.js";
+import type { StoredRows } from "../sources/table.js";
+import { inputKeys, ordersOf, RowOrder, reordersInput, withCompleteOrder } from "./row-order.js";
 import { withoutTies } from "./ties.js";
 
 export interface OrderContext {

@@ -15,14 +15,8 @@ import {
   type SelectTree,
   type TableTree,
 } from "../logical/syntax-tree.js";
-import { type VaryingColumn, VaryingColumns } from "./varying-columns.js";
-
-/** The rows of a table. One that holds the result of a query has the order and the columns of that. */
-export interface StoredRows {
-  /** Whether they come neither straight from a scan nor from a sort. */
-  readonly isUnordered: boolean;
-  readonly columns: readonly VaryingColumn[];
-}
+import type { StoredRows } from "../sources/table.js";
+import { VaryingColumns } from "./varying-columns.js";
 
 export class RowOrder {
   readonly columns: VaryingColumns;

@@ -49,9 +49,16 @@ interface Tie {
   readonly key: ExpressionTree;
   /** Set if a subquery around the FROM clause has to compute the column TIE, from this expression. */
   readonly computed?: ExpressionTree;
+  /** Whether it is known to be a BIGINT that is never null. */
+  readonly isInteger?: boolean;
 }
 
-export async function withoutTies(tree: QueryTree, order: RowOrder, analyzer: Analyzer, isFollowed: boolean): Promise<QueryTree> {
+export async function withoutTies(
+  tree: QueryTree,
+  order: RowOrder,
+  analyzer: Analyzer,
+  isFollowed: boolean,
+): Promise<QueryTree> {
   const plan = new TiePlan(order, analyzer);
   for (const select of findAll(tree, isSelect)) {
     if ((removesDuplicates(select) || tiedWindows(select).length > 0) && canChange(select)) await plan.add(select);
@@ -127,8 +134,13 @@ class TiePlan {
       return { key: TIE_COLUMN };
     }
     const isOrdered = input === undefined || (await this.addSorts(input));
-    if (!isOrdered) return { key: TIE_COLUMN, computed: await this.#hash(from) };
-    return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`) };
+    if (!isOrdered)
+      return {
+        key: TIE_COLUMN,
+        computed: await this.#hash(from),
+        isInteger: this.#order.columns.ofTable(from).every(({ variation }) => variation === "fixed"),
+      };
+    return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`), isInteger: true };
   }
 
   /** Whether a query has a window, or reads one, and neither adds nor reorders rows after that. */
@@ -204,7 +216,7 @@ class TiePlan {
 
   #withTie(
     original: SelectTree,
-    { key, computed }: Tie,
+    { key, computed, isInteger = false }: Tie,
     replace: (node: object) => object | undefined,
     asTable: (node: SelectTree, like: TableTree) => TableTree,
   ): SelectTree {
@@ -217,8 +229,7 @@ class TiePlan {
     const select = rewriteChildren(original, withKey);
     const from = select.from_table;
     const items = select.select_list.map((item) => {
-      if (removesDuplicates(original) && item.function_name === "first")
-        return { ...item, order_bys: { ...item.order_bys, orders: [ascending(key)] } };
+      if (removesDuplicates(original) && item.function_name === "first") return firstBy(item, key, isInteger);
       const isAll =
         item.class === "STAR" && (!item.relation_name || sameName(from.alias || from.table_name, item.relation_name));
       return isAll && key === TIE_COLUMN ? { ...item, exclude_list: [...(item.exclude_list ?? []), TIE] } : item;
@@ -236,6 +247,20 @@ class TiePlan {
     const keyed = { ...selectTree(STAR, from), select_list: [STAR, { ...computed, alias: TIE }], where_clause: filter };
     return { ...result, from_table: asTable(keyed, from), where_clause: filter === null ? select.where_clause : null };
   }
+}
+
+/** Orders a call of `first`. With `arg_min_null`, DuckDB keeps an integer for each value instead of a sort key, which is faster. */
+function firstBy(first: ExpressionTree, key: ExpressionTree, isInteger: boolean): ExpressionTree {
+  if (!isInteger) return { ...first, order_bys: { ...first.order_bys, orders: [ascending(key)] } };
+  const call = (name: string, ...operands: ExpressionTree[]) => ({
+    ...first,
+    function_name: name,
+    qualified_name: { path: [name] },
+    arguments: operands.map((expression) => ({ expression: { ...expression, alias: "" } })),
+  });
+  const values = (first.arguments ?? []).map(({ expression }) => expression);
+  // `arg_min_null` widens some types. The second operand only names the type, and is not computed.
+  return call("cast_to_type", call("arg_min_null", ...values, key), first);
 }
 
 /** A subquery would lose the order of the rows, and DuckDB lets a filter refer to the select list. */

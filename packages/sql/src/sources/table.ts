@@ -6,7 +6,6 @@ import type { RefreshInput } from "volley/formats";
 import type { InputListing, WarningCode } from "volley/internal";
 import type { Analyzer } from "../analysis/analyzer.js";
 import { selectList } from "../base/sql-text.js";
-import type { StoredRows } from "../frame/row-order.js";
 import type { ColumnBinding } from "../logical/nodes.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import type { PlannerSettings } from "../planner/context.js";
@@ -53,6 +52,14 @@ export interface Action {
 export type GivenSchema =
   | ({ readonly kind: "zod" } & ZodColumns)
   | { readonly kind: "names"; readonly types: Readonly<Record<string, string>> };
+
+/** The rows of a table that holds the result of a query. */
+export interface StoredRows {
+  /** Whether they come neither straight from a scan nor from a sort. */
+  readonly isUnordered: boolean;
+  /** See frame/varying-columns.ts. */
+  readonly columns: readonly { readonly name: string; readonly variation: "fixed" | "shifting" | "random" }[];
+}
 
 export interface Table {
   readonly columns: readonly TableColumn[];

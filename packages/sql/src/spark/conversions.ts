@@ -32,7 +32,7 @@ export function asDouble(operand: Operand): string {
   return isDecimal(operand) ? decimalAsDouble(exact(operand)) : `CAST(${operand.sql} AS DOUBLE)`;
 }
 
-/** Spark drops the fraction of a number that stands where an integer is expected, whereas DuckDB's cast rounds it. */
+/** Spark drops the fraction of a number where it expects an integer, whereas DuckDB's cast rounds it. */
 export function truncated(value: Operand): string {
   if (value.type.id === "VARCHAR") return textAsNumber(value, "bigint");
   return isNumber(value) && !isInteger(value.type) ? `trunc(${value})` : value.sql;

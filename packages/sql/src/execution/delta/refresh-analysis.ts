@@ -3,6 +3,7 @@
 import { VolleyError } from "volley";
 import type { DeltaSnapshot, RefreshRecord } from "volley/formats";
 import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
+import { varies } from "../../analysis/varying-expressions.js";
 import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../../base/sql-text.js";
 import { TABLE_FUNCTION } from "../../logical/builder.js";
 import type { ScanNode } from "../../logical/nodes.js";
@@ -12,7 +13,6 @@ import { unabridged } from "../../sources/snapshot-table.js";
 import type { Action } from "../../sources/table.js";
 import { tableSqlType } from "../../types/delta-types.js";
 import type { BoundQuery } from "../bound-query.js";
-import { varies } from "../varying-queries.js";
 import { ROWS } from "./changes.js";
 import { rowColumn } from "./files-with-keys.js";
 

@@ -6,11 +6,12 @@
 import { VolleyError } from "volley";
 import type { TableField } from "volley/formats";
 import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
+import { varies } from "../../analysis/varying-expressions.js";
 import { GENERATED_PREFIX, quoteName } from "../../base/sql-text.js";
-import type { Scope as Names } from "../../expression/bind.js";
 import { factsOf, hasTrait, NO_FACTS } from "../../expression/facts.js";
 import { type Expression, template } from "../../expression/node.js";
 import { rowOfNulls } from "../../expression/resolve.js";
+import type { Scope as Names } from "../../frame/columns.js";
 import { withIds } from "../../frame/columns.js";
 import { project } from "../../frame/merge.js";
 import type { Frame } from "../../frame/node.js";
@@ -28,7 +29,6 @@ import { type Field, type SqlType, scalarType } from "../../types/sql-type.js";
 import { hasQualifier } from "../named-tables.js";
 import type { QueryBuilder } from "../query-builder.js";
 import { isSameName } from "../saved-columns.js";
-import { varies } from "../varying-queries.js";
 
 export interface RowExpression {
   readonly expression: Expression;

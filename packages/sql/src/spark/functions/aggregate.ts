@@ -1,6 +1,6 @@
 /** Spark's functions of groups and windows. In SQL text, they are written while the types of their operands are UNKNOWN. */
 
-import type { Trait } from "../../expression/traits.js";
+import type { Trait } from "../../base/traits.js";
 import { listType, scalarType } from "../../types/sql-type.js";
 import { Operand } from "../operand.js";
 import { extremeOf } from "../ordering.js";
@@ -83,8 +83,8 @@ function last({ call, hasWindow }: Clauses, x: Operand, ignoresNulls?: Operand):
 }
 
 function listagg({ call, apply }: Clauses, x: Operand, separator?: Operand): string {
-  const texts = apply("as_strings", new Operand(call("list", x), listType(x.type)));
-  return `list_aggregate(${texts}, 'string_agg', coalesce(${separator ?? "''"}, ''))`;
+  const strings = apply("as_strings", new Operand(call("list", x), listType(x.type)));
+  return `list_aggregate(${strings}, 'string_agg', coalesce(${separator ?? "''"}, ''))`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** An entry of the table of functions, and the common ways to write one. */
 
 import { VolleyError } from "volley";
-import type { Trait } from "../../expression/traits.js";
+import type { Trait } from "../../base/traits.js";
 import type { SqlType } from "../../types/sql-type.js";
 import { truncated } from "../conversions.js";
 import type { Operand, Sql } from "../operand.js";
@@ -16,7 +16,14 @@ export interface Clauses {
   readonly hasWindow: boolean;
 }
 
-type ConversionName = "as_double" | "as_integer" | "as_strings" | "distinct_key" | "fallback" | "percentile_value" | "sort_key";
+type ConversionName =
+  | "as_double"
+  | "as_integer"
+  | "as_strings"
+  | "distinct_key"
+  | "fallback"
+  | "percentile_value"
+  | "sort_key";
 
 /** An entry that Volley calls itself, such as an operator. */
 export interface Operation {

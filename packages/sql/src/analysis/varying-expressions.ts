@@ -1,7 +1,7 @@
 /** Finds the expressions whose values differ between two runs on the same input. */
 
-import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { type ExpressionTree, readsClock } from "../logical/syntax-tree.js";
+import { FUNCTION_PREFIX } from "./pin-function-filters.js";
 
 /** Whether an expression itself reads the clock or draws random numbers. `volatile` has the names of DuckDB's volatile functions. */
 export function varies(node: ExpressionTree, volatile: ReadonlySet<string>) {

@@ -46,7 +46,7 @@ export class SessionMemory {
   readonly types = new Remembered<SqlType>();
   readonly columns = new Remembered<Field[]>();
   /** The user's SQL without its placeholders. */
-  readonly texts = new Remembered<string>();
+  readonly specialized = new Remembered<string>();
 }
 
 const sessionToMemory = new WeakMap<object, SessionMemory>();

@@ -1,17 +1,17 @@
 /** `posexplode` evaluates its list once for the positions and once for the elements, so both must give the same list. */
 
 import { VolleyError } from "volley";
-import { type Facts, factsOfText, hasTrait } from "../expression/facts.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { operationIn } from "../spark/text/placeholders.js";
-import type { QueryBuilder } from "./query-builder.js";
+import type { Binder } from "./binder.js";
+import { type Facts, factsOfText, hasTrait } from "./facts.js";
 
 /**
  * Checks a list by its facts. Only the user knows whether a JavaScript function is random.
  *
  * @throws SQL_UNSUPPORTED
  */
-export function checkRepeatedList(facts: Facts, builder: QueryBuilder): void {
+export function checkRepeatedList(facts: Facts, builder: Binder): void {
   if (hasTrait(facts, "random", "draw"))
     throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot take a random list. Make it a column first");
   if (hasTrait(facts, "udf"))
@@ -23,7 +23,7 @@ export function checkRepeatedList(facts: Facts, builder: QueryBuilder): void {
 }
 
 /** Checks each such list in the syntax tree of Spark's SQL. */
-export function checkRepeatedLists(tree: object, builder: QueryBuilder): void {
+export function checkRepeatedLists(tree: object, builder: Binder): void {
   const lists = findAll(tree, isExpression).filter((node) => operationIn(node) === "repeated_list");
   checkRepeatedList(factsOfText("", lists, builder.action.analyzer.functions, true), builder);
 }

@@ -1,0 +1,22 @@
+/** What binding an expression needs from the query around it. */
+
+import type { WarningCode } from "volley/internal";
+import type { Action, RegisteredFunction } from "../sources/table.js";
+import type { UserFunction } from "../task/user-functions.js";
+import type { Bound, ParameterNode } from "./node.js";
+
+/** Finds the columns that an expression can read. */
+export interface Names {
+  /** Finds a name of the typed API. Throws SQL_ANALYSIS if it is unknown or ambiguous. */
+  find(name: string, side: string | undefined): Bound;
+  /** Returns how a path of names in SQL text is written for DuckDB, or undefined to leave it as it is. */
+  findPath(path: readonly string[]): readonly string[] | undefined;
+}
+
+/** Collects the parameters, functions and warnings of a query. `QueryBuilder` describes the methods. */
+export interface Binder {
+  readonly action: Action;
+  parameterNode(value: unknown, options?: { readonly isChecked?: boolean }): ParameterNode;
+  function(definition: RegisteredFunction, label?: string): Promise<UserFunction>;
+  warn(code: WarningCode, message: string): void;
+}
