@@ -87,12 +87,19 @@ describe.each([
     for (const from of [
       "t join (select distinct k j from t) on k = j",
       "t group by k, v",
-      "(select k, v, count(*) c, lag(k) over (order by count(*)) l from t group by all)",
+      "(select k, v, count(*) c, row_number() over (order by count(*)) l from t group by all)",
     ]) {
       const ranked = session.sparkSql(`select v, row_number() over (partition by k order by 1) n from ${from}`);
       const parts = [F.col("n").eq(1), F.col("n").gt(1)].map((test) => valuesOf(ranked.where(() => test)));
       expect(new Set((await Promise.all(parts)).flat()).size).toBe(input.length);
     }
+  });
+
+  it("keeps the types of the columns in dropDuplicates", async () => {
+    const typed = session.sql("select range % 2 k, range::tinyint t, 1.5::float f, null n, [null] l from range(4)");
+    const kept = typed.dropDuplicates("k").orderBy("k");
+    expect(await kept.collect()).toEqual([0, 1].map((k) => ({ k, t: k, f: 1.5, n: null, l: [null] })));
+    expect(await kept.cache().schema()).toEqual(await typed.schema());
   });
 
   it("numbers and ranks with integers", async () => {

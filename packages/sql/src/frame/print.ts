@@ -132,7 +132,7 @@ export class Printer {
         return (rows) => `SELECT ${items.join(", ")} FROM (${rows}) GROUP BY ${keys === "" ? "()" : groups}`;
       }
       case "distinct":
-        return (rows) => distinctRows(frame, rows);
+        return (rows) => distinctRows(frame, (this.#steps.get(frame.input) as Step).fields, rows);
       case "join": {
         const items = await selectList(frame.values);
         const on = frame.conditions.length === 0 ? "TRUE" : await allOf(frame.conditions);
@@ -164,10 +164,12 @@ export class Printer {
 }
 
 /** With a grouping, DuckDB reads only the columns that a later step uses, and each task removes duplicates before a shuffle. */
-function distinctRows({ columns, keys }: DistinctFrame, rows: string): string {
-  if (keys.length === columns.length) return `SELECT DISTINCT * FROM (${rows})`;
-  const items = columns.map(({ id }) =>
-    keys.includes(id) ? quoteName(id) : `first(${quoteName(id)}) AS ${quoteName(id)}`,
-  );
+function distinctRows({ keys }: DistinctFrame, fields: readonly Field[], rows: string): string {
+  if (keys.length === fields.length) return `SELECT DISTINCT * FROM (${rows})`;
+  const items = fields.map(({ name, type }) => {
+    if (keys.includes(name)) return quoteName(name);
+    // ties.ts casts each value to the type of its column, which DuckDB refuses for that of NULL.
+    return `${type.id === "SQLNULL" ? "NULL" : `first(${quoteName(name)})`} AS ${quoteName(name)}`;
+  });
   return `SELECT ${items.join(", ")} FROM (${rows}) AS ${DUPLICATES} GROUP BY ${keys.map(quoteName).join(", ")}`;
 }
