@@ -1,5 +1,5 @@
 /**
- * In SQL that the user wrote, only DuckDB knows the scopes, and so the types. A placeholder stands there for an entry of the
+ * In SQL that the user wrote, only DuckDB knows the scopes, and so the types. There, a placeholder replaces each entry of the
  * table of functions until `specialize` has found them. It is valid syntax, so the text can be parsed and printed meanwhile.
  */
 
