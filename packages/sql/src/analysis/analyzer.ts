@@ -6,7 +6,7 @@
 import type { DuckDBConnection, DuckDBInstance, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, planningError } from "../base/duckdb.js";
-import { quoteString } from "../base/sql-text.js";
+import { INPUT_POSITION, quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -63,6 +63,16 @@ async function createDatabase(): Promise<Database> {
       mainFunction: (info) => info.setError("tables are read only by executors"),
     }),
   );
+  // Tasks define it as a window. As a volatile function, it keeps its place in the plan, but lets filters pass.
+  connection.registerScalarFunction(
+    api.DuckDBScalarFunction.create({
+      name: INPUT_POSITION,
+      parameterTypes: [],
+      returnType: api.BIGINT,
+      volatile: true,
+      mainFunction: (info) => info.setError("positions are computed only by executors"),
+    }),
+  );
   const functions = await listFunctions(connection);
   connection.closeSync();
   return { instance, functions };
@@ -83,6 +93,8 @@ export class Analyzer {
   readonly functions: FunctionCatalog;
   readonly #connection: DuckDBConnection;
   readonly #tableIds: number[] = [];
+  /** A query is parsed once to find its views, and right afterwards to be resolved. */
+  #lastParsed: { readonly sql: string; readonly tree: QueryTree } | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
   private constructor(connection: DuckDBConnection, functions: FunctionCatalog) {
@@ -136,6 +148,21 @@ export class Analyzer {
     return (await this.#nativeColumnsOf(sql)).map(({ name, type }) => ({ name, type: describeType(type) }));
   }
 
+  /** Like `columnsOf`, with parameters. The types of a prepared statement are not final until those are bound. */
+  describe(sql: string, { values, types }: Parameters): Promise<Field[]> {
+    return this.withConnection(async (connection) => {
+      // `prepare` rejects several statements, whereas `run` would execute all of them.
+      const statement = await connection.prepare(`SELECT * FROM (${sql}) LIMIT 0`);
+      try {
+        statement.bind(values, types);
+        const result = await statement.run();
+        return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
+      } finally {
+        statement.destroySync();
+      }
+    });
+  }
+
   /** Declares a table for this connection's queries, and returns the id to pass to `TABLE_FUNCTION`. VARIANT is encoded. */
   async declareTable(columns: readonly Field[], estimatedRows: number): Promise<number> {
     const nulls = columns.map(({ type }) =>
@@ -151,6 +178,12 @@ export class Analyzer {
 
   /** @throws SQL_PARSE, or SQL_UNSUPPORTED if the text is not exactly one query */
   async parse(sql: string): Promise<QueryTree> {
+    const tree = this.#lastParsed?.sql === sql ? this.#lastParsed.tree : await this.#parse(sql);
+    this.#lastParsed = { sql, tree };
+    return tree;
+  }
+
+  async #parse(sql: string): Promise<QueryTree> {
     if (sql.includes("\0"))
       throw new VolleyError("SQL_PARSE", "the text has a NUL character; use a parameter or chr(0)");
     const [[json]] = (await this.query("SELECT json_serialize_sql($sql)", textParameter("sql", sql))) as [[string]];

@@ -3,17 +3,15 @@
 import type { Analyzer } from "../analysis/analyzer.js";
 import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { sparkCast, TRY_CAST } from "../spark/casts.js";
-import { replaceCalls } from "../spark/placeholders.js";
 import { callUserFunction, scalarFunction, type UserFunction } from "../task/user-functions.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
-import { listType, type SqlType, type TypeId, transferType } from "../types/sql-type.js";
+import { listType, type SqlType, transferType } from "../types/sql-type.js";
 
 let lastId = 0;
 
 export class FunctionDefinition {
   /** The macro that queries call. It casts the arguments and the result of the function that tasks register. */
-  readonly macro = `${GENERATED_PREFIX}udf_${++lastId}_`;
+  readonly macro: string;
   readonly f: (...args: unknown[]) => unknown;
   readonly typeNames: readonly string[];
   readonly passNulls: boolean;
@@ -25,8 +23,9 @@ export class FunctionDefinition {
     args: readonly string[],
     returns: string,
     passNulls: boolean,
-    { isSerial = false } = {},
+    { isSerial = false, macro = `${GENERATED_PREFIX}udf_${++lastId}_` } = {},
   ) {
+    this.macro = macro;
     this.#isSerial = isSerial;
     this.passNulls = passNulls;
     this.f = f;
@@ -65,23 +64,4 @@ export class FunctionDefinition {
       macro: { name: this.macro, definition },
     };
   }
-}
-
-/** The names by which `cast` knows the types that DuckDB writes otherwise. */
-const CAST_NAMES: Partial<Record<TypeId, string>> = {
-  TIMESTAMP: "timestamp_ntz",
-  TIMESTAMP_TZ: "timestamp",
-  BLOB: "binary",
-};
-
-/** Converts the arguments of each call as `cast` does. The macro's own casts are DuckDB's, which would round 1.5 to 2. */
-export function withCastArguments(sql: string, { macro, args }: UserFunction): string {
-  const convert = (operand: string, type: SqlType | undefined) =>
-    type === undefined || (type.children.length > 0 && type.id !== "LIST")
-      ? operand
-      : sparkCast(operand, CAST_NAMES[type.id] ?? type.sql, TRY_CAST);
-  return replaceCalls(sql, macro.name, (...operands) => {
-    const converted = operands.map((operand, index) => (operand === "" ? operand : convert(operand, args[index])));
-    return `${macro.name}(${converted.join(", ")})`;
-  });
 }

@@ -53,6 +53,14 @@ export type GivenSchema =
   | ({ readonly kind: "zod" } & ZodColumns)
   | { readonly kind: "names"; readonly types: Readonly<Record<string, string>> };
 
+/** The rows of a table that holds the result of a query. */
+export interface StoredRows {
+  /** Whether they come neither straight from a scan nor from a sort. */
+  readonly isUnordered: boolean;
+  /** See frame/varying-columns.ts. */
+  readonly columns: readonly { readonly name: string; readonly variation: "fixed" | "shifting" | "random" }[];
+}
+
 export interface Table {
   readonly columns: readonly TableColumn[];
   readonly estimatedRows: number;
@@ -62,8 +70,8 @@ export interface Table {
   readonly delta?: RefreshInput;
   /** Whether two scans may return different rows. */
   readonly mayVary?: boolean;
-  /** Whether the order of the rows may differ between actions. By default it is fixed. */
-  readonly isUnordered?: () => Promise<boolean>;
+  /** Set if it holds the result of a query. By default, the order of its rows and all of its columns are fixed. */
+  readonly rows?: () => Promise<StoredRows>;
   /** The RDD that the rows come from, which `durable` compares between runs. */
   readonly origin?: RDD<unknown>;
   /** What else decides the rows of the table's files, such as the options of its reader. */
