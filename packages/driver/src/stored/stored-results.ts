@@ -15,7 +15,7 @@ import type { RddNode } from "@volley/engine/lineage/node.js";
 import { RangePartitioner } from "@volley/engine/lineage/partitioner.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
-import { keepInputOf } from "@volley/engine/plan/row-keeping.js";
+import { keepInputOf } from "@volley/engine/rdd/row-keeping.js";
 import type { Driver } from "../runtime/driver.js";
 import type { SourceStore } from "../sources/source-store.js";
 import type { GcScheduler } from "./gc-scheduler.js";

@@ -31,7 +31,6 @@ import { explainJob } from "@volley/engine/plan/explain.js";
 import { knownPartitions } from "@volley/engine/plan/known-partitions.js";
 import { planJob } from "@volley/engine/plan/plan-job.js";
 import type { PlannedJob, PlannedStage } from "@volley/engine/plan/planned-job.js";
-import { keepInputOf } from "@volley/engine/plan/row-keeping.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import {
   defaultRddSettings,
@@ -40,6 +39,7 @@ import {
   type RddSettings,
   type SaveRequest,
 } from "@volley/engine/rdd/rdd-context.js";
+import { keepInputOf } from "@volley/engine/rdd/row-keeping.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
