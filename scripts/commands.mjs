@@ -41,6 +41,7 @@ export const COMMANDS = {
         "run bench/loop/slow-rows.ts",
       ),
       "cheap-rows": command("cheap rows on busy cores, with and without work stealing", "run bench/loop/cheap-rows.ts"),
+      "whole-scripts": command("nested loops and chains of steps on 16 slots", "run bench/loop/whole-scripts.ts"),
       cursor: command("a cursor of 1 GB, and a streamed result next to collect", "run bench/loop/cursor.ts"),
       "first-request": command(
         "the stall of a server's event loop in its first job",

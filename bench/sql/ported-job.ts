@@ -27,7 +27,7 @@ try {
   const again = await driverSeconds(() => events.columns());
   console.log(FIGURE_HEADINGS.join("\n"));
   for (const [name, seconds, goal] of [
-    ["the whole job", job, 10],
+    ["the whole job", job, 5],
     ["resolving the steps again", again, 0.25],
   ] as const) {
     const note = `${seconds.toFixed(2)} and ${first.toFixed(2)} CPU s`;

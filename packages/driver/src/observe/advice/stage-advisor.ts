@@ -223,7 +223,9 @@ export class StageAdvisor {
     const isSlow = afterFanOut !== undefined || (elapsedMs >= LONG_TASK_MS && hasSlowRows);
     if (!isSlow || share > NEARLY_DONE || used * 2 > this.#slots) return;
     stage.isReported = true;
-    const remedy = (afterFanOut ?? partitionAdvice?.remedy)?.(this.#slots * SUGGESTED_TASKS_PER_SLOT) ?? "";
+    // The rows that have finished may be elements of a few inputs, which more partitions of the source would not spread.
+    const remedies = new Set([afterFanOut ?? partitionAdvice?.remedy, partitionAdvice?.afterFanOut]);
+    const remedy = [...remedies].flatMap((advise) => advise?.(this.#slots * SUGGESTED_TASKS_PER_SLOT) ?? []).join(" ");
     // The steps that a library adds have no line in the program.
     const slow = sharing.findLast((note) => note.site.place.file !== "");
     const rows = slow === undefined ? "its rows" : `the rows of ${slow.site}`;

@@ -2,7 +2,7 @@
 
 import { isReference } from "../../lib/values/plain-object.js";
 import type { Rows } from "../stealing/chunk-worker.js";
-import { OwnedChain } from "../stealing/owned-chain.js";
+import { runChain } from "../stealing/owned-chain.js";
 import { OwnedRun, type OwningTask } from "../stealing/owned-run.js";
 import { RowRun } from "../stealing/row-run.js";
 import type { RowMapper, Work } from "../stealing/stealing-host.js";
@@ -28,11 +28,9 @@ export class TaskRuns {
     return new OwnedRun(this.task, this.#work("pipeline", pipeline, isObserved), { admits, needsTrial });
   }
 
-  /** Returns the outputs of a chain. Like any pipeline, it starts when the first of them is asked for. */
   chain(spec: ChainSpec, input: Rows): Rows {
     const { pipeline = 0, isObserved = false } = spec.stealing ?? {};
-    const start = () => new OwnedChain(this.task, spec, this.#work("pipeline", pipeline, isObserved));
-    return spec.isAsync ? OwnedChain.runAsync(start, input) : OwnedChain.run(start, input as Iterable<unknown>);
+    return runChain(this.task, spec, () => this.#work("pipeline", pipeline, isObserved), input);
   }
 
   /** See `TaskIo.rowMapper`. `binding` is the index of `f` in the stage, if other slots may call it. */
