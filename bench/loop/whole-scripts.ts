@@ -37,15 +37,48 @@ const entriesOf = (count: string) => Array.from({ length: Number(count) }, (_, i
 const parse = (ms: number | string) => ({ convert: () => block(Number(ms)) });
 
 const SHAPES: [name: string, master: string, run: (vc: VolleyContext) => Promise<unknown>][] = [
-  ["flatMap of two inputs", "local[16]", (vc) => vc.textFile(list(2, ROWS / 2)).flatMap(entriesOf).map(({ ms }) => block(ms)).collect()],
-  ["map and mapAsync", "local[16]", (vc) => vc.textFile(list(ROWS, ROW_MS)).map(parse).mapAsync(async ({ convert }) => convert()).collect()],
-  ["four executors", "local-cluster[4,4,2048]", (vc) => vc.textFile(list(ROWS, ROW_MS)).map((ms) => block(Number(ms))).collect()],
+  [
+    "flatMap of two inputs",
+    "local[16]",
+    (vc) =>
+      vc
+        .textFile(list(2, ROWS / 2))
+        .flatMap(entriesOf)
+        .map(({ ms }) => block(ms))
+        .collect(),
+  ],
+  [
+    "map and mapAsync",
+    "local[16]",
+    (vc) =>
+      vc
+        .textFile(list(ROWS, ROW_MS))
+        .map(parse)
+        .mapAsync(async ({ convert }) => convert())
+        .collect(),
+  ],
+  [
+    "four executors",
+    "local-cluster[4,4,2048]",
+    (vc) =>
+      vc
+        .textFile(list(ROWS, ROW_MS))
+        .map((ms) => block(Number(ms)))
+        .collect(),
+  ],
 ];
 
 console.log(FIGURE_HEADINGS.join("\n"));
 for (const [name, master, run] of SHAPES) {
-  await using vc = await VolleyContext.create({ master, progress: false, ...(master === "local[16]" && { executorMemoryMiB: 8_192 }) });
-  await vc.range(0, 3 * SLOTS, 1, 3 * SLOTS).map(() => block(700)).collect();
+  await using vc = await VolleyContext.create({
+    master,
+    progress: false,
+    ...(master === "local[16]" && { executorMemoryMiB: 8_192 }),
+  });
+  await vc
+    .range(0, 3 * SLOTS, 1, 3 * SLOTS)
+    .map(() => block(700))
+    .collect();
   const value = (await timeOf(() => run(vc))) / ((ROWS * ROW_MS) / SLOTS);
   console.log(figureRow({ name: `${name}, relative to the limit`, value, unit: "times", goal: 1.3 }));
 }
@@ -59,11 +92,17 @@ function hashOf(word: string): number {
 await using vc = await VolleyContext.create({ master: "local[1]", progress: false });
 const wordsOf = (line: number) => `a line with the number ${line % 100} has these ten words`.split(" ");
 const chained = () => vc.range(500_000).flatMap(wordsOf).map(hashOf).sum();
-const nested = () => vc.range(500_000).flatMap((line) => wordsOf(line).map(hashOf)).sum();
+const nested = () =>
+  vc
+    .range(500_000)
+    .flatMap((line) => wordsOf(line).map(hashOf))
+    .sum();
 const [chainedMs, nestedMs]: [number[], number[]] = [[], []];
 for (let run = 0; run < 5; run++) {
   chainedMs.push(await timeOf(chained));
   nestedMs.push(await timeOf(nested));
 }
 const value = Math.min(...chainedMs) / Math.min(...nestedMs);
-console.log(figureRow({ name: "a cheap loop after flatMap, relative to one function", value, unit: "times", goal: 1.5 }));
+console.log(
+  figureRow({ name: "a cheap loop after flatMap, relative to one function", value, unit: "times", goal: 1.5 }),
+);

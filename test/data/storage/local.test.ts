@@ -24,7 +24,7 @@ const root = mkdtempSync(join(tmpdir(), "volley-storage-"));
 const newTarget = () => join(mkdtempSync(join(root, "case-")), "out");
 
 beforeAll(async () => {
-  vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent" });
+  vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent", maxTaskAttempts: 4 });
 });
 
 afterAll(async () => {

@@ -9,7 +9,7 @@ import { mapReduce, textInput } from "volley/mapreduce";
 const directory = mkdtempSync(join(tmpdir(), "volley-mapreduce-"));
 let vc: VolleyContext;
 beforeAll(async () => {
-  vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent" });
+  vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent", maxTaskAttempts: 4 });
 });
 afterAll(async () => {
   await vc.stop();

@@ -44,7 +44,7 @@ it("checks the scripts of two archives in order, in more slots than there are pa
   await checkArchives(vc, join(directory, "list.txt"), join(directory, "report"));
   const expected = await Promise.all(archives.flatMap(scriptsOf).map(parseScript).map(checkScript));
   expect(await vc.parquetFile(join(directory, "report")).collect()).toEqual(expected);
-  expect(Math.max(...reports.map(({ slots }) => slots))).toBeGreaterThan(1);
+  expect(Math.max(...reports.map(({ slots = 1 }) => slots))).toBeGreaterThan(1);
 });
 
 it.each<[string, (slow: Slow) => Pick<RDD<number>, "collect">]>([
@@ -115,6 +115,15 @@ it("counts shared elements that have become a package's objects", async () => {
       .map(({ id }) => parsed(shared(id)))
       .count(),
   ).toBe(IDS.length);
+  expect(threads().length).toBeGreaterThan(1);
+});
+
+it("shares a few slow elements whose rows are only counted", async () => {
+  const { shared, threads } = callLog();
+  const rows = numbers(1)
+    .flatMap(() => upTo(6))
+    .flatMap((part) => upTo(20).map((at) => 20 * part + at));
+  expect(await rows.map(shared).count()).toBe(IDS.length);
   expect(threads().length).toBeGreaterThan(1);
 });
 

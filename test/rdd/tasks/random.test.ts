@@ -26,7 +26,7 @@ it("applications draw different numbers and samples unless they have the same se
 });
 
 it.each(["computed", "cached"])("a retry draws the same numbers when its input is %s", async (input) => {
-  await using vc = await VolleyContext.create({ master: "local[1]" });
+  await using vc = await VolleyContext.create({ master: "local[1]", maxTaskAttempts: 2 });
   const log = join(temporaryDirectory(), "log");
   const { random } = Math;
   const rows = vc.range(0, 3, 1, 1).map(() => Math.random());

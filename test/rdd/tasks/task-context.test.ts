@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { HashPartitioner, TaskContext } from "volley";
+import { HashPartitioner, TaskContext, VolleyContext } from "volley";
 import { appears, temporaryDirectory } from "../../kit/marker-files.js";
 import { onEveryMaster } from "../../kit/masters.js";
 
@@ -38,14 +38,13 @@ onEveryMaster(
     });
 
     it("listeners run for every failed attempt, and the task's own error is reported", async () => {
+      await using vc = await VolleyContext.create({ master: "local[1]", maxTaskAttempts: 4, logLevel: "error" });
       const log = join(temporaryDirectory(), "log");
-      const job = context()
-        .range(0, 1, 1, 1)
-        .foreachPartition(() => {
-          running().addTaskCompletionListener(({ attemptNumber }) => appendFileSync(log, `${attemptNumber}`));
-          running().addTaskCompletionListener(() => Promise.reject(new Error("from the listener")));
-          throw new Error("from the task");
-        });
+      const job = vc.range(0, 1, 1, 1).foreachPartition(() => {
+        running().addTaskCompletionListener(({ attemptNumber }) => appendFileSync(log, `${attemptNumber}`));
+        running().addTaskCompletionListener(() => Promise.reject(new Error("from the listener")));
+        throw new Error("from the task");
+      });
       await expect(job).rejects.toMatchObject({ code: "USER_FUNCTION_FAILED", cause: { message: "from the task" } });
       expect(readFileSync(log, "utf8")).toBe("0123");
     });

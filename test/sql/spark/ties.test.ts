@@ -51,6 +51,14 @@ describe.each([
     expect(await valuesOf(firstRows(frame))).toEqual(firstOfEachKey(expected));
   });
 
+  it("counts tied rows in a frame of rows as rowNumber does, whether or not that is selected", async () => {
+    const counted = numbered(rows).withColumn("count", () => F.count().over(window.rowsBetween(-Infinity, 0)));
+    const seen = new Map<number, number>();
+    const expected = input.map(({ k, v }) => [v, seen.set(k, (seen.get(k) ?? 0) + 1).get(k)] as const);
+    for (const frame of [counted, counted.select("v", "count")] as F.DataFrame[])
+      expect(new Map((await frame.collect()).map(({ v, count }) => [v, Number(count)]))).toEqual(new Map(expected));
+  });
+
   it("follows the files in Spark's SQL, also if a common table has another reader", async () => {
     const text = `with a as (select *, row_number() over (partition by k order by 1) n from t where v >= 0),
       b as (select a.*, lag(v) over (partition by k order by 1) before from a)

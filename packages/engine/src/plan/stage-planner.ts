@@ -505,10 +505,10 @@ export class StagePlanner {
     if (allocates !== undefined) this.#allocatingSite ??= "site" in allocates ? String(allocates.site) : "";
     const index = this.#pipelines.length;
     const isObserved = request.reader === "observes" && (!compiled.serializesRows || end.kind === "pairs");
-    const savesRows =
-      end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined && !isSinkInChain;
+    const savesRows = end.kind === "sink" && end.sink.operator.returnsRows !== true && run?.sink === undefined;
     const needsTrial = isObserved || savesRows || end.kind === "rows";
-    if (feedsEnd) this.#endOfChain = { isObserved, needsTrial };
+    if (feedsEnd)
+      this.#endOfChain = isSinkInChain ? { isObserved: false, needsTrial: false } : { isObserved, needsTrial };
     const stealing = inputs && { stealing: { pipeline: index + 1, inputs, isObserved, needsTrial } };
     this.#add(compiled, bindingOf, { ...(classes.length > 0 && { classes }), ...stealing });
     if (run !== undefined && stealing !== undefined) {

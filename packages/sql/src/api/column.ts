@@ -214,7 +214,7 @@ export class WindowSpec {
       );
     const name = followsIds && /^(dense_)?rank$/.test(node.name) ? "row_number" : node.name;
     const ordered = followsIds ? template([window], String, ["ordered", "unstable"]) : window;
-    const framed = this.#frame.startsWith("ROWS") ? template([ordered], String, ["unstable"]) : ordered;
+    const framed = this.#frame.startsWith("ROWS") ? template([ordered], String, ["ordered", "unstable"]) : ordered;
     return { kind: "window", name, operands: [...node.operands, framed] };
   }
 

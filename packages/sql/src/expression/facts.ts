@@ -33,8 +33,12 @@ const HUGEINT = /\bu?(hugeint|int128)\b/i;
 const EXACT = /^(count(_star|_if)?|min|max|bool_(and|or)|median|quantile_\w+|(dense_|percent_)?rank|cume_dist)$/;
 const SUMMED = /^(sum|avg|mean|product|corr|(stddev|var|covar)\w*)$/;
 
-/** The window functions that tell tied rows apart. */
-export const BY_POSITION = /^(row_number|ntile|lag|lead)$/;
+const BY_POSITION = /^(row_number|ntile|lag|lead)$/;
+
+/** Whether a window tells tied rows apart, by its function or by a frame of rows. `name` is that of the function. */
+export function separatesTies(node: ExpressionTree, name = node.function_name ?? ""): boolean {
+  return node.class === "WINDOW" && (BY_POSITION.test(name) || `${node.start} ${node.end}`.includes("ROWS"));
+}
 
 export function withTraits(traits: readonly Trait[], cause: string): Facts {
   return { ...NO_FACTS, traits: new Map(traits.map((trait) => [trait, cause])) };
@@ -106,7 +110,7 @@ export function factsOfText(sql: string, tree: object, functions: FunctionCatalo
     for (const name of node.column_names ?? []) columns.add(name.toLowerCase());
     const cause = operationIn(node) ?? node.function_name ?? node.column_names?.join(".") ?? node.class;
     for (const trait of traitsOfTree(node, functions)) traits.set(trait, cause);
-    if (isSpark && node.class === "WINDOW" && BY_POSITION.test(cause)) traits.set("ordered", cause);
+    if (isSpark && separatesTies(node, cause)) traits.set("ordered", cause);
   }
   return { ...NO_FACTS, columns, traits };
 }

@@ -1,5 +1,5 @@
 /**
- * The part of order.ts that breaks ties. It gives `row_number`, `ntile`, `lag`, `lead` and `dropDuplicates` one more key: the
+ * The part of order.ts that breaks ties. It gives `row_number`, `ntile`, `lag`, `lead`, frames of rows and `dropDuplicates` one more key: the
  * position of the row if its input has an order, and otherwise a hash of the columns that cannot vary.
  *
  * The key is computed below the first window, and passed up as a column. Later windows therefore agree with that one,
@@ -8,7 +8,7 @@
 
 import type { Analyzer } from "../analysis/analyzer.js";
 import { GENERATED_PREFIX, INPUT_POSITION, quoteName, quoteString } from "../base/sql-text.js";
-import { BY_POSITION, followsInputOrder, traitsOfTree } from "../expression/facts.js";
+import { followsInputOrder, separatesTies, traitsOfTree } from "../expression/facts.js";
 import {
   columnReference,
   type ExpressionTree,
@@ -73,11 +73,7 @@ const removesDuplicates = (select: SelectTree) => select.from_table.alias === DU
 function tiedWindows(select: SelectTree): ExpressionTree[] {
   const items = select.select_list.filter(({ alias }) => alias);
   return ownExpressions({ ...selectTree(STAR), select_list: items }).filter(
-    (node) =>
-      node.class === "WINDOW" &&
-      BY_POSITION.test(node.function_name ?? "") &&
-      !followsInputOrder(node) &&
-      !/^EXPR_\w+_RANGE/m.test(`${node.start}\n${node.end}`),
+    (node) => separatesTies(node) && !followsInputOrder(node) && !/^EXPR_\w+_RANGE/m.test(`${node.start}\n${node.end}`),
   );
 }
 

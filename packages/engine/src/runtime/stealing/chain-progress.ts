@@ -44,7 +44,10 @@ export class ChainProgress {
   }
 
   onElement(): void {
-    if (this.countsElements) this.#scan.next();
+    if (!this.countsElements) return;
+    this.#scan.next();
+    // The length of a new array changes the estimate.
+    if (this.fanOut?.outputIndex === 0) this.#scan.lead();
   }
 
   readonly onPending = (change: number): void => {
@@ -70,7 +73,9 @@ export class ChainProgress {
   #share(): number {
     if (!this.countsElements || this.fanOut === undefined) return this.#scan.shareOfInputBegun;
     const { position, outputIndex, iterable } = this.fanOut;
-    const ofRow = Array.isArray(iterable) ? (outputIndex + 1) / Math.max(1, iterable.length) : 0;
-    return (position + Math.min(1, ofRow)) / this.expectedInputs;
+    if (!Array.isArray(iterable)) return position / this.expectedInputs;
+    const { rows } = this.#scan;
+    const rowsToEndOfArray = rows + Math.max(0, iterable.length - outputIndex - 1);
+    return ((rows / rowsToEndOfArray) * (position + 1)) / this.expectedInputs;
   }
 }

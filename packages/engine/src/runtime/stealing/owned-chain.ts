@@ -119,7 +119,8 @@ class OwnedChain {
 
   #onElement(fanOut: PartRun): void {
     this.#elementPosition = fanOut.nextOutput();
-    if (fanOut.outputIndex === 0 && this.#progress.countsElements) this.#fanOutMs = this.#task.io.now() - this.#takenAtMs;
+    if (fanOut.outputIndex === 0 && this.#progress.countsElements)
+      this.#fanOutMs = this.#task.io.now() - this.#takenAtMs;
     this.#progress.onElement();
   }
 

@@ -63,8 +63,8 @@ function overlap(first: string, second: string): string {
 }
 
 function arrayJoin(list: Operand, separator: Operand, replacement?: Operand): string {
-  return unlessNull([itemTexts(list), separator, replacement ?? "''"], (texts, by, other) => {
-    const items = replacement === undefined ? texts : eachItem(texts, (text) => `coalesce(${text}, ${other})`);
+  return unlessNull([itemTexts(list), separator, replacement ?? "''"], (strings, by, other) => {
+    const items = replacement === undefined ? strings : eachItem(strings, (text) => `coalesce(${text}, ${other})`);
     return `concat_ws(${by}, ${items})`;
   });
 }
