@@ -24,7 +24,7 @@ export function sharedCluster(): () => Promise<VolleyContext> {
   let vc: VolleyContext | undefined;
   afterAll(() => vc?.stop());
   return async () => {
-    vc ??= await VolleyContext.create({ master: "local-cluster[2,1,256]", progress: false });
+    vc ??= await VolleyContext.create({ master: "local-cluster[2,1,256]", progress: false, maxTaskAttempts: 4 });
     await waitForExecutors(vc, 2);
     return vc;
   };

@@ -103,28 +103,26 @@ describe("a local master", () => {
     return readFileSync(path).length;
   }
 
-  it.each<[string, number, Action]>([
-    ["a malformed row", 1, (rows, parse) => rows.map(parse).collect()],
-    ["a TypeError", 1, (rows, parse) => rows.map(() => (parse("null") as string).length).collect()],
-    ["mapPartitions", 1, (rows, parse) => rows.mapPartitions((all) => Array.from(all, parse)).collect()],
+  it.each<[string, Action]>([
+    ["a malformed row", (rows, parse) => rows.map(parse).collect()],
+    ["a TypeError", (rows, parse) => rows.map(() => (parse("null") as string).length).collect()],
+    ["mapPartitions", (rows, parse) => rows.mapPartitions((all) => Array.from(all, parse)).collect()],
     [
       "a map after calls",
-      1,
       (rows, parse) =>
         rows
           .mapAsync(async (row) => row)
           .map(parse)
           .collect(),
     ],
-    ["a call", 4, (rows, parse) => rows.mapAsync(async (row) => parse(row)).collect()],
+    ["a call", (rows, parse) => rows.mapAsync(async (row) => parse(row)).collect()],
     [
       "an asynchronous partition",
-      4,
       (rows, parse) => rows.foreachPartitionAsync(async () => void parse(await Promise.resolve("{"))),
     ],
-    ["a missing file", 4, (rows, parse) => rows.map(() => readFileSync(`/missing/${parse("1")}`)).collect()],
-  ])("gives %s %i attempts", async (_, attempts, action) => {
-    expect(await countCalls(vc, action)).toBe(attempts);
+    ["a missing file", (rows, parse) => rows.map(() => readFileSync(`/missing/${parse("1")}`)).collect()],
+  ])("gives %s one attempt", async (_, action) => {
+    expect(await countCalls(vc, action)).toBe(1);
   });
 
   it("makes the attempts that the user has asked for", async () => {

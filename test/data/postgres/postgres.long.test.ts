@@ -33,7 +33,7 @@ beforeAll(async () => {
   url = server.url;
   await sql("ALTER ROLE volley SET TimeZone = 'Asia/Kolkata'; ALTER ROLE volley SET DateStyle = 'German'");
   vi.stubEnv("TZ", "America/Los_Angeles");
-  vc = await VolleyContext.create({ master: "local-cluster[2,1,256]", logLevel: "silent" });
+  vc = await VolleyContext.create({ master: "local-cluster[2,1,256]", logLevel: "silent", maxTaskAttempts: 4 });
 }, INSTALL_TIMEOUT_MS);
 
 afterEach(async () => expect(await stagingTables()).toBe("0"));

@@ -60,7 +60,12 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
 
   beforeAll(async () => {
     server = await start();
-    vc = await VolleyContext.create({ master: "local-cluster[2,1,256]", ...server.options(), logLevel: "silent" });
+    vc = await VolleyContext.create({
+      master: "local-cluster[2,1,256]",
+      ...server.options(),
+      logLevel: "silent",
+      maxTaskAttempts: 4,
+    });
   }, INSTALL_TIMEOUT_MS);
   afterAll(async () => {
     await vc?.stop();

@@ -51,7 +51,12 @@ async function contextThrough(proxy: Server): Promise<VolleyContext> {
 
 beforeAll(async () => {
   minio = await startMinio();
-  vc = await VolleyContext.create({ master: "local-cluster[2,1,256]", s3: minio.options, logLevel: "silent" });
+  vc = await VolleyContext.create({
+    master: "local-cluster[2,1,256]",
+    s3: minio.options,
+    logLevel: "silent",
+    maxTaskAttempts: 4,
+  });
 }, INSTALL_TIMEOUT_MS);
 
 afterEach(() => expect.poll(openUploads, { timeout: 20_000 }).toEqual([]));

@@ -102,7 +102,7 @@ describe("volley shell", () => {
       missing
       await vc.range(0, 1).foreachAsync(async () => { console.log("started"); await new Promise((r) => setTimeout(r, 1e6)); })
       "after " + await vc.range(0, 5).count()\n`);
-    await expect.poll(() => shell.output.stderr, { timeout: 50_000 }).toContain("started");
+    await expect.poll(() => shell.output.stdout, { timeout: 50_000 }).toContain("started");
     shell.child.kill("SIGINT");
     const { status, stdout } = await shell.ended;
     expect(stdout).toMatch(/^18$.*missing is not defined.*CANCELLED.*after 5/ms);

@@ -176,7 +176,7 @@ onEveryMaster("the options of asynchronous functions", (context) => {
 
 it("creates a resource once per slot, again after a failure, and disposes of it", async () => {
   const log = join(temporaryDirectory(), "log");
-  const vc = await VolleyContext.create({ master: "local[1]", logLevel: "error" });
+  const vc = await VolleyContext.create({ master: "local[1]", logLevel: "error", maxTaskAttempts: 2 });
   const model = vc.resource(
     async () => {
       const isFirst = !existsSync(log);
