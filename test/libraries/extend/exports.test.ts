@@ -21,7 +21,7 @@ function read(path: string): string {
 
 /** A release promises to keep these. Any other export belongs in `volley/internal`. */
 const PUBLIC = `
-  mapBatches mapBatchesAsync shuffleBlocks defaultHashPartitioner mapWithNumPartitions replicate slicePartitions
+  mapBatches mapBatchesAsync declareFacts shuffleBlocks defaultHashPartitioner mapWithNumPartitions replicate slicePartitions
   createSource createSourceAsync fileSystem splitFiles packRanges alignCsvRanges
   readFile readFileRange localPathOf readObject writeObject saveFiles partitionDirectory
   partitionOfKey compareKeys keysEqual KeyMap serialize deserialize
