@@ -101,7 +101,8 @@ export class RowProgress {
       share ? { share, rows: sum(task) } : [],
     );
     const knownTasks = this.#finishedTasks + known.length;
-    if (knownTasks === 0) return undefined;
+    // Empty partitions finish first, and say nothing about the others.
+    if (knownTasks === 0 || (rows === 0 && known.length === 0 && knownTasks < this.#tasks)) return undefined;
     if (rows === 0 || known.some((task) => task.rows === 0))
       return Math.min(1, known.reduce((all, { share }) => all + share, this.#finishedTasks) / this.#tasks);
     const knownRows = known.reduce((all, task) => all + task.rows / task.share, sum(this.#finished));
