@@ -169,6 +169,17 @@ it("keeps word count in one loop", async () => {
   expect(await pairs.reduceByKey((a, b) => a + b).explain()).not.toContain("t.runs.chain");
 });
 
+it("keeps the steps after a flatMap of many rows in one loop", async () => {
+  const planOf = (rows: number) =>
+    vc
+      .range(rows)
+      .flatMap((row) => [row])
+      .map(() => Date.now())
+      .explain();
+  expect(await planOf(10)).toContain("t.runs.chain");
+  expect(await planOf(10_000)).not.toContain("t.runs.chain");
+});
+
 it("names the pending rows of calls that never end", async () => {
   await using own = await VolleyContext.create({ master: "local[1]", taskTimeoutMs: 2_000, maxTaskAttempts: 1 });
   const hang = (id: number) =>

@@ -77,6 +77,8 @@ export interface SourceOperator<P> extends Producer<P> {
    * partitions are the same in every application has this, and its prepared value or its bindings must describe them.
    */
   withParallelism?(params: P, parallelism: Parallelism): P | undefined;
+  /** @internal Whether it is known to have enough rows for all slots, without the elements that `flatMap` makes of them. */
+  hasManyRows?(node: RddNode<P>, metadata: PlanMetadata): boolean;
   /** @internal Returns the splits if the program has listed them, so that `durable` can compare them. */
   givenSplits?(params: P): readonly unknown[] | undefined;
   /** Returns the hosts that store this partition's data. */

@@ -25,8 +25,8 @@ export interface RowChain {
 export interface ChainContext {
   /** Whether a pipeline must end at the input of this step, or read that from somewhere else. */
   endsAtInput(step: RddNode): boolean;
-  /** Whether the rows of a node come straight from a list or a file that has no columns to leave out. */
-  isPlainSource(node: RddNode): boolean;
+  /** Whether the rows of a node come straight from a source that may have only a few. */
+  mayBeShortList(node: RddNode): boolean;
   describe(owner: Owner, binding: number): ValueInfo;
 }
 
@@ -47,9 +47,9 @@ export function rowChainOf(last: RddNode, sink: Sink | undefined, context: Chain
   const lastCallsAt = steps.findLastIndex(callsEachRow);
   if (lastCallsAt >= 0)
     return fanOut !== undefined || steps.slice(0, lastCallsAt).some(isSlow) ? { input, steps, fanOut } : undefined;
-  // A fused loop reads fewer columns, and copies fewer joined values. Few inputs come from a list.
+  // A fused loop is several times as fast for cheap rows, reads fewer columns, and copies fewer joined values.
   const source = all[0]?.inputs[0];
-  return fanOut !== undefined && source !== undefined && context.isPlainSource(source)
+  return fanOut !== undefined && source !== undefined && context.mayBeShortList(source)
     ? { input, steps, fanOut }
     : undefined;
 }

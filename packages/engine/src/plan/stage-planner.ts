@@ -344,9 +344,13 @@ export class StagePlanner {
       const isCut = this.#isStored(scope, input) || this.#repeated.has(input) || scope.enter(input) !== scope;
       return isCut || this.#keepingOf(step, input, scope) !== undefined;
     };
-    const isPlainSource = (node: RddNode) => operatorOf(node).shape === "source" && !this.#isStored(scope, node);
+    const mayBeShortList = (node: RddNode) => {
+      const operator = operatorOf(node);
+      if (operator.shape !== "source" || this.#isStored(scope, node)) return false;
+      return operator.hasManyRows?.(node, this.#metadata) !== true;
+    };
     const { describe } = this.#compilerIn(() => scope).options;
-    const chain = rowChainOf(last, isLast ? this.#sinkOfRows : undefined, { endsAtInput, isPlainSource, describe });
+    const chain = rowChainOf(last, isLast ? this.#sinkOfRows : undefined, { endsAtInput, mayBeShortList, describe });
     rowChains.set(last, chain);
     return chain;
   }

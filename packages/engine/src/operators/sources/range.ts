@@ -25,6 +25,7 @@ const rangeOperator = defineOperator<RangeParams>({
   codeParams: isCount,
   withParallelism: (params, { slots: numSlices }) =>
     params.hasDefaultSlices === true ? { ...params, numSlices } : params,
+  hasManyRows: (node) => node.params.count > 1_024,
   partitions: (node) => node.params.numSlices,
   input: (_, partition) => ({ kind: "partition", partition }),
   emit(e, next) {

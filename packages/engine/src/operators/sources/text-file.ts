@@ -11,6 +11,9 @@ export interface TextFileParams {
   readonly includeHidden?: boolean | undefined;
 }
 
+/** A list of a few inputs is smaller than this. */
+const LIST_BYTES_MAX = 16 << 10;
+
 const COMMON = {
   label: "HadoopRDD",
   shape: "source",
@@ -21,6 +24,11 @@ const COMMON = {
   prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
     tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false }),
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
+  hasManyRows: (node, metadata) =>
+    metadata
+      .prepared<FileSplit[][]>(node)
+      .flat()
+      .reduce((bytes, { length }) => bytes + length, 0) > LIST_BYTES_MAX,
   input: (node, partition, metadata) => ({
     kind: "splits",
     splits: metadata.prepared<FileSplit[][]>(node)[partition]!,
