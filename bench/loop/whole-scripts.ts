@@ -1,6 +1,6 @@
 /**
  * `npm run bench loop whole-scripts`: three shapes of scripts on 16 slots, relative to the time of their rows divided by 16. The rows
- * block without using a core, so the times hold on a machine with fewer. The last figure is what a chain costs for cheap rows.
+ * block without using a core, so the times hold on a machine with fewer. The last figure shows that many cheap rows stay in one loop.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
