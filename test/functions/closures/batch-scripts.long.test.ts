@@ -22,8 +22,6 @@ interface Script {
   readonly job: string;
   /** Statements that fill the array `expected` from the array `lines`. */
   readonly loop: string;
-  /** A package's objects cannot pass to another slot, so the job must warn, and use more slots once it follows the advice. */
-  readonly needsPartitions?: true;
 }
 
 interface Outcome {
@@ -151,7 +149,6 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       }`,
   },
   "adds vendor prefixes with PostCSS": {
-    needsPartitions: true,
     slotCount: 16,
     lineCount: 48,
     declarations: `
@@ -168,7 +165,6 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       expected.sort();`,
   },
   "makes thumbnails with Jimp": {
-    needsPartitions: true,
     slotCount: 16,
     lineCount: 48,
     declarations: `
@@ -205,7 +201,6 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
       expected.sort();`,
   },
   "parses each style sheet once when the first ones are missing": {
-    needsPartitions: true,
     slotCount: 4,
     lineCount: 48,
     // The first outputs of each partition can pass between threads, and the later ones cannot.
@@ -220,26 +215,19 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
   },
 };
 
-async function expectSameAsLoop(script: Script, codes: readonly string[]): Promise<Outcome> {
+async function expectSameAsLoop(script: Script): Promise<Outcome> {
   const outcome = await run(script);
   const { actual, expected, warnings, threadIds } = outcome;
   expect(expected).not.toEqual([]);
-  // `repartition` does not keep the order.
-  if (script.job.includes("repartition")) expect(actual.toSorted()).toEqual(expected.toSorted());
-  else expect(actual).toEqual(expected);
-  expect(warnings).toEqual(codes);
+  expect(actual).toEqual(expected);
+  expect(warnings).toEqual([]);
   expect(threadIds).toHaveLength(script.declarations.includes("slowRow()") ? script.lineCount : 0);
   return outcome;
 }
 
 describe("a batch script", { timeout: 180_000 }, () => {
   it.each(Object.entries(SCRIPTS))("%s", async (_name, script) => {
-    let { job } = script;
-    if (script.needsPartitions) {
-      await expectSameAsLoop(script, ["TOO_FEW_PARTITIONS"]);
-      job = job.replace("lines", `lines.repartition(${3 * script.slotCount})`);
-    }
-    const { partitionCount, threadIds } = await expectSameAsLoop({ ...script, job }, []);
+    const { partitionCount, threadIds } = await expectSameAsLoop(script);
     if (threadIds.length > 0) expect(new Set(threadIds).size).toBeGreaterThan(partitionCount);
   });
 });
