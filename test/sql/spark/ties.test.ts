@@ -82,6 +82,19 @@ describe.each([
     expect(ascending((await frame.dropDuplicates("k").collect()).map(({ v }) => v))).toEqual(kept);
   });
 
+  it("prefers the first branch of a union, also if a branch has a join or a grouping", async () => {
+    const first = rows.where(() => F.col("k").lt(50).and(F.col("g").eq(2))).select("k", "v", "g");
+    const keys = rows.select("k").distinct();
+    const grouped = inGroup(0)[0]
+      .groupBy("k", "g")
+      .agg(() => ({ v: F.max(F.col("v")) }));
+    for (const united of [first.join(keys, "k").union(inGroup(0)[0]), first.union(grouped)] as F.DataFrame[]) {
+      const kept = await united.dropDuplicates("k").orderBy("k").collect();
+      expect(kept.map(({ g }) => g)).toEqual(Array.from({ length: 100 }, (_, k) => (k < 50 ? 2 : 0)));
+      expect(await valuesOf(firstRows(united))).toEqual(ascending(kept.map(({ v }) => v)));
+    }
+  });
+
   it("lets lag agree with row_number, whichever columns are added or dropped between them", async () => {
     const found = await numbered(joined)
       .withColumn("twice", () => F.col<number>("v").times(2))

@@ -32,6 +32,15 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect((await errorOf(needed.collect())).message).toContain("does not fit the datetime pattern");
   });
 
+  it("repeats an earlier item in SQL text too", async () => {
+    const selected = session.range(2, 3).select((c) => ({
+      next: c.id.plus(1),
+      pair: F.sparkExpr`named_struct('a', next * 2)`,
+      half: F.sparkExpr`pair.a / 4 + aggregate(array(10), 0, (sum, next) -> sum + next)`,
+    }));
+    expect(await selected.collect()).toEqual([{ next: 3, pair: { a: 6 }, half: 11.5 }]);
+  });
+
   it("repeats an earlier item that a later one names", async () => {
     const totals = rows.agg(() => ({ n: F.count(), twice: F.col<number>("n").times(2) }));
     expect(await totals.first()).toEqual({ n: 1, twice: 2 });

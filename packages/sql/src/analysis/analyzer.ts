@@ -10,7 +10,7 @@ import { INPUT_POSITION, quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
-import type { Parameters } from "../types/parameters.js";
+import { bindStatement, type Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
 
 /** These optimizers would build statistics of one moment, or intermediate states of their own, into the plan. */
@@ -130,7 +130,7 @@ export class Analyzer {
       // `prepare` rejects several statements, whereas `run` would execute all of them.
       const statement = await connection.prepare(sql);
       try {
-        if (parameters !== undefined) statement.bind(parameters.values, parameters.types);
+        if (parameters !== undefined) bindStatement(statement, parameters);
         return await (await statement.run()).getRows();
       } finally {
         statement.destroySync();
@@ -149,12 +149,12 @@ export class Analyzer {
   }
 
   /** Like `columnsOf`, with parameters. The types of a prepared statement are not final until those are bound. */
-  describe(sql: string, { values, types }: Parameters): Promise<Field[]> {
+  describe(sql: string, parameters: Parameters): Promise<Field[]> {
     return this.withConnection(async (connection) => {
       // `prepare` rejects several statements, whereas `run` would execute all of them.
       const statement = await connection.prepare(`SELECT * FROM (${sql}) LIMIT 0`);
       try {
-        statement.bind(values, types);
+        bindStatement(statement, parameters);
         const result = await statement.run();
         return result.columnNames().map((name, index) => ({ name, type: describeType(result.columnType(index)) }));
       } finally {

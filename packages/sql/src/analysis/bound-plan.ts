@@ -1,24 +1,13 @@
 /** Binds a query and returns DuckDB's plan before any optimization, in which every expression has its type. */
 
 import { duckdb } from "../base/duckdb.js";
-import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
-import { TABLE_FUNCTION } from "../logical/builder.js";
-import { containsVariant, encode } from "../types/exchange-encoding.js";
+import { quoteString } from "../base/sql-text.js";
+import { isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
 import type { Parameters } from "../types/parameters.js";
-import type { Field } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 
-/** What the generated names in a query stand for. DuckDB cannot serialize a plan with parameters or Volley's tables. */
-export interface StandIns {
-  /** The SQL of each parameter, by name. */
-  readonly constants: ReadonlyMap<string, string>;
-  readonly columnsOfTable: (table: number) => readonly Field[];
-}
-
-const QUOTED_OR_GENERATED = new RegExp(
-  `'[^']*'|"[^"]*"|\\$(${GENERATED_PREFIX}p\\d+_)|${TABLE_FUNCTION}\\((\\d+)\\)`,
-  "g",
-);
+/** The SQL that stands for each parameter, by its name. DuckDB cannot serialize a plan with parameters. */
+export type Constants = ReadonlyMap<string, string>;
 
 /** Returns each parameter as a constant of its type. */
 export async function constantsOf(analyzer: Analyzer, parameters: Parameters): Promise<Map<string, string>> {
@@ -36,26 +25,32 @@ export async function constantsOf(analyzer: Analyzer, parameters: Parameters): P
   );
 }
 
-/** Returns the result of `json_serialize_plan`, or undefined if the query does not bind or has no serializable plan. */
-export async function boundPlan(analyzer: Analyzer, query: string, standIns: StandIns): Promise<object | undefined> {
-  const plan = await planOrError(analyzer, query, standIns);
+/** Replaces the parameters `names` by the items of the query `constants`, in their order. */
+export function withConstants(tree: QueryTree, names: readonly string[], constants: QueryTree): QueryTree {
+  const items = (constants as SelectTree).select_list;
+  return rewrite(tree, (node) => {
+    if (!isExpression(node) || node.identifier === undefined) return undefined;
+    const item = items[names.indexOf(node.identifier)];
+    return item && { ...item, alias: node.alias };
+  });
+}
+
+/**
+ * Returns the result of `json_serialize_plan`, or undefined if the query does not bind or has no serializable plan. The query
+ * must not read Volley's tables; see `nullScan`.
+ */
+export async function boundPlan(analyzer: Analyzer, query: string, constants: Constants): Promise<object | undefined> {
+  const plan = await planOrError(analyzer, query, constants);
   return typeof plan === "string" ? undefined : plan;
 }
 
 /** Like `boundPlan`, but returns the message of DuckDB's error if there is no plan. */
-export async function planOrError(
-  analyzer: Analyzer,
-  query: string,
-  { constants, columnsOfTable }: StandIns,
-): Promise<object | string> {
-  const sql = query.replace(QUOTED_OR_GENERATED, (match, name: string | undefined, table: string | undefined) => {
-    if (table === undefined) return constants.get(name ?? "") ?? match;
-    const items = columnsOfTable(Number(table)).map(({ name, type }) => {
-      const value = `CAST(NULL AS ${type.sql})`;
-      return `${containsVariant(type) ? encode(value, type) : value} AS ${quoteName(name)}`;
-    });
-    return `(SELECT ${items.join(", ")})`;
-  });
+export async function planOrError(analyzer: Analyzer, query: string, constants: Constants): Promise<object | string> {
+  let sql = query;
+  if (constants.size > 0) {
+    const items = await analyzer.parse(`SELECT ${[...constants.values()].join(", ")}`);
+    sql = (await analyzer.print([withConstants(await analyzer.parse(query), [...constants.keys()], items)])).join();
+  }
   const [row] = await analyzer.query(
     "SELECT json_serialize_plan($sql, optimize := false, skip_null := true, skip_empty := true)",
     { values: { sql }, types: { sql: duckdb().VARCHAR } },

@@ -4,12 +4,11 @@
  */
 
 import { quoteName } from "../base/sql-text.js";
+import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { containsVariant, decode } from "../types/exchange-encoding.js";
 import type { Parameters } from "../types/parameters.js";
 import { containsType, type Field, type TableColumn } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
-
-const MENTIONS_COLLATION = /\bcollate\b/i;
 
 /** Returns the columns of a query, with `collatedType` set for those that have a collation at any depth. */
 export async function withCollations(
@@ -17,7 +16,6 @@ export async function withCollations(
   query: { readonly sql: string; readonly parameters: Parameters; readonly columns: readonly Field[] },
 ): Promise<readonly TableColumn[]> {
   const { sql, parameters, columns } = query;
-  if (!MENTIONS_COLLATION.test(sql)) return columns;
   return Promise.all(
     columns.map(async (column, index) => {
       if (!containsType(column.type, ({ id }) => id === "VARCHAR")) return column;
@@ -27,7 +25,8 @@ export async function withCollations(
         parameters,
       );
       const collatedType = String(row?.at(-1));
-      return MENTIONS_COLLATION.test(collatedType) ? { ...column, collatedType } : column;
+      const isCollated = findAll(await analyzer.parse(collatedType), isExpression).some(({ collation }) => collation);
+      return isCollated ? { ...column, collatedType } : column;
     }),
   );
 }

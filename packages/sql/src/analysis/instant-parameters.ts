@@ -10,7 +10,7 @@ import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import { withScalars } from "../types/changed-values.js";
 import type { Parameters } from "../types/parameters.js";
-import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
+import { INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 import { boundPlan, constantsOf } from "./bound-plan.js";
 import { type BoundExpression, castsOf, makesDay, makesInstant } from "./zone-casts.js";
@@ -22,7 +22,6 @@ export interface QueryWithDates {
   readonly dates: ReadonlyMap<string, SqlType>;
   /** The names of the parameters that are midnight in UTC, which is how a Date stands for a day. */
   readonly days: ReadonlySet<string>;
-  readonly columnsOfTable: (table: number) => readonly Field[];
 }
 
 /** Returns the type with TIMESTAMPTZ in place of each TIMESTAMP. */
@@ -119,13 +118,13 @@ async function fewestConversions(
 /** Returns the casts of the query, or undefined if it has no serializable plan. A Date's text is its name. */
 async function castsIn(
   analyzer: Analyzer,
-  { sql, dates, columnsOfTable }: QueryWithDates,
+  { sql, dates }: QueryWithDates,
   others: ReadonlyMap<string, string>,
   instants: readonly string[],
 ): Promise<BoundExpression[] | undefined> {
   const constants = new Map(others);
   for (const [name, type] of dates)
     constants.set(name, `CAST(${quoteString(name)} AS ${(instants.includes(name) ? withInstants(type) : type).sql})`);
-  const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
+  const plan = await boundPlan(analyzer, sql, constants);
   return plan && castsOf(plan);
 }

@@ -4,21 +4,20 @@
  * the planner ends a stage there.
  */
 
+import { ROW_POSITION } from "../base/sql-text.js";
 import { isSelect, ownExpressions, rewrite, rewriteChildren, type SelectTree } from "../logical/syntax-tree.js";
 import type { Analyzer } from "./analyzer.js";
 
-/** `positionFunction` begins the name of the function that numbers the rows. */
-export async function isolateDraws(analyzer: Analyzer, sql: string, positionFunction: string): Promise<string> {
-  if (!sql.includes(positionFunction)) return sql;
+export async function isolateDraws(analyzer: Analyzer, sql: string): Promise<string> {
   const template = (await analyzer.parse("FROM (SELECT 1) OFFSET 0")) as SelectTree;
   const isolate = (node: object): SelectTree | undefined => {
-    if (!isSelect(node) || !callsDirectly(node, positionFunction)) return undefined;
+    if (!isSelect(node) || !draws(node)) return undefined;
     return rewriteChildren(template, (part) => (isSelect(part) ? rewriteChildren(node, isolate) : undefined));
   };
   const [isolated = ""] = await analyzer.print([rewrite(await analyzer.parse(sql), isolate)]);
   return isolated;
 }
 
-function callsDirectly(select: SelectTree, name: string): boolean {
-  return ownExpressions(select).some(({ function_name }) => function_name?.startsWith(name));
+function draws(select: SelectTree): boolean {
+  return ownExpressions(select).some(({ function_name }) => function_name?.startsWith(ROW_POSITION));
 }

@@ -5,11 +5,12 @@ import { INPUT_POSITION } from "../base/sql-text.js";
 import { buildPlan, buildWholeQuery } from "../logical/build-plan.js";
 import { type NameGenerator, NoOperator, PlanBuilder } from "../logical/builder.js";
 import type { LogicalPlan } from "../logical/nodes.js";
-import { findAll, isExpression, type QueryTree, rewrite, type SelectTree } from "../logical/syntax-tree.js";
+import { findAll, isExpression, type QueryTree, rewrite } from "../logical/syntax-tree.js";
 import type { Parameters } from "../types/parameters.js";
 import type { Analyzer } from "./analyzer.js";
+import { withConstants } from "./bound-plan.js";
 import { isolateDraws } from "./isolate-draws.js";
-import { FUNCTION_PREFIX, filtersWithFunctions, needsBinding, pinFunctionFilters } from "./pin-function-filters.js";
+import { filtersWithFunctions, needsBinding, pinFunctionFilters } from "./pin-function-filters.js";
 import { withSaltedUuids } from "./unique-ids.js";
 
 export interface QueryToOptimize {
@@ -20,15 +21,17 @@ export interface QueryToOptimize {
   readonly width: number;
   readonly names: NameGenerator;
   readonly columnsOfTable: (table: number) => readonly string[];
-  /** The function that numbers the rows for `rand(seed)`. */
-  readonly positionFunction?: string;
+  /** Whether it calls a JavaScript function. */
+  readonly callsFunctions?: boolean;
+  /** Whether it calls `rand(seed)`. */
+  readonly draws?: boolean;
   readonly warn?: (message: string) => void;
 }
 
 export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Promise<LogicalPlan> {
   const { width, names, columnsOfTable } = query;
   const { sql: pinned, parameters } = await withPinnedFilters(analyzer, query);
-  const sql = query.positionFunction ? await isolateDraws(analyzer, pinned, query.positionFunction) : pinned;
+  const sql = query.draws ? await isolateDraws(analyzer, pinned) : pinned;
   let builder = new PlanBuilder(names, analyzer.functions);
   let plan: LogicalPlan;
   try {
@@ -42,7 +45,7 @@ export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Prom
     if (!isNotExported && !(error instanceof NoOperator)) throw error;
     const reason = isNotExported ? "a query whose plan DuckDB cannot export" : `a query with ${error.message}`;
     builder = new PlanBuilder(names, analyzer.functions);
-    const tree = await withSaltedUuids(analyzer, await withConstants(analyzer, sql, parameters));
+    const tree = await withSaltedUuids(analyzer, await withExportedConstants(analyzer, sql, parameters));
     plan = buildWholeQuery(tree, width, builder, { reason, columnsOfTable });
   }
   await builder.printAll((trees) => analyzer.print(trees));
@@ -61,8 +64,8 @@ function isExportFailure(error: unknown): error is VolleyError {
   return VolleyError.is(error, "SQL_UNSUPPORTED") || VolleyError.is(error, "SQL_PARSE");
 }
 
-async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, warn }: QueryToOptimize) {
-  if (!sql.includes(FUNCTION_PREFIX)) return { sql, parameters };
+async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, callsFunctions, warn }: QueryToOptimize) {
+  if (!callsFunctions) return { sql, parameters };
   const tree = await analyzer.parse(sql);
   const filters = filtersWithFunctions(tree);
   if (filters.length === 0) return { sql, parameters };
@@ -94,14 +97,10 @@ async function exportPlan(
 }
 
 /** Parses a query, and replaces each parameter with the typed constant that DuckDB exports for its value. */
-async function withConstants(analyzer: Analyzer, sql: string, parameters: Parameters): Promise<QueryTree> {
+async function withExportedConstants(analyzer: Analyzer, sql: string, parameters: Parameters): Promise<QueryTree> {
   const tree = await analyzer.parse(sql);
   const names = Object.keys(parameters.values);
   if (names.length === 0) return tree;
   const exported = await exportPlan(analyzer, `SELECT ${names.map((name) => `$${name}`).join(", ")}`, parameters);
-  const constants = (exported as SelectTree).select_list;
-  return rewrite(tree, (node) => {
-    if (!isExpression(node) || node.identifier === undefined) return undefined;
-    return { ...constants[names.indexOf(node.identifier)], alias: node.alias };
-  });
+  return withConstants(tree, names, exported);
 }

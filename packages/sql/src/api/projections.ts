@@ -52,12 +52,12 @@ export async function bindItems(
   const items: Item[] = [];
   const own = scopeOf(input);
   // As in Spark, a name that the input lacks may be that of an earlier item. Its expression is repeated.
-  const find: Scope["find"] = (name, side) => {
+  const findEarlier = (name: string) => {
     const earlier = items.find((item) => sameName(item.name, name))?.value;
     const canRepeat = earlier !== undefined && !hasTrait(factsOf(earlier), "random", "draw", "udf", "generator");
-    return canRepeat && matchingColumns(input.columns, name).length === 0 ? earlier : own.find(name, side);
+    return canRepeat && matchingColumns(input.columns, name).length === 0 ? earlier : undefined;
   };
-  const scope = { ...own, find };
+  const scope: Scope = { ...own, findEarlier, find: (name, side) => findEarlier(name) ?? own.find(name, side) };
   for (const [name, column] of columns) {
     const value = await builder.bind(column.node, scope);
     const kept =

@@ -8,6 +8,8 @@ export type Trait =
   | "star"
   /** It has SQL that the user wrote. */
   | "text"
+  /** That SQL may have placeholders, whose SQL depends on the types of their operands. */
+  | "placeholder"
   /** It calls a JavaScript function. */
   | "udf"
   | "clock"
@@ -25,5 +27,7 @@ export type Trait =
   | "distinct"
   | "join"
   | "set"
+  /** It compares text under a collation, or reads a column that has one. */
+  | "collation"
   /** It names a 128-bit integer. */
   | "hugeint";

@@ -13,6 +13,7 @@ import { project, visible } from "../frame/merge.js";
 import { allFacts, type Frame } from "../frame/node.js";
 import { mayVary } from "../frame/share.js";
 import { type LogicalPlan, namesOf } from "../logical/nodes.js";
+import type { QueryTree } from "../logical/syntax-tree.js";
 import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import { measuredTable } from "../sources/pieces-table.js";
@@ -213,9 +214,18 @@ export class BoundQuery {
     return mayVary(this.frame, this.#builder);
   }
 
-  /** See `QueryBuilder.parts`. */
-  parts(): ReturnType<QueryBuilder["parts"]> {
-    return this.#builder.parts(this.frame);
+  /** The tables that it reads, by their ids. */
+  get tables(): ReadonlyMap<number, Table> {
+    return this.#builder.tables;
+  }
+
+  /** See `QueryBuilder.stableText`. */
+  stableText(numberOf: (table: Table) => number): Promise<unknown> {
+    return this.#builder.stableText(this.frame, numberOf);
+  }
+
+  syntaxTree(): Promise<QueryTree> {
+    return this.#builder.syntaxTree(this.frame);
   }
 
   optimizedPlan(): Promise<LogicalPlan> {
@@ -317,7 +327,7 @@ export class BoundQuery {
     use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
   ): Promise<R> {
     const id = String(nextQueryId++);
-    const hide = await this.#builder.parametersHider(this.frame);
+    const hide = this.#builder.parametersHider(this.frame);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root, hide);
     const { context, site } = this.#builder.action;
     const result = await runner.runStages(post, (message) =>

@@ -11,12 +11,12 @@ export function scalarsOf(value: unknown): (string | number | bigint)[] {
 
 /**
  * Returns a function that replaces the constants in a plan that may come from parameters. DuckDB computes constant
- * expressions, such as `upper($key)`, so every string that the query itself lacks is replaced.
+ * expressions, such as `upper($key)`, so every string is replaced unless it is one of `strings`, which the user wrote.
  */
-export function constantsHider(sql: string, parameters: readonly unknown[]): (plan: string) => string {
+export function constantsHider(strings: ReadonlySet<string>, parameters: readonly unknown[]): (plan: string) => string {
   if (parameters.length === 0) return (plan) => plan;
   const numbers = new Set(parameters.flatMap(scalarsOf).map((value) => Math.abs(Number(value))));
   const isHidden = (literal: string) =>
-    literal.startsWith("'") ? !sql.includes(literal) : numbers.has(Number(literal));
+    literal.startsWith("'") ? !strings.has(literal) : numbers.has(Number(literal));
   return (plan) => plan.replace(LITERAL, (literal) => (isHidden(literal) ? "?" : literal));
 }

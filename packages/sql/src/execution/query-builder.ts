@@ -14,21 +14,20 @@ import { optimize } from "../analysis/optimize.js";
 import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX, ROW_POSITION } from "../base/sql-text.js";
 import { bind } from "../expression/bind.js";
-import { type Facts, factsOf, factsOfText, hasTrait, NO_FACTS } from "../expression/facts.js";
+import { type Facts, factsOf, factsOfText, hasTrait } from "../expression/facts.js";
 import type { Bound, Expression, ParameterNode } from "../expression/node.js";
 import { keyOf, memoryOf } from "../expression/session-memory.js";
 import { type Scope, visibleColumns, withIds, wrongSeparatorHint } from "../frame/columns.js";
 import { allFacts, type Frame, type FrameColumn, framesIn, type NamedFrame, type ScanFrame } from "../frame/node.js";
 import { type OrderContext, rowsOf, withStableOrder } from "../frame/order.js";
-import { type PrintContext, Printer } from "../frame/print.js";
+import { namedScan, nullScan, type PrintContext, Printer } from "../frame/print.js";
 import { mayVary } from "../frame/share.js";
-import { NameGenerator, TABLE_FUNCTION } from "../logical/builder.js";
+import { NameGenerator } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
 import { scanRequests } from "../logical/scan-requests.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
 import type { Action, RegisteredFunction, StoredRows, Table, TableScan, WholeTable } from "../sources/table.js";
 import { containsMap } from "../spark/ordering.js";
-import { TYPED } from "../spark/text/placeholders.js";
 import { specialize } from "../spark/text/specialize.js";
 import { nextRowPosition } from "../task/row-positions.js";
 import type { UserFunction } from "../task/user-functions.js";
@@ -70,8 +69,6 @@ export interface QueryNode {
   cached?: ((builder: QueryBuilder) => Promise<StoredFrame | undefined>) | undefined;
 }
 
-const PARAMETER = new RegExp(`\\$(${GENERATED_PREFIX}p\\d+_)`, "g");
-const TABLE_ID = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)`, "g");
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
 
 /** Matches DuckDB's errors for a map in `explode` and its variants. */
@@ -261,23 +258,25 @@ export class QueryBuilder {
     const { analyzer } = this.action;
     const { tree, isSpark } = parsed ?? { tree: await analyzer.parse(sql), isSpark: false };
     this.#checkText(tree);
-    const facts = factsOfText(sql, tree, analyzer.functions, isSpark);
+    const facts = factsOfText(tree, analyzer.functions, isSpark);
     await this.addDraws(facts);
     const frame = { kind: "text", inputs, sql, facts, columns: [] } as const;
     return { ...frame, columns: withIds(await this.describe(frame)) };
   }
 
-  /** Returns the columns of such a query, or undefined if it does not bind. */
-  describeIfValid(inputs: readonly NamedFrame[], sql: string): Promise<Field[] | undefined> {
-    return ifValid(() => this.#fields({ kind: "text", inputs, sql, facts: NO_FACTS, columns: [] }));
+  /** Returns the columns of such a query, which was printed from `tree`, or undefined if it does not bind. */
+  describeIfValid(inputs: readonly NamedFrame[], sql: string, tree: QueryTree): Promise<Field[] | undefined> {
+    const facts = factsOfText(tree, this.action.analyzer.functions, true);
+    return ifValid(() => this.#fields({ kind: "text", inputs, sql, facts, columns: [] }));
   }
 
   /** Returns the columns of a table that stores the result of a frame. `fields` is the result of `columnsOf`. */
   async tableColumns(frame: Frame, fields: readonly Field[]): Promise<readonly TableColumn[]> {
-    const sql = await this.#printer.print(frame);
     const hasOnlySums = this.hasOnlySums(frame);
     const columns = fields.map((field) => ({ ...field, hasOnlySums }));
-    return withCollations(this.action.analyzer, { sql, parameters: this.#parametersOf(sql), columns });
+    if (!hasTrait(allFacts(frame), "collation")) return columns;
+    const sql = await this.#printer.print(frame);
+    return withCollations(this.action.analyzer, { sql, parameters: this.#valuesOf(frame), columns });
   }
 
   /** Whether a frame neither reads nor names a 128-bit integer, so that it has one only as a sum of smaller integers. */
@@ -306,11 +305,30 @@ export class QueryBuilder {
     postEvent(this.action.context, { kind: "warning", code, message });
   }
 
-  /** Returns the whole text of a query, with its tables by id and the types and values of its parameters. */
-  async parts(frame: Frame) {
-    const sql = await this.#printer.print(frame);
-    const parameters = this.#usedIn(sql).map(({ type, value }) => [type.sql, value]);
-    return { sql, parameters, tables: this.#tables as ReadonlyMap<number, Table> };
+  /** The tables that the frames read, by their ids. */
+  get tables(): ReadonlyMap<number, Table> {
+    return this.#tables;
+  }
+
+  /**
+   * Returns the text of a query and its parameters, as values that are the same in every process. `numberOf` identifies a
+   * table, whose own id depends on earlier queries.
+   */
+  async stableText(frame: Frame, numberOf: (table: Table) => number) {
+    const sql = await this.#printer.print(frame, (scan) => namedScan(`input${numberOf(this.tableOf(scan))}`, scan));
+    const parameters = this.#parametersOf(frame).map(({ type, value }) => [type.sql, value]);
+    if (!hasTrait(allFacts(frame), "udf")) return { sql, parameters };
+    // The name of a function depends on how many the process has defined, and a column may be named after its call.
+    const macros = Array.from(this.#definitions, ({ macro }) => macro);
+    const numbered = (name: string) =>
+      macros.reduce((rest, macro, index) => rest.replaceAll(macro, `udf${index}`), name);
+    const tree = await this.action.analyzer.parse(sql);
+    return { sql: JSON.stringify(tree, (_, part) => (typeof part === "string" ? numbered(part) : part)), parameters };
+  }
+
+  /** Returns DuckDB's syntax tree of a whole query. */
+  async syntaxTree(frame: Frame): Promise<QueryTree> {
+    return this.action.analyzer.parse(await this.#printer.print(frame));
   }
 
   /** Returns the listings of the files that the tables read. */
@@ -347,13 +365,13 @@ export class QueryBuilder {
   /** Returns the types of a frame's columns as `DESCRIBE` writes them. */
   async typeNames(frame: Frame): Promise<string[]> {
     const sql = await this.#printer.print(frame);
-    const rows = await this.action.analyzer.query(`DESCRIBE ${sql}`, this.#parametersOf(sql));
+    const rows = await this.action.analyzer.query(`DESCRIBE ${sql}`, this.#valuesOf(frame));
     return rows.map((row) => String(row[1]));
   }
 
   /** Returns the logical plan of a frame that `describe` has accepted, and prepares its scans. */
   async logicalPlan(frame: Frame, mayEnlargeSplits = false): Promise<LogicalPlan> {
-    const plan = await this.#optimize(await this.#executable(frame), frame.columns.length);
+    const plan = await this.#optimize(frame, await this.#executable(frame));
     for (const [node, request] of scanRequests(plan)) {
       const table = this.#tables.get(node.table)!;
       const { source, ...scan } = await table.scan(request, mayEnlargeSplits);
@@ -368,7 +386,7 @@ export class QueryBuilder {
 
   /** Like `logicalPlan`, but only to be read: it prepares no scans, and does not fix the order of the rows. */
   async optimizedPlan(frame: Frame): Promise<LogicalPlan> {
-    return this.#optimize(await this.#printer.print(frame), frame.columns.length);
+    return this.#optimize(frame, await this.#printer.print(frame));
   }
 
   async compile(frame: Frame, mayEnlargeSplits: boolean): Promise<CompiledQuery> {
@@ -394,7 +412,7 @@ export class QueryBuilder {
     const tables = [...this.#tables].filter(([id]) => read.has(id));
     const needsRequests = tables.some(([, { whole }]) => (whole as WholeTable).needsRequests);
     const requests = needsRequests
-      ? [...scanRequests(await this.#optimize(await this.#executable(frame), width))]
+      ? [...scanRequests(await this.#optimize(frame, await this.#executable(frame)))]
       : undefined;
     const scans = new Map<string, TableScan>();
     const inputs: OpaqueNode["inputs"][number][] = [];
@@ -411,7 +429,12 @@ export class QueryBuilder {
     const sql = await this.#executable(frame, tableNames);
     const columns = Array.from({ length: width }, () => this.#names.next());
     const node = { kind: "opaque", query: { sql }, columns, inputs, reason: "", step: "Query" } as const;
-    return { plan: { node, outputs: columns }, scans, functions: [], whole: { slots, parameters: this.#usedIn(sql) } };
+    return {
+      plan: { node, outputs: columns },
+      scans,
+      functions: [],
+      whole: { slots, parameters: this.#parametersOf(frame) },
+    };
   }
 
   /** Returns the names of the columns of the table that a scan reads. */
@@ -421,11 +444,9 @@ export class QueryBuilder {
 
   /** Returns what decides the rows of a planned query, without the ids that depend on earlier queries. */
   async definitionOf(frame: Frame) {
-    const ids = [...this.#tables.keys()];
     const tables = [...this.#tables.values()];
-    const text = (await this.#printer.print(frame)).replace(TABLE_ID, (_, id) => `table ${ids.indexOf(Number(id))}`);
     const definition = [
-      this.restoreNames(text),
+      await this.stableText(frame, (table) => tables.indexOf(table)),
       this.action.settings.timeZone,
       Array.from(this.#parameters.values(), ({ value }) => value),
       Array.from(this.#definitions, ({ f, typeNames, passNulls }) => [f, typeNames, passNulls]),
@@ -441,9 +462,9 @@ export class QueryBuilder {
   }
 
   /** Returns a function that hides the values of parameters in the plan of a query. */
-  async parametersHider(frame: Frame): Promise<(plan: string) => string> {
+  parametersHider(frame: Frame): (plan: string) => string {
     const values = Array.from(this.#parameters.values(), ({ value }) => value);
-    return constantsHider(await this.#printer.print(frame), values);
+    return constantsHider(allFacts(frame).strings, values);
   }
 
   /** Replaces the generated names of parameters and functions with the user's. */
@@ -453,7 +474,8 @@ export class QueryBuilder {
 
   /** Returns the whole text of a frame as DuckDB runs it. In a task, the tables have `tableNames`, by their ids. */
   async #executable(frame: Frame, tableNames?: ReadonlyMap<number, string>): Promise<string> {
-    const sql = await this.#printer.print(frame, tableNames);
+    const writeScan = tableNames && ((scan: ScanFrame) => namedScan(tableNames.get(scan.table) as string, scan));
+    const sql = await this.#printer.print(frame, writeScan);
     const isFollowed = this.#followed.has(frame);
     if (!isFollowed && !hasTrait(allFacts(frame), "ordered")) return sql;
     return withStableOrder(sql, await this.#orderContext(frame, tableNames), isFollowed);
@@ -463,22 +485,19 @@ export class QueryBuilder {
     const { analyzer, settings } = this.action;
     const { timeZone } = settings;
     const memory = memoryOf(settings);
-    const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
-    const describe = (sql: string) => this.#bind(sql);
+    const describe: PrintContext["describe"] = (sql, parameters) => analyzer.describe(sql, bindParameters(parameters));
     return {
       timeZone,
       types: memory.types,
       parameter: (name) => this.#parameters.get(name) as QueryParameter,
       describe,
-      describeStep: (sql, hasText) =>
-        memory.columns.getOrCompute(`${hasText} ${keyOf(sql, this.#usedIn(sql))}`, async () => {
+      describeStep: (sql, parameters, hasText) =>
+        memory.columns.getOrCompute(`${hasText} ${keyOf(sql, parameters)}`, async () => {
           if (hasText) this.#checkText(await analyzer.parse(sql));
-          return describe(sql);
+          return describe(sql, parameters);
         }),
-      specialize: async (sql, enclose) => {
-        if (!sql.includes(TYPED)) return sql;
-        const parameters = this.#usedIn(enclose(sql));
-        const query = { sql, enclose, timeZone, parameters, columnsOfTable, bind: describe };
+      specialize: (sql, enclose, parameters) => {
+        const query = { sql, enclose, timeZone, parameters, bind: (written: string) => describe(written, parameters) };
         return memory.specialized.getOrCompute(keyOf(enclose(sql), parameters), () => specialize(analyzer, query));
       },
     };
@@ -487,10 +506,6 @@ export class QueryBuilder {
   #checkText(tree: QueryTree): void {
     checkQuery(tree, { generated: true });
     if (this.#checked.size > 0) checkParameters(tree, (node) => this.#checked.get(node?.identifier ?? ""));
-  }
-
-  #bind(sql: string): Promise<Field[]> {
-    return this.action.analyzer.describe(sql, this.#parametersOf(sql));
   }
 
   async #fields(frame: Frame): Promise<Field[]> {
@@ -510,26 +525,25 @@ export class QueryBuilder {
     const { analyzer, settings } = this.action;
     const isUtc = settings.timeZone === "UTC";
     const hasInstants = ({ columns }: Table) => columns.some(({ type }) => containsType(type, isZoned));
-    if (isUtc && ![...this.#tables.values()].some(hasInstants)) return;
-    const sql = await this.#printer.print(frame);
-    const constants = await constantsOf(analyzer, this.#parametersOf(sql));
-    const columnsOfTable = (id: number) => this.#tables.get(id)?.columns ?? [];
-    const plan = await boundPlan(analyzer, sql, { constants, columnsOfTable });
+    // Outside SQL text, the operators check the types of their operands.
+    const facts = allFacts(frame);
+    if (!hasTrait(facts, "text") || (isUtc && ![...this.#tables.values()].some(hasInstants))) return;
+    const constants = await constantsOf(analyzer, this.#valuesOf(frame));
+    const plan = await boundPlan(analyzer, await this.#printer.print(frame, nullScan), constants);
     refuseInstantsAsText(plan);
-    if (!isUtc && /\b(IN|ANY|ALL|SOME)\b/i.test(sql)) refuseIgnoredZone(plan);
+    if (!isUtc && hasTrait(facts, "subquery")) refuseIgnoredZone(plan);
   }
 
   /** Binds the Dates that a query uses as instants to TIMESTAMPTZ, and returns whether a type has changed. */
   async #bindInstants(frame: Frame): Promise<boolean> {
     if (this.#dates.size === 0) return false;
-    const sql = await this.#printer.print(frame);
-    const parameters = this.#parametersOf(sql);
+    const parameters = this.#valuesOf(frame);
     const dates = new Map([...this.#dates].filter(([name]) => name in parameters.values));
     if (dates.size === 0) return false;
-    const columnsOfTable = (id: number) => this.#tables.get(id)!.columns;
+    const sql = await this.#printer.print(frame, nullScan);
     const isDay = (value: unknown) => !(value instanceof Date) || value.getTime() % MS_PER_DAY === 0;
     const days = new Set([...dates.keys()].filter((name) => isDay(this.#parameters.get(name)?.value)));
-    const names = await instantParameters(this.action.analyzer, { sql, parameters, dates, days, columnsOfTable });
+    const names = await instantParameters(this.action.analyzer, { sql, parameters, dates, days });
     let hasChanged = false;
     // A query around an earlier one decides again, because it may use the same Date in further places.
     for (const [name, plain] of dates) {
@@ -545,25 +559,30 @@ export class QueryBuilder {
     return Promise.all([...this.#definitions].map((definition) => definition.declare(this.action.analyzer)));
   }
 
-  #optimize(sql: string, width: number): Promise<LogicalPlan> {
+  #optimize(frame: Frame, sql: string): Promise<LogicalPlan> {
+    const facts = allFacts(frame);
     const columnsOfTable = (id: number) => namesOf(this.#tables.get(id)!.columns);
-    const query = { sql, width, parameters: this.#parametersOf(sql), names: this.#names, columnsOfTable };
+    const query = {
+      sql,
+      width: frame.columns.length,
+      parameters: this.#valuesOf(frame),
+      names: this.#names,
+      columnsOfTable,
+    };
     return optimize(this.action.analyzer, {
       ...query,
-      positionFunction: ROW_POSITION,
+      callsFunctions: hasTrait(facts, "udf", "draw"),
+      draws: hasTrait(facts, "draw"),
       warn: (message) => this.warn("SQL_FUNCTION_CALLS", message),
     });
   }
 
-  #parametersOf(sql: string): Parameters {
-    return bindParameters(this.#usedIn(sql));
+  #parametersOf(frame: Frame): QueryParameter[] {
+    return [...allFacts(frame).parameters].flatMap((name) => this.#parameters.get(name) ?? []);
   }
 
-  #usedIn(sql: string): QueryParameter[] {
-    // A generated column name, which is quoted, can mention a parameter that the query itself does not use.
-    const code = sql.replace(/'[^']*'|"[^"]*"/g, "");
-    const names = new Set(Array.from(code.matchAll(PARAMETER), ([, name]) => name!));
-    return [...names].flatMap((name) => this.#parameters.get(name) ?? []);
+  #valuesOf(frame: Frame): Parameters {
+    return bindParameters(this.#parametersOf(frame));
   }
 }
 

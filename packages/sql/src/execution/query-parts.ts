@@ -43,7 +43,8 @@ export function partDescriber(
       const lateral: JoinTree = { ...join, left: scope.rows, right };
       return { ...wrapper, from_table: lateral };
     };
-    return builder.describeIfValid(views, await print(scopes.reduceRight(wrap, part)));
+    const tree = scopes.reduceRight(wrap, part);
+    return builder.describeIfValid(views, await print(tree), tree);
   };
   return async (part, scopes) => {
     // Most parts are not correlated, and bind faster without the outer rows.

@@ -117,7 +117,7 @@ export async function resolveTree(
   const describePart = partDescriber(tables, builder, print);
   if (isSpark) {
     checkRepeatedLists(bound, builder);
-    await builder.addDraws(factsOfText("", bound, analyzer.functions, true));
+    await builder.addDraws(factsOfText(bound, analyzer.functions, true));
     const queryToScopes = new Map(Array.from(queriesIn(bound), ({ query, scopes }) => [query, scopes]));
     const namesOf = async (part: QueryTree, select: SelectTree) =>
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);

@@ -11,6 +11,8 @@ export interface Names {
   find(name: string, side: string | undefined): Bound;
   /** Returns how a path of names in SQL text is written for DuckDB, or undefined to leave it as it is. */
   findPath(path: readonly string[]): readonly string[] | undefined;
+  /** Returns the value of an earlier item of the same `select`, if the name means that and no column of the input. */
+  findEarlier?(name: string): Bound | undefined;
 }
 
 /** Collects the parameters, functions and warnings of a query. `QueryBuilder` describes the methods. */

@@ -2,7 +2,7 @@
 
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { isRandom } from "../analysis/varying-expressions.js";
-import { ROW_POSITION } from "../base/sql-text.js";
+import { quoteString, ROW_POSITION } from "../base/sql-text.js";
 import type { Trait } from "../base/traits.js";
 import {
   type ExpressionTree,
@@ -19,13 +19,15 @@ import { type Bound, childrenOf } from "./node.js";
 export interface Facts {
   /** The ids of the columns that it reads, in lower case. For SQL text, these are all names that could be columns. */
   readonly columns: ReadonlySet<string>;
-  /** The names of its parameters, apart from those in the text of a query. */
+  /** The names of its parameters. Its SQL may lack some, because a function can use a constant while it is written. */
   readonly parameters: ReadonlySet<string>;
+  /** The constants in quotes that are part of its text, with their quotes. */
+  readonly strings: ReadonlySet<string>;
   /** Its traits, each with the name of a function or a clause that has it, for errors. */
   readonly traits: ReadonlyMap<Trait, string>;
 }
 
-export const NO_FACTS: Facts = { columns: new Set(), parameters: new Set(), traits: new Map() };
+export const NO_FACTS: Facts = { columns: new Set(), parameters: new Set(), strings: new Set(), traits: new Map() };
 
 const HUGEINT = /\bu?(hugeint|int128)\b/i;
 
@@ -50,6 +52,7 @@ export function combineFacts(all: readonly Facts[]): Facts {
   return {
     columns: new Set(all.flatMap(({ columns }) => [...columns])),
     parameters: new Set(all.flatMap(({ parameters }) => [...parameters])),
+    strings: new Set(all.flatMap(({ strings }) => [...strings])),
     traits: new Map(all.flatMap(({ traits }) => [...traits])),
   };
 }
@@ -74,7 +77,8 @@ function ownFacts(node: Bound): Facts {
     case "parameter":
       return { ...NO_FACTS, parameters: new Set([node.name]) };
     case "literal":
-      return HUGEINT.test(node.sql) ? withTraits(["hugeint"], "cast") : NO_FACTS;
+      if (HUGEINT.test(node.sql)) return withTraits(["hugeint"], "cast");
+      return node.sql.startsWith("'") ? { ...NO_FACTS, strings: new Set([node.sql]) } : NO_FACTS;
     case "call":
       return withTraits(traitsOfCall(node.name, node.operands.length), node.name);
     case "window":
@@ -98,27 +102,34 @@ function overWindow(traits: readonly Trait[]): Trait[] {
 }
 
 /** Returns the facts of SQL text, from DuckDB's syntax tree of it. Only in Spark's SQL are ties broken for its own sake. */
-export function factsOfText(sql: string, tree: object, functions: FunctionCatalog, isSpark: boolean): Facts {
+export function factsOfText(tree: object, functions: FunctionCatalog, isSpark: boolean): Facts {
   const columns = new Set<string>();
+  const parameters = new Set<string>();
+  const strings = new Set<string>();
   const traits = new Map<Trait, string>([["text", "SQL"]]);
-  if (HUGEINT.test(sql)) traits.set("hugeint", "cast");
+  // The operators of Spark's SQL become placeholders when it is printed.
+  if (isSpark) traits.set("placeholder", "SQL");
   for (const node of findAll(tree, (node): node is object => !Array.isArray(node))) {
     if (!isExpression(node)) {
       for (const [trait, clause] of traitsOfClause(node)) traits.set(trait, clause);
       continue;
     }
     for (const name of node.column_names ?? []) columns.add(name.toLowerCase());
+    if (node.identifier !== undefined) parameters.add(node.identifier);
+    if (node.literal?.kind === "STRING") strings.add(quoteString(node.literal.text));
+    // The placeholder of a cast has the name of its type as a string.
+    if (HUGEINT.test(node.type_name ?? node.literal?.text ?? "")) traits.set("hugeint", "cast");
     const cause = operationIn(node) ?? node.function_name ?? node.column_names?.join(".") ?? node.class;
     for (const trait of traitsOfTree(node, functions)) traits.set(trait, cause);
     if (isSpark && separatesTies(node, cause)) traits.set("ordered", cause);
   }
-  return { ...NO_FACTS, columns, traits };
+  return { columns, parameters, strings, traits };
 }
 
 /** Returns the traits of one node of a syntax tree, without those of its operands. */
 export function traitsOfTree(node: ExpressionTree, { aggregates, volatile }: FunctionCatalog): readonly Trait[] {
   const operation = operationIn(node);
-  if (operation !== undefined) return traitsOfCall(operation, (node.arguments?.length ?? 1) - 1);
+  if (operation !== undefined) return ["placeholder", ...traitsOfCall(operation, (node.arguments?.length ?? 1) - 1)];
   const name = node.function_name?.toLowerCase() ?? "";
   if (node.class === "WINDOW") {
     const hasRows = `${node.start} ${node.end}`.includes("ROWS");
@@ -126,6 +137,7 @@ export function traitsOfTree(node: ExpressionTree, { aggregates, volatile }: Fun
     return hasRows ? ["window", "unstable"] : overWindow(traitsOfAggregate(name));
   }
   if (aggregates.has(name) || node.type === "GROUPING_FUNCTION") return traitsOfAggregate(name || "count");
+  if (node.class === "COLLATE") return ["collation"];
   if (node.class === "SUBQUERY") return ["subquery"];
   if (node.class === "STAR" || node.class === "POSITIONAL_REFERENCE") return ["star"];
   if (/^(unnest|unlist|generate_subscripts|regexp_split_to_table)$/.test(name)) return ["generator"];

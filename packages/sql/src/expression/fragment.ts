@@ -15,7 +15,7 @@ import {
 import { withSparkClauses } from "../spark/text/clauses.js";
 import { printSparkQuery } from "../spark/text/typed-calls.js";
 import type { Binder, Names } from "./binder.js";
-import { factsOfText, withTraits } from "./facts.js";
+import { factsOfText, NO_FACTS, withTraits } from "./facts.js";
 import { type Bound, type Expression, type Interpolated, interpolate, type TextNode, template } from "./node.js";
 import { checkRepeatedLists } from "./repeated-lists.js";
 import { withUserFunctions } from "./user-calls.js";
@@ -25,7 +25,7 @@ const MARKER = new RegExp(String.raw`\$?${OPERAND}(\d+)_`, "g");
 const ALIAS = `${GENERATED_PREFIX}value`;
 
 /** An operand may also be a part of the syntax, as in `${count()} OVER ()`. Then nothing can be ruled out. */
-const UNKNOWN_FACTS = withTraits(["text", "star", "window", "unstable", "hugeint"], "expr");
+const UNKNOWN_FACTS = withTraits(["text", "star", "window", "unstable", "collation", "hugeint"], "expr");
 
 const nodeToParsed = new WeakMap<TextNode, { readonly text: string; readonly tree: QueryTree }>();
 
@@ -45,8 +45,17 @@ export async function bindText(
   const verbatim = { parts: [...parts.slice(0, -1), `${parts.at(-1)}\n`], operands };
   if (written === undefined) return { kind: "fragment", ...verbatim, facts: UNKNOWN_FACTS };
 
-  const item = await withUserFunctions(withColumns(written, scope), functions, builder);
-  const facts = factsOfText(text, item, analyzer.functions, node.isSpark);
+  // A subquery may have columns of its own.
+  const readsEarlier = !findAll(written, isExpression).some((part) => part.class === "SUBQUERY");
+  const findPath: Names["findPath"] = (path) => {
+    const earlier = readsEarlier ? scope.findEarlier?.(path[0] ?? "") : undefined;
+    if (earlier === undefined) return scope.findPath(path);
+    operands.push(inBrackets(earlier));
+    return [`${OPERAND}${operands.length - 1}_`, ...path.slice(1)];
+  };
+  const item = await withUserFunctions(withColumns(written, { findPath }), functions, builder);
+  // The parameters of the tree are only markers.
+  const facts = { ...factsOfText(item, analyzer.functions, node.isSpark), parameters: NO_FACTS.parameters };
   if (!node.isSpark) {
     if (item === written) return { kind: "fragment", ...verbatim, facts };
     const [sql = ""] = await analyzer.print([selectTree(item)]);
@@ -74,7 +83,7 @@ async function parseExpression(node: TextNode, text: string, analyzer: Analyzer)
 }
 
 /** Gives qualified columns their ids. It returns the same tree if nothing changes. */
-export function withColumns<Tree extends object>(tree: Tree, scope: Names): Tree {
+export function withColumns<Tree extends object>(tree: Tree, scope: Pick<Names, "findPath">): Tree {
   const nodes = findAll(tree, isExpression);
   const declared = nodes.flatMap(({ lhs }) => findAll(lhs, isExpression));
   const variables = new Set(declared.map(({ column_names }) => column_names?.join().toLowerCase()));

@@ -25,5 +25,5 @@ export function checkRepeatedList(facts: Facts, builder: Binder): void {
 /** Checks each such list in the syntax tree of Spark's SQL. */
 export function checkRepeatedLists(tree: object, builder: Binder): void {
   const lists = findAll(tree, isExpression).filter((node) => operationIn(node) === "repeated_list");
-  checkRepeatedList(factsOfText("", lists, builder.action.analyzer.functions, true), builder);
+  checkRepeatedList(factsOfText(lists, builder.action.analyzer.functions, true), builder);
 }

@@ -19,6 +19,8 @@ export interface TypedInput {
   readonly side?: string | undefined;
   /** The query to bind against. By default, it is a row of nulls. */
   readonly sql?: string | undefined;
+  /** The names of the parameters in `sql`. */
+  readonly parameters?: ReadonlySet<string>;
 }
 
 /** The questions that only DuckDB can answer. */
@@ -26,9 +28,9 @@ export interface TypeContext {
   readonly timeZone: string;
   parameter(name: string): QueryParameter;
   /** Binds a query and returns its columns. */
-  describe(sql: string): Promise<Field[]>;
+  describe(sql: string, parameters: readonly QueryParameter[]): Promise<Field[]>;
   /** Replaces the placeholders in the user's SQL. `enclose` returns a query that contains it. */
-  specialize(sql: string, enclose: (sql: string) => string): Promise<string>;
+  specialize(sql: string, enclose: (sql: string) => string, parameters: readonly QueryParameter[]): Promise<string>;
   /** The types of operands that earlier actions of the session have found. */
   readonly types: { get(key: string): SqlType | undefined; set(key: string, type: SqlType): void };
 }
@@ -58,6 +60,12 @@ export class Resolver {
 
   all(nodes: readonly Bound[]): Promise<string[]> {
     return inOrder(nodes.map((node) => this.sql(node)));
+  }
+
+  /** Returns the parameters of a query that has these facts, and reads the inputs. */
+  parametersOf(facts: Facts): QueryParameter[] {
+    const names = new Set([...facts.parameters, ...this.#inputs.flatMap(({ parameters = [] }) => [...parameters])]);
+    return Array.from(names, (name) => this.#context.parameter(name));
   }
 
   async sql(node: Bound): Promise<string> {
@@ -122,7 +130,9 @@ export class Resolver {
 
   async #fragment(node: FragmentNode): Promise<string> {
     const sql = `(${interpolate(node.parts, await this.all(node.operands))})`;
-    return this.#context.specialize(sql, (written) => this.#select([written], factsOf(node)));
+    const facts = factsOf(node);
+    if (!hasTrait(node.facts, "placeholder")) return sql;
+    return this.#context.specialize(sql, (written) => this.#select([written], facts), this.parametersOf(facts));
   }
 
   #columnType({ id, side }: ColumnNode): SqlType | undefined {
@@ -131,9 +141,8 @@ export class Resolver {
   }
 
   async #typeOf(request: Request): Promise<SqlType> {
-    const { types, parameter } = this.#context;
-    const parameters = Array.from(request.facts.parameters, (name) => parameter(name));
-    const key = keyOf(this.#select([request.sql], request.facts), parameters);
+    const { types } = this.#context;
+    const key = keyOf(this.#select([request.sql], request.facts), this.parametersOf(request.facts));
     const known = types.get(key);
     if (known !== undefined) return known;
     this.#batch ??= this.#startBatch();
@@ -149,13 +158,11 @@ export class Resolver {
     const bindAll = async () => {
       await setImmediate();
       this.#batch = undefined;
-      const select = (some: readonly Request[]) =>
-        this.#context.describe(
-          this.#select(
-            some.map(({ sql }) => sql),
-            combineFacts(some.map(({ facts }) => facts)),
-          ),
-        );
+      const select = (some: readonly Request[]) => {
+        const items = some.map(({ sql }) => sql);
+        const facts = combineFacts(some.map((request) => request.facts));
+        return this.#context.describe(this.#select(items, facts), this.parametersOf(facts));
+      };
       // An operand with a star may be several columns.
       if (!requests.some(({ facts }) => hasTrait(facts, "star"))) return select(requests);
       return inOrder(requests.map(async (request) => (await select([request]))[0] as Field));

@@ -153,12 +153,13 @@ export function ownFacts(frame: Frame): Facts {
   const of = (...nodes: readonly Bound[]) => nodes.map(factsOf);
   switch (frame.kind) {
     case "scan":
+      return frame.stored.some(({ collatedType }) => collatedType) ? withTraits(["collation"], "COLLATE") : NO_FACTS;
     case "shared":
       return NO_FACTS;
     case "select":
       return combineFacts(of(...frame.values, ...frame.conditions));
     case "aggregate":
-      return combineFacts([withTraits(["aggregate"], "groupBy"), ...of(...frame.values)]);
+      return combineFacts([withTraits(["aggregate"], "groupBy"), ...of(...frame.keys, ...frame.values)]);
     case "distinct": {
       const chooses = frame.keys.length < frame.columns.length;
       return withTraits(chooses ? ["distinct", "ordered", "unstable"] : ["distinct"], "dropDuplicates");

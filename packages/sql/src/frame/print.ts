@@ -10,15 +10,17 @@ import { hasTrait } from "../expression/facts.js";
 import type { Bound } from "../expression/node.js";
 import { Resolver, rowOfNulls, type TypeContext, type TypedInput } from "../expression/resolve.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
+import { containsVariant, encode } from "../types/exchange-encoding.js";
+import type { QueryParameter } from "../types/parameters.js";
 import type { Field } from "../types/sql-type.js";
-import { type DistinctFrame, type Frame, framesIn, inputsOf, ownFacts } from "./node.js";
+import { allFacts, type DistinctFrame, type Frame, framesIn, inputsOf, ownFacts, type ScanFrame } from "./node.js";
 
 /** The alias of the input of `dropDuplicates`. By it, ties.ts finds the calls of `first` that need an order. */
 export const DUPLICATES = `${GENERATED_PREFIX}duplicates`;
 
 export interface PrintContext extends TypeContext {
   /** Like `describe`, and remembered by the session. With `hasText`, it first checks what the user's SQL calls and reads. */
-  describeStep(sql: string, hasText: boolean): Promise<Field[]>;
+  describeStep(sql: string, parameters: readonly QueryParameter[], hasText: boolean): Promise<Field[]>;
 }
 
 /** Returns the SQL of a node from that of its inputs. */
@@ -30,9 +32,22 @@ interface Step {
   readonly fields: Field[];
 }
 
-function namedScan(table: string, fields: readonly Field[]): string {
-  return `SELECT * FROM ${table} AS ${table}(${fields.map(({ name }) => quoteName(name)).join(", ")})`;
+/** Returns the query that takes the place of a scan. */
+export type WriteScan = (scan: ScanFrame) => string;
+
+/** Reads the table of a scan under another name. */
+export function namedScan(table: string, { stored }: ScanFrame): string {
+  return `SELECT * FROM ${table} AS ${table}(${stored.map(({ name }) => quoteName(name)).join(", ")})`;
 }
+
+/** Reads a row of nulls in place of a table, for a query that is only bound. */
+export const nullScan: WriteScan = ({ stored }) => {
+  const items = stored.map(({ name, type }) => {
+    const value = `CAST(NULL AS ${type.sql})`;
+    return `${containsVariant(type) ? encode(value, type) : value} AS ${quoteName(name)}`;
+  });
+  return `SELECT ${restoreTypes(stored)} FROM (SELECT ${items.join(", ")})`;
+};
 
 /** It remembers its results, which are valid until the type of a parameter changes. Calls must not overlap. */
 export class Printer {
@@ -51,16 +66,16 @@ export class Printer {
     return (this.#steps.get(frame) as Step).fields;
   }
 
-  /** Returns the whole query of a frame, with the shared queries that it reads. `tableNames` replace the scans. */
-  async print(root: Frame, tableNames?: ReadonlyMap<number, string>): Promise<string> {
+  /** Returns the whole query of a frame, with the shared queries that it reads. */
+  async print(root: Frame, writeScan?: WriteScan): Promise<string> {
     await this.fields(root);
     const frameToSql = new Map<Frame, string>();
     const sqlOf = (frame: Frame) => frameToSql.get(frame) as string;
     const nameToShared = new Map<string, string>();
     for (const frame of framesIn(root)) {
-      const table = frame.kind === "scan" ? tableNames?.get(frame.table) : undefined;
-      const { write, fields } = this.#steps.get(frame) as Step;
-      frameToSql.set(frame, table === undefined ? write(...inputsOf(frame).map(sqlOf)) : namedScan(table, fields));
+      const { write } = this.#steps.get(frame) as Step;
+      const replaced = frame.kind === "scan" ? writeScan?.(frame) : undefined;
+      frameToSql.set(frame, replaced ?? write(...inputsOf(frame).map(sqlOf)));
       if (frame.kind === "shared") nameToShared.set(frame.name, sqlOf(frame.input));
     }
     const definitions = Array.from(nameToShared, ([name, sql]) => `${name} AS MATERIALIZED (${sql})`);
@@ -85,23 +100,28 @@ export class Printer {
       if (!VolleyError.is(error) || inputs.length === 0) throw error;
       // SQL cannot name every type that an input may have. If the node itself is wrong, this throws its error.
       const real: TypedInput[] = [];
-      for (const [index, input] of inputsOf(frame).entries())
-        real.push({ ...(inputs[index] as TypedInput), sql: await this.print(input) });
+      for (const [index, input] of inputsOf(frame).entries()) {
+        const { parameters } = allFacts(input);
+        real.push({ ...(inputs[index] as TypedInput), sql: await this.print(input, nullScan), parameters });
+      }
       return this.#bindWith(frame, real);
     }
   }
 
   async #bindWith(frame: Frame, inputs: readonly TypedInput[]): Promise<Step> {
     const standIns = () => inputs.map(({ fields, sql }) => sql ?? rowOfNulls(fields));
-    const write = await this.#writer(frame, new Resolver(inputs, this.#context), standIns);
+    const resolver = new Resolver(inputs, this.#context);
+    const write = await this.#writer(frame, resolver, standIns);
     if (frame.kind === "scan")
-      return { write, fields: await this.#context.describeStep(rowOfNulls(frame.stored), false) };
+      return { write, fields: await this.#context.describeStep(rowOfNulls(frame.stored), [], false) };
     const [input] = inputs;
     if (input !== undefined && /^(limit|shared|distinct)$/.test(frame.kind))
       return { write, fields: [...input.fields] };
     // A text node was checked when it was built.
-    const hasText = frame.kind !== "text" && hasTrait(ownFacts(frame), "text");
-    return { write, fields: await this.#context.describeStep(write(...standIns()), hasText) };
+    const facts = ownFacts(frame);
+    const hasText = frame.kind !== "text" && hasTrait(facts, "text");
+    const fields = await this.#context.describeStep(write(...standIns()), resolver.parametersOf(facts), hasText);
+    return { write, fields };
   }
 
   async #writer(frame: Frame, resolver: Resolver, standIns: () => string[]): Promise<Write> {
@@ -155,8 +175,10 @@ export class Printer {
           const tables = frame.inputs.map(({ name }, index) => ({ name, sql: inputs[index] as string }));
           return tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);
         };
+        if (!hasTrait(frame.facts, "placeholder")) return (...rows) => withInputs(frame.sql, rows);
         const inputs = standIns();
-        const body = await this.#context.specialize(frame.sql, (sql) => withInputs(sql, inputs));
+        const enclose = (sql: string) => withInputs(sql, inputs);
+        const body = await this.#context.specialize(frame.sql, enclose, resolver.parametersOf(frame.facts));
         return (...rows) => withInputs(body, rows);
       }
     }

@@ -129,7 +129,7 @@ class TiePlan {
       await this.add(input);
       return { key: TIE_COLUMN };
     }
-    const isOrdered = input === undefined || (await this.addSorts(input));
+    const isOrdered = input === undefined || (await this.addSorts(input)) || (await this.#addBranches(input));
     if (!isOrdered)
       return {
         key: TIE_COLUMN,
@@ -137,6 +137,32 @@ class TiePlan {
         isInteger: this.#order.columns.ofTable(from).every(({ variation }) => variation === "fixed"),
       };
     return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`), isInteger: true };
+  }
+
+  /**
+   * The branches of a union follow each other, even if one has no order of its own. That one is sorted by its values, unless
+   * they can vary. Returns whether the rows then have an order.
+   */
+  async #addBranches(query: QueryTree): Promise<boolean> {
+    const { columns } = this.#order;
+    const branches = this.#order.reorderingQueries([query]);
+    const isFixed = (branch: QueryTree) =>
+      (isSelect(branch) ? columns.ofTable(branch.from_table) : columns.ofQuery(branch)).every(
+        ({ variation }) => variation === "fixed",
+      );
+    const unordered = branches.filter((branch) => ordersOf(branch).length === 0);
+    if (!this.#readsUnion(query, branches) || !unordered.every(isFixed)) return false;
+    for (const branch of branches) {
+      if (unordered.includes(branch)) this.#sorts.add(branch);
+      else await this.addSorts(branch);
+    }
+    return true;
+  }
+
+  /** Whether the rows come from a union, and none of the queries `reordering` is in between. */
+  #readsUnion(query: QueryTree, reordering: readonly QueryTree[]): boolean {
+    const [input, another] = reordering.includes(query) ? [] : this.#order.inputsOf(query);
+    return another !== undefined || (input !== undefined && this.#readsUnion(input, reordering));
   }
 
   /** Whether a query has a window, or reads one, and neither adds nor reorders rows after that. */

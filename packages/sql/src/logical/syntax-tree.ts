@@ -21,6 +21,8 @@ export interface ExpressionTree {
   readonly try_cast?: boolean;
   readonly literal?: { readonly kind: string; readonly text: string };
   readonly type_expr?: { readonly type_name: string };
+  /** The name of a type, or of a part of one. */
+  readonly type_name?: string;
   readonly identifier?: string;
   readonly collation?: string;
   readonly case_checks?: readonly { readonly when_expr: ExpressionTree; readonly then_expr: ExpressionTree }[];

@@ -7,8 +7,8 @@ import type { DuckDBConnection, DuckDBInstance, DuckDBPreparedStatement, DuckDBR
 import { TaskContext, VolleyError } from "volley";
 import { deferTermination } from "volley/internal";
 import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, parseError } from "../base/duckdb.js";
-import { FALSE_PARAMETER, FIRST_POSITION, INPUT_POSITION, quoteString } from "../base/sql-text.js";
-import type { Parameters } from "../types/parameters.js";
+import { FIRST_POSITION, INPUT_POSITION, quoteString } from "../base/sql-text.js";
+import { bindStatement, type Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
 
 const RESOURCE_KEY = "sql.kernel";
@@ -159,7 +159,7 @@ export class KernelConnection {
     try {
       const statement = await this.#call(() => this.native.prepare(sql));
       prepared = statement;
-      this.#bind(statement);
+      bindStatement(statement, this.parameters);
       if (!this.callsJavaScript) return await this.#call(() => this.#runInSteps(statement));
       // DuckDB calls JavaScript functions through this thread's event loop, so running in steps would deadlock. A
       // function may never return, so termination is not deferred.
@@ -187,15 +187,6 @@ export class KernelConnection {
     if (this.#isRunning) return;
     this.native.closeSync();
     if (--this.kernel.connections === 0) this.#task.memory.release(this.kernel.slots * this.#slotMemory);
-  }
-
-  #bind(statement: DuckDBPreparedStatement): void {
-    const { values, types } = this.parameters;
-    for (let index = 1; index <= statement.parameterCount; index++) {
-      const name = statement.parameterName(index);
-      if (name === FALSE_PARAMETER) statement.bindBoolean(index, false);
-      else statement.bindValue(index, values[name] ?? null, types[name]!);
-    }
   }
 
   /** Terminating a worker while DuckDB works for it would abort the process, and planning cannot always be interrupted. */

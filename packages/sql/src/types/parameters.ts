@@ -1,7 +1,8 @@
 /** The parameters of a query as plain data, which can be sent to a task. */
 
-import type { DuckDBType, DuckDBValue } from "@duckdb/node-api";
+import type { DuckDBPreparedStatement, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { duckdb } from "../base/duckdb.js";
+import { FALSE_PARAMETER } from "../base/sql-text.js";
 import { fromJs } from "./from-js.js";
 import { nativeType, type SqlType } from "./sql-type.js";
 
@@ -28,4 +29,14 @@ export function bindParameters(parameters: readonly QueryParameter[]): Parameter
     bound.types[name] = value === null || value === undefined ? duckdb().SQLNULL : nativeType(type);
   }
   return bound;
+}
+
+/** Binds the values that a statement uses. DuckDB says which these are. */
+export function bindStatement(statement: DuckDBPreparedStatement, { values, types }: Parameters): void {
+  for (let index = 1; index <= statement.parameterCount; index++) {
+    const name = statement.parameterName(index);
+    const type = types[name];
+    if (name === FALSE_PARAMETER) statement.bindBoolean(index, false);
+    else if (type !== undefined) statement.bindValue(index, values[name] ?? null, type);
+  }
 }

@@ -4,8 +4,9 @@ import { VolleyError } from "volley";
 import type { DeltaSnapshot, RefreshRecord } from "volley/formats";
 import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
 import { varies } from "../../analysis/varying-expressions.js";
-import { GENERATED_PREFIX, quoteName, withoutQuotedParts } from "../../base/sql-text.js";
-import { TABLE_FUNCTION } from "../../logical/builder.js";
+import { quoteName, withoutQuotedParts } from "../../base/sql-text.js";
+import { hasTrait } from "../../expression/facts.js";
+import { allFacts } from "../../frame/node.js";
 import type { ScanNode } from "../../logical/nodes.js";
 import { findAll, isExpression } from "../../logical/syntax-tree.js";
 import { type Key, type Origin, substitute, traceKey } from "../../logical/trace-key.js";
@@ -18,7 +19,6 @@ import { rowColumn } from "./files-with-keys.js";
 
 /** The types whose equal values can be told apart, like 0 and -0, or a month and 30 days. */
 const INEXACT_TYPES = /\b(FLOAT|DOUBLE|INTERVAL|VARIANT|TIME WITH TIME ZONE)\b/;
-const GENERATED_NAME = new RegExp(`${TABLE_FUNCTION}\\((\\d+)\\)|${GENERATED_PREFIX}[a-z_]*\\d+`, "g");
 
 export interface QueryFacts extends RefreshRecord {
   /** Why the rows can change without a commit to an input. */
@@ -49,10 +49,10 @@ export async function describeQuery(
   query: BoundQuery,
   { partitionBy, revision }: { readonly partitionBy: readonly string[]; readonly revision: string | undefined },
 ): Promise<QueryFacts> {
-  const { sql, tables, parameters } = await query.parts();
+  const { tables } = query;
   const deltas = [...tables.values()].flatMap(({ delta }) => delta ?? []);
   const inputs = [...new Map(deltas.map((input) => [input.snapshot, input])).values()];
-  const tree = await analyzer.parse(sql);
+  const tree = await query.syntaxTree();
   const expressions = findAll(tree, isExpression);
   const callsFunction = expressions.some(({ function_name: name }) => name?.startsWith(FUNCTION_PREFIX));
   const varying = expressions.find((node) => varies(node, analyzer.functions.volatile));
@@ -66,20 +66,14 @@ export async function describeQuery(
     unversioned = "it calls a JavaScript function. Pass a revision, and change it whenever the function changes";
   if (unversioned !== undefined) return { inputs, definition: undefined, unversioned, callsFunction };
 
-  const nameToNumber = new Map<string, number>();
-  const text = sql.replace(GENERATED_NAME, (name, id: string | undefined) => {
-    const snapshot = tables.get(Number(id))?.delta?.snapshot;
-    if (snapshot !== undefined) return `input ${inputs.findIndex((input) => input.snapshot === snapshot)}`;
-    if (!nameToNumber.has(name)) nameToNumber.set(name, nameToNumber.size);
-    return `name ${nameToNumber.get(name)}`;
-  });
+  const text = await query.stableText(({ delta }) => inputs.findIndex(({ snapshot }) => snapshot === delta?.snapshot));
   const sources = inputs.map(({ snapshot: { log, columns, partitionColumns }, options }) => [
     log.definition.metadata.id,
     JSON.stringify([columns, partitionColumns]),
     options.partitions,
   ]);
   const types = query.columns.map(({ name, type }) => [name, type.sql]);
-  const definition = unabridged([text, types, parameters, settings.timeZone, partitionBy, revision, sources]);
+  const definition = unabridged([text, types, settings.timeZone, partitionBy, revision, sources]);
   return { inputs, definition, unversioned, callsFunction };
 }
 
@@ -94,9 +88,9 @@ interface RowExpression {
  * input that the plan does not scan has no entry.
  */
 export async function traceInputs(action: Action, query: BoundQuery, by: { index: number; type: string } | undefined) {
-  const { sql, tables } = await query.parts();
+  const { tables } = query;
   // Plans do not show the collation of a column, under which different strings are equal.
-  const hasCollation = /\bcollate\b/i.test(withoutQuotedParts(sql));
+  const hasCollation = hasTrait(allFacts(query.frame), "collation");
   const snapshotOf = (scan: ScanNode) => tables.get(scan.table)?.delta?.snapshot as DeltaSnapshot;
   const bind = (scan: ScanNode, key: Key) => bindToRows(action, snapshotOf(scan), scan, key);
   const stored = (key: RowExpression) => (key.type === by?.type ? key.sql : `CAST(${key.sql} AS ${by?.type})`);

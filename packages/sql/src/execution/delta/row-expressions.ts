@@ -9,7 +9,7 @@ import { FUNCTION_PREFIX } from "../../analysis/pin-function-filters.js";
 import { varies } from "../../analysis/varying-expressions.js";
 import { GENERATED_PREFIX, quoteName } from "../../base/sql-text.js";
 import { factsOf, hasTrait, NO_FACTS } from "../../expression/facts.js";
-import { type Expression, template } from "../../expression/node.js";
+import type { Expression } from "../../expression/node.js";
 import { rowOfNulls } from "../../expression/resolve.js";
 import type { Scope as Names } from "../../frame/columns.js";
 import { withIds } from "../../frame/columns.js";
@@ -94,11 +94,9 @@ export async function conditionSql(condition: RowExpression, scope: Scope): Prom
 
 export async function typesOf(values: readonly string[], { builder, sides }: Scope): Promise<SqlType[]> {
   if (values.length === 0) return [];
-  const items = values.map((sql, index) => ({
-    name: `${GENERATED_PREFIX}value${index}`,
-    value: template([], () => sql),
-  }));
-  return (await builder.describe(project(nullsOf(sides), items))).map(({ type }) => type);
+  const items = values.map((sql, index) => `${sql} AS ${GENERATED_PREFIX}value${index}`);
+  const frame = await builder.text([{ name: "nulls", frame: nullsOf(sides) }], `SELECT ${items.join(", ")} FROM nulls`);
+  return (await builder.describe(frame)).map(({ type }) => type);
 }
 
 export async function printExpression(tree: ExpressionTree, { builder }: Scope): Promise<string> {

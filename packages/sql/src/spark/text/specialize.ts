@@ -7,7 +7,7 @@
 
 import { VolleyError } from "volley";
 import type { Analyzer } from "../../analysis/analyzer.js";
-import { boundPlan, constantsOf, planOrError, type StandIns } from "../../analysis/bound-plan.js";
+import { boundPlan, type Constants, constantsOf, planOrError } from "../../analysis/bound-plan.js";
 import { bindParameters, type QueryParameter } from "../../types/parameters.js";
 import { isOperationName, OPERATIONS, type OperationName, writeCall } from "../function-table.js";
 import { literalOperand, Operand, parameterOperand, UNKNOWN } from "../operand.js";
@@ -21,7 +21,6 @@ export interface TypedQuery {
   readonly enclose: (sql: string) => string;
   readonly parameters: readonly QueryParameter[];
   readonly timeZone: string;
-  readonly columnsOfTable: StandIns["columnsOfTable"];
   /** Binds a query as it is, and throws its error. */
   readonly bind: (sql: string) => Promise<unknown>;
 }
@@ -30,12 +29,13 @@ export interface TypedQuery {
 const MATCHES_COPIES = /\b(GROUP\s+BY|DISTINCT)\b/i;
 
 export async function specialize(analyzer: Analyzer, query: TypedQuery): Promise<string> {
+  const plain = new QueryWriter(query, false);
+  if (!plain.hasPlaceholders) return query.sql;
   const constants = await constantsOf(analyzer, bindParameters(query.parameters));
-  const standIns = { constants, columnsOfTable: query.columnsOfTable };
   let sql = query.sql;
   for (const sharesProbes of MATCHES_COPIES.test(query.sql) ? [false, true] : [false]) {
-    const writer = new QueryWriter(query, sharesProbes);
-    const isResolved = await findTypes(writer, query, analyzer, standIns);
+    const writer = sharesProbes ? new QueryWriter(query, true) : plain;
+    const isResolved = await findTypes(writer, query, analyzer, constants);
     sql = writer.write();
     if (isResolved) return sql;
   }
@@ -51,7 +51,7 @@ async function findTypes(
   writer: QueryWriter,
   query: TypedQuery,
   analyzer: Analyzer,
-  standIns: StandIns,
+  constants: Constants,
 ): Promise<boolean> {
   let failedText: string | undefined;
   for (let round = 0; round <= 3 * writer.operationCount + 2; round++) {
@@ -59,7 +59,7 @@ async function findTypes(
     const text = writer.write(probes);
     if (probes.size === 0) return true;
     if (text === failedText) return false;
-    const plan = await planOrError(analyzer, query.enclose(text), standIns);
+    const plan = await planOrError(analyzer, query.enclose(text), constants);
     if (typeof plan === "string") {
       failedText = text;
       writer.hasFailed = true;
@@ -67,7 +67,7 @@ async function findTypes(
       const reported = typeInError(plan);
       const probe = [...probes.keys()].find(({ name }) => name === reported?.name);
       if (reported === undefined || probe === undefined) continue;
-      probe.type = await typeAlone(probe, probe.around(`NULL::${reported.type}`), analyzer, standIns);
+      probe.type = await typeAlone(probe, probe.around(`NULL::${reported.type}`), analyzer, constants);
       continue;
     }
     const previous = writer.write();
@@ -76,7 +76,7 @@ async function findTypes(
     for (const [probe, sql] of probes) {
       const [type, otherType] = found.get(probe.name) ?? [];
       // The binder has evaluated some constants, such as the argument of a table function, so they are not in the plan.
-      probe.type = type ?? (await typeAlone(probe, sql, analyzer, standIns));
+      probe.type = type ?? (await typeAlone(probe, sql, analyzer, constants));
       if (otherType !== undefined && !probe.isAmbiguous) isComplete = false;
       probe.isAmbiguous ||= otherType !== undefined;
     }
@@ -86,8 +86,8 @@ async function findTypes(
 }
 
 /** Binds a probe outside its query. If that fails, the probe keeps its type. */
-async function typeAlone(probe: Probe, sql: string, analyzer: Analyzer, standIns: StandIns) {
-  return typesInPlan(await boundPlan(analyzer, `SELECT ${sql}`, standIns)).get(probe.name)?.[0] ?? probe.type;
+async function typeAlone(probe: Probe, sql: string, analyzer: Analyzer, constants: Constants) {
+  return typesInPlan(await boundPlan(analyzer, `SELECT ${sql}`, constants)).get(probe.name)?.[0] ?? probe.type;
 }
 
 /** One call of an operation. */
@@ -126,6 +126,10 @@ class QueryWriter {
     this.#pieces = cutAtCalls(sql, TYPED);
     this.#parameters = new Map(parameters.map((parameter) => [`$${parameter.name}`, parameter]));
     this.#textToProbes = sharesProbes ? new Map() : undefined;
+  }
+
+  get hasPlaceholders(): boolean {
+    return this.#pieces.length > 1;
   }
 
   get operationCount(): number {
