@@ -294,4 +294,4 @@ export const COMMANDS = {
 };
 
 /** The commands that a script runs when it is given no name. The other scripts list their commands. */
-export const DEFAULTS = { lint: ["biome", "tidy", "knip", "api"], docs: ["pages"] };
+export const DEFAULTS = { lint: ["biome", "tidy", "knip", "api"], docs: ["pages", "api", "reports"] };

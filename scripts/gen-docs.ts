@@ -83,15 +83,19 @@ function withExecutorSizes(page: string): string {
 /** Replaces the rows of the guide's list of Spark's functions. */
 function withSparkFunctions(page: string): string {
   const methods = Object.getOwnPropertyNames(sql.Column.prototype).map((name) => `column.${name}`);
-  const rows = Object.entries(SPARK_FUNCTIONS).map(([name, { operands }]) => {
+  const sorted = Object.entries(SPARK_FUNCTIONS).sort(([a], [b]) => (a < b ? -1 : 1));
+  const entries = sorted.map(([name, { operands }]) => {
     const typed = [...Object.keys(sql), ...methods].find(
       (each) => each.replace(/^(column\.|create)/, "").toLowerCase() === name.replaceAll("_", ""),
     );
-    const count = [...new Set(operands)].join(" to ").replace("to Infinity", "or more");
+    const count = [...new Set(operands)].join("–").replace("–Infinity", "+");
     const names = [name, ...[...SYNONYMS.keys()].filter((synonym) => SYNONYMS.get(synonym) === name)];
-    return `| \`${names.join("`, `")}\` | ${count} | ${typed === undefined ? "" : `\`${typed}\``} |\n`;
+    const otherName = typed === undefined || typed === name ? "" : `, \`${typed}\``;
+    return `\`${names.join("`/`")}\`${typed === undefined ? "†" : ""} (${count}${otherName})`;
   });
-  return page.replace(/(^\| In Spark's SQL \|.*\n.*\n)(\|.*\n)*/m, (_, head) => head + rows.join(""));
+  const letters = [...new Set(entries.map((entry) => entry[1]))];
+  const lines = letters.map((letter) => `- ${entries.filter((entry) => entry[1] === letter).join(", ")}\n`);
+  return page.replace(/(function-table\.ts\. -->\n\n)(.+\n)*/, (_, head) => head + lines.join(""));
 }
 
 const BLAME: Readonly<Record<ErrorRow["blame"], string>> = {
@@ -132,6 +136,7 @@ function warningsPage(): string {
 
 Every warning ends with one of these codes, and listeners find it in the \`code\` of a \`log\` event.
 The option [\`warnings\`](testing.md#turning-warnings-into-errors) ignores a warning, or makes it an error.
+\`"strict"\` is stable, but the individual codes are [experimental](releases.md#what-is-experimental).
 
 ## The answer may be wrong
 

@@ -1,4 +1,4 @@
-/** `npm run docs api`: writes the list of all methods, which is committed. Fails if TypeDoc reports a problem. */
+/** `npm run docs`: writes the list of all methods, which is committed. Fails if TypeDoc reports a problem. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../workspace.mjs";

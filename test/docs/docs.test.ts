@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { COMMANDS } from "../../scripts/commands.mjs";
@@ -24,6 +24,17 @@ describe("docs", () => {
       }
     }
     expect(broken).toEqual([]);
+  });
+
+  it("the README of the examples lists every example, with its command", () => {
+    const names = readdirSync(join(ROOT, "examples")).flatMap((file) =>
+      file.endsWith(".ts") ? [file.slice(0, -3)] : [],
+    );
+    const readme = readFileSync(join(ROOT, "examples/README.md"), "utf8");
+    const linked = [...readme.matchAll(/\[([\w-]+)\]\(\1\.ts\)/g)].map(([, name]) => name);
+    expect(linked.sort()).toEqual([...names].sort());
+    const commands = [...readme.matchAll(/^\| `npm start -- ([\w-]+)` +\| \[\1\]/gm)].map(([, name]) => name);
+    expect(commands.sort()).toEqual(names.filter((name) => name !== "pagerank-wordnet").sort());
   });
 
   it("the pages on reliability name tests that exist", () => {

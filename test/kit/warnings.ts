@@ -1,5 +1,5 @@
-import { beforeAll, onTestFinished, vi } from "vitest";
-import { VolleyContext, type VolleyListener } from "volley";
+import { beforeAll, expect, onTestFinished, vi } from "vitest";
+import { VolleyContext, type VolleyListener, type WarningCode } from "volley";
 
 /** Makes the contexts and the programs of a test file strict. Call it before the hooks that start them. */
 export function useStrictWarnings(): void {
@@ -16,12 +16,23 @@ export async function strictContext(): Promise<VolleyContext> {
   return vc;
 }
 
-/** Collects the context's warnings until the current test ends, and stops printing them. */
+/** Returns a warning as it is printed, which ends with its code. */
+export function asPrinted({ message, code }: { message: string; code: WarningCode }): string {
+  return `${message} [${code}]`;
+}
+
+/** Matches a printed warning that has the code, and whose message contains the text. */
+export function warningWith(code: WarningCode, text: string | RegExp): unknown {
+  const pattern = typeof text === "string" ? new RegExp(text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&")) : text;
+  return expect.stringMatching(new RegExp(`(?:${pattern.source})[^]*\\[${code}\\]$`, pattern.flags));
+}
+
+/** Collects the context's warnings, with their codes, until the current test ends, and stops printing them. */
 export function warningsOf(vc: VolleyContext): string[] {
   const warnings: string[] = [];
   const listener: VolleyListener = {
     onEvent(event) {
-      if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
+      if (event.kind === "log" && event.level === "warn") warnings.push(asPrinted(event));
     },
   };
   vc.setLogLevel("error");

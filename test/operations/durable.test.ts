@@ -24,7 +24,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "v
 import { type BadRecord, type RDD, VolleyContext } from "volley";
 import { currentDate, type DataFrame, SqlSession } from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../kit/warnings.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-durable-"));
 const REUSED = expect.stringMatching(/reuses .* partitions in .* not compared.*new revision/);
@@ -222,7 +222,7 @@ describe("durable", () => {
     writeFileSync(input, "a\nb\n");
     expect(await run()).toBe(2);
     appendFileSync(input, "c\n");
-    expect([await run(), warnings]).toEqual([3, [expect.stringContaining(`${input} has changed`)]]);
+    expect([await run(), warnings]).toEqual([3, [warningWith("RESULTS_NOT_REUSED", `${input} has changed`)]]);
   });
 
   it("tells a correction with the old size and modification time from a restored input", async () => {
@@ -522,7 +522,7 @@ describe("idempotencyKey", () => {
       commits.push(await failing.saveAsDeltaTable(table, options));
       commits.push(await (await SqlSession.create(vc)).sql`select 1.5 as id`.write.delta(table, options));
       expect(commits).toEqual(Array(4).fill({ version: 0 }));
-      expect(warnings).toEqual(Array(2).fill(expect.stringContaining("saves nothing")));
+      expect(warnings).toEqual(Array(2).fill(warningWith("SAVE_SKIPPED", "saves nothing")));
       expect(readdirSync(table).filter((name) => name.endsWith(".parquet"))).toHaveLength(1);
       await rowsOf(vc).saveAsDeltaTable(table, { mode: "append", idempotencyKey: "tuesday" });
       expect(await vc.deltaTable(table).count()).toBe(20);

@@ -95,7 +95,7 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
       .parallelize<[unknown, number]>([[1, 1]])
       .join(shared.vc.parallelize<[unknown, number]>([["1", 1]]))
       .cache();
-    await failsEachTime("KEY_TYPES_DIFFER", () => joined.count());
+    await failsEachTime("TYPES_DIFFER", () => joined.count());
     const input = newPath();
     const path = newPath();
     writeFileSync(input, '{"name":"a"}\n');

@@ -10,8 +10,8 @@ import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { IDENTITY, withIdentity } from "../../scripts/release/identity.mjs";
 import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
+import { reportedValues } from "../kit/api-reports.ts";
 import { INSTALL_TIMEOUT_MS, installNode } from "../kit/install.ts";
-import { documentedExports } from "../libraries/extend/documented-exports.ts";
 
 /** The largest acceptable size of the unpacked package. */
 const INSTALLED_BYTES_MAX = 45 * 1024 * 1024;
@@ -205,7 +205,7 @@ describe("volley, packed and installed into an empty directory", () => {
     const script = `const names = Object.keys(await import("volley/extend")).filter((name) => name !== "default");
       console.log(JSON.stringify([names, await import("volley/internal").catch((error) => error.code)]));`;
     const { stdout } = await run(process.execPath, ["--input-type=module", "-e", script], { cwd: project() });
-    expect(JSON.parse(stdout)).toEqual([documentedExports(), "ERR_PACKAGE_PATH_NOT_EXPORTED"]);
+    expect(JSON.parse(stdout)).toEqual([reportedValues("extend"), "ERR_PACKAGE_PATH_NOT_EXPORTED"]);
   });
 
   it.each(["esm", "cjs"] as const)("asks to be marked as external when a user bundles it to %s", async (format) => {

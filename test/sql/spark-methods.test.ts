@@ -21,7 +21,7 @@ import {
   Window,
 } from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../kit/warnings.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
 const { vc } = await startFixture();
@@ -50,7 +50,7 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
     expect(await staff.fillna(0.5).fillna("?").collect()).toEqual(
       STAFF.map((row) => ({ ...row, city: row.city ?? "?", pay: row.pay || 0.5 })),
     );
-    expect(warnings).toContainEqual(expect.stringContaining('fillna skips the INTEGER column "boss"'));
+    expect(warnings).toContainEqual(warningWith("DEFAULT_IGNORED", 'fillna skips the INTEGER column "boss"'));
     expect((await staff.fillna({ boss: 0 }).collect()).map(({ boss }) => boss + 1)).toEqual([1, 2, 2, 1, 4]);
     expect((await errorOf(staff.fillna({ boss: 0.5 }).count())).message).toContain("cannot hold 0.5");
     const narrow = session.sql`select null::tinyint a, null::decimal(3, 1) b, null::usmallint c`;

@@ -8,7 +8,7 @@ import type { BadRecord, RowSchema } from "volley";
 import { coalesce, collectList, explode, lag, max, SqlSession, sum, udf, upper, Window, when } from "volley/sql";
 import { z } from "zod";
 import { datasetFile } from "../../examples/data/vega.ts";
-import { warningsOf } from "../kit/warnings.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 import { distribute, errorOf, startFixture } from "./fixture.ts";
 
 const { vc, duckDb, directory } = await startFixture();
@@ -345,7 +345,7 @@ it("warns once if a reader and a writer run the same transform", async () => {
   expect(warnings).toEqual([]);
   await rows.saveAsJsonFile(join(directory, "twice"), { schema: schema.extend({ note: z.string().optional() }) });
   vc.jsonFile(join(directory, "twice"), { schema });
-  expect(warnings).toEqual([expect.stringMatching(/field "cents".*runs twice/)]);
+  expect(warnings).toEqual([warningWith("TRANSFORM_REPEATED", /field "cents".*runs twice/)]);
 });
 
 it("stores the unlisted fields of a nested loose object", async () => {

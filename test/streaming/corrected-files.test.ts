@@ -13,7 +13,7 @@ import {
   type WriteStreamOptions,
 } from "volley/streaming";
 import { z } from "zod";
-import { warningsOf } from "../kit/warnings.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, savedLines, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
@@ -136,7 +136,7 @@ it("reads a correction with the old size and time, but neither a restored file n
     await load({ sink: deltaSink(table) });
   }
   expect(await idsOf(table)).toEqual([1, 2]);
-  expect(warnings).toEqual([expect.stringContaining("again from its start")]);
+  expect(warnings).toEqual([warningWith("STREAM_FILE_CHANGED", "again from its start")]);
 });
 
 it("warns that it cannot tell a copy of a large file from a correction", async () => {
@@ -180,7 +180,7 @@ it("gives foreachBatch the correction once after a restart, and warns that it ma
   deliver(1, 2);
   for (const _ of [1, 2]) await load({ sink });
   expect(await idsOf(table)).toEqual([1, 2]);
-  expect(warnings).toEqual([expect.stringContaining("may have received it")]);
+  expect(warnings).toEqual([warningWith("STREAM_OUTPUT_NEEDS_REVIEW", "may have received it")]);
 });
 
 it("warns that dropDuplicates will drop the correction of a row that the sink has refused", async () => {

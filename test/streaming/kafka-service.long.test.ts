@@ -30,7 +30,7 @@ import { KafkaClient } from "../../packages/streaming/src/kafka/client.ts";
 import { INSTALL_TIMEOUT_MS, installPython } from "../kit/install.ts";
 import { startPostgres } from "../kit/postgres.ts";
 import { PACKAGE_ENTRY, ScriptProcess } from "../kit/script-process.ts";
-import { strictContext, warningsOf } from "../kit/warnings.ts";
+import { strictContext, warningsOf, warningWith } from "../kit/warnings.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { captureChanges } from "./kafka/debezium.ts";
 import { REGISTRY_LOGIN, startRegistry } from "./kafka/registry.ts";
@@ -149,7 +149,7 @@ describe("offsets", () => {
       sorted(range(7, 12)),
     );
     expect(sorted(await broker.run("group", "billing"))).toEqual(["offsets-0 10", "offsets-1 2", "offsets-2 0"]);
-    expect(warnings).toEqual([expect.stringContaining("starts offsets-1 at the earliest record")]);
+    expect(warnings).toEqual([warningWith("STREAM_STARTS_EMPTY", "starts offsets-1 at the earliest record")]);
   });
 
   it("starts at its group's offsets by default, or at the end if the group has none", async () => {

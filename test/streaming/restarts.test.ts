@@ -14,7 +14,7 @@ import {
   readStream,
   type WriteStreamOptions,
 } from "volley/streaming";
-import { warningsOf } from "../kit/warnings.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows, savedLines, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
@@ -55,7 +55,7 @@ it("finds sources and state by their names, which can be added later", async () 
   few.addData(["a"]);
   many.addData(["b", "b", "b"]);
   await run(count(readStream(context(), few)).union(count(readStream(context(), many))), options);
-  expect(warnings.splice(0)).toEqual([expect.stringContaining("more than one memorySource")]);
+  expect(warnings.splice(0)).toEqual([warningWith("CHECKPOINT_PARTS", "more than one memorySource")]);
   expect(await run(named(few, "few").union(named(many, "many")), options)).toEqual([]);
 
   few.addData(["a"]);
@@ -216,7 +216,9 @@ it("warns of keys and state of another type, unless the change is allowed", asyn
   const warnings = collectWarnings();
   await next(sums(Number, Number));
   await next(sums(String, Number));
-  expect(warnings.splice(0)).toEqual([expect.stringContaining('"key: number", but this query computes "key: string"')]);
+  expect(warnings.splice(0)).toEqual([
+    warningWith("STATE_TYPE_CHANGED", '"key: number", but this query computes "key: string"'),
+  ]);
   await next(sums(Number, String));
   expect(warnings.splice(0)).toEqual([
     expect.stringContaining('"value: number", but this query computes "value: string"'),
@@ -258,7 +260,7 @@ it("continues with its state after a bad file was removed, if it is told to", as
   await expect(counts()).rejects.toThrow("ignoreMissingFiles: true");
   const warnings = collectWarnings();
   expect(await counts({ ignoreMissingFiles: true })).toEqual([{ key: "row", value: 2 }]);
-  expect(warnings).toEqual([expect.stringContaining("2.gz")]);
+  expect(warnings).toEqual([warningWith("STREAM_INPUT_SKIPPED", "2.gz")]);
 });
 
 it("warns once about late rows", async () => {
@@ -270,5 +272,5 @@ it("warns once about late rows", async () => {
     source.addData([time]);
     await query.processAllAvailable();
   }
-  expect(warnings).toEqual([expect.stringContaining("dropped 1 late rows")]);
+  expect(warnings).toEqual([warningWith("LATE_ROWS_DROPPED", "dropped 1 late rows")]);
 });

@@ -16,7 +16,7 @@ import {
   type TableChange,
   tableOf,
 } from "volley/streaming";
-import { warningsOf } from "../kit/warnings.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
@@ -166,7 +166,7 @@ it("warns from the first batch if transform uses files that are listed only once
     const lines = readStream(context(), fileSource(files)).transform((rdd) => rdd.union(rddOf()));
     await (await lines.writeStream({ sink: memorySink(), trigger: AVAILABLE_NOW })).awaitTermination();
   }
-  expect(warnings).toEqual([expect.stringMatching(/listed only once.*tableOf/)]);
+  expect(warnings).toEqual([warningWith("STREAM_TABLE_INCOMPLETE", /listed only once.*tableOf/)]);
 });
 
 const rowsOf = <T>(...rows: T[]) => {

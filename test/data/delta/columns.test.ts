@@ -5,6 +5,7 @@ import { expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, fileSource, memorySink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
+import { asPrinted, warningWith } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { actionsOf } from "./kit.ts";
 
@@ -14,7 +15,7 @@ const warnings: string[] = [];
 let jobs = 0;
 vc.addListener({
   onEvent(event) {
-    if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
+    if (event.kind === "log" && event.level === "warn") warnings.push(asPrinted(event));
     if (event.kind === "jobStart") jobs++;
   },
 });
@@ -70,7 +71,7 @@ it("a table with JSON columns is unchanged when it is rewritten from itself, by 
     ...overwrite,
     overwriteSchema: true,
   });
-  expect(warnings).toContainEqual(expect.stringMatching(/JSON in the column "in" .* plain text/));
+  expect(warnings).toContainEqual(warningWith("VALUE_STORED_DIFFERENTLY", /JSON in the column "in" .* plain text/));
 });
 
 it("text that is not JSON in a marked column is a string by both routes", async () => {
@@ -161,7 +162,7 @@ it("an undefined field that nothing declares keeps its value, with a warning", a
   await rdd({ id: 1, reason: "a" }).saveAsDeltaTable(path);
   await tableOf(path).upsert(rdd({ id: 1, reason: undefined }), { key: "id" });
   expect(await read(path)).toEqual([{ id: 1, reason: "a" }]);
-  expect(warnings).toContainEqual(expect.stringMatching(/"reason" is undefined/));
+  expect(warnings).toContainEqual(warningWith("UNDEFINED_IN_UPSERT", /"reason" is undefined/));
 });
 
 it("a keyed sink sets a row without a value for sequenceBy aside", async () => {

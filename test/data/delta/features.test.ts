@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { DeltaLogOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { startFixture } from "../formats/kit.ts";
 import { actionsOf, writeCommit } from "./kit.ts";
 
@@ -149,7 +149,7 @@ it("reads a partition's timestamp without a zone as UTC, with a warning, whateve
   ]);
   const warnings = warningsOf(vc);
   expect(await vc.deltaTable(table).collect()).toEqual([{ id: 1, at: new Date("2026-01-05T10:00:00Z") }]);
-  expect(warnings).toEqual([expect.stringContaining('no time zone for the partition column "at"')]);
+  expect(warnings).toEqual([warningWith("TIME_ZONE_ASSUMED", 'no time zone for the partition column "at"')]);
 });
 
 it("skips no file whose statistics are cut, rounded, missing or invalid", async () => {

@@ -8,7 +8,7 @@ import type { IcebergOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { writeAirportsTable } from "../../../examples/data/iceberg.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { field, plainRows, TestTable } from "./kit.ts";
 
@@ -247,7 +247,7 @@ it.each(["data", "delete"])("warns if a snapshot has fewer %s files than its sum
   const snapshots = [{ ...snapshot, summary: { [`total-${kind}-files`]: "2" } }];
   const warnings = warningsOf(vc);
   await vc.icebergTable(await table.metadata([N], { snapshots })).count();
-  expect(warnings).toEqual([expect.stringContaining(`${kind} files, but its summary says 2`)]);
+  expect(warnings).toEqual([warningWith("TABLE_METADATA_DAMAGED", `${kind} files, but its summary says 2`)]);
 });
 
 it("rejects a rounded snapshot id, and does not show the options of a catalog", () => {

@@ -17,7 +17,7 @@ import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../../kit/marker-files.ts";
 import { type Postgres, startPostgres } from "../../kit/postgres.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
-import { strictContext, warningsOf } from "../../kit/warnings.ts";
+import { strictContext, warningsOf, warningWith } from "../../kit/warnings.ts";
 import { backedUpQuery } from "../../streaming/backed-up-query.ts";
 
 const POLL = { timeout: 30_000 };
@@ -564,7 +564,7 @@ describe("the streaming sink", () => {
     await writeInNewRun([{ n: 1 }]);
     expect(warnings).toEqual([]);
     await writeInNewRun([{ n: 2 }]);
-    await expect.poll(() => warnings, POLL).toEqual([expect.stringContaining("skips batch 0")]);
+    await expect.poll(() => warnings, POLL).toEqual([warningWith("BATCH_ALREADY_WRITTEN", "skips batch 0")]);
     expect(await sql("SELECT sum(n) FROM untimed")).toBe("1");
     await sql("DROP TABLE volley_streaming_batches");
   });

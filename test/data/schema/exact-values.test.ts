@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { startFixture } from "../formats/kit.ts";
 
 const { vc, newPath, put } = await startFixture();
@@ -39,7 +39,7 @@ it("toArrow keeps decimals", async () => {
 it("a decimal warns only if its number lacks digits", async () => {
   const warnings = warningsOf(vc);
   await session.sql("select 19.99::decimal(38, 18) as exact, '0.123456789012345678'::decimal(38, 18) as cut").collect();
-  expect(warnings).toEqual([expect.stringContaining('column "cut" has decimals')]);
+  expect(warnings).toEqual([warningWith("PRECISION_LOST", 'column "cut" has decimals')]);
 });
 
 it.each([

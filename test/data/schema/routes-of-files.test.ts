@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { BadRecord } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { type ColumnKind, startFileRoutes } from "./file-routes.ts";
 
@@ -124,7 +124,7 @@ describe("JSON states its types", () => {
     expect(await session.read.csv(fileOf("csv", `x\n${linesOf(rows.map(({ x }) => x))}`)).collect()).toEqual(rows);
     expect(warnings).toEqual([]);
     await session.read.json(fileOf("json", `{"x":1e-30}\n{"x":${"7".repeat(25)}}\n`)).collect();
-    expect(warnings).toEqual([expect.stringContaining('reads "x" as text')]);
+    expect(warnings).toEqual([warningWith("SCHEMA_GUESSED", 'reads "x" as text')]);
   });
 
   it("saves fields that are always empty or null, and appends to them", async () => {
@@ -314,7 +314,7 @@ describe.each(["csv", "json", "parquet"] as const)("a directory wins over a colu
         .write[format](join(table, `${key}=2`, `${name}.${format}`), { singleFile: true });
     const warnings = warningsOf(vc);
     expect(Number(Object(await read(table, key).first())[key])).toBe(2);
-    expect(warnings).toEqual([expect.stringContaining(`directories have a column "${key}"`)]);
+    expect(warnings).toEqual([warningWith("COLUMN_NAME_REPEATED", `directories have a column "${key}"`)]);
   });
 });
 
@@ -348,8 +348,9 @@ describe("reading nothing is not silent", () => {
     await vc.csvFile(paths[0]!, { schema, badRecords: "skip", minPartitions: 5 }).count();
     await session.read.csv(paths[1]!, { schema, badRecords: vc.collectionAccumulator<BadRecord>() }).count();
     await session.read.csv(paths[2]!, { schema: { day: "date" }, badRecords: "skip" }).count();
+    const codes = ["FORMAT_MISMATCH", "ALL_RECORDS_SET_ASIDE", "FORMAT_MISMATCH"] as const;
     expect(warnings).toEqual(
-      paths.map((each) => expect.stringContaining(`Every record that was read from ${each} is bad`)),
+      paths.map((each, at) => warningWith(codes[at]!, `Every record that was read from ${each} is bad`)),
     );
   });
 

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { type SaveMode, VolleyContext } from "volley";
 import { appears, blockUntil } from "../../kit/marker-files.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-permissions-"));
 const vc = await VolleyContext.create({ master: "local[1]" });
@@ -107,7 +107,7 @@ it.each([
   await vc.parallelize([{ n: 1 }], 1).saveAsJsonFile(file, { singleFile: true, mode: "overwrite" });
   await expect
     .poll(() => warnings)
-    .toEqual([restricted, file].map((path) => expect.stringContaining(`whether ${path} has`)));
+    .toEqual([restricted, file].map((path) => warningWith("PERMISSIONS_CHANGED", `whether ${path} has`)));
 });
 
 it("fails and leaves the target as it was if it finds an ACL and has no tar", async () => {

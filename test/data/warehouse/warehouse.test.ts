@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { type DataFrame, DeltaTable, lit, type SqlOptions, SqlSession } from "volley/sql";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { errorOf, startFixture } from "../../sql/fixture.ts";
 import { actionsOf } from "../delta/kit.ts";
 
@@ -75,7 +75,10 @@ it("skips files and refreshes by name, and inserts by position", async () => {
   await session.execute("insert overwrite shop.t partition (day = :day) values (4, 40)", { day: "b" });
   expect([await rows(), warnings]).toEqual([["1:10:a", "4:40:b"], []]);
   await session.execute("insert overwrite shop.t partition (day) values (5, 50, 'b')");
-  expect([await rows(), warnings]).toEqual([["5:50:b"], [expect.stringMatching(/day=a.*overwritePartitions/)]]);
+  expect([await rows(), warnings]).toEqual([
+    ["5:50:b"],
+    [warningWith("PARTITIONS_EMPTIED", /day=a.*overwritePartitions/)],
+  ]);
 });
 
 it("merges with callbacks, computes the source once, and scans only the files with its keys", async () => {

@@ -45,7 +45,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-it(`${METHODS_PAGE} is up to date (npm run docs api regenerates it)`, () => {
+it(`${METHODS_PAGE} is up to date (npm run docs regenerates it)`, () => {
   expect(readFileSync(join(ROOT, METHODS_PAGE), "utf8")).toBe(methodsPage(items));
 });
 

@@ -1,5 +1,6 @@
 /** The directory in which a reader would run a program of the guide. */
 
+import { spawnSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
@@ -30,6 +31,29 @@ export class GuideProject {
     writeFileSync(join(this.directory, name), text);
   }
 
+  /** Asserts that the programs compile against the declarations that `buildTypes` has written to `built`. */
+  expectToCompile(programs: readonly Pick<Program, "name" | "source">[], built: string): void {
+    const files = programs.map(({ name }) => `${name.replaceAll(/[/:]/g, "-")}.mts`);
+    for (const [index, { source }] of programs.entries()) this.write(files[index]!, source);
+    const compilerOptions = {
+      target: "es2022",
+      module: "nodenext",
+      types: ["node"],
+      paths: { volley: [join(built, "types/volley/index.d.mts")], "volley/*": [join(built, "types/*/index.d.mts")] },
+      noEmit: true,
+      // The checks that `tsc --init` turns on.
+      strict: true,
+      noUncheckedIndexedAccess: true,
+      exactOptionalPropertyTypes: true,
+      verbatimModuleSyntax: true,
+      skipLibCheck: true,
+    };
+    this.write("tsconfig.json", JSON.stringify({ compilerOptions, files }));
+    const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+    const { status, stdout } = spawnSync(process.execPath, [tsc], { cwd: this.directory, encoding: "utf8" });
+    expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
+  }
+
   /** Starts the `volley` command. It is stopped at the end of the test if it is still running. */
   volley(args: readonly string[], env: NodeJS.ProcessEnv = {}): RunningCommand {
     const command = startVolley(args, { cwd: this.directory, env: { ...process.env, FORCE_COLOR: "0", ...env } });
@@ -45,6 +69,11 @@ export class GuideProject {
     this.write("main.ts", source);
     return this.volley(["run", "main.ts"], env);
   }
+}
+
+/** Whether a program needs a package of `addClients`, whose installation is too slow for CI. */
+export function importsClient({ source }: Program): boolean {
+  return / from "(better-sqlite3|mysql2|mongodb|exceljs|fast-xml-parser|fflate)["/]/.test(source);
 }
 
 /** Asserts that a program has exited with status 0, and has printed what its page states and nothing else. */

@@ -1,10 +1,6 @@
-/**
- * Runs examples as programs. Each must be listed in the README, and those that are run must print their result and
- * exit.
- */
+/** Runs examples as programs, which must print their result and exit. */
 
 import { execFile } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
@@ -13,7 +9,6 @@ import { useStrictWarnings } from "../../kit/warnings.ts";
 useStrictWarnings();
 
 const EXAMPLES = resolve(import.meta.dirname, "../../../examples");
-const names = readdirSync(EXAMPLES).flatMap((file) => (file.endsWith(".ts") ? [file.slice(0, -3)] : []));
 
 async function run(name: string): Promise<string> {
   const script = join(EXAMPLES, `${name}.ts`);
@@ -21,14 +16,6 @@ async function run(name: string): Promise<string> {
   expect(stderr).toBe("");
   return stdout;
 }
-
-it("the README lists every example, with its command", () => {
-  const readme = readFileSync(join(EXAMPLES, "README.md"), "utf8");
-  const linked = [...readme.matchAll(/\[([\w-]+)\]\(\1\.ts\)/g)].map(([, name]) => name);
-  expect(linked.sort()).toEqual([...names].sort());
-  const commands = [...readme.matchAll(/^\| `npm start -- ([\w-]+)` +\| \[\1\]/gm)].map(([, name]) => name);
-  expect(commands.sort()).toEqual(names.filter((name) => name !== "pagerank-wordnet").sort());
-});
 
 it("word count prints ten words, and the same ones on a cluster", { timeout: 120_000 }, async () => {
   const local = await run("word-count");

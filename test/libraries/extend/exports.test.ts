@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import * as extend from "volley/extend";
 import * as internal from "volley/internal";
 import { ROOT } from "../../../scripts/workspace.mjs";
-import { documentedExports } from "./documented-exports.ts";
+import { reportedValues } from "../../kit/api-reports.ts";
 
 function namesOf(entry: object): string[] {
   return Object.keys(entry)
@@ -19,30 +19,16 @@ function read(path: string): string {
   return readFileSync(join(ROOT, path), "utf8");
 }
 
-/** A release promises to keep these. Any other export belongs in `volley/internal`. */
-const PUBLIC = `
-  mapBatches mapBatchesAsync declareFacts shuffleBlocks defaultHashPartitioner mapWithNumPartitions replicate slicePartitions
-  createSource createSourceAsync fileSystem splitFiles packRanges alignCsvRanges
-  readFile readFileRange localPathOf readObject writeObject saveFiles partitionDirectory
-  partitionOfKey compareKeys keysEqual KeyMap serialize deserialize
-  withRdd Run runComputation postEvent CallSite withCallSite checkOptions defineErrors userFunctionError requirePeer`
-  .trim()
-  .split(/\s+/)
-  .sort();
-
 const require = createRequire(import.meta.url);
-
-it("import and require provide only the public exports", () => {
-  expect(namesOf(extend)).toEqual(PUBLIC);
-  expect(namesOf(require("volley/extend"))).toEqual(PUBLIC);
-});
 
 it.each(["volley/internal", "volley/dist/libraries/internal.cjs"])("the package does not export %s", (specifier) => {
   expect(() => require(specifier)).toThrow(expect.objectContaining({ code: "ERR_PACKAGE_PATH_NOT_EXPORTED" }));
 });
 
 it("the guide's overview lists exactly the exports", () => {
-  expect(documentedExports()).toEqual(PUBLIC);
+  const overview = /^## The API at a glance\n.*?^## /ms.exec(read("docs/libraries/extending.md"))?.[0] ?? "";
+  const rows = overview.split("\n").filter((line) => line.startsWith("|"));
+  expect(rows.flatMap((row) => row.match(/(?<=`)\w+(?=`)/g) ?? []).sort()).toEqual(reportedValues("extend"));
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { type RDD, VolleyContext, type VolleyListener } from "volley";
 import * as ml from "volley/ml";
+import { asPrinted, warningWith } from "../../kit/warnings.ts";
 import { DATA } from "./data.ts";
 import { answer, create, differences, errorWith, type Row, toSparse, useContext } from "./kit.ts";
 
@@ -181,7 +182,7 @@ it("errors for labels and weights give advice that applies to them", async () =>
 it("warns of results that are not what they seem", async () => {
   const warnings: string[] = [];
   const listener: VolleyListener = {
-    onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
+    onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(asPrinted(event))),
   };
   context().addListener(listener);
   const rows = rddOf(times(4, (i) => ({ features: [1, i], label: 0, rawPrediction: i })));
@@ -193,9 +194,9 @@ it("warns of results that are not what they seem", async () => {
   await expect
     .poll(() => warnings)
     .toEqual([
-      expect.stringContaining("raise bucketLength"),
-      expect.stringContaining("constant at index 0"),
-      expect.stringContaining("only the class 0"),
+      warningWith("LOW_RECALL", "raise bucketLength"),
+      warningWith("FEATURE_TREATMENT", "constant at index 0"),
+      warningWith("METRIC_UNDEFINED", "only the class 0"),
     ]);
   context().removeListener(listener);
 });

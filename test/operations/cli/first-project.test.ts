@@ -27,7 +27,7 @@ it("vc.setup loads TypeScript without tsx, and warns of the driver's changes but
   });
   const { stdout, stderr } = await runVolley(["run", "--env-file", ".env", "main.ts"], { cwd });
   expect(stdout, stderr).toBe("production hello\n");
-  expect(stderr).toMatch(/^before the change\n.*change\.ts:2 changes a value of vc\.setup/);
+  expect(stderr).toMatch(/^before the change\n.*change\.ts:2 changes a value of vc\.setup.*\[DRIVER_ONLY_CHANGE\]/);
 });
 
 it("a package that is configured through `this` reaches tasks, and a coincidence of names refuses nothing", async () => {

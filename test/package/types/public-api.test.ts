@@ -1,22 +1,37 @@
-/**
- * A snapshot of the public API names, so that an accidental addition or removal shows up as a diff. To accept a change:
- * `npx vitest run test/package/types/public-api.test.ts -u`.
- */
+/** The bundles provide what the reports in `api/` declare. `npm run lint api` compares those with the declarations. */
 
+import { createRequire } from "node:module";
 import { expect, test } from "vitest";
-import * as volley from "volley";
+import { RDD } from "volley";
+import { PUBLIC_LIBRARIES } from "../../../scripts/workspace.mjs";
+import { reportedValues, reportOf } from "../../kit/api-reports.ts";
+
+const require = createRequire(import.meta.url);
 
 function membersOf(target: object): string[] {
-  const names = new Set<string>();
-  for (let at = target; at !== Object.prototype && at !== null; at = Object.getPrototypeOf(at) as object) {
-    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(at))) {
-      if (name !== "constructor") names.add("value" in property ? `${name}()` : name);
-    }
-  }
-  return [...names].sort();
+  const names: string[] = [];
+  for (let at = target; at !== Object.prototype; at = Object.getPrototypeOf(at) as object)
+    names.push(...Object.getOwnPropertyNames(at));
+  return names.filter((name) => name !== "constructor");
 }
 
-test("the package's exports and the members of RDD", async () => {
-  const lines = ["volley", ...Object.keys(volley).sort(), "", "RDD", ...membersOf(volley.RDD.prototype)];
-  await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot("public-api.txt");
+test.each(["volley", ...PUBLIC_LIBRARIES])(
+  "import and require provide exactly the values of api/%s.txt",
+  async (entry) => {
+    const specifier = entry === "volley" ? entry : `volley/${entry}`;
+    for (const exports of [await import(specifier), require(specifier)]) {
+      const names = Object.keys(exports).filter((name) => name !== "default");
+      expect(names.sort()).toEqual(reportedValues(entry));
+    }
+  },
+);
+
+test("an RDD has exactly the methods and accessors that the report declares", () => {
+  const report = reportOf("volley");
+  const mixins = /^interface RDD<out T> extends (.*) \{$/m.exec(report)?.[1]?.match(/\w\w+/g) ?? [];
+  const declared = ["RddBase", ...mixins].flatMap((name) => {
+    const body = new RegExp(`^// ${name}\n[^]*?^\\}$`, "m").exec(report)?.[0] ?? "";
+    return body.match(/(?<=^ {4}(?:get )?)(?!constructor)\w+(?=[<(])/gm) ?? [];
+  });
+  expect(new Set(membersOf(RDD.prototype))).toEqual(new Set(declared));
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { countingServer, temporaryDirectory, upTo } from "./counting-server.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -80,7 +80,9 @@ onEveryMaster("memoize", (context) => {
     await memoized()
       .sortBy((n) => n)
       .take(1);
-    expect(warnings).toEqual([expect.stringMatching(/^take at .* mapAsync at memoize.test.ts:\d+ for all rows/)]);
+    expect(warnings).toEqual([
+      warningWith("CALLS_REPEATED", /^take at .* mapAsync at memoize.test.ts:\d+ for all rows/),
+    ]);
     await memoized().first();
     expect(warnings).toHaveLength(2);
   });
@@ -91,7 +93,7 @@ onEveryMaster("memoize", (context) => {
       .range(3)
       .mapAsync(async (id) => id, options);
     await ids.mapAsync(async (id) => id + 100, options).count();
-    expect(warnings).toEqual([expect.stringContaining("each uses the results of the other")]);
+    expect(warnings).toEqual([warningWith("MEMO_OF_OTHER_FUNCTION", "each uses the results of the other")]);
   });
 
   it("does not return the reduced results of another method", async () => {
@@ -139,7 +141,7 @@ onEveryMaster("memoize", (context) => {
     const results = join(memoize.path, "results");
     truncateSync(join(results, readdirSync(results)[0]!), 100);
     expect(await run(4)).toEqual(upTo(20));
-    expect(warnings).toEqual([expect.stringContaining("is damaged")]);
+    expect(warnings).toEqual([warningWith("STORAGE_PROBLEM", "is damaged")]);
   });
 
   it("rejects a missing key and a result that cannot be stored", async () => {

@@ -10,6 +10,7 @@ import { Graph } from "volley/graph";
 import { mapReduce } from "volley/mapreduce";
 import { nearestNeighborsJoin } from "volley/ml";
 import { SqlSession } from "volley/sql";
+import { asPrinted, warningWith } from "../../kit/warnings.ts";
 
 let vc: VolleyContext;
 const warnings: string[] = [];
@@ -19,7 +20,7 @@ beforeAll(async () => {
   vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent" });
   vc.setCheckpointDir(checkpoints);
   vc.addListener({
-    onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(event.message)),
+    onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(asPrinted(event))),
   });
 });
 afterAll(async () => {
@@ -327,7 +328,9 @@ describe("habits from arrays", () => {
   it("warns of a function that cannot merge two results, and of no other", async () => {
     const numbers = vc.range(0, 6, 1, 2);
     const pairs = numbers.keyBy((n) => n % 2);
-    expect(await warningsOf(() => numbers.fold(0, (sum, n) => sum + n * n))).toContain("Use aggregate(");
+    expect(await warningsOf(() => numbers.fold(0, (sum, n) => sum + n * n))).toEqual(
+      warningWith("MERGE_DEPENDS_ON_PARTITIONS", "Use aggregate("),
+    );
     expect(await warningsOf(() => pairs.reduceByKey((n) => n + 1).count())).toContain("aggregateByKey(");
     expect(await warningsOf(() => pairs.foldByKey(0, (n, _) => n + 1).count())).toContain("aggregateByKey(");
     expect(await warningsOf(() => pairs.foldByKey(0, (sum, n) => sum + n).count())).toBe("");

@@ -8,7 +8,7 @@ import { expect, it } from "vitest";
 import { type RDD, VolleyContext } from "volley";
 import { mapReduce } from "volley/mapreduce";
 import { fileSource, memorySink, readStream } from "volley/streaming";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { block, newDirectory, upTo } from "./call-log.ts";
 
 const withMethods = (vc: VolleyContext) => vc.parallelize([150]).flatMap((rows) => upTo(rows).map((id) => () => id));
@@ -73,5 +73,5 @@ it.each<[string, (vc: VolleyContext) => Promise<unknown>, RegExp]>([
   await using vc = await VolleyContext.create({ master: "local[4]", logLevel: "silent" });
   const warnings = warningsOf(vc);
   await run(vc);
-  expect(warnings).toEqual([expect.stringMatching(expected)]);
+  expect(warnings).toEqual([warningWith("TOO_FEW_PARTITIONS", expected)]);
 });

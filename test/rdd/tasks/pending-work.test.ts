@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
 import { appears, temporaryDirectory } from "../../kit/marker-files.js";
 import { MASTERS } from "../../kit/masters.js";
+import { asPrinted, warningWith } from "../../kit/warnings.ts";
 import { runScript } from "../../runtime/server/run-script.js";
 
 /** Runs a job, stops the context, and returns the warnings that were logged. */
@@ -14,7 +15,7 @@ async function warningsOf(options: VolleyOptions, job: (vc: VolleyContext) => Pr
   const vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent", ...options });
   const warnings: string[] = [];
   vc.driver.events.subscribe((event) => {
-    if (event.kind === "log" && event.level === "warn") warnings.push(event.message);
+    if (event.kind === "log" && event.level === "warn") warnings.push(asPrinted(event));
   });
   await job(vc);
   await vc.stop();
@@ -60,7 +61,7 @@ const unfinished: readonly (readonly [string, () => void, RegExp])[] = [
 ];
 it.each(unfinished)("stop() warns when it cuts off %s", async (_, leave, expected) => {
   const warnings = await warningsOf({ stopTimeoutMs: 200 }, (vc) => vc.range(0, 1, 1, 1).foreach(leave));
-  expect(warnings).toEqual([expect.stringMatching(expected)]);
+  expect(warnings).toEqual([warningWith("PENDING_WORK_CUT_OFF", expected)]);
 });
 
 it("stop() runs the completion listeners of tasks that are still running", async () => {

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { RDD } from "volley";
 import { evictCached } from "../../kit/disturb.ts";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { plainRounds, type Variant, volleyRounds } from "./training-rounds.ts";
 
 onEveryMaster("stored results", (context) => {
@@ -56,7 +56,7 @@ onEveryMaster("stored results", (context) => {
       await rows.localCheckpoint().count();
       expect(warnings).toEqual([]);
       await earlier.collect();
-      expect(warnings).toEqual([expect.stringContaining("now reads the checkpoint")]);
+      expect(warnings).toEqual([warningWith("STALE_VARIABLES", "now reads the checkpoint")]);
     });
   });
 

@@ -7,7 +7,7 @@ import { globSync } from "tinyglobby";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { asPrinted, warningsOf, warningWith } from "../../kit/warnings.ts";
 
 function printedWarnings(): () => string[] {
   const directory = temporaryDirectory();
@@ -18,7 +18,7 @@ function printedWarnings(): () => string[] {
     globSync("**", { cwd: directory, absolute: true })
       .flatMap((file) => readFileSync(file, "utf8").trim().split("\n"))
       .map((line) => JSON.parse(line))
-      .flatMap(({ kind, level, message }) => (kind === "log" && level === "warn" ? message : []));
+      .flatMap((event) => (event.kind === "log" && event.level === "warn" ? asPrinted(event) : []));
 }
 
 it("forgets a setup that fails in a slot, and disposes of the driver's value", async () => {
@@ -53,7 +53,7 @@ it("runs tasks in the driver's process only if debugging was asked for", async (
     );
   }
   expect(isInDriver).toEqual([false, false, true]);
-  expect(warnings()).toEqual([expect.stringContaining("VOLLEY_DEBUG")]);
+  expect(warnings()).toEqual([warningWith("BREAKPOINTS_IGNORED", "VOLLEY_DEBUG")]);
 });
 
 it("warns once of contexts that pile up at one line", async () => {
@@ -61,7 +61,7 @@ it("warns once of contexts that pile up at one line", async () => {
   const contexts: VolleyContext[] = [];
   for (const _ of [1, 2, 3, 4]) contexts.push(await VolleyContext.create({ master: "local" }));
   await Promise.all(contexts.map((vc) => vc.stop()));
-  expect(warnings()).toEqual([expect.stringMatching(/resilience\.test\.ts:\d+ .*globalThis/)]);
+  expect(warnings()).toEqual([warningWith("MANY_CONTEXTS", /resilience\.test\.ts:\d+ .*globalThis/)]);
 });
 
 it("warns once if a pattern skips files for their leading underscore", async () => {
@@ -71,6 +71,6 @@ it("warns once if a pattern skips files for their leading underscore", async () 
     writeFileSync(join(directory, name), name === "_SUCCESS" ? "" : "text");
   for (const pattern of ["*", "**/*.html", "**/*.html"])
     expect(await vc.textFile(join(directory, pattern)).count()).toBe(1);
-  expect(warnings).toEqual([expect.stringContaining("__main__.html")]);
+  expect(warnings).toEqual([warningWith("FILES_SKIPPED", "__main__.html")]);
   expect(await vc.textFile(join(directory, "__main__.html")).count()).toBe(1);
 });

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -72,5 +72,5 @@ it("warns of seeded draws whose rows it cannot order", async () => {
   await session.sparkSql("select k, rand(7) from (select distinct id % 3 as k from range(9))").collect();
   expect(warnings).toEqual([]);
   await session.sparkSql("select id % 3 as k, rand(7) from range(9) group by 1").collect();
-  expect(warnings).toEqual([expect.stringContaining("another value in each action")]);
+  expect(warnings).toEqual([warningWith("SQL_FUNCTION_CALLS", "another value in each action")]);
 });

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, expectTypeOf, it, vi } from "vitest";
 import * as F from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { errorOf, startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -87,7 +87,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     for (const [index, schema] of schemas.entries()) {
       const path = file(`empty-${index}.csv`, '"n","a, b","c"\n"","x","y"\n"1","","y"\n');
       const read = (options: F.CsvOptions) => session.read.csv(path, { ...options, schema } as F.CsvOptions);
-      expect(await warnedBy(read({}))).toEqual([expect.stringContaining('"a, b"')]);
+      expect(await warnedBy(read({}))).toEqual([warningWith("EMPTY_STRINGS_KEPT", '"a, b"')]);
       for (const emptyValue of ["", null] as const) {
         expect(await warnedBy(read({ emptyValue }))).toEqual([]);
         expect((await read({ emptyValue }).collect()).map((row) => row["a, b"])).toEqual(["x", emptyValue]);
@@ -137,7 +137,7 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
     ];
     for (const text of [...mixed, ...onlyDuckDb]) {
       await session.sql(text).collect();
-      expect(warnings.splice(0), text).toEqual([expect.stringContaining("Cast one of them")]);
+      expect(warnings.splice(0), text).toEqual([warningWith("TYPES_DIFFER", "Cast one of them")]);
     }
     for (const text of mixed)
       expect(await errorOf(session.sparkSql(text).collect()), text).toMatchObject({

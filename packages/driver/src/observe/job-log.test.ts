@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers());
 
 function startStage({ isLocal = false, callsFunctions = false } = {}) {
   const lines: string[] = [];
-  const write = (kind: string, message: string) => void lines.push(`${kind === "info" ? kind : "warn"} ${message}`);
+  const write = (kind: string, message: string) => void lines.push(`${kind} ${message}`);
   const log = new JobLog({ isLocal, maxTaskAttempts: 4 }, write, write);
   const post = (kind: VolleyEvent["kind"], fields: object) =>
     log.add({ kind, timeMs: Date.now(), stageId: 3, executorId: "7", metrics: {}, ...fields } as VolleyEvent);
@@ -25,7 +25,7 @@ it("reports progress every minute, and a slow task once, but not the one that is
   vi.advanceTimersByTime(420_000);
   expect(lines[0]).toBe("info stage 3 (join at main.ts:10): 1 of 4 tasks, 1 executor, 3 min 0 s left");
   expect(lines.filter((line) => line.startsWith("info"))).toHaveLength(7);
-  expect(lines.filter((line) => line.startsWith("warn"))).toEqual([
+  expect(lines.filter((line) => line.startsWith("WAITING"))).toEqual([
     expect.stringContaining("partition 1 has run for 5 min"),
   ]);
 });
@@ -42,7 +42,7 @@ it.each([
   for (let seconds = 0; seconds < 120; seconds++) {
     post("taskProgress", { taskId: 9, rowsDone, rowsFailed: 0, rowsReused: 0, stalledMs: seconds * 1_000 });
     await vi.advanceTimersByTimeAsync(1_000);
-    expect(lines.filter((line) => /on one row.*the stack of 9/s.test(line))).toHaveLength(
+    expect(lines.filter((line) => /^WAITING .*on one row.*the stack of 9/s.test(line))).toHaveLength(
       seconds < warnsAfterS ? 0 : 1,
     );
   }
@@ -64,8 +64,8 @@ it("logs five failed attempts of a stage, and counts the others", () => {
     post("taskEnd", { partition, outcome: "failed", place: "main.ts:12", message: "too many connections\nand more" });
   post("stageCompleted", { outcome: "failed" });
   expect(lines.slice(4, 6)).toEqual([
-    "warn stage 3, partition 4, executor 7 on node-4, attempt 1 of 4 failed at main.ts:12: too many connections",
-    "warn stage 3: 3 more attempts failed",
+    "RETRYING stage 3, partition 4, executor 7 on node-4, attempt 1 of 4 failed at main.ts:12: too many connections",
+    "RETRYING stage 3: 3 more attempts failed",
   ]);
 });
 
@@ -79,7 +79,7 @@ it.each([true, false])("warns once when a task's functions run again, with isLoc
   }
   post("taskStart", { taskId: 3, partition: 1 });
   expect(lines.filter((line) => line.includes("side effects"))).toEqual([
-    expect.stringMatching(/^warn stage 3 .*partition 1 starts again.*attempt 2 of 4 failed: locked$/),
+    expect.stringMatching(/^RETRYING stage 3 .*partition 1 starts again.*attempt 2 of 4 failed: locked$/),
   ]);
 });
 
@@ -97,5 +97,7 @@ it("says what the loss of an executor costs", async () => {
   post("taskEnd", { outcome: "lost" });
   post("mapOutputLost", { mapPartitions: [1, 2] });
   await Promise.resolve();
-  expect(lines).toEqual(["warn executor 7 on node-4 was lost (pod evicted): 1 task and 2 map outputs run again"]);
+  expect(lines).toEqual([
+    "CLUSTER_PROBLEM executor 7 on node-4 was lost (pod evicted): 1 task and 2 map outputs run again",
+  ]);
 });

@@ -267,7 +267,7 @@ export class JobLog {
     if (!isSlow) return false;
     reported.add(partition);
     const message = `${nameOf(stage)}, partition ${partition} has spent ${formatDuration(rowMs)} on one row, ${comparedWith(meanMs)}`;
-    void this.#warnAbout(taskId, "SLOW_ROW", message);
+    void this.#warnAbout(taskId, "WAITING", message);
     return true;
   }
 

@@ -1,6 +1,6 @@
 /**
- * The table of all warning codes, from which `docs/guide/WARNINGS.md` is generated. Warnings that have the same cause and
- * remedy share a code. To add one, add a line and run `npm run docs`.
+ * The table of all warning codes, from which `docs/guide/WARNINGS.md` is generated. Warnings of one kind that have the
+ * same remedy share a code. To add one, add a line and run `npm run docs`.
  */
 
 import { VolleyError } from "./errors.js";
@@ -27,23 +27,20 @@ export const WARNINGS = {
   SOURCE_REUSES_OBJECT: { kind: "answer", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
   MERGE_DEPENDS_ON_PARTITIONS: { kind: "answer", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
   STRING_FLATTENED: { kind: "answer", doc: "A function of `flatMap` returned a string, whose characters become rows. Return an array." },
-  KEY_TYPES_DIFFER: { kind: "answer", doc: "Keys of different types are compared, and never match. Convert the keys of one side." },
+  TYPES_DIFFER: { kind: "answer", doc: "Keys of different types never match, or the values of a column all become text. Convert one side." },
   MEMO_OF_OTHER_FUNCTION: { kind: "answer", doc: "`memoize` uses the results of another function, or of an earlier version. Choose a new path." },
   PRECISION_LOST: { kind: "answer", doc: "A number or a time does not fit its JavaScript type. Read it as text, or cast it explicitly." },
   TIME_ZONE_ASSUMED: { kind: "answer", doc: "A time without a zone is read as UTC. If it is a local time, convert it explicitly." },
-  FORMAT_MISMATCH: { kind: "answer", doc: "A file seems to have another separator, header or layout. Correct the options of the reader." },
+  FORMAT_MISMATCH: { kind: "answer", doc: "A file seems to have another separator, header or layout, or all its records were skipped as bad. Correct the options of the reader." },
   FIELD_NOT_READ: { kind: "answer", doc: "A field of the schema or of a file gets no values. Check its name and case, or pass `mergeSchema`." },
-  ALL_RECORDS_SKIPPED: { kind: "answer", doc: "All records of a file are bad, and were skipped. Check that the format and the schema fit the data." },
   TRANSFORM_REPEATED: { kind: "answer", doc: "A reader and a writer both run a transform of a schema. Describe the stored rows without it." },
   VALUE_STORED_DIFFERENTLY: { kind: "answer", doc: "A value will be read back as text or as null. Convert it, or declare its column in a schema." },
   UNDEFINED_IN_UPSERT: { kind: "answer", doc: "An undefined field leaves the old value of its column. Set it to null, or leave it out." },
   PARTITIONS_KEPT: { kind: "answer", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
   PARTITIONS_EMPTIED: { kind: "answer", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. Choose with the mode `overwrite` or `overwritePartitions` of `saveAsTable`." },
   TABLE_METADATA_DAMAGED: { kind: "answer", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
-  SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice, or for other rows. Make its result a column first." },
-  SQL_UNSTABLE_DRAWS: { kind: "answer", doc: "Seeded draws follow a join or a grouping in one SELECT, and may differ between actions. Draw in a SELECT of its own." },
+  SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice or for other rows, or its seeded draws may differ between actions. Make the result a column first." },
   DEFAULT_IGNORED: { kind: "answer", doc: "A default for missing values has no effect on a column. Use `coalesce`, or fill the column by its name." },
-  COMPARED_AS_TEXT: { kind: "answer", doc: "A column of a query has values of several types, which all become text. Cast one of them." },
   METRIC_UNDEFINED: { kind: "answer", doc: "A metric lacks the rows of one class. In `crossValidator`, set `stratifyCol`." },
   LOW_RECALL: { kind: "answer", doc: "A similarity join will miss many pairs. Change the options that the message names." },
   LATE_ROWS_DROPPED: { kind: "answer", doc: "A stream drops rows behind its watermark. Increase the delay, give each source a watermark, or pass `lateRowSink`." },
@@ -60,10 +57,9 @@ export const WARNINGS = {
   CALLS_REPEATED: { kind: "advice", doc: "An asynchronous function is called more often than the result needs. Cache its RDD, or limit its input." },
   CALLS_FAILED: { kind: "advice", doc: "`onError` has replaced the results of failed calls. With `memoize`, the next run repeats only those." },
   ALL_RECORDS_SET_ASIDE: { kind: "advice", doc: "All records of a file, or most of a batch, were set aside as bad. Check that the format and the schema fit the data." },
-  TYPE_GUESSED: { kind: "advice", doc: "The values of a column do not settle its type. Pass a schema." },
+  SCHEMA_GUESSED: { kind: "advice", doc: "The rows do not settle the columns or their types. Pass a schema." },
   EMPTY_STRINGS_KEPT: { kind: "advice", doc: "A CSV file has empty strings, which Spark would read as nulls. Pass `emptyValue`." },
   COLUMN_NAME_REPEATED: { kind: "advice", doc: "A header, or a file and its directory, have the same name twice. Rename one, or use the column that the message names." },
-  UNEXPECTED_COLUMNS: { kind: "advice", doc: "A save creates very many columns, or leaves out one that `deleteWhere` uses. Create the table with a schema." },
   FILES_SKIPPED: { kind: "advice", doc: "Hidden files, subdirectories or copies of earlier files are not read. To read them, change the pattern or their names." },
   SAVE_SKIPPED: { kind: "advice", doc: "The table already has the `idempotencyKey` of a save. Give new rows another key." },
   PERMISSIONS_CHANGED: { kind: "advice", doc: "A save may not keep the group or the access control list of its target. Set them on the parent directory." },
@@ -76,9 +72,8 @@ export const WARNINGS = {
   LIBRARY_ADVICE: { kind: "advice", doc: "A library that is built on `volley/extend` gives advice. See the documentation of that library." },
   STREAM_OUTPUT_NEEDS_REVIEW: { kind: "background", doc: "A sink may have received a batch whose file has changed, or has refused rows whose corrections will be dropped. Check the output." },
   CHECKPOINT_PARTS: { kind: "background", doc: "A stream discards a part of its checkpoint, or tells parts apart only by their order. Name its sources and operators." },
-  WAITING: { kind: "background", doc: "A task, a lock, a commit or a step of a stream takes long. Check what the message names." },
+  WAITING: { kind: "background", doc: "A row, a task, a lock, a commit or a step of a stream takes long. Check what the message names. To end such tasks, set `taskTimeoutMs`." },
   TOO_FEW_PARTITIONS: { kind: "background", doc: "A stage with slow rows leaves most slots idle, and they cannot take its rows. Make the change that the message names." },
-  SLOW_ROW: { kind: "background", doc: "One row has taken a minute, and a hundred times the mean of its stage, if another has finished. Check the row and the stack in the message, or set `taskTimeoutMs`." },
   RETRYING: { kind: "background", doc: "A task or a request has failed, and is repeated with its side effects. Check the error in the message." },
   CLUSTER_PROBLEM: { kind: "background", doc: "An executor or a host is lost or unsuitable, or the cluster manager does not answer. Check its logs." },
   CLEANUP_FAILED: { kind: "background", doc: "Files or resources could not be released or compacted. The rows are not affected. Check permissions and free space." },
@@ -94,7 +89,11 @@ export const WARNINGS = {
   COMMAND_INCOMPLETE: { kind: "background", doc: "A command of the CLI has skipped a step or a part of its input. The message says which." },
 } as const satisfies Record<string, WarningRow>;
 
-/** One of the codes of docs/guide/WARNINGS.md. */
+/**
+ * One of the codes of docs/guide/WARNINGS.md. Any version may merge, rename or remove codes, whereas `warnings: "strict"` is stable.
+ *
+ * @experimental
+ */
 export type WarningCode = keyof typeof WARNINGS;
 
 export const WARNING_CODES = Object.keys(WARNINGS) as WarningCode[];

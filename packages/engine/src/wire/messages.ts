@@ -36,13 +36,17 @@ import { WARNING_CODES } from "../lib/warning-codes.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX, STACK_FRAMES_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 50;
+export const WIRE_VERSION = 51;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
+/** A report may have one further warning for each code. The limit is fixed, so that a new code does not change the protocol. */
+const WARNING_CODES_MAX = 256;
 
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
 const warningText = z.string().max(WARNING_LENGTH_MAX);
-const taskWarning = z.tuple([warningText, z.enum(WARNING_CODES)]);
+/** A code is checked, but is a plain string in the protocol, so that changing the codes needs no new WIRE_VERSION. */
+const warningCode = z.string().pipe(z.enum(WARNING_CODES));
+const taskWarning = z.tuple([warningText, warningCode]);
 const frameIndex = z
   .number()
   .int()
@@ -381,7 +385,7 @@ export const TaskEndSchema = z.discriminatedUnion("outcome", [
     /** The driver logs each distinct text once. */
     warnings: z
       .array(taskWarning)
-      .max(TASK_WARNINGS_MAX + WARNING_CODES.length)
+      .max(TASK_WARNINGS_MAX + WARNING_CODES_MAX)
       .optional(),
     /** Subjects, each with the keys and texts of its warnings. The driver logs those that all tasks report. */
     findings: z

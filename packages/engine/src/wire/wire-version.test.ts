@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { BLOCK_FORMAT } from "../columnar/ipc/arrow-schema.js";
+import { WARNING_CODES } from "../lib/warning-codes.js";
 import * as executorConfig from "./executor-config.js";
 import * as messages from "./messages.js";
 
@@ -61,6 +62,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   48: "9123733abacec860",
   49: "84b0f131ba6b48ed",
   50: "1a65f77fa4f2bf16",
+  51: "7a1ec4157353a205",
 };
 
 /**
@@ -73,10 +75,12 @@ function wireHash(): string {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, schema]) => [name, z.toJSONSchema(schema as z.ZodType, { io: "input" })]);
   expect(schemas.length).toBeGreaterThan(20);
-  return createHash("sha256")
-    .update(JSON.stringify([BLOCK_FORMAT, schemas]))
-    .digest("hex")
-    .slice(0, 16);
+  const text = JSON.stringify([BLOCK_FORMAT, schemas]);
+  expect(
+    WARNING_CODES.filter((code) => text.includes(`"${code}"`)),
+    "warning codes in the protocol",
+  ).toEqual([]);
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
 it("a message changes only together with WIRE_VERSION", () => {

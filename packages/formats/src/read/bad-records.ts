@@ -103,7 +103,7 @@ export class BadRecords {
         `Every record that was read from ${path} is bad, and was ${outcome}. For example: ${reason}`,
       );
     }
-    const code = this.areCollected ? "ALL_RECORDS_SET_ASIDE" : "ALL_RECORDS_SKIPPED";
+    const code = this.areCollected ? "ALL_RECORDS_SET_ASIDE" : "FORMAT_MISMATCH";
     if (length !== file.size) warnIfTasksAgree(code, `records ${path}`, warnings);
     else if (!this.#hasWarnedOfFile) {
       // One example per task is enough, where a schema fits none of a thousand files.

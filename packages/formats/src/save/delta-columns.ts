@@ -102,5 +102,5 @@ function warnOfUntypedFields({ call, table }: DeltaTarget, paths: readonly strin
   const message =
     `${method} stores ${paths.map((path) => JSON.stringify(path)).join(", ")} as text in ${table.path}, because no value tells ` +
     `the type. ${schemaAdvice(method)}, or pass mergeSchema: true, which adds a column with its first value`;
-  postEvent(call.context, { kind: "warning", code: "TYPE_GUESSED", message });
+  postEvent(call.context, { kind: "warning", code: "SCHEMA_GUESSED", message });
 }

@@ -222,7 +222,7 @@ function warnOfManyColumns(type: StructType, known: StructType): void {
   if (columns <= USUAL_COLUMNS_MAX) return;
   const subject = widestPath === "" ? "the rows" : `field ${JSON.stringify(widestPath)}`;
   warnOnce(
-    "UNEXPECTED_COLUMNS",
+    "SCHEMA_GUESSED",
     `this save has more than ${USUAL_COLUMNS_MAX} columns, because each key of ${subject} becomes one. If those keys are ids, ` +
       "pass a schema that declares the object as z.json(), or as a map with z.record(z.string(), ...)",
   );

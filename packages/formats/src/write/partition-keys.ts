@@ -60,7 +60,7 @@ export function checkPartitionValue({ name, type, spellings }: PartitionKey, tex
       `cannot save the partition value ${JSON.stringify(text)}: the values of the table's key "${name}" are ${TYPES[type].expected}`,
     );
   warnOnce(
-    "TYPE_GUESSED",
+    "SCHEMA_GUESSED",
     `the partition key "${name}" has had only integers, and now gets other text. Readers that infer its type will return strings`,
   );
 }

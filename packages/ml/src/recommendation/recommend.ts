@@ -146,7 +146,7 @@ function warnOfOtherType(excluded: Id | undefined, known: readonly Id[]): void {
     typeof excluded === "string"
       ? "strings, but those of the model are numbers"
       : "numbers, but those of the model are strings";
-  warnOnce("KEY_TYPES_DIFFER", `The ids in exclude are ${types}, so they exclude nothing. Convert them first.`);
+  warnOnce("TYPES_DIFFER", `The ids in exclude are ${types}, so they exclude nothing. Convert them first.`);
 }
 
 function mergeBest(n: number, a: Recommendation[], b: Recommendation[]): Recommendation[] {

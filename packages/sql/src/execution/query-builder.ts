@@ -172,7 +172,7 @@ export class QueryBuilder {
       tables,
       onUnstableDraws: () =>
         this.warn(
-          "SQL_UNSTABLE_DRAWS",
+          "SQL_FUNCTION_CALLS",
           "rand and randn with a seed may give a row another value in each action, because their SELECT also has a join, " +
             "a grouping, a window or a subquery. Call them in a withColumn or a SELECT of their own.",
         ),

@@ -131,7 +131,7 @@ export async function resolveTree(
   if (conflict !== undefined) {
     if (isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
     builder.warn(
-      "COMPARED_AS_TEXT",
+      "TYPES_DIFFER",
       `${conflict}, so all of its values are compared and returned as text. Cast one of them`,
     );
   }

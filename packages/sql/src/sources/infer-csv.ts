@@ -56,7 +56,7 @@ export async function inferCsvColumns(
   if (empty.length > 0 && numWholeFiles < settings.numFiles && !settings.keepsText)
     warn(
       action,
-      "TYPE_GUESSED",
+      "SCHEMA_GUESSED",
       `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
     );
   return columns;
@@ -68,14 +68,14 @@ async function columnType(name: string, values: string[], { formats }: CsvInfere
   if (type.id === "BIGINT" && (await typeOfFormat(values, formats, action)) !== undefined)
     warn(
       action,
-      "TYPE_GUESSED",
+      "SCHEMA_GUESSED",
       `${column} as numbers, although they have the format of dates. For dates, pass a schema`,
     );
   // A format replaces ISO 8601 for its type.
   if (type.id !== "VARCHAR" && formats[type.id] === undefined) return type;
   const formatted = await typeOfFormat(values, formats, action);
   if (formatted !== undefined) return formatted;
-  if (whyText !== undefined) warn(action, "TYPE_GUESSED", `${column} as text, because ${whyText}. ${CAST_ADVICE}`);
+  if (whyText !== undefined) warn(action, "SCHEMA_GUESSED", `${column} as text, because ${whyText}. ${CAST_ADVICE}`);
   return TEXT;
 }
 

@@ -23,7 +23,7 @@ export function inferPartitionColumn(name: string, files: readonly InputFile[], 
   if (unusual !== undefined)
     warn(
       action,
-      "TYPE_GUESSED",
+      "SCHEMA_GUESSED",
       `the directory ${name}=${unusual} is read as the number ${Number(unusual)}. To keep its text, pass a schema`,
     );
   return { name, type };

@@ -44,7 +44,7 @@ export function jsonFormat(isMultiLine: boolean, badRecords: SkipOption): FileFo
         if (badRecords === undefined || jsonProblem(line.trim()) === undefined) inference.addLine(line);
       }
     }
-    return inference.columns(files[0]?.path ?? "the input", (message) => warn(action, "TYPE_GUESSED", message));
+    return inference.columns(files[0]?.path ?? "the input", (message) => warn(action, "SCHEMA_GUESSED", message));
   }
 
   return {

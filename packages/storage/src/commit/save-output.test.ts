@@ -180,9 +180,9 @@ it("reports a failed cleanup as a warning, which changes the outcome of neither 
   await saveWith(request(join(root, "out")), tasks("x"), output, tools);
   const error = new VolleyError("USER_FUNCTION_FAILED", "boom");
   await expect(saveWith(request(join(root, "out")), () => Promise.reject(error), output, tools)).rejects.toBe(error);
-  expect(warn.mock.calls.map(([, message]) => [message])).toEqual([
-    [expect.stringMatching(/is saved, but .* cannot be removed: busy/)],
-    ["cannot remove the files left by a failed save: busy"],
+  expect(warn.mock.calls).toEqual([
+    ["CLEANUP_FAILED", expect.stringMatching(/is saved, but .* cannot be removed: busy/)],
+    ["CLEANUP_FAILED", "cannot remove the files left by a failed save: busy"],
   ]);
 });
 

@@ -297,7 +297,7 @@ export class BatchRunner {
       this.#comparedJoins.add(site);
       if (left.some((type) => right.includes(type))) continue;
       this.#parts.warn(
-        "KEY_TYPES_DIFFER",
+        "TYPES_DIFFER",
         `compares keys of the type ${left[0]} with keys of the type ${right[0]} in ${site}, and those never match. ` +
           "Convert the keys of one side. A Kafka key is bytes unless it has a format, and a 64-bit integer is a bigint",
       );

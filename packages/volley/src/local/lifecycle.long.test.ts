@@ -108,7 +108,7 @@ describe("a script", () => {
       code: 0,
       out: "",
       err: expect.stringMatching(
-        /^volley: warn: no job has run, because map at .+:\d+ is a lazy transformation[^\n]*collect\(\)[^\n]*\n$/,
+        /^volley: warn: no job has run, because map at .+:\d+ is a lazy transformation[^\n]*collect\(\)[^\n]*\[NO_ACTION\]\n$/,
       ),
     });
     expect((await run(plan)).err).toMatch(

@@ -48,7 +48,7 @@ export class JoinKeyTypes implements JobListener {
     if (!hasSucceeded) return;
     for (const join of this.#jobToJoins.get(plan) ?? []) {
       const warning = warningOf(join);
-      if (warning !== undefined) this.#warnings.once("KEY_TYPES_DIFFER", warning);
+      if (warning !== undefined) this.#warnings.once("TYPES_DIFFER", warning);
     }
   }
 }

@@ -79,7 +79,7 @@ export async function upsertRows(
   const otherNames = await findOtherNames(action, target, upsert);
   if (state === undefined && otherNames.length > 0) {
     const message = `upsert creates ${call.path} without a column for ${otherNames.join(", ")}, which deleteWhere uses. To store such a field, create the table with a save`;
-    postEvent(action.context, { kind: "warning", code: "UNEXPECTED_COLUMNS", message });
+    postEvent(action.context, { kind: "warning", code: "SCHEMA_GUESSED", message });
   }
   if (!(rows instanceof RDD)) {
     const query = await bindRows(action, upsert, rows);

@@ -1,4 +1,4 @@
-/** The published declarations contain only what users may call, and that is enough for the examples. */
+/** The published declarations contain only what users may call, and that is enough for the examples and the guide. */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +7,8 @@ import { globSync } from "tinyglobby";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildTypes } from "../../scripts/build-types.mjs";
 import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
+import { blocksOf, guideBlocks, programsOf } from "../docs/code-blocks/guide.ts";
+import { GuideProject, importsClient } from "../docs/code-blocks/guide-project.ts";
 
 const TIMEOUT_MS = 300_000;
 const MISUSE = `
@@ -25,7 +27,10 @@ ${["vc.driver", "vc.services", "rdd.node", "rdd.services", "frame.session", "new
 `;
 const project = mkdtempSync(join(tmpdir(), "volley-types-"));
 
-beforeAll(() => void buildTypes(project), TIMEOUT_MS);
+beforeAll(() => {
+  buildTypes(project);
+  symlinkSync(join(ROOT, "node_modules"), join(project, "node_modules"));
+}, TIMEOUT_MS);
 afterAll(() => rmSync(project, { recursive: true }));
 
 it.each([
@@ -40,7 +45,6 @@ it.each([
 
 it("the examples compile against them, and uses of internal members do not", { timeout: TIMEOUT_MS }, () => {
   for (const file of globSync("examples/{,data/}*.ts", { cwd: ROOT })) cpSync(join(ROOT, file), join(project, file));
-  symlinkSync(join(ROOT, "node_modules"), join(project, "node_modules"));
   writeFileSync(join(project, "package.json"), JSON.stringify({ type: "module" }));
   writeFileSync(join(project, "misuse.ts"), MISUSE);
   const compilerOptions = {
@@ -59,4 +63,10 @@ it("the examples compile against them, and uses of internal members do not", { t
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
   const { status, stdout } = spawnSync(process.execPath, [tsc], { cwd: project, encoding: "utf8" });
   expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
+});
+
+it("the programs of the guide and of the README compile against them", { timeout: TIMEOUT_MS }, () => {
+  const programs = programsOf(guideBlocks()).filter((program) => !importsClient(program));
+  const [readme] = blocksOf("README.md", readFileSync(join(ROOT, "README.md"), "utf8"));
+  new GuideProject().expectToCompile([...programs, { name: "readme", source: readme!.text }], project);
 });
