@@ -25,6 +25,7 @@ export const COMMANDS = {
     tidy: command("the project's own rules, such as the direction of imports", "run-source scripts/tidy.ts"),
     knip: command("unused files, exports and dependencies", "knip"),
     api: command("the public API, compared with its reports", "run-source scripts/api-reference/reports.ts"),
+    tarball: command("the files and the exports of the packed package", "run scripts/release/check-tarball.ts"),
   },
   docs: {
     pages: command("the generated pages and the VolleyOptions type", "run-source scripts/gen-docs.ts"),

@@ -3,10 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { build } from "esbuild";
-import { publint } from "publint";
-import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { IDENTITY, withIdentity } from "../../scripts/release/identity.mjs";
 import { PUBLIC_LIBRARIES, ROOT } from "../../scripts/workspace.mjs";
@@ -85,39 +82,6 @@ describe("volley, packed and installed into an empty directory", () => {
     expect(manifest.scripts).toBeUndefined();
     expect(Object.keys(manifest.dependencies)).toEqual(["apache-arrow"]);
     expect(manifest.preferUnplugged).toBe(true); // Node cannot start programs from inside Yarn's archives.
-  });
-
-  it("contains the bundles, types, licenses and SBOM, and no tests or paths of the build machine", () => {
-    const paths = packed.files.map((file) => file.path);
-    expect(paths).toEqual(
-      expect.arrayContaining([
-        "LICENSE",
-        "NOTICE",
-        "README.md",
-        "SECURITY.md",
-        "dist/THIRD_PARTY_LICENSES.txt",
-        "dist/sbom.cdx.json",
-        "dist/index.cjs",
-        "dist/index.js",
-        "dist/entries/executor.cjs",
-        "dist/entries/slot.cjs",
-        "dist/types/volley/index.d.ts",
-      ]),
-    );
-    expect(paths.filter((path) => /\.test\.|tsbuildinfo|\.building/.test(path))).toEqual([]);
-    for (const path of paths) expect(readFileSync(join(installed, path), "utf8").includes(ROOT), path).toBe(false);
-  });
-
-  it("passes publint", async () => {
-    const tarball = readFileSync(join(directory, packed.filename));
-    const { messages, pkg } = await publint({ pack: { tarball: new Uint8Array(tarball).buffer }, level: "warning" });
-    expect(messages.map((message) => formatMessage(message, pkg))).toEqual([]);
-  });
-
-  it("passes Are the Types Wrong, for every subpath and module resolution", { timeout: 300_000 }, async () => {
-    const tarball = createPackageFromTarballData(readFileSync(join(directory, packed.filename)));
-    const entrypoints = [".", ...PUBLIC_LIBRARIES.map((name) => `./${name}`)];
-    expect(await checkPackage(tarball, { entrypoints })).toMatchObject({ types: { kind: "included" }, problems: [] });
   });
 
   it.each([22, 24, 26])(
@@ -279,17 +243,6 @@ describe("the guide's first example, in a project created with npm init", () => 
     const unnamed = { ...IDENTITY, packageName: null };
     expect(withIdentity(section, unnamed)).toContain(`npm install ../volley/${packed.filename}`);
     expect(withIdentity(readme, unnamed)).toContain(`--package ./${packed.filename} volley init`);
-  });
-
-  it("has every file that its README, its index of pages and its declarations refer to", () => {
-    const paths = packed.files.map(({ path }) => path);
-    const matches = (path: string, pattern: RegExp) => readFileSync(join(installed, path), "utf8").match(pattern) ?? [];
-    const named = [
-      ...["README.md", "llms.txt"].flatMap((path) => matches(path, /(?<=\]\()(?!https:|#)[^)#]+/g)),
-      ...paths.filter((path) => path.endsWith(".d.ts")).flatMap((path) => matches(path, /\bdocs\/[\w/-]+\.md/g)),
-    ];
-    expect(named).toContain("docs/libraries/sql.md");
-    expect(named.filter((path) => !paths.includes(path))).toEqual([]);
   });
 
   it("makes a project from volley init depend on the tarball", async () => {

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type Replica, type StateMachine, startReplica } from "volley/consensus";
 import { freePort } from "../../kit/free-port.js";
+import { warningWith } from "../../kit/warnings.ts";
 
 type Account = StateMachine<number, number, string>;
 
@@ -35,7 +36,9 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     root = await mkdtemp(join(tmpdir(), "volley-upgrade-"));
     for (const id of IDS) peers[id] = `http://127.0.0.1:${await freePort()}`;
     warnings = [];
-    vi.spyOn(process, "emitWarning").mockImplementation((warning) => void warnings.push(String(warning)));
+    vi.spyOn(process, "emitWarning").mockImplementation(
+      (warning, options) => void warnings.push(`${warning} [${(options as { code?: string } | undefined)?.code}]`),
+    );
   });
   afterEach(async () => {
     await Promise.all(Array.from(replicas.values(), (replica) => replica.close()));
@@ -122,7 +125,9 @@ describe.each(["raft", "paxos"] as const)("%s", (protocol) => {
     await balances();
     expect(warnings).toEqual([]);
     await deploy("b", { ...STRICT, version });
-    expect(warnings).toContainEqual(expect.stringContaining('replica "b" differs from the one that wrote its log'));
+    expect(warnings).toContainEqual(
+      warningWith("REPLICA_CODE_DIFFERS", 'replica "b" differs from the one that wrote its log'),
+    );
     await expect.poll(() => warnings.join()).toContain('replica "a" differs from that of "b"');
   });
 });

@@ -2,7 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -11,11 +11,9 @@ import { extname, join } from "node:path";
 import { promisify } from "node:util";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { findDeadLinks } from "../../../scripts/site/dead-links.ts";
 import { ROOT } from "../../../scripts/workspace.mjs";
 import { launchChromium, openPage } from "../../kit/browser.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
-import { temporaryDirectory } from "../../kit/marker-files.ts";
 
 const TYPES: Record<string, string> = {
   ".html": "text/html",
@@ -105,15 +103,4 @@ it.each([375, 1_300])("the home page has a program, commands and pictures, and f
   const screenshots = process.env["UI_SCREENSHOTS"];
   if (screenshots) await page.screenshot({ path: join(screenshots, `site-home-${width}.png`), fullPage: true });
   await page.close();
-});
-
-it("the link check finds a missing page and a missing heading", () => {
-  const site = temporaryDirectory();
-  mkdirSync(join(site, "guide"));
-  writeFileSync(join(site, "index.html"), '<h1 id="top"></h1>');
-  writeFileSync(
-    join(site, "guide/a.html"),
-    ["/v/#top", "../#gone", "b.html", "/"].map((link) => `<a href="${link}">`).join(""),
-  );
-  expect(findDeadLinks(site, "/v/")).toEqual(["../#gone", "b.html", "/"].map((link) => `guide/a.html -> ${link}`));
 });

@@ -1,12 +1,15 @@
 /** The bundles provide what the reports in `api/` declare. `npm run lint api` compares those with the declarations. */
 
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { RDD } from "volley";
-import { PUBLIC_LIBRARIES } from "../../../scripts/workspace.mjs";
+import { DIST, PUBLIC_LIBRARIES } from "../../../scripts/workspace.mjs";
 import { reportedValues, reportOf } from "../../kit/api-reports.ts";
 
 const require = createRequire(import.meta.url);
+/** The default export of an ES module entry, and the `@internal` function through which a context starts a cluster. */
+const UNDECLARED = ["default", "createClusterBackend"];
 
 function membersOf(target: object): string[] {
   const names: string[] = [];
@@ -19,8 +22,10 @@ test.each(["volley", ...PUBLIC_LIBRARIES])(
   "import and require provide exactly the values of api/%s.txt",
   async (entry) => {
     const specifier = entry === "volley" ? entry : `volley/${entry}`;
-    for (const exports of [await import(specifier), require(specifier)]) {
-      const names = Object.keys(exports).filter((name) => name !== "default");
+    // The conditions of the tests would resolve `require("volley")` to the sources.
+    const required = require(entry === "volley" ? join(DIST, "index.cjs") : specifier);
+    for (const exports of [await import(specifier), required]) {
+      const names = Object.keys(exports).filter((name) => !UNDECLARED.includes(name));
       expect(names.sort()).toEqual(reportedValues(entry));
     }
   },

@@ -5,7 +5,7 @@
 
 import type { RddNode } from "../lineage/node.js";
 
-/** The facts of one step of a lineage. See docs/internals/stage-compiler.md. */
+/** The facts of one step of a lineage. */
 export interface OperatorFacts {
   /**
    * How it reads its input. Idle slots compute rows ahead of time only for a step that reads all of them.
