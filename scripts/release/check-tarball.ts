@@ -29,9 +29,16 @@ const REQUIRED_FILES = [
   "dist/types/volley/index.d.ts",
 ];
 
+/** A manifest needs a name and a repository, which may not be set yet. This tarball is never published. */
+const identity = {
+  ...IDENTITY,
+  packageName: IDENTITY.packageName ?? "volley",
+  repository: IDENTITY.repository ?? "https://example.invalid/check/volley",
+};
+
 const directory = mkdtempSync(join(tmpdir(), "volley-tarball-"));
 try {
-  const path = packTarball(IDENTITY, directory);
+  const path = packTarball(identity, directory);
   execFileSync("tar", ["xzf", path], { cwd: directory });
   const problems = [...problemsOfFiles(join(directory, "package")), ...(await problemsOfExports(readFileSync(path)))];
   for (const problem of problems) console.error(`tarball: ${problem}`);

@@ -17,7 +17,7 @@ export async function strictContext(): Promise<VolleyContext> {
 }
 
 /** Returns a warning as it is printed, which ends with its code. */
-export function asPrinted({ message, code }: { message: string; code: WarningCode }): string {
+export function asPrinted({ message, code }: { message: string; code?: string | undefined }): string {
   return `${message} [${code}]`;
 }
 
