@@ -91,6 +91,15 @@ it("warns of the task that a lost executor was running, and not of the one that 
   expect(lines).toEqual([expect.stringMatching(/partition 0 starts again.*executor 7 on node-4 was lost$/)]);
 });
 
+it.each([false, true])("warns of a task whose launch has failed, unless its executor is leaving: %s", (isLeaving) => {
+  const { lines, post } = startStage({ callsFunctions: true });
+  post("taskStart", { taskId: 0, partition: 0 });
+  if (isLeaving) post("executorDecommissioning", {});
+  post("taskEnd", { taskId: 0, partition: 0, outcome: "lost" });
+  post("taskStart", { taskId: 1, partition: 0, executorId: "8" });
+  expect(lines).toEqual(isLeaving ? [] : [expect.stringMatching(/^RETRYING .*partition 0 starts again/)]);
+});
+
 it("says what the loss of an executor costs", async () => {
   const { lines, post } = startStage();
   post("executorRemoved", { reason: "exited", detail: "pod evicted" });

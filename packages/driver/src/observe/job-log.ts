@@ -71,6 +71,7 @@ export class JobLog {
   readonly #stages = new Map<number, LoggedStage>();
   readonly #executors = new Map<string, LoggedExecutor>();
   /** The loss of an executor is followed, in the same turn, by events about what it held. */
+  readonly #leaving = new Set<string>();
   #loss: { tasks: number; outputs: number } | undefined;
   #stageCount = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -90,6 +91,9 @@ export class JobLog {
         return this.#onStart(event);
       case "executorAdded":
         return this.#onExecutorAdded(event);
+      case "executorDecommissioning":
+        this.#leaving.add(event.executorId);
+        return;
       case "executorRemoved":
         return this.#onExecutorRemoved(event);
       case "mapOutputLost":
@@ -130,6 +134,7 @@ export class JobLog {
     const executor = this.#executors.get(executorId);
     const name = `executor ${executorId} on ${executor?.host}`;
     this.#executors.delete(executorId);
+    this.#leaving.delete(executorId);
     if (this.#isStopping) return;
     for (const { start } of [...(executor?.tasks.values() ?? [])].slice(0, executor?.slots))
       this.#noteInterruption(start, `${name} was lost`);
@@ -194,9 +199,16 @@ export class JobLog {
     }
     tasks?.delete(event.taskId);
     stage?.rowTimes.add(event);
-    if (event.outcome === "lost" && this.#loss !== undefined) this.#loss.tasks++;
+    if (event.outcome === "lost") this.#onLostTask(event);
     if (event.outcome === "succeeded") stage?.runtimes.add(event.runMs);
     if (event.outcome === "failed" && stage !== undefined) this.#onFailure(stage, event);
+  }
+
+  #onLostTask(event: EventOf<"taskEnd">): void {
+    if (this.#loss !== undefined) this.#loss.tasks++;
+    // A launch can fail after its task has begun. An executor that is leaving returns only tasks that have not.
+    else if (this.#executors.has(event.executorId) && !this.#leaving.has(event.executorId))
+      this.#noteInterruption(event, `executor ${event.executorId} was lost or did not answer`);
   }
 
   #onFailure(stage: LoggedStage, event: EventOf<"taskEnd">): void {

@@ -153,7 +153,7 @@ export function rewrite<T>(tree: T, replace: (node: object) => object | undefine
 
 export function rewriteChildren<T extends object>(node: T, replace: (node: object) => object | undefined): T {
   const copy: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries(node)) copy[key] = rewrite(value, replace);
+  for (const key in node) copy[key] = rewrite(node[key], replace);
   return copy as T;
 }
 
@@ -161,7 +161,12 @@ export function rewriteChildren<T extends object>(node: T, replace: (node: objec
 export function findAll<T extends object>(tree: unknown, test: (node: object) => node is T, found: T[] = []): T[] {
   if (typeof tree !== "object" || tree === null) return found;
   if (test(tree)) found.push(tree);
-  for (const value of Object.values(tree)) findAll(value, test, found);
+  if (Array.isArray(tree)) {
+    for (const item of tree) findAll(item, test, found);
+  } else {
+    // Trees are large and are searched often, so this allocates no list of a node's values.
+    for (const key in tree) findAll(tree[key as keyof object], test, found);
+  }
   return found;
 }
 
