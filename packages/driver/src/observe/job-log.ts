@@ -70,8 +70,9 @@ export class JobLog {
   readonly #warn: Warn;
   readonly #stages = new Map<number, LoggedStage>();
   readonly #executors = new Map<string, LoggedExecutor>();
-  /** The loss of an executor is followed, in the same turn, by events about what it held. */
+  /** The ids of the executors that are being decommissioned. */
   readonly #leaving = new Set<string>();
+  /** The loss of an executor is followed, in the same turn, by events about what it held. */
   #loss: { tasks: number; outputs: number } | undefined;
   #stageCount = 0;
   #timer: NodeJS.Timeout | undefined;
