@@ -21,6 +21,16 @@ insert into t values (4, 1)
 insert into t (m) values (1)
 insert into t (id, m) values (5, 1000)
 update t set s = named_struct('b', 7.9, 'a', id), at = date '2026-02-01', l = null where shop.t.id = 1
+create temp view rates as select * from values (1, 2.5), (2, 4.0), (2, 1.0) as v(id, rate)
+update t set m = (select max(id) from t) + 0.125, id = id + 0 where id < 3
+update t x set m = (select sum(rate) from rates r where r.id = 2) / (3 - x.id), at = (select timestamp '2026-03-01 12:00:00') where id <> 3
+update t set m = (select rate from rates)
+create or replace table t using delta as select id, if(id % 10 in (3, 4), null, named_struct('a', 1, 'b', 2, 'n', if(id % 10 = 7, null, named_struct('x', 3, 'y', 4)), 'o', named_struct('z', 5))) s, named_struct('n', named_struct('x', 3, 'y', 4)) d, array(named_struct('a', 1, 'b', 2)) l from range(20) where id % 10 not in (5, 6)
+create temp view lacking as select id, if(id % 10 in (2, 4, 6), null, named_struct('a', 7.5, 'n', if(id % 10 in (1, 7), null, named_struct('x', 8)), 'o', if(id % 10 = 8, null, named_struct('z', 6)))) s, if(id % 2 = 0, null, named_struct('n', named_struct('x', 9))) d, array(named_struct('b', 9)) l from range(20)
+merge into t using lacking v on t.id = v.id when matched then update set *
+merge with schema evolution into t using (select * from lacking where id < 10) v on t.id = v.id when matched then update set * when not matched then insert *
+merge with schema evolution into t using (select * from lacking where id >= 10) v on t.id = v.id when matched then update set s = v.s, l = v.l when not matched then insert (id, s) values (v.id, v.s)
+merge with schema evolution into t using (select 1 id, named_struct('c', 'new', 'b', 0) s) v on t.id = v.id when matched then update set *
 create or replace table t using delta partitioned by (part) as select 1 as part, 1 as id, sum(1) as n, 1.5 as m, 1 / 2 as d
 alter table t add columns (label string, f float)
 alter table t add columns (label string)

@@ -148,6 +148,36 @@ it("enforces a constraint on every route, or refuses the table", async () => {
   expect(await rows()).toEqual(["1:10:a", "2:20:b", "3:5:a"]);
 });
 
+it("assigns scalar subqueries, only in the rows that pass the condition", async () => {
+  const { session, table, rows } = await newWarehouse();
+  await session.execute("update shop.t set n = (select sum(n) from shop.t) / (2 - id) where id = 1");
+  const set = { n: "(select max(o.n) + :more from shop.t o where o.id <> t.id)" };
+  await table.update({ set }, { more: 1 });
+  expect(await rows()).toEqual(["1:21:a", "2:31:b"]);
+});
+
+it("keeps the fields that a source's struct lacks, under schema evolution", async () => {
+  const { session } = await newWarehouse();
+  await session.execute("create table u as select 1 as id, named_struct('a', 1, 'b', 2) as s");
+  const merge = `into u using (select id, named_struct('a', 7) as s from range(1, 3)) v on u.id = v.id
+    when matched then update set * when not matched then insert *`;
+  await expect(session.execute(`merge ${merge}`)).rejects.toThrow("cannot be assigned");
+  await session.execute(`merge with schema evolution ${merge}`);
+  expect(await linesOf(session.sparkSql("select id, s.a, s.b from u"))).toEqual(["1:7:2", "2:7:"]);
+});
+
+it("takes a schema in Spark's DDL, and says what is wrong with one", async () => {
+  const { session, warehouse } = await newWarehouse();
+  const rows = session.createDataFrame([[1, ["a"]], { id: 2 }], "id INT NOT NULL, `the tags`: ARRAY<STRING>");
+  expect(await linesOf(rows)).toEqual(["1:a", "2:"]);
+  await expect(session.createDataFrame([[null]], "id int not null").collect()).rejects.toThrow("not null");
+  await expect(session.createDataFrame([[1, 2]], "id int").collect()).rejects.toThrow("must have 1 values");
+  await session.sql("select 1.5::double as x").write.parquet(join(warehouse, "x"));
+  await expect(session.read.parquet(join(warehouse, "x"), { schema: "x int" }).collect()).rejects.toThrow("1.5");
+  for (const schema of ["", "id", "id int,", "id uuid", "id int; drop table t"])
+    expect(() => session.read.csv("a.csv", { schema }), schema).toThrow("read.csv takes a schema in Spark's DDL");
+});
+
 it("refuses other statements and clauses by name, and changes nothing", async () => {
   const { session, warehouse } = await newWarehouse();
   const before = entries(warehouse);
@@ -167,7 +197,7 @@ it("refuses other statements and clauses by name, and changes nothing", async ()
     PARTITION: "truncate table shop.t partition (day = 'a')",
     ZORDER: "optimize shop.t zorder by (id)",
     "More than one": "delete from shop.t; select 1",
-    subquery: "update shop.t set n = (select 1)",
+    subquery: "update shop.t set n = 1 where id = (select 1)",
     window: "update shop.t set n = row_number() over (order by id)",
     "may vary": "update shop.t set n = 0 where rand() < 0.5",
     nested: "update shop.t set n.x = 0",

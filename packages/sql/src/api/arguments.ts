@@ -1,11 +1,15 @@
 /** Checks of the arguments that TypeScript cannot check in JavaScript programs. */
 
 import { VolleyError } from "volley";
+import type { TableField } from "volley/formats";
 import { showValue } from "volley/internal";
 import { isRecord, isZodSchema } from "volley/schema";
+import { requireDistinct } from "../analysis/schema.js";
 import { quotedParts, withoutQuotedParts } from "../base/sql-text.js";
 import type { GivenSchema } from "../sources/table.js";
+import { tableSqlType } from "../types/delta-types.js";
 import { zodColumns } from "../types/zod-columns.js";
+import { parseSchema } from "./statements/parse-columns.js";
 
 export function invalidArgument(method: string, expected: string, actual: unknown): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `${method} takes ${expected}, not ${showValue(actual)}`);
@@ -29,10 +33,17 @@ export function requireNames(names: readonly unknown[], method: string, minimum 
 export function givenSchema(schema: unknown, method: string): GivenSchema | undefined {
   if (schema === undefined) return undefined;
   if (isZodSchema(schema)) return { kind: "zod", ...zodColumns(schema, method) };
+  if (typeof schema === "string") {
+    const fields = parseSchema(schema, method);
+    requireDistinct(fields.map(({ name }) => name));
+    const typeName = ({ type, declaration }: TableField) =>
+      `${tableSqlType(type).sql}${declaration?.isNotNull ? " not null" : ""}`;
+    return givenSchema(Object.fromEntries(fields.map((field) => [field.name, typeName(field)])), method);
+  }
   const types = isRecord(schema) ? Object.values(schema) : [];
   if (types.length === 0 || !types.every((type) => typeof type === "string")) {
     const expected =
-      'a schema of zod 4, such as z.object({ id: z.int() }), or of type names, such as { id: "integer" }';
+      'a schema of zod 4, such as z.object({ id: z.int() }), of type names, such as { id: "integer" }, or in Spark\'s DDL';
     throw invalidArgument(method, expected, schema);
   }
   requireNames(Object.keys(schema as object), method);

@@ -184,8 +184,9 @@ export class DeltaTable<Stored = Row> {
 
   /**
    * Sets columns of the rows for which the condition is true, or of all rows. Only the files with such a row are rewritten.
+   * A value in SQL may have scalar subqueries on the session's views and tables.
    *
-   * @throws SQL_UNSUPPORTED for a subquery, a condition that may vary, or an assignment to a nested field
+   * @throws SQL_UNSUPPORTED for a condition that has a subquery or may vary, or an assignment to a nested field
    * @example await table.update({ condition: "day < :day", set: { day: "day + 1" } }, { day: 3 })
    * @see UPDATE in Delta Lake for Spark
    * @experimental
@@ -197,11 +198,12 @@ export class DeltaTable<Stored = Row> {
   ): Promise<DeltaCommit> {
     const method = "update";
     checkOptions(options, method, ["signal"]);
-    const clause = clauseOf({ method, when: "notMatchedBySource", parameters }, "set", update);
-    return this.#repeatChange(
-      this.#call(method, options),
-      { name: "UPDATE", parameters: {} },
-      (change, stopRepeating) => updateRows(change, this.#qualifiers, clause, stopRepeating),
+    const call = this.#call(method, options);
+    const [name = []] = this.#qualifiers;
+    const asQuery = (text: string) => rowFilter(this.#session, withoutDatabase(text, name), parameters, call.site);
+    const clause = clauseOf({ method, when: "notMatchedBySource", parameters, asQuery }, "set", update);
+    return this.#repeatChange(call, { name: "UPDATE", parameters: {} }, (change, stopRepeating) =>
+      updateRows(change, this.#qualifiers, clause, stopRepeating),
     );
   }
 

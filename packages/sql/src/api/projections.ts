@@ -3,6 +3,7 @@
 import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
+import { exactCast } from "../execution/saved-columns.js";
 import { factsOf, hasTrait } from "../expression/facts.js";
 import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
 import type { Scope } from "../frame/columns.js";
@@ -23,7 +24,7 @@ import type { AggregateFrame, Frame, Item } from "../frame/node.js";
 import { namesOf } from "../logical/nodes.js";
 import type { Table } from "../sources/table.js";
 import { containsMap } from "../spark/ordering.js";
-import type { Field } from "../types/sql-type.js";
+import { type Field, isInteger } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import type { Column } from "./column.js";
 
@@ -161,6 +162,28 @@ export async function withComparableKeys(input: Frame, keys: readonly string[], 
       value: maps.includes(column.id) ? call("distinct_key", columnNode(column)) : columnNode(column),
     })),
   );
+}
+
+/** Returns the columns of a schema. One that the input lacks is null, and a value that does not fit its type is an error. */
+export async function withSchema(input: Frame, schema: readonly Field[], builder: QueryBuilder): Promise<Frame> {
+  const stored = await builder.describe(input);
+  const missing = schema.filter(({ name }) => !stored.some((field) => sameName(field.name, name)));
+  if (missing.length > 0)
+    builder.warn(
+      "FIELD_NOT_READ",
+      `No file has the column "${missing[0]?.name}" of the schema, so it is null in all rows`,
+    );
+  const items = schema.map((column) => {
+    const { name, type } = column;
+    const found = stored.find((field) => sameName(field.name, name));
+    if (found === undefined) return { name, value: literal(`CAST(NULL AS ${type.sql})`) };
+    // The type of a `key=value` directory is only inferred.
+    const isText = type.id === "VARCHAR" && (isInteger(found.type) || found.type.id === "DATE");
+    const cast = (sql: string) =>
+      isText ? `CAST(${sql} AS VARCHAR)` : exactCast(sql, found, column, "the files do not fit the schema");
+    return { name, value: template([columnNode(findColumn(input.columns, name))], cast) };
+  });
+  return project(input, items);
 }
 
 /** Replaces a struct by its fields. */

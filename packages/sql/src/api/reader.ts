@@ -26,11 +26,14 @@ import { recordTable } from "../sources/record-table.js";
 import type { Action, GivenSchema, Table } from "../sources/table.js";
 import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
 import { lineToRow } from "../task/text-file.js";
+import { tableSqlType } from "../types/delta-types.js";
 import { scalarType } from "../types/sql-type.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
+import { withSchema } from "./projections.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
+import { parseSchema } from "./statements/parse-columns.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 
@@ -131,7 +134,7 @@ interface Steps {
 }
 
 interface SchemaOptions extends TextOptions {
-  readonly schema?: Schema | RowSchema | undefined;
+  readonly schema?: Schema | RowSchema | string | undefined;
 }
 
 /**
@@ -161,17 +164,26 @@ export class DataFrameReader {
   /**
    * Reads Parquet files, with the columns of the first one. With `mergeSchema`, the footers of all files are read, and
    * their columns are merged by name: a column is null in the files that lack it, and has a type that holds the values of
-   * all files. The type argument is not checked.
+   * all files. A schema in Spark's DDL picks such columns by name, and an action fails if a value does not fit its type. The type
+   * argument is not checked.
    *
    * @example session.read.parquet<{ id: number; total: number }>("s3://shop/orders")
    */
   parquet<T = Row>(
     paths: Paths,
-    options?: PathOptions & { readonly schema?: undefined; readonly mergeSchema?: boolean | undefined },
+    options?: PathOptions & { readonly schema?: string | undefined; readonly mergeSchema?: boolean | undefined },
   ): DataFrame<T>;
   parquet(paths: Paths, options?: SchemaOptions & { readonly mergeSchema?: boolean | undefined }): DataFrame<unknown> {
     // Most scripts pass no options, and then need not load the formats.
     if (options === undefined) return this.#read(PARQUET, paths, {});
+    if (typeof options?.schema === "string") {
+      const { node } = this.parquet(paths, { ...options, schema: undefined, mergeSchema: true });
+      const fields = parseSchema(options.schema, "read.parquet");
+      const columns = fields.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
+      if (options.pathColumn !== undefined) columns.push({ name: options.pathColumn, type: scalarType("VARCHAR") });
+      const build: QueryNode["build"] = async (builder) => withSchema(await node.build(builder), columns, builder);
+      return new DataFrame(this.#session, { ...node, build });
+    }
     checkFormatOptions("read", "parquet", options, "read.parquet", {
       without: WITHOUT,
       own: { mergeSchema: BOOLEAN },
@@ -191,8 +203,8 @@ export class DataFrameReader {
   json<T>(paths: Paths, options: JsonOptions & ZodReadOptions<T>): DataFrame<T>;
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
   json<const S extends Schema>(paths: Paths, options: JsonOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
-  /** Reads one JSON object per line, with the types that JSON states. A string stays text. The type argument is not checked. */
-  json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: undefined }): DataFrame<T>;
+  /** Reads one JSON object per line, with the types that JSON states, or those of a schema in Spark's DDL. The type argument is not checked. */
+  json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: string | undefined }): DataFrame<T>;
   json(paths: Paths, options?: JsonOptions & SchemaOptions): DataFrame<unknown> {
     if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
     return this.#read(jsonFormat(options?.multiLine === true, skipOption(options)), paths, options ?? {});
@@ -211,8 +223,11 @@ export class DataFrameReader {
    * @example session.read.csv("orders/", { schema: { country: "varchar not null", total: "double" } })
    */
   csv<const S extends Schema>(paths: Paths, options: CsvOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
-  /** Reads CSV files, and infers numbers, booleans, and ISO dates and timestamps. The type argument is not checked. */
-  csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: undefined }): DataFrame<T>;
+  /**
+   * Reads CSV files, and infers numbers, booleans, and ISO dates and timestamps. A schema in Spark's DDL works like one of type
+   * names. The type argument is not checked.
+   */
+  csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: string | undefined }): DataFrame<T>;
   csv(paths: Paths, options: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
     const method = "read.csv";
     const isZod = isZodSchema(options?.schema);

@@ -264,11 +264,17 @@ export class SqlSession {
     schema: S,
   ): DataFrame<RowOf<S>>;
   /**
+   * Like that, with a schema in Spark's DDL. A row may also be an array of the values. The type argument is not checked.
+   *
+   * @example session.createDataFrame([[1, "Ada"]], "id int, name string")
+   */
+  createDataFrame<T = Row>(rows: readonly object[] | RDD<object>, schema: string): DataFrame<T>;
+  /**
    * Returns a DataFrame of objects, with types inferred from all rows of an array or from the first 1,000 of an RDD. A
    * number is a DOUBLE, a bigint a BIGINT, and a Date a TIMESTAMPTZ.
    */
   createDataFrame<T extends object>(rows: readonly T[] | RDD<T>): DataFrame<StoredAs<T>>;
-  createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema): DataFrame<unknown> {
+  createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema | string): DataFrame<unknown> {
     if (!Array.isArray(rows) && !(rows instanceof RDD))
       throw invalidArgument("createDataFrame", "an array or an RDD", rows);
     const columns = givenSchema(schema, "createDataFrame");

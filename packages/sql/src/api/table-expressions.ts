@@ -23,6 +23,8 @@ interface Place {
   readonly method: string;
   readonly when: MergeClause["when"];
   readonly parameters: Parameters;
+  /** Translates a value that has a subquery. Without it, such a value is refused. */
+  readonly asQuery?: (text: string) => RowFilter;
 }
 
 /** "set" and "values" name the option that has the assignments. */
@@ -44,10 +46,14 @@ export function clauseOf(place: Place, effect: "delete" | "all" | "set" | "value
 
 export function expressionOf(
   given: unknown,
-  { method, when, parameters }: Place,
+  { method, when, parameters, asQuery }: Place,
   result: "condition" | "columns",
 ): RowExpression {
-  if (typeof given === "string" && given.trim() !== "") return textExpression(given, parameters);
+  if (typeof given === "string" && given.trim() !== "") {
+    const value = textExpression(given, parameters);
+    const isQuery = result === "columns" && allTokens(tokenize([given])).some((token) => is(token, "select"));
+    return isQuery && asQuery !== undefined ? { ...value, query: asQuery(given) } : value;
+  }
   if (typeof given !== "function")
     throw invalidArgument(method, "text in Spark's SQL, or a function of the columns", given);
   refuseIgnoredDefaults(given, method, "rows");

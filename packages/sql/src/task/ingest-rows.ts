@@ -63,7 +63,11 @@ function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown)
   const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
   return (input) => {
-    const row = storedRow(schema, input, invalidRow);
+    const isList = !inferred && schema === undefined && Array.isArray(input);
+    if (isList && input.length !== columns.length) throw invalid(`a row must have ${columns.length} values`, input);
+    const row = isList
+      ? Object.fromEntries(columns.map(({ name }, index) => [name, input[index]]))
+      : storedRow(schema, input, invalidRow);
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
     const extra = findUnknown?.(row);
     if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);

@@ -2,7 +2,8 @@
 
 import { VolleyError } from "volley";
 import type { TableField, TableType } from "volley/formats";
-import { type Cursor, unsupportedStatement } from "./cursor.js";
+import { tokenize } from "../../spark/text/tokens.js";
+import { Cursor, unsupportedStatement } from "./cursor.js";
 
 const DECIMAL_DIGITS_MAX = 38;
 /** Each entry has Delta's name for a type, and then its synonyms. */
@@ -20,6 +21,26 @@ const PRIMITIVES = [
   ["timestamp", "timestamp_ltz"],
   ["timestamp_ntz"],
 ];
+
+/** Parses a schema such as `id int, tags array<string>`, or one struct. Throws INVALID_ARGUMENT. */
+export function parseSchema(text: string, method: string): readonly TableField[] {
+  try {
+    const cursor = new Cursor(text, tokenize([text]));
+    const type = cursor.sees("struct <") ? parseType(cursor) : parseNested("struct", cursor);
+    cursor.end();
+    return type.kind === "struct" ? type.fields : [];
+  } catch (error) {
+    if (!VolleyError.is(error)) throw error;
+    const reason = error.message
+      .replace("the statement", "It")
+      .replace(" by execute", "")
+      .replace(/; docs.*/, "");
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${method} takes a schema in Spark's DDL, such as "id int, tags array<string>", not ${JSON.stringify(text)}. ${reason}`,
+    );
+  }
+}
 
 export function parseColumn(cursor: Cursor): TableField {
   if (cursor.sees("constraint", "primary key", "foreign key")) throw cursor.unsupported();

@@ -5,16 +5,17 @@ import { quoteName } from "../../base/sql-text.js";
 import { sparkCast, sparkName } from "../../spark/casts.js";
 import { Operand } from "../../spark/operand.js";
 import { eachItem, once } from "../../spark/templates.js";
-import { childType, type Field, isOneOf, type SqlType } from "../../types/sql-type.js";
+import { childType, type Field, fieldType, isOneOf, type SqlType } from "../../types/sql-type.js";
 import { isSameName } from "../saved-columns.js";
 
 /**
  * How the fields of structs are paired. In an INSERT that names its columns, Delta for Spark may still pair fields by position,
- * so "both" requires the names and the positions to agree.
+ * so "both" requires the names and the positions to agree. "evolving" goes by name, and a value may lack fields of its column.
  */
-type Matching = "name" | "position" | "both";
+type Matching = "name" | "position" | "both" | "evolving";
 
-export function assignedValue(sql: string, from: SqlType, column: Field, matching: Matching): string {
+/** A field that the value lacks is null, or else that of `old`, the value that UPDATE SET * replaces. */
+export function assignedValue(sql: string, from: SqlType, column: Field, matching: Matching, old?: string): string {
   const { name, type: to } = column;
   if (from.sql === to.sql) return sql;
   const cast = (value: string) => `CAST(${value} AS ${to.sql})`;
@@ -23,13 +24,17 @@ export function assignedValue(sql: string, from: SqlType, column: Field, matchin
       "SQL_ANALYSIS",
       `the column "${name}" needs the type ${to.sql}, and cannot be assigned a ${from.sql}`,
     );
-  const part = (value: string, index: number, fromIndex = index) =>
-    assignedValue(value, childType(from, fromIndex), { name, type: childType(to, index) }, matching);
+  const part = (value: string, index: number, fromIndex = index, oldPart?: string) =>
+    assignedValue(value, childType(from, fromIndex), { name, type: childType(to, index) }, matching, oldPart);
 
   if (from.id === "SQLNULL" || (from.id === "VARCHAR" && to.id === "VARCHAR")) return cast(sql);
   if (to.children.length === 0) return cast(sparkCast(new Operand(sql, from), sparkName(to), { instead: "try_cast" }));
   if (to.id === "LIST" && isOneOf(from, "LIST", "ARRAY")) return cast(eachItem(sql, (item) => part(item, 0)));
-  if (to.id !== from.id || to.children.length !== from.children.length) throw mismatch();
+  const fits =
+    matching === "evolving"
+      ? from.children.every((field) => to.children.some((other) => isSameName(other.name, field.name)))
+      : to.children.length === from.children.length;
+  if (to.id !== from.id || !fits) throw mismatch();
   if (to.id === "MAP") {
     const entry = (item: string) =>
       `struct_pack(k := ${part(`struct_extract(${item}, 'key')`, 0)}, v := ${part(`struct_extract(${item}, 'value')`, 1)})`;
@@ -39,9 +44,21 @@ export function assignedValue(sql: string, from: SqlType, column: Field, matchin
     const fields = to.children.map((field, index) => {
       const at =
         matching !== "position" ? from.children.findIndex((other) => isSameName(other.name, field.name)) : index;
+      const oldPart = old && `struct_extract_at(${old}, ${index + 1})`;
+      if (at < 0 && matching === "evolving") return `${quoteName(field.name)} := ${oldPart ?? "NULL"}`;
       if (at < 0 || (matching === "both" && at !== index)) throw mismatch();
-      return `${quoteName(field.name)} := ${part(`struct_extract_at(${struct}, ${at + 1})`, index, at)}`;
+      return `${quoteName(field.name)} := ${part(`struct_extract_at(${struct}, ${at + 1})`, index, at, oldPart)}`;
     });
-    return `CASE WHEN ${struct} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+    const keepsOld = old !== undefined && lacksFields(from, to) ? ` OR ${old} IS NOT NULL` : "";
+    return `CASE WHEN ${struct} IS NOT NULL${keepsOld} THEN ${cast(`struct_pack(${fields.join(", ")})`)} END`;
+  });
+}
+
+/** Whether a struct lacks a field of another, also in a struct inside it. */
+function lacksFields(from: SqlType, to: SqlType): boolean {
+  if (from.id !== "STRUCT" || to.id !== "STRUCT") return false;
+  return to.children.some(({ name, type }) => {
+    const given = fieldType(from, [name]);
+    return given === undefined || lacksFields(given, type);
   });
 }

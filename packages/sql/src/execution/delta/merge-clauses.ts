@@ -77,14 +77,16 @@ export async function applyClauses(
 }
 
 /** The values have the types of their columns. Otherwise a CASE would convert the old values of the other rows. */
-async function assignmentsOf({ effect }: MergeClause, target: Side, scope: Scope): Promise<Map<Field, string>> {
+async function assignmentsOf({ when, effect }: MergeClause, target: Side, scope: Scope): Promise<Map<Field, string>> {
+  const matching = scope.evolvesSchema ? "evolving" : "name";
   const columnToValue = new Map<Field, string>();
   if (effect === "all") {
     const given = scope.sides.find(({ role }) => role === "source")?.columns ?? [];
     for (const column of target.columns) {
       const from = given.find(({ name }) => isSameName(name, column.name));
+      const old = when === "matched" ? sideColumn("target", column.name) : undefined;
       if (from !== undefined)
-        columnToValue.set(column, assignedValue(sideColumn("source", from.name), from.type, column, "name"));
+        columnToValue.set(column, assignedValue(sideColumn("source", from.name), from.type, column, matching, old));
     }
   }
   if (typeof effect === "string") return columnToValue;
@@ -98,7 +100,7 @@ async function assignmentsOf({ effect }: MergeClause, target: Side, scope: Scope
   return new Map(
     Array.from(columnToValue, ([column, sql], at) => [
       column,
-      assignedValue(sql, types[at] as SqlType, column, "name"),
+      assignedValue(sql, types[at] as SqlType, column, matching),
     ]),
   );
 }

@@ -116,7 +116,7 @@ export async function mergeRows(action: Action, call: DeltaCall, merge: Merge): 
     const plan = conflict === undefined ? first : planMerge(await open(), merge, source);
     const sides = [targetSide(existingState(plan.target).columns, targetQualifiers), source];
     const target = targetSide(plan.definition.columns, targetQualifiers);
-    const scopeOf = (builder: QueryBuilder) => ({ builder, sides, nowMs });
+    const scopeOf = (builder: QueryBuilder) => ({ builder, sides, nowMs, evolvesSchema: merge.evolvesSchema });
     const attempt = { action, plan, snapshot: plannedSnapshot(plan), merge, given, target, scopeOf };
     const found = await search(attempt);
     const { changedFiles: files, updated, deleted } = found;

@@ -29,11 +29,14 @@ import { type Field, type SqlType, scalarType } from "../../types/sql-type.js";
 import { hasQualifier } from "../named-tables.js";
 import type { QueryBuilder } from "../query-builder.js";
 import { isSameName } from "../saved-columns.js";
+import type { RowFilter } from "./changes.js";
 
 export interface RowExpression {
   readonly expression: Expression;
   /** Checks a callback, whose columns have the sides of `callbackTable`. */
   check?(names: Names, builder: QueryBuilder): Promise<void>;
+  /** Set for a value of an update that has a subquery, which can read the session's views and tables. */
+  readonly query?: RowFilter;
   /** The strings that the user has written in double quotes. */
   readonly doubleQuoted?: readonly string[];
 }
@@ -52,6 +55,7 @@ export interface Scope {
   readonly sides: readonly Side[];
   /** The current time, which all queries of one change must agree on. */
   readonly nowMs: number;
+  readonly evolvesSchema?: boolean;
 }
 
 /** The name by which the columns of a callback refer to a side. */
@@ -195,6 +199,6 @@ function missingColumn(written: string, sides: readonly Side[]): VolleyError {
 function notPerRow(construct: string): VolleyError {
   return new VolleyError(
     "SQL_UNSUPPORTED",
-    `${construct} is not supported in a merge, an update or a constraint. Compute it as a column of a merge's source`,
+    `${construct} is not supported here. Compute it as a column of a merge's source`,
   );
 }

@@ -1,10 +1,14 @@
 /** Updates the rows of a Delta table. It is a merge without a source, whose condition can skip files. */
 
 import type { DeltaCommit } from "volley";
+import { quoteName } from "../../base/sql-text.js";
 import { BoundQuery } from "../bound-query.js";
-import { type Change, FILE, filesNode, findFiles, numberedFiles, queryNode, rewrite } from "./changes.js";
+import type { QueryNode } from "../query-builder.js";
+import { type Change, FILE, filesNode, findFiles, numberedFiles, queryNode, ROWS, rewrite } from "./changes.js";
 import { applyClauses, MATCHED, type MergeClause } from "./merge-clauses.js";
-import { conditionSql, type Qualifiers, sideItems, targetSide } from "./row-expressions.js";
+import { conditionSql, type Qualifiers, type Scope, sideColumn, sideItems, targetSide } from "./row-expressions.js";
+
+const APPLIES = "_volley_applies";
 
 /** It calls `onFunctions` if a value calls a function of the user, which another attempt would call again. */
 export async function updateRows(
@@ -25,13 +29,39 @@ export async function updateRows(
   });
   const { matches, listings } = await findFiles(action, numbered, search);
   const files = [...matches.keys()];
-  const updated = queryNode(action, { changed: filesNode(change, files) }, (builder) =>
-    applyClauses([clause], `SELECT ${sideItems(target)}, FALSE AS ${MATCHED} FROM changed`, target, {
-      ...scope,
-      builder,
-    }),
-  );
+  const { rows, effect } = withSubqueries(change, filesNode(change, files), clause, scope, qualifiers[0]?.at(-1));
+  const updated = queryNode(action, { rows }, async (builder) => {
+    const side = { ...target, columns: await builder.describe(await builder.resolve(rows)) };
+    const named = `SELECT ${sideItems(side)}, FALSE AS ${MATCHED} FROM rows`;
+    return applyClauses([{ ...clause, effect }], named, target, { ...scope, sides: [side], builder });
+  });
   const query = await BoundQuery.of(updated, action);
   if (query.callsFunctions) onFunctions();
   return rewrite(change, { files, listings }, query);
+}
+
+/** Computes each value that has a subquery as a further column of the rows, and assigns that column instead. */
+function withSubqueries(
+  { action, snapshot }: Change,
+  stored: QueryNode,
+  { condition, effect }: MergeClause,
+  scope: Omit<Scope, "builder">,
+  alias = ROWS,
+): { rows: QueryNode; effect: MergeClause["effect"] } {
+  if (typeof effect === "string" || effect.every(([, { query }]) => query === undefined))
+    return { rows: stored, effect };
+  let rows = queryNode(action, { stored }, async (builder) => {
+    const applies = condition === undefined ? "TRUE" : await conditionSql(condition, { ...scope, builder });
+    const columns = snapshot.columns.map(({ name }) => `${sideColumn("target", name)} AS ${quoteName(name)}`);
+    const named = `SELECT ${scope.sides.map(sideItems).join(", ")} FROM stored`;
+    return `SELECT ${columns.join(", ")}, ${applies} AS ${APPLIES} FROM (${named})`;
+  });
+  const assignments = effect.map(([column, value], index) => {
+    if (value.query === undefined) return [column, value] as const;
+    const name = `_volley_value${index}`;
+    const item = `CASE WHEN ${APPLIES} THEN (${value.query.sql}) END AS ${name}`;
+    rows = value.query.queryOf(`SELECT *, ${item} FROM ${ROWS} AS ${quoteName(alias)}`, ROWS, rows);
+    return [column, { expression: { kind: "name", name } }] as const;
+  });
+  return { rows, effect: assignments };
 }
