@@ -52,6 +52,8 @@ const BATCH_BYTES = 1 << 20;
 const FIRST_BATCH_ROWS = 256;
 /** A batch ends early if its rows take this many times its target size on the heap, and at least `BATCH_BYTES`. */
 const OVERSIZE_FACTOR = 8;
+/** The buffers of a batch are reused for the next one, unless it has more than this many times its target size. */
+const REUSED_BATCH_FACTOR = 2;
 
 export class BlockWriter {
   readonly #classes: ClassRegistry;
@@ -229,7 +231,7 @@ export class BlockWriter {
   close(): number {
     assert(this.#closed === undefined, "a block is finished once");
     this.flush();
-    for (const waiting of [this.#rows, this.#keys, this.#values]) waiting.clear();
+    this.#clearBuffers();
     this.#selectionSource = undefined;
     this.#selectionReader = undefined;
     this.#closed = new EncodedBlock(this.#types.all, this.#batches, this.#dictionaries);
@@ -288,6 +290,7 @@ export class BlockWriter {
     this.#flushSelection();
     const rows = this.#bufferedRows;
     const pairs = this.#bufferedPairs;
+    const bytesBefore = this.#writtenBytes;
     this.#bufferedRows = 0;
     this.#bufferedPairs = 0;
     this.#sampledBytes = 0;
@@ -307,6 +310,12 @@ export class BlockWriter {
     const count = rows + pairs + (records?.count ?? 0);
     records?.clear();
     if (count > 0) this.#written(count);
+    // The buffers keep their last rows alive, which no budget counts, and a shuffle has a writer for each of its chunks.
+    if (this.#writtenBytes - bytesBefore > REUSED_BATCH_FACTOR * this.#batchBytes) this.#clearBuffers();
+  }
+
+  #clearBuffers(): void {
+    for (const buffer of [this.#rows, this.#keys, this.#values]) buffer.clear();
   }
 
   #flushSelection(): void {

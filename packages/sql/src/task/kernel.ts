@@ -17,6 +17,12 @@ const RESOURCE_KEY = "sql.kernel";
 const MEMORY_FRACTION = 0.8;
 /** With less memory for each thread, DuckDB fails instead of spilling. */
 const MIN_BYTES_PER_THREAD = 64 * 2 ** 20;
+/**
+ * From this many rows on, a partitioned write encodes all row groups of a partition at once, in memory that cannot spill. It
+ * writes those of a smaller partition one by one. So only a query with several threads keeps DuckDB's default, which
+ * lets them share a partition. If that query runs out of memory, it is distributed.
+ */
+const PARTITION_FLUSH_ROWS = { oneThread: 2 ** 50, severalThreads: 2 ** 19 };
 const MEMORY_WAIT_MS = 60_000;
 const POLL_MS = 20;
 
@@ -41,7 +47,7 @@ export function newScratchDirectory(): string {
 }
 
 /** Returns DuckDB's memory limit in the running slot. It never changes, so a retry spills at the same points. */
-function slotMemory(): number {
+export function slotMemory(): number {
   return Math.floor(runningTask().memory.slotShare * MEMORY_FRACTION);
 }
 
@@ -141,6 +147,7 @@ export class KernelConnection {
       // For a file with structs, it reads several times the bytes that a selective query needs.
       disable_parquet_prefetching: "true",
       parquet_metadata_cache: "false",
+      partitioned_write_flush_threshold: String(PARTITION_FLUSH_ROWS[threads > 1 ? "severalThreads" : "oneThread"]),
       enable_progress_bar_print: "false",
       enable_progress_bar: "true",
     });

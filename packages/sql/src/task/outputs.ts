@@ -11,7 +11,7 @@ import type { Field } from "../types/sql-type.js";
 import { type ToJs, toJs } from "../types/to-js.js";
 import { CsvScanner, NO_QUOTING } from "./csv-scanner.js";
 import { type DeltaPiece, deltaCopyOptions, fieldStatistics, hasByteOrderMarks } from "./delta-output.js";
-import { type KernelConnection, newScratchDirectory, runningTask } from "./kernel.js";
+import { type KernelConnection, newScratchDirectory, runningTask, slotMemory } from "./kernel.js";
 import { cutIntoPieces, type Piece, readChunks } from "./pieces.js";
 
 /** The column of a shuffled query that holds the reduce partition. */
@@ -61,6 +61,13 @@ interface WrittenFile {
 
 /** Keeps the reports of a stage linear in its number of tasks. */
 const REPORTED_PARTITIONS_MAX = 8;
+
+/**
+ * The values of a row group take at most this fraction of DuckDB's memory in a slot. Neither writing nor reading a row
+ * group can spill, and each holds it more than once, beside the joins and sorts of the query. Narrow rows reach DuckDB's
+ * limit of 122,880 rows first.
+ */
+const ROW_GROUP_MEMORY_FRACTION = 1 / 8;
 
 const COPY_OPTIONS = {
   // Exchanges are read once, so dictionaries and compression would cost more than they save.
@@ -136,7 +143,8 @@ export async function copyToFiles(
     const [[, paths]] = (await (await connection.run(`${copy}, RETURN_FILES)`)).getRowsJS()) as [[bigint, string[]]];
     written = paths.map((path) => ({ path, rows: countRows(storedPath(path), format, dialect) }));
   } else {
-    const rows = await (await connection.run(`${copy}, RETURN_STATS)`)).getRows();
+    const groupBytes = Math.ceil(slotMemory() * ROW_GROUP_MEMORY_FRACTION);
+    const rows = await (await connection.run(`${copy}, ROW_GROUP_SIZE_BYTES ${groupBytes}, RETURN_STATS)`)).getRows();
     written = rows.map(([path, count, , , statistics]) => ({ path: String(path), rows: Number(count), statistics }));
   }
   const files = written.map((file) => ({

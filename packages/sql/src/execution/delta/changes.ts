@@ -1,5 +1,5 @@
 /**
- * Deletes and compacts by copy on write, as upsert.ts upserts. One query finds the files that have a match, skipping others by their
+ * Deletes and compacts by copy on write, as merge.ts merges. One query finds the files that have a match, skipping others by their
  * statistics, and a second one rewrites those. Values stay in DuckDB, so they keep all digits.
  */
 

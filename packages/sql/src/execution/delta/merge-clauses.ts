@@ -29,6 +29,15 @@ export interface MergeClause {
   readonly effect: "delete" | "all" | readonly (readonly [column: string, value: RowExpression])[];
 }
 
+/** A clause that Volley has written, in SQL over the names of `sideColumn`. Its values have the types of their columns. */
+interface SqlClause {
+  readonly when: MergeClause["when"];
+  readonly condition: string;
+  readonly effect: "delete" | Map<Field, string>;
+}
+
+export type Clause = MergeClause | SqlClause;
+
 /** The sides that each kind of clause can read. */
 export const VISIBLE: Readonly<Record<MergeClause["when"], readonly Side["role"][]>> = {
   matched: ["target", "source"],
@@ -36,16 +45,20 @@ export const VISIBLE: Readonly<Record<MergeClause["when"], readonly Side["role"]
   notMatchedBySource: ["target"],
 };
 
-function scopeOf({ when }: MergeClause, scope: Scope): Scope {
+function scopeOf({ when }: Clause, scope: Scope): Scope {
   return { ...scope, sides: scope.sides.filter(({ role }) => VISIBLE[when].includes(role)) };
 }
 
+export async function testSql(condition: Clause["condition"], scope: Scope): Promise<string> {
+  return typeof condition === "object" ? conditionSql(condition, scope) : (condition ?? "TRUE");
+}
+
 /** Returns the value of CLAUSE. A condition is evaluated only for the rows that reach its clause. */
-export async function chosenClause(clauses: readonly MergeClause[], scope: Scope): Promise<string> {
+export async function chosenClause(clauses: readonly Clause[], scope: Scope): Promise<string> {
   const matched: string[] = [];
   const unmatched: string[] = [];
   for (const [index, clause] of clauses.entries()) {
-    const test = clause.condition === undefined ? "TRUE" : await conditionSql(clause.condition, scopeOf(clause, scope));
+    const test = await testSql(clause.condition, scopeOf(clause, scope));
     (clause.when === "matched" ? matched : unmatched).push(`WHEN ${test} THEN ${index}`);
   }
   return `CASE WHEN ${MATCHED} THEN ${caseOf(matched, "-1")} ELSE ${caseOf(unmatched, "-1")} END`;
@@ -56,7 +69,7 @@ export async function chosenClause(clauses: readonly MergeClause[], scope: Scope
  * Either all clauses insert, or none does.
  */
 export async function applyClauses(
-  clauses: readonly MergeClause[],
+  clauses: readonly Clause[],
   rows: string,
   target: Side,
   scope: Scope,
@@ -77,7 +90,8 @@ export async function applyClauses(
 }
 
 /** The values have the types of their columns. Otherwise a CASE would convert the old values of the other rows. */
-async function assignmentsOf({ effect }: MergeClause, target: Side, scope: Scope): Promise<Map<Field, string>> {
+async function assignmentsOf({ effect }: Clause, target: Side, scope: Scope): Promise<Map<Field, string>> {
+  if (effect instanceof Map) return effect;
   const columnToValue = new Map<Field, string>();
   if (effect === "all") {
     const given = scope.sides.find(({ role }) => role === "source")?.columns ?? [];

@@ -1,10 +1,11 @@
 /**
- * Merges a query into a Delta table. The source is stored once. One join then counts the rows of each file to which each clause
+ * Merges a query into a Delta table, also for an upsert. The source is stored once. One join then counts the rows of each file to which each clause
  * applies, and another rewrites the files that have any. See MERGE in Delta Lake for Spark.
  */
 
 import { type DeltaCommit, VolleyError } from "volley";
 import {
+  currentVersion,
   type DataFile,
   type DeltaCall,
   type DeltaPlan,
@@ -14,6 +15,7 @@ import {
   plannedSnapshot,
   planTable,
   readsOfTable,
+  type TableField,
 } from "volley/formats";
 import type { InputListing } from "volley/internal";
 import type { Action } from "../../sources/table.js";
@@ -35,10 +37,9 @@ import {
   tableNode,
 } from "./changes.js";
 import { keyFilter, summarizeKeys } from "./given-keys.js";
-import { applyClauses, assignedName, chosenClause, MATCHED, type MergeClause } from "./merge-clauses.js";
+import { applyClauses, assignedName, type Clause, chosenClause, MATCHED, type MergeClause, testSql } from "./merge-clauses.js";
 import { mergeKeys } from "./merge-keys.js";
 import {
-  conditionSql,
   type Qualifiers,
   type RowExpression,
   type Scope,
@@ -72,59 +73,102 @@ export interface Merge {
   readonly evolvesSchema: boolean;
 }
 
-/** One attempt, on one version of the table. */
-interface Attempt extends Change {
-  readonly merge: Merge;
-  /** The stored source, with MATCHED and the names of `sideColumn`. */
+/**
+ * How a stored source changes one version of the table.
+ *
+ * @internal
+ */
+export interface MergeJoin {
+  /** The source, with MATCHED and the names of `sideColumn`. */
   readonly given: QueryNode;
   /** It includes the columns that the merge adds. */
   readonly target: Side;
-  scopeOf(builder: QueryBuilder): Scope;
+  readonly scope: Omit<Scope, "builder">;
+  readonly on: RowExpression | string;
+  readonly clauses: readonly Clause[];
+  /** The columns that equal those of `values` in every match, by which files are skipped. See `summarizeKeys`. */
+  readonly keys: { columns: readonly TableField[]; values: QueryNode; inRange?(builder: QueryBuilder): string };
+  /** A file is rewritten only for the rows that also pass this condition. */
+  readonly differs?: string;
+  /** It is called before anything is written. */
+  onFound?(found: Search): Promise<void>;
 }
+
+type Attempt = Change & MergeJoin;
 
 interface Search {
   readonly matchedFiles: readonly DataFile[];
   readonly changedFiles: readonly DataFile[];
+  /** The number of pairs of rows that match. */
+  readonly pairs: number;
   readonly updated: number;
   readonly deleted: number;
   readonly listings: readonly InputListing[];
 }
 
-const inserts = ({ when }: MergeClause) => when === "notMatched";
+const inserts = ({ when }: Clause) => when === "notMatched";
 
 /** @internal */
 export async function mergeRows(action: Action, call: DeltaCall, merge: Merge): Promise<MergeResult> {
-  const { clauses, targetQualifiers } = merge;
+  const { on, clauses, targetQualifiers } = merge;
   checkClauses(clauses);
   let writtenRows = 0;
   const onCommit = (_: unknown, rowCount: number) => {
     writtenRows = rowCount;
   };
   const options = { mergeSchema: merge.evolvesSchema };
-  const open = () =>
-    openDelta({ ...call, onCommit }, { name: "MERGE", parameters: {}, options, onlyInserts: clauses.every(inserts) });
-  const opened = await open();
+  const operation = { name: "MERGE", parameters: {}, options, onlyInserts: clauses.every(inserts) } as const;
+  const opened = await openDelta({ ...call, onCommit }, operation);
   const query = (await BoundQuery.of(merge.source, action)).withBigintSums();
   const source = sourceSide(query, merge);
   const first = planMerge(opened, merge, source);
   const given = await storeSource(action, query, source);
-  // Rows that were computed from the table would undo the commit that they conflict with.
-  let mayRepeat = (await readsOfTable(opened.table.path, query.listings())).length === 0;
   const nowMs = Date.now();
+  let counts = { kept: 0, updated: 0, deleted: 0 };
 
+  const joinFor = async (change: Change): Promise<MergeJoin> => {
+    const { plan } = change;
+    const scope = { sides: [targetSide(existingState(plan.target).columns, targetQualifiers), source], nowMs };
+    const join = { given, target: targetSide(plan.definition.columns, targetQualifiers), scope, on, clauses };
+    const { keys, isUnique } = await examineKeys({ ...change, ...join }, on);
+    const onFound = async (found: Search) => {
+      const mayRepeatRows = !isUnique && found.pairs > 1 && !operation.onlyInserts;
+      const deleted = found.deleted - (mayRepeatRows ? await repeatedMatches({ ...change, ...join, keys }, found) : 0);
+      counts = { kept: (await rowsInFiles(change, found.changedFiles)) - deleted, updated: found.updated, deleted };
+    };
+    return { ...join, keys, onFound };
+  };
+  const { version } = await commitMerge(action, query, first, (target) => planMerge(target, merge, source), joinFor);
+  return { version, inserted: writtenRows - counts.kept, updated: counts.updated, deleted: counts.deleted };
+}
+
+/**
+ * Searches, rewrites and commits. After a conflict, it does so again with the plan that `replan` makes for the newest
+ * version. The rows of `source` are already stored.
+ *
+ * @internal
+ */
+export async function commitMerge(
+  action: Action,
+  source: BoundQuery,
+  first: DeltaPlan,
+  replan: (target: DeltaTarget, conflict: VolleyError) => DeltaPlan,
+  joinFor: (change: Change) => MergeJoin | Promise<MergeJoin>,
+): Promise<DeltaCommit> {
+  const { call, table, operation } = first.target;
+  // Rows that were computed from the table would undo the commit that they conflict with.
+  let mayRepeat = (await readsOfTable(table.path, source.listings())).length === 0;
   const run = async (conflict: VolleyError | undefined) => {
-    const plan = conflict === undefined ? first : planMerge(await open(), merge, source);
-    const sides = [targetSide(existingState(plan.target).columns, targetQualifiers), source];
-    const target = targetSide(plan.definition.columns, targetQualifiers);
-    const scopeOf = (builder: QueryBuilder) => ({ builder, sides, nowMs });
-    const attempt = { action, plan, snapshot: plannedSnapshot(plan), merge, given, target, scopeOf };
+    const target = conflict === undefined ? first.target : await openDelta(call, operation);
+    if (target.isDone) return currentVersion(target);
+    const plan = conflict === undefined ? first : replan(target, conflict);
+    const change = { action, plan, snapshot: plannedSnapshot(plan) };
+    const attempt = { ...change, ...(await joinFor(change)) };
     const found = await search(attempt);
-    const { changedFiles: files, updated, deleted } = found;
-    const keptRows = (await rowsInFiles(attempt, files)) - deleted;
+    await attempt.onFound?.(found);
     const rows = await BoundQuery.of(mergedRows(attempt, found), action);
     mayRepeat &&= !rows.callsFunctions;
-    const { version } = await rewrite(attempt, { files, listings: [...found.listings, ...query.listings()] }, rows);
-    return { version, inserted: writtenRows - keptRows, updated, deleted };
+    return rewrite(change, { files: found.changedFiles, listings: [...found.listings, ...source.listings()] }, rows);
   };
   return repeatOnConflict(run, () => mayRepeat);
 }
@@ -175,37 +219,36 @@ async function storeSource(action: Action, query: BoundQuery, { columns }: Side)
 }
 
 /** Returns how to skip the files without a match, and whether the keys show that no row has two. */
-async function examineKeys({ action, snapshot, merge, given, target, scopeOf }: Attempt) {
-  const keysFor = (builder: QueryBuilder) => mergeKeys(merge.on, target, scopeOf(builder));
+async function examineKeys({ action, snapshot, given, target, scope }: Omit<Attempt, "keys">, on: RowExpression) {
+  const keysFor = (builder: QueryBuilder) => mergeKeys(on, target, { ...scope, builder });
   const found = await keysFor(BoundQuery.builderFor(action));
-  const keys = snapshot.columns.filter((column) => found.some(({ name }) => name === column.name));
-  if (keys.length === 0) return { snapshot, inRange: undefined, isUnique: false };
+  const columns = snapshot.columns.filter((column) => found.some(({ name }) => name === column.name));
+  if (columns.length === 0) return { keys: { columns, values: given }, isUnique: false };
   const values = queryNode(
     action,
     { given },
     async (builder) => `SELECT ${(await keysFor(builder)).map(({ item }) => item).join(", ")} FROM given`,
   );
-  const { repeated, hasNull, inRange } = await summarizeKeys(action, values, keys);
-  return {
-    snapshot: { ...snapshot, narrow: keyFilter(action, snapshot, values, keys) },
-    inRange: hasNull && found.some(({ matchesNull }) => matchesNull) ? undefined : inRange,
-    isUnique: repeated === undefined,
-  };
+  const { repeated, hasNull, inRange } = await summarizeKeys(action, values, columns);
+  const matchesNulls = hasNull && found.some(({ matchesNull }) => matchesNull);
+  return { keys: matchesNulls ? { columns, values } : { columns, values, inRange }, isUnique: repeated === undefined };
 }
 
 async function search(attempt: Attempt): Promise<Search> {
-  const { action, merge, given, target, scopeOf } = attempt;
-  const clauses = merge.clauses.filter((clause) => !inserts(clause));
+  const { action, snapshot, given, target, on, keys, differs } = attempt;
+  const clauses = attempt.clauses.filter((clause) => !inserts(clause));
   const readsAll = clauses.some(({ when }) => when === "notMatchedBySource");
-  const { snapshot, inRange, isUnique } = await examineKeys(attempt);
-  const { node: existing, files } = numberedFiles(readsAll ? attempt : { ...attempt, snapshot });
+  const narrowed = { ...snapshot, narrow: keyFilter(action, snapshot, keys.values, keys.columns) };
+  const skips = !readsAll && keys.columns.length > 0;
+  const { node: existing, files } = numberedFiles(skips ? { ...attempt, snapshot: narrowed } : attempt);
   const counts = queryNode(action, { existing, given }, async (builder) => {
-    const filter = readsAll || inRange === undefined ? "TRUE" : inRange(builder);
-    const candidates = `(SELECT ${sideItems(target)}, ${FILE} FROM existing WHERE ${filter})`;
-    const join = `JOIN given ON ${await conditionSql(merge.on, scopeOf(builder))}`;
+    const scope = { ...attempt.scope, builder };
+    const filter = skips ? keys.inRange?.(builder) : undefined;
+    const candidates = `(SELECT ${sideItems(target)}, ${FILE} FROM existing WHERE ${filter ?? "TRUE"})`;
+    const join = `JOIN given ON ${await testSql(on, scope)}`;
     if (clauses.length === 0) return `SELECT ${FILE}, TRUE, -1, count(*) FROM ${candidates} SEMI ${join} GROUP BY 1`;
-    const chosen = `SELECT ${FILE}, ${MATCHED}, ${await chosenClause(clauses, scopeOf(builder))} AS clause
-      FROM ${candidates} ${readsAll ? "LEFT" : "INNER"} ${join}`;
+    const clause = `CASE WHEN ${differs ?? "TRUE"} THEN ${await chosenClause(clauses, scope)} ELSE -1 END`;
+    const chosen = `SELECT ${FILE}, ${MATCHED}, ${clause} AS clause FROM ${candidates} ${readsAll ? "LEFT" : "INNER"} ${join}`;
     return `SELECT *, count(*) FROM (${chosen}) GROUP BY ALL`;
   });
   const { rows, listings } = await collect(action, counts);
@@ -224,20 +267,19 @@ async function search(attempt: Attempt): Promise<Search> {
     if (clauses[index]?.effect === "delete") deleted += count;
     else updated += count;
   }
-  const matchedFiles = files.filter((_, index) => matched.has(index));
-  if (!isUnique && pairs > 1 && clauses.length > 0) deleted -= await repeatedMatches(attempt, matchedFiles, pairs);
-  return { matchedFiles, changedFiles: files.filter((_, index) => changed.has(index)), updated, deleted, listings };
+  const filesOf = (indexes: Set<number>) => files.filter((_, index) => indexes.has(index));
+  return { matchedFiles: filesOf(matched), changedFiles: filesOf(changed), pairs, updated, deleted, listings };
 }
 
 /** Returns how many of the matching pairs repeat a row of the table. Only an unconditional delete allows any. */
-async function repeatedMatches(attempt: Attempt, files: readonly DataFile[], pairs: number): Promise<number> {
-  const { action, merge, given, target, scopeOf } = attempt;
-  const matching = queryNode(action, { existing: filesNode(attempt, files), given }, async (builder) => {
-    const on = await conditionSql(merge.on, scopeOf(builder));
+async function repeatedMatches(attempt: Attempt, { matchedFiles, pairs }: Search): Promise<number> {
+  const { action, given, target, scope, clauses } = attempt;
+  const matching = queryNode(action, { existing: filesNode(attempt, matchedFiles), given }, async (builder) => {
+    const on = await testSql(attempt.on, { ...scope, builder });
     return `SELECT 1 FROM (SELECT ${sideItems(target)} FROM existing) SEMI JOIN given ON ${on}`;
   });
   const repeated = pairs - (await countRows(action, matching));
-  const first = merge.clauses.find(({ when }) => when === "matched");
+  const first = clauses.find(({ when }) => when === "matched");
   if (repeated === 0 || (first?.effect === "delete" && first.condition === undefined)) return repeated;
   throw new VolleyError(
     "INVALID_DATA",
@@ -252,15 +294,18 @@ async function rowsInFiles(change: Change, files: readonly DataFile[]): Promise<
 
 /** Unlike a full join, the left join can broadcast the source, so that the other rows stay together in their files. */
 function mergedRows(attempt: Attempt, { changedFiles, matchedFiles }: Search): QueryNode {
-  const { action, merge, given, target, scopeOf } = attempt;
+  const { action, given, target, clauses } = attempt;
+  // A clause of the user's stays in the query even if it changes no file, so that its errors do not depend on the rows.
+  const isNeeded = ({ condition }: Clause) => changedFiles.length > 0 || typeof condition !== "string";
+  const changing = clauses.filter((clause) => !inserts(clause) && isNeeded(clause));
+  const inserting = clauses.filter(inserts);
   const inputs = { given, changed: filesNode(attempt, changedFiles), matched: filesNode(attempt, matchedFiles) };
   return queryNode(action, inputs, async (builder) => {
-    const scope = scopeOf(builder);
-    const on = await conditionSql(merge.on, scope);
-    const changing = merge.clauses.filter((clause) => !inserts(clause));
-    const inserting = merge.clauses.filter(inserts);
+    const scope = { ...attempt.scope, builder };
+    const on = await testSql(attempt.on, scope);
     const joined = `SELECT * FROM (SELECT ${sideItems(target)} FROM changed) LEFT JOIN given ON ${on}`;
-    const unmatched = `SELECT * REPLACE (FALSE AS ${MATCHED}) FROM given ANTI JOIN (SELECT ${sideItems(target)} FROM matched) ON ${on}`;
+    const antiJoin = matchedFiles.length === 0 ? "" : `ANTI JOIN (SELECT ${sideItems(target)} FROM matched) ON ${on}`;
+    const unmatched = `SELECT * REPLACE (FALSE AS ${MATCHED}) FROM given ${antiJoin}`;
     const parts: string[] = [];
     if (changing.length > 0) parts.push(await applyClauses(changing, joined, target, scope));
     if (inserting.length > 0) parts.push(await applyClauses(inserting, unmatched, target, scope));

@@ -1,18 +1,14 @@
-/** Upserts into a Delta table. The given rows are stored once, so that an attempt after a conflict only searches again. */
+/** Upserts into a Delta table. The given rows are checked and stored, and then merged with three fixed clauses. */
 
 import { type DeltaCommit, RDD, StorageLevel, VolleyError } from "volley";
 import { postEvent } from "volley/extend";
 import {
   commitDelta,
-  currentVersion,
   type DeltaPlan,
   type DeltaTarget,
   type EncodedUpsert,
   encodeUpsert,
-  openDelta,
-  plannedSnapshot,
   planTable,
-  readsOfTable,
   type TableField,
 } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
@@ -32,17 +28,15 @@ import {
   type Change,
   collect,
   DELETES,
-  FILE,
-  filesNode,
-  numberedFiles,
   queryNode,
   ROWS,
   type RowFilter,
-  repeatOnConflict,
-  rewrite,
   tableNode,
 } from "./changes.js";
-import { keyFilter, summarizeKeys } from "./given-keys.js";
+import { summarizeKeys } from "./given-keys.js";
+import { commitMerge, type MergeJoin } from "./merge.js";
+import { MATCHED } from "./merge-clauses.js";
+import { type Side, sideColumn, sideItems, targetSide } from "./row-expressions.js";
 import { convertedColumn } from "./save.js";
 import { nullOf } from "./values.js";
 import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./versions.js";
@@ -116,25 +110,18 @@ function bindRows(action: Action, { deleteWhere }: Upsert, rows: QueryNode): Pro
 }
 
 async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, query: BoundQuery): Promise<DeltaCommit> {
-  const { call, table, operation, options } = first.target;
   const { columns } = first.definition;
   const source = await storeSource(action, query, columns, upsert);
   if (source === undefined) return commitDelta(first);
-  const readsTable = (await readsOfTable(table.path, query.listings())).length > 0;
   const shapeOf = (some: readonly TableField[]) =>
     JSON.stringify(some, ["name", "type", "kind", "fields", "element", "key", "value", "precision", "scale", "isJson"]);
-  const merge = (plan: DeltaPlan) => mergeSource({ action, plan, snapshot: plannedSnapshot(plan) }, source);
-  const attempt = async (conflict: VolleyError | undefined) => {
-    if (conflict === undefined) return merge(first);
-    const target = await openDelta(call, operation);
-    if (target.isDone) return currentVersion(target);
-    const plan = planTable(target, target.state === undefined || options.mergeSchema === true ? columns : []);
+  const replan = (target: DeltaTarget, conflict: VolleyError) => {
+    const plan = planTable(target, target.state === undefined || target.options.mergeSchema === true ? columns : []);
     // The stored rows fit only the columns that they were converted to.
     if (shapeOf(plan.definition.columns) !== shapeOf(columns)) throw conflict;
-    return merge(plan);
+    return plan;
   };
-  // Rows that were computed from the table would undo the commit that they conflict with.
-  return repeatOnConflict(attempt, () => !readsTable);
+  return commitMerge(action, query, first, replan, (change) => upsertJoin(change, source));
 }
 
 /** Returns the names, in lower case, that `deleteWhere` uses and that neither are nor must become columns. */
@@ -171,56 +158,37 @@ function encodedRows(action: Action, { plan, files, others, absent }: EncodedUps
   };
 }
 
-async function mergeSource(change: Change, source: Source): Promise<DeltaCommit> {
-  const { action, snapshot } = change;
-  const { node: given, keys, sequence, hasSince, inRange } = source;
-  const isMatch = keys.map(({ name }) => `existing.${quoteName(name)} = given.${quoteName(name)}`).join(" AND ");
-  const order = sequence && quoteName(sequence.name);
-  const wins = order === undefined ? "TRUE" : `coalesce(given.${order} >= existing.${order}, TRUE)`;
-  const isGiven = (index: number) =>
-    hasSince
-      ? `${hasColumn(index, "given.")} AND coalesce(given.${since(index)} >= existing.${order}, TRUE)`
-      : hasColumn(index, "given.");
-  const differences = snapshot.columns.map(({ name, type }, index) => {
+function upsertJoin({ action, snapshot }: Change, { node, keys, sequence, hasSince, inRange }: Source): MergeJoin {
+  const target = targetSide(snapshot.columns);
+  const source: Side = { ...target, role: "source" };
+  const { columns } = target;
+  const given = ({ name }: { name: string }) => sideColumn("source", name);
+  const existing = ({ name }: { name: string }) => sideColumn("target", name);
+  const isCurrent = (value: string) => (sequence ? `coalesce(${value} >= ${existing(sequence)}, TRUE)` : "TRUE");
+  const wins = sequence ? isCurrent(given(sequence)) : "TRUE";
+  const isGiven = (index: number) => `${hasColumn(index)} AND ${hasSince ? isCurrent(since(index)) : "TRUE"}`;
+  const differences = columns.map((column, index) => {
     // Only their text tells -0 from 0.
-    const cast = containsType(tableSqlType(type), isFloat) ? "::VARCHAR" : "";
-    return `${isGiven(index)} AND given.${quoteName(name)}${cast} IS DISTINCT FROM existing.${quoteName(name)}${cast}`;
+    const cast = containsType(column.type, isFloat) ? "::VARCHAR" : "";
+    return `${isGiven(index)} AND ${given(column)}${cast} IS DISTINCT FROM ${existing(column)}${cast}`;
   });
-  const changes = `${wins} AND (given.${DELETES} OR ${differences.join(" OR ")})`;
-
-  const narrow = keyFilter(action, snapshot, given, keys);
-  const { node: existing, files } = numberedFiles({ ...change, snapshot: { ...snapshot, narrow } });
-  const search = queryNode(action, { existing, given }, (builder) => {
-    const candidates = `(SELECT * FROM existing WHERE ${inRange(builder)}) AS existing`;
-    return `SELECT ${FILE}, bool_or(${changes}) FROM ${candidates} JOIN given ON ${isMatch} GROUP BY 1`;
-  });
-  const { rows, listings } = await collect(action, search);
-  const found = (rows as [index: number, isChanged: boolean][]).sort(([a], [b]) => a - b);
-  const matchedFiles = found.map(([index]) => files[index]!);
-  const changedFiles = found.flatMap(([index, isChanged]) => (isChanged ? files[index]! : []));
-
-  const names = snapshot.columns.map(({ name }) => quoteName(name));
-  const inputs: Record<string, QueryNode> = { given };
-  let text = `SELECT ${names.join(", ")} FROM given WHERE NOT ${DELETES}`;
-  if (matchedFiles.length > 0) {
-    inputs["matched"] = filesNode(change, matchedFiles);
-    text = `SELECT ${names.join(", ")} FROM (${text}) AS given ANTI JOIN matched AS existing ON ${isMatch}`;
-  }
-  if (changedFiles.length > 0) {
-    inputs["changed"] = filesNode(change, changedFiles);
-    const merged = names.map(
-      (name, index) =>
-        `CASE WHEN ${wins} AND ${isGiven(index)} THEN given.${name} ELSE existing.${name} END AS ${name}`,
-    );
-    // Unlike a full join, a left join can broadcast the given rows, so that the other rows stay together in their files.
-    text = `SELECT ${merged.join(", ")} FROM changed AS existing LEFT JOIN given ON ${isMatch}
-      WHERE NOT coalesce(given.${DELETES} AND ${wins}, FALSE) UNION ALL ${text}`;
-  }
-  return rewrite(
-    change,
-    { files: changedFiles, listings },
-    queryNode(action, inputs, () => text),
+  const updates = columns.map(
+    (column, index) => [column, `CASE WHEN ${isGiven(index)} THEN ${given(column)} ELSE ${existing(column)} END`] as const,
   );
+  const items = [sideItems(source), GIVEN, DELETES, ...(hasSince ? columns.map((_, index) => since(index)) : [])];
+  return {
+    given: queryNode(action, { stored: node }, () => `SELECT ${items.join(", ")}, TRUE AS ${MATCHED} FROM stored`),
+    target,
+    scope: { sides: [target, source], nowMs: Date.now() },
+    on: keys.map((key) => `${existing(key)} = ${given(key)}`).join(" AND "),
+    clauses: [
+      { when: "matched", condition: `${wins} AND ${DELETES}`, effect: "delete" },
+      { when: "matched", condition: wins, effect: new Map(updates) },
+      { when: "notMatched", condition: `NOT ${DELETES}`, effect: new Map(columns.map((each) => [each, given(each)])) },
+    ],
+    keys: { columns: keys, values: node, inRange },
+    differs: [DELETES, ...differences].join(" OR "),
+  };
 }
 
 /** Computes the rows of an upsert once, so that every later query sees the same ones. Returns undefined if there are none. */

@@ -20,8 +20,8 @@ interface Versions {
   readonly isOrdered: boolean;
 }
 
-export function hasColumn(index: number, qualifier = ""): string {
-  return `substring(${qualifier}${GIVEN}, ${index + 1}, 1) = '1'`;
+export function hasColumn(index: number): string {
+  return `substring(${GIVEN}, ${index + 1}, 1) = '1'`;
 }
 
 /** Names the sequence value of the row that a merged column comes from. The stored row may be newer than that one alone. */
