@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { VolleyContext } from "volley";
+import { HashPartitioner, VolleyContext } from "volley";
 import { takePeakMiB } from "../../kit/peak-memory.js";
 
 const BUDGET_MIB = 16;
@@ -153,6 +153,13 @@ describe.runIf(process.platform === "linux")("over four times the budget", () =>
       .map((index) => ["the key", index])
       .groupByKey(2);
     await expectWithinBudget(() => one.map(([, values]) => values.length).collect(), [2_000_000]);
+  }, 120_000);
+
+  // The exchanges of SQL have such rows.
+  it("a shuffle of rows of 4 MiB", async () => {
+    const pieces = vc.range(0, 200, 1, 1).map((index) => [index, new Uint8Array(4 << 20).fill(1)] as const);
+    const lengths = pieces.partitionBy(new HashPartitioner(4)).map(([, bytes]) => bytes.length);
+    await expectWithinBudget(() => lengths.sum(), 200 * (4 << 20));
   }, 120_000);
 
   it("a cached RDD", async () => {
