@@ -31,7 +31,7 @@ export { readsOfTable } from "./delta/conflicts.js";
 /** @internal */
 export { dropDelta } from "./delta/drop-table.js";
 /** @internal */
-export { deltaHistory } from "./delta/history.js";
+export { deltaCommitInfos, deltaHistory } from "./delta/history.js";
 /** @internal */
 export { hasJson } from "./delta/new-columns.js";
 /** @internal */

@@ -50,8 +50,12 @@ export async function askOracle(
 
 export interface SparkStep {
   readonly text: string;
-  /** The table to which `saveAsTable` appends the rows of a query. */
-  readonly appendTo?: string;
+  /** The table that `saveAsTable` overwrites with the rows of a query. */
+  readonly saveAs?: string;
+  /** The JSON file that gets the `columns` and the `rows` of a query. */
+  readonly answerTo?: string;
+  /** Paths, for which the answers of `DeltaTable.isDeltaTable` go to `is-delta-table.json`. */
+  readonly isDeltaTable?: readonly string[];
   readonly partitionBy?: string;
   /** The directory that gets a copy of the warehouse after the step. */
   readonly copyTo?: string;

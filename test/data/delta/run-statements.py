@@ -13,8 +13,15 @@ errors = []
 for step in json.load(open(sys.argv[1])):
     try:
         rows = spark.sql(step["text"])
-        if "appendTo" in step:
-            rows.write.saveAsTable(step["appendTo"], format="delta", mode="append", partitionBy=step["partitionBy"])
+        if "saveAs" in step:
+            rows.write.saveAsTable(step["saveAs"], format="delta", mode="overwrite", partitionBy=step["partitionBy"])
+        if "answerTo" in step:
+            with open(step["answerTo"], "w") as file:
+                json.dump({"columns": rows.columns, "rows": [row.asDict() for row in rows.collect()]}, file, default=str)
+        if "isDeltaTable" in step:
+            is_table = spark._jvm.io.delta.tables.DeltaTable.isDeltaTable
+            with open("is-delta-table.json", "w") as file:
+                json.dump([is_table(spark._jsparkSession, os.path.abspath(path)) for path in step["isDeltaTable"]], file)
         errors.append(None)
     except Exception as error:
         errors.append(str(error)[:300])

@@ -1,7 +1,7 @@
 /** What both Volley and Delta for Spark run. */
 
 import { datasetFile } from "../../../examples/data/vega.ts";
-import { DAYS, FLIGHTS_OF_DAY, MERGE_AIRPORTS, REPLACE_TOTALS, SETUP } from "../../../examples/nightly-warehouse.ts";
+import { CREATE_BOOKINGS, DAYS, FLIGHTS_OF_DAY, MERGE_AIRPORTS, MERGE_BOOKINGS, RELOAD_TOTALS, REPLACE_TOTALS, SETUP } from "../../../examples/nightly-warehouse.ts";
 import { chooseSeeds } from "../../kit/seeds.ts";
 import type { SparkStep } from "../delta/oracles.ts";
 import { COLUMNS, Generator } from "./generate.ts";
@@ -46,7 +46,25 @@ optimize t
 truncate table t
 drop table t
 drop table t
-drop table if exists t`.split("\n");
+drop table if exists t
+create table spark_catalog.shop.t using delta partitioned by (a, b) as select * from values (1, 1, 1), (2, 1, 2), (3, 2, 1), (4, 2, 2), (5, 3, 1) v(n, a, b)
+set spark.sql.sources.partitionOverwriteMode = sometimes
+set spark.sql.sources.partitionOverwriteMode = DYNAMIC
+insert overwrite t partition (a = 1, b) values (6, 1), (7, 3)
+insert overwrite t partition (a = 1, b = 2) select 1 where false
+insert overwrite t partition (a = 1, b = 2) values (8)
+insert overwrite spark_catalog.shop.t values (9, 2, 2), (10, null, 1)
+insert overwrite t select * from t where false
+update spark_catalog.shop.t set n = spark_catalog.shop.t.n + 1 where shop.t.a = 2
+delete from t where spark_catalog.shop.t.n = 7
+set spark.sql.sources.partitionOverwriteMode=static
+insert overwrite t partition (a = 2, b = 2) select 1 where false
+insert overwrite t partition (a = 1, b) values (11, 1)
+set spark.sql.sources.partitionOverwriteMode = dynamic
+create or replace table t using delta partitioned by (a, b) as select 1 as n, 1 as a, 1 as b
+create or replace table t using delta as select 1 as n
+insert overwrite t values (2)
+set spark.sql.sources.partitionOverwriteMode = static`.split("\n");
 
 function generated(seed: number): string[] {
   const generator = new Generator(seed);
@@ -59,12 +77,54 @@ function generated(seed: number): string[] {
 
 export const SCRIPT = [...WRITTEN, ...chooseSeeds("1").flatMap(generated)];
 
+/** These prepare the `QUESTIONS`. */
+export const INSPECTED = [
+  "create database seen",
+  `create table seen.t (id int not null comment 'key', m decimal(5, 2), s struct<a:smallint, b:array<bigint>>,
+    l map<string, tinyint>, z timestamp_ntz, a int comment 'part', b string) using delta partitioned by (b, a)`,
+  "create table seen.history using delta as select 1 as n",
+  "insert into seen.history values (2)",
+  "insert overwrite seen.history values (3)",
+  "use seen",
+  "create temp view seen_view as select 1 as x, 'a' as y, 1.5 as d, current_timestamp() as t, sum(1) as n",
+];
+
+/** Both engines must return the same rows from Spark's tables, or both must fail. */
+export const QUESTIONS = `show tables like 'T|hist*|seen*'
+show tables in spark_catalog.air like '*i*'
+show tables from missing
+show databases
+show schemas in spark_catalog like 's*'
+describe t
+desc table spark_catalog.seen.history
+describe seen_view
+describe missing
+describe history history
+describe history seen.history limit 1
+describe history seen_view
+select * from history version as of 1 order by n
+select seen.history.n from seen.history for system_version as of '0'
+select x.n, y.n as m from history version as of 0 x join history version as of 2 as y on x.n < y.n
+select n from history version as of 1 except select spark_catalog.seen.history.n + 1 from spark_catalog.seen.history version as of 2
+select * from history version as of 9
+select * from seen_view version as of 0
+select * from history timestamp as of '2001-01-01'
+select * from default.dated timestamp as of '2020-01-02 05:29:59'
+select * from default.dated timestamp as of '2020-01-02 05:30:00' order by n
+select * from default.dated for timestamp as of date_add(date '2020-01-01', 1) d where d.n > 0`.split("\n");
+
+/** The paths for `isDeltaTable`. */
+export const PATHS = ["spark-warehouse/seen.db/t", "spark-warehouse/seen.db", "spark-warehouse/missing", "steps.json"];
+
+export const BOOKINGS_DIGEST = `select revision, count(*) as n, sum(id) as ids, min(md5(concat(cast(id as string), itinerary))) as least,
+  count_if(itinerary = repeat(md5(cast(id + revision as string)), 9)) as intact from air.bookings group by revision order by revision`;
+
 const PREPARATION = [
   "create table default.clustered (id int, n int) using delta cluster by (id) tblproperties ('delta.checkpointInterval' = 2)",
   "alter table default.clustered add constraint small check (n between -1 and 100)",
   `create temp view delivered_flights using json options (path '${datasetFile("flights-20k.json")}', multiLine true)`,
   `create temp view delivered_airports using csv options (path '${datasetFile("airports.csv")}', header true, escape '"')`,
-  ...SETUP,
+  ...SETUP.map((text) => text.replace("use catalog main", "set catalog spark_catalog")),
 ];
 
 /** Delta for Spark takes no parameter in PARTITION. */
@@ -75,8 +135,17 @@ export const SPARK_STEPS: readonly SparkStep[] = [
   ...SCRIPT.map((text, index) => ({ text, copyTo: `after-${index}` })),
   ...PREPARATION.map((text) => ({ text })),
   ...DAYS.flatMap((day) => [
-    { text: onDay(FLIGHTS_OF_DAY, day), appendTo: "air.flights", partitionBy: "day" },
+    { text: onDay(FLIGHTS_OF_DAY, day), saveAs: "air.flights", partitionBy: "day" },
     { text: onDay(MERGE_AIRPORTS, day) },
     { text: onDay(REPLACE_TOTALS, day), copyTo: `after-${day}` },
   ]),
+  // Outside Databricks, only the default catalog has Delta tables.
+  { text: onDay(RELOAD_TOTALS, String(DAYS[1])).replace("main.", "spark_catalog."), copyTo: "after-reload" },
+  { text: CREATE_BOOKINGS },
+  { text: MERGE_BOOKINGS },
+  { text: BOOKINGS_DIGEST, answerTo: "bookings.json" },
+  { text: "create table default.dated using delta location 'dated'" },
+  ...INSPECTED.map((text) => ({ text })),
+  { text: "select 1", isDeltaTable: PATHS },
+  ...QUESTIONS.map((text, index) => ({ text, answerTo: `answer-${index}.json` })),
 ];

@@ -1,24 +1,30 @@
 /** Runs the same statements in Volley and in Delta for Spark, and compares the tables after each one. */
 
-import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, it } from "vitest";
-import { VolleyError } from "volley";
-import { SqlSession } from "volley/sql";
-import { DAYS, openWarehouse, runNight } from "../../../examples/nightly-warehouse.ts";
+import { beforeAll, expect, it, onTestFinished } from "vitest";
+import { VolleyContext, VolleyError } from "volley";
+import { DeltaTable, SqlSession } from "volley/sql";
+import { applyCorrections, DAYS, openWarehouse, runNight } from "../../../examples/nightly-warehouse.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { startFixture } from "../../sql/fixture.ts";
-import { actionsOf, plainRows } from "../delta/kit.ts";
+import { actionsOf, commitPath, plainRows } from "../delta/kit.ts";
 import { runInSpark } from "../delta/oracles.ts";
-import { SCRIPT, SPARK_STEPS } from "./spark-script.ts";
+import { BOOKINGS_DIGEST, INSPECTED, PATHS, QUESTIONS, SCRIPT, SPARK_STEPS } from "./spark-script.ts";
 
 const LONG = { timeout: INSTALL_TIMEOUT_MS };
 const { vc, directory } = await startFixture();
 let errors: (string | null)[];
 
 beforeAll(async () => {
+  // The versions of this table have known times, for TIMESTAMP AS OF.
+  const dated = join(directory, "spark-warehouse/dated");
+  for (const n of [0, 1, 2]) await vc.parallelize([{ n }], 1).saveAsDeltaTable(dated, { mode: "append" });
+  for (const n of [0, 1, 2]) utimesSync(commitPath(dated, n), new Date(), new Date(Date.UTC(2020, 0, 1 + n)));
   errors = await runInSpark(directory, SPARK_STEPS);
 }, 2 * INSTALL_TIMEOUT_MS);
+
+const answerIn = (name: string) => JSON.parse(readFileSync(join(directory, name), "utf8"));
 
 /** Returns the rows, and the columns as the log has them. */
 async function contentsOf(...path: string[]) {
@@ -33,14 +39,44 @@ async function contentsOf(...path: string[]) {
 }
 
 it("the recipe leaves the same tables after every night", LONG, async () => {
-  expect(errors.slice(SCRIPT.length).filter((error) => error !== null)).toEqual([]);
-  const session = await openWarehouse(vc, join(directory, "nights"));
+  expect(errors.slice(SCRIPT.length, -QUESTIONS.length).filter((error) => error !== null)).toEqual([]);
+  // This is the size that a cluster gives an executor of four slots by default.
+  const cluster = await VolleyContext.create({ master: "local-cluster[1,4,1440]" });
+  onTestFinished(() => cluster.stop());
+  const session = await openWarehouse(cluster, join(directory, "nights"));
   for (const day of DAYS) {
     expect((await runNight(session, day)).inserted).toBeGreaterThan(0);
     expect(await runNight(session, day)).toMatchObject({ inserted: 0, updated: 0 });
     for (const table of ["air.db/flights", "air.db/airports", "air.db/daily"])
       expect(await contentsOf("nights", table), `${table} on ${day}`).toEqual(await contentsOf(`after-${day}`, table));
   }
+  expect(await applyCorrections(session)).toMatchObject({ inserted: 8, updated: 3008 });
+  expect(await contentsOf("nights", "air.db/daily")).toEqual(await contentsOf("after-reload", "air.db/daily"));
+  expect(await session.sparkSql(BOOKINGS_DIGEST).collect()).toEqual(answerIn("bookings.json").rows);
+});
+
+it("SHOW, DESCRIBE, earlier versions and isDeltaTable have Spark's answers", LONG, async () => {
+  const session = await SqlSession.create(vc, { warehouse: join(directory, "spark-warehouse"), timeZone: "Asia/Kolkata" });
+  for (const text of INSPECTED.slice(-2)) await session.execute(text);
+  // Python prints a time in the machine's zone, and a map as an object.
+  const plain = ({ timestamp, ...row }: Record<string, unknown>) => ({
+    ...JSON.parse(JSON.stringify(row, (_, value) => (value instanceof Map ? Object.fromEntries(value) : value))),
+    timestamp: timestamp && new Date(timestamp as Date | string),
+  });
+  for (const [index, text] of QUESTIONS.entries()) {
+    const error = errors.at(index - QUESTIONS.length);
+    const ask = async () => session.sparkSql(text).collect();
+    if (error !== null) {
+      await expect.soft(ask(), `${text}\nSpark: ${error}`).rejects.toMatchObject({ code: expect.stringMatching(/^(SQL|FILE)_/) });
+      continue;
+    }
+    const { columns, rows } = answerIn(`answer-${index}.json`);
+    const found = await ask();
+    expect.soft(found.map(plain), text).toEqual(rows.map(plain));
+    expect.soft(Object.keys(found[0] ?? {}), text).toEqual(columns);
+  }
+  const areTables = await Promise.all(PATHS.map((path) => DeltaTable.isDeltaTable(session, join(directory, path))));
+  expect(areTables).toEqual(answerIn("is-delta-table.json"));
 });
 
 it.each(["auto", "always"] as const)(

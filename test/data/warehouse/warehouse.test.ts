@@ -77,7 +77,7 @@ it("skips files and refreshes by name, and inserts by position", async () => {
   await session.execute("insert overwrite shop.t partition (day) values (5, 50, 'b')");
   expect([await rows(), warnings]).toEqual([
     ["5:50:b"],
-    [warningWith("PARTITIONS_EMPTIED", /day=a.*overwritePartitions/)],
+    [warningWith("PARTITIONS_EMPTIED", /day=a.*partitionOverwriteMode/)],
   ]);
 });
 
@@ -161,7 +161,7 @@ it("refuses other statements and clauses by name, and changes nothing", async ()
     RENAME: "alter table shop.t rename to u",
     FIRST: "alter table shop.t add columns (x int first)",
     GRANT: "grant select on shop.t to all",
-    SET: "set spark.sql.ansi.enabled = false",
+    "SET spark.sql.ansi.enabled ": "set spark.sql.ansi.enabled = false",
     DIRECTORY: "insert overwrite directory 'out' select 1",
     "REPLACE WHERE": "insert into shop.t replace where id = 1 select 1, 1, 'a'",
     PARTITION: "truncate table shop.t partition (day = 'a')",
@@ -190,7 +190,7 @@ it("refuses other statements and clauses by name, and changes nothing", async ()
 it("lets no name and no LOCATION reach outside the configured paths", async () => {
   const { path: secret } = await newWarehouse();
   const { path: listed } = await newWarehouse();
-  const { session } = await newWarehouse({ tables: { "main.shop.t": listed } });
+  const { session } = await newWarehouse({ tables: { "main.shop.t": listed }, catalogs: { dev: join(directory, "dev") } });
   const before = entries(directory);
   const paths = [
     secret,
@@ -205,11 +205,14 @@ it("lets no name and no LOCATION reach outside the configured paths", async () =
     "t\n",
     "_delta_log",
   ];
-  for (const name of paths.flatMap((path) => [`\`${path}\``, `delta.\`${path}\``, `\`${path}\`.t`, `'${path}'`])) {
+  for (const name of paths.flatMap((path) => [`\`${path}\``, `delta.\`${path}\``, `\`${path}\`.t`, `dev.\`${path}\`.t`, `\`${path}\`.shop.t`, `'${path}'`])) {
     for (const attempt of [
       async () => session.table(name).count(),
       async () => session.sparkSql(`select * from ${name}`).count(),
       async () => DeltaTable.forName(session, name).delete("true"),
+      ...[`describe ${name}`, `describe history ${name}`, `show tables in ${name}`, `show databases in ${name}`].map(
+        (text) => async () => session.sparkSql(text).count(),
+      ),
       () => session.catalog.listTables(name),
       () => session.range(1).write.saveAsTable(name),
       ...[
@@ -217,6 +220,7 @@ it("lets no name and no LOCATION reach outside the configured paths", async () =
         `create database ${name}`,
         `drop table if exists ${name}`,
         `vacuum ${name}`,
+        `use catalog ${name}`,
       ].map((text) => () => session.execute(text)),
     ])
       expect((await errorOf(attempt())).code, name).toMatch(/^(INVALID_ARGUMENT|SQL_)/);

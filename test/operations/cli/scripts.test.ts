@@ -136,6 +136,17 @@ describe("volley sql", () => {
     expect(stdout).not.toContain("later");
   });
 
+  it("runs a file of statements in a catalog, with a setting, SHOW, DESCRIBE and an earlier version", async () => {
+    const script = `use catalog main; set spark.sql.sources.partitionOverwriteMode=dynamic;
+      create table t partitioned by (day) as select * from values ('kept', 1), ('old', 2) v(x, day);
+      insert overwrite t values ('new', 2); select * from main.default.t order by day;
+      show tables; describe t; describe history t; select x from t version as of 0 where day = 2`;
+    const args = ["sql", "--catalog", "main=lake", "night.sql", "--master", "local[1]"];
+    const { status, stdout, stderr } = await runVolley(args, { cwd: project({ "night.sql": script }) });
+    expect(status, stderr).toBe(0);
+    expect(stdout).toMatch(/kept.*new.*tableName.*col_name.*WRITE.*old/s);
+  });
+
   it("takes the options of CSV", async () => {
     const cwd = project({ "a.csv": "'x;y';NA\nz;4\n" });
     const options = ["--sep", ";", "--no-header", "--quote", "'", "--null-value", "NA", "--master", "local[1]"];

@@ -5,13 +5,14 @@ import type { InputFile } from "volley/extend";
 import type { CsvOptions, SqlSession } from "volley/sql";
 import { masterOption, positiveInteger } from "../options.js";
 
-interface Table {
+interface NamedPath {
   readonly name: string;
   readonly path: string;
 }
 
 interface Flags extends CsvOptions {
-  readonly table?: readonly Table[];
+  readonly table?: readonly NamedPath[];
+  readonly catalog?: readonly NamedPath[];
   readonly warehouse?: string;
   readonly limit: number;
   readonly master?: string;
@@ -20,9 +21,10 @@ interface Flags extends CsvOptions {
 export function sqlCommand(): Command {
   return new Command("sql")
     .description("run a SQL query over CSV, JSON or Parquet files, and print a table")
-    .argument("<query>", "one query in DuckDB's dialect or, with --warehouse, a file of statements in Spark's")
+    .argument("<query>", "one query in DuckDB's dialect or, with --warehouse or --catalog, a file of statements in Spark's")
     .option("--warehouse <directory>", "the directory of the named Delta tables that the statements use")
-    .option("--table <name=path>", "a file, directory or glob to query under that name; may be repeated", addTable)
+    .option("--catalog <name=directory>", "a warehouse that is the catalog of that name; may be repeated", addPath)
+    .option("--table <name=path>", "a file, directory or glob to query under that name; may be repeated", addPath)
     .option("--limit <rows>", "the number of rows to print", positiveInteger, 100)
     .option("--sep <text>", "CSV: the separator, or \\t for a tab (default: a comma, or a tab in .tsv files)")
     .option("--no-header", "CSV: the first line is a row, and the columns are column0, column1 and so on")
@@ -34,19 +36,21 @@ export function sqlCommand(): Command {
     .action(runQuery);
 }
 
-function addTable(text: string, tables: readonly Table[] = []): Table[] {
+function addPath(text: string, earlier: readonly NamedPath[] = []): NamedPath[] {
   const [, name, path] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (name === undefined || path === undefined) throw new InvalidArgumentError("It must have the form name=path.");
-  if (tables.some((table) => table.name === name)) throw new InvalidArgumentError(`The name ${name} is used twice.`);
-  return [...tables, { name, path }];
+  if (earlier.some((other) => other.name === name)) throw new InvalidArgumentError(`The name ${name} is used twice.`);
+  return [...earlier, { name, path }];
 }
 
-async function runQuery(query: string, { table: tables = [], limit, master, warehouse, ...csv }: Flags): Promise<void> {
-  const script = warehouse === undefined ? undefined : await readScript(query);
+async function runQuery(query: string, flags: Flags): Promise<void> {
+  const { table: tables = [], catalog = [], limit, master, warehouse, ...csv } = flags;
+  const catalogs = Object.fromEntries(catalog.map(({ name, path }) => [name, path]));
+  const script = warehouse === undefined && catalog.length === 0 ? undefined : await readScript(query);
   const { SqlSession } = await import("volley/sql");
   const vc = await VolleyContext.create({ master, appName: "volley sql" });
   try {
-    const session = await SqlSession.create(vc, { warehouse });
+    const session = await SqlSession.create(vc, { warehouse, catalogs });
     for (const { name, path } of tables) (await readTable(vc, session, path, csv)).createOrReplaceTempView(name);
     if (script === undefined) return await session.sql(query).show(limit);
     for (const { text, line, isQuery } of SqlSession.statementsOf(script)) {
@@ -71,7 +75,7 @@ async function readScript(path: string): Promise<string> {
   try {
     return await readFile(path, "utf8");
   } catch (cause) {
-    const message = `with --warehouse, the argument must be a file of statements: ${(cause as Error).message}`;
+    const message = `with --warehouse or --catalog, the argument must be a file of statements: ${(cause as Error).message}`;
     throw new VolleyError("FILE_UNREADABLE", message, { cause });
   }
 }

@@ -37,7 +37,7 @@ export const WARNINGS = {
   VALUE_STORED_DIFFERENTLY: { kind: "answer", doc: "A value will be read back as text or as null. Convert it, or declare its column in a schema." },
   UNDEFINED_IN_UPSERT: { kind: "answer", doc: "An undefined field leaves the old value of its column. Set it to null, or leave it out." },
   PARTITIONS_KEPT: { kind: "answer", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
-  PARTITIONS_EMPTIED: { kind: "answer", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. Choose with the mode `overwrite` or `overwritePartitions` of `saveAsTable`." },
+  PARTITIONS_EMPTIED: { kind: "answer", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. To keep them, set the session's `partitionOverwriteMode` to `dynamic`. To empty them, use the mode `overwrite` of `saveAsTable`." },
   TABLE_METADATA_DAMAGED: { kind: "answer", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
   SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice or for other rows, or its seeded draws may differ between actions. Make the result a column first." },
   DEFAULT_IGNORED: { kind: "answer", doc: "A default for missing values has no effect on a column. Use `coalesce`, or fill the column by its name." },

@@ -206,7 +206,7 @@ function warnOfEmptiedPartitions(plan: DeltaPlan, files: readonly NewFile[], rem
   const emptied = removed.filter((add) => !isWritten(add));
   if (emptied.length === 0) return;
   const { context, path } = plan.target.table;
-  const message = `the overwrite empties ${describePartitions(partitionColumns, emptied)} in ${path}. To replace only the partitions that get rows, use saveAsTable with the mode "overwritePartitions"`;
+  const message = `the overwrite empties ${describePartitions(partitionColumns, emptied)} in ${path}. To replace only the partitions that get rows, give the session the option partitionOverwriteMode: "dynamic", or run SET spark.sql.sources.partitionOverwriteMode = dynamic`;
   postEvent(context, { kind: "warning", code: "PARTITIONS_EMPTIED", message });
 }
 

@@ -11,6 +11,24 @@ import type { DeltaCall } from "./transaction-types.js";
 
 /** Returns the commits that the log still has, the latest first. */
 export async function deltaHistory(call: DeltaCall, limit: number | undefined): Promise<DeltaHistoryEntry[]> {
+  return (await deltaCommitInfos(call, limit)).map(({ version, timestamp, info }) => {
+    const { operation, operationParameters, operationMetrics, engineInfo } = info;
+    return {
+      version,
+      timestamp,
+      operation: typeof operation === "string" ? operation : null,
+      operationParameters: isRecord(operationParameters) ? operationParameters : {},
+      operationMetrics: isRecord(operationMetrics) ? operationMetrics : {},
+      engineInfo: typeof engineInfo === "string" ? engineInfo : null,
+    };
+  });
+}
+
+/** Like `deltaHistory`, with each `commitInfo` action as its writer has recorded it. */
+export async function deltaCommitInfos(
+  call: DeltaCall,
+  limit: number | undefined,
+): Promise<{ version: number; timestamp: Date; info: Readonly<Record<string, unknown>> }[]> {
   const table = accessOf(call);
   const files = fileSystem(table.context);
   const log = files.directory(`${table.path}/${LOG_DIRECTORY}`);
@@ -26,17 +44,15 @@ export async function deltaHistory(call: DeltaCall, limit: number | undefined): 
   const described = await describeTableFiles(table, version, [...sizes.keys()], sizes);
   const infos = await readLogFiles(table, [...described.values()], readCommitInfos);
   let fileMs = Number.NEGATIVE_INFINITY;
-  const entries = commits.map(({ name, modifiedMs }, index): DeltaHistoryEntry => {
-    const { inCommitTimestamp, operation, operationParameters, operationMetrics, engineInfo } = infos[index]!;
+  const entries = commits.map(({ name, modifiedMs }, index) => {
+    const info = infos[index]!;
+    const { inCommitTimestamp } = info;
     // As in `versionAt`, a commit is never earlier than the one before it.
     fileMs = Math.max(fileMs + 1, Math.floor(modifiedMs));
     return {
       version: Number.parseInt(name, 10),
       timestamp: new Date(typeof inCommitTimestamp === "number" ? inCommitTimestamp : fileMs),
-      operation: typeof operation === "string" ? operation : null,
-      operationParameters: isRecord(operationParameters) ? operationParameters : {},
-      operationMetrics: isRecord(operationMetrics) ? operationMetrics : {},
-      engineInfo: typeof engineInfo === "string" ? engineInfo : null,
+      info,
     };
   });
   return entries.reverse();

@@ -22,6 +22,7 @@ import type { Qualifiers } from "../execution/delta/row-expressions.js";
 import { updateRows } from "../execution/delta/update.js";
 import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta/upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
+import { hasTable } from "./catalog.js";
 import type { Condition } from "./column.js";
 import { type Columns, DataFrame, nodeOf } from "./data-frame.js";
 import { DeltaMergeBuilder, type UpdateOptions } from "./merge-builder.js";
@@ -127,7 +128,7 @@ export class DeltaTable<Stored = Row> {
   /**
    * Like `forPath`, for a table with a name such as "shop.orders".
    *
-   * @throws SQL_ANALYSIS if neither `warehouse` nor `tables` gives the name a path, or if it is that of a view
+   * @throws SQL_ANALYSIS if no option of the session gives the name a path, or if it is that of a view
    * @see docs/guide/warehouse.md
    * @experimental
    */
@@ -136,14 +137,26 @@ export class DeltaTable<Stored = Row> {
     return DeltaTable.named(stateOf(session, method), nameParts(name, method), undefined);
   }
 
+  /**
+   * Whether a directory has the log of a Delta table. It resolves with false for a path that does not exist.
+   *
+   * @example if (await DeltaTable.isDeltaTable(session, "warehouse/orders")) console.log("loaded before")
+   * @see the method of the same name in Delta Lake for Spark
+   * @experimental
+   */
+  static async isDeltaTable(session: SqlSession, path: string | URL): Promise<boolean> {
+    const method = "DeltaTable.isDeltaTable";
+    return hasTable(stateOf(session, method), tablePath(path, method));
+  }
+
   /** @internal */
   static named<Stored = Row>(
     session: SessionState,
     parts: readonly string[],
     alias: string | undefined,
   ): DeltaTable<Stored> {
-    const { name, path } = session.tableToChange(parts);
-    return new DeltaTable(session, path, qualifiersOf(name.split("."), alias));
+    const table = session.tableToChange(parts);
+    return new DeltaTable(session, table.path, qualifiersOf(table.parts, alias));
   }
 
   /**
@@ -295,10 +308,9 @@ export class DeltaTable<Stored = Row> {
     if (!isText(condition)) throw invalidArgument("delete", 'a condition in SQL, such as "id = :id"', condition);
     checkOptions(options, "delete", ["signal"]);
     const call = this.#call("delete", options);
-    const [name = []] = this.#qualifiers;
-    const filter = rowFilter(this.#session, withoutDatabase(condition, name), parameters, call.site);
+    const filter = rowFilter(this.#session, this.#qualifiers.reduce(withoutDatabase, condition), parameters, call.site);
     const operation = { name: "DELETE", parameters: { predicate: JSON.stringify([condition]) } } as const;
-    const alias = name.at(-1) ?? ROWS;
+    const alias = this.#qualifiers[0]?.at(-1) ?? ROWS;
     return this.#repeatChange(call, operation, (change, stopRepeating) =>
       deleteRows(change, filter, alias, stopRepeating),
     );

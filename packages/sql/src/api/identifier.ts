@@ -6,9 +6,12 @@ import { requireNames } from "./arguments.js";
 export class Identifier {
   /** @internal */
   readonly sql: string;
+  /** @internal */
+  readonly parts: readonly string[];
 
   /** @internal */
   constructor(parts: readonly string[]) {
+    this.parts = parts;
     // The spaces keep two adjacent names from becoming one.
     this.sql = ` ${parts.map(quoteName).join(".")} `;
   }

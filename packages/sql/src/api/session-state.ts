@@ -36,6 +36,8 @@ export class SessionState {
   readonly views = new Map<string, QueryNode>();
   /** By name in lower case. */
   readonly functions = new Map<string, FunctionDefinition>();
+  /** Whether `partitionOverwriteMode` is "dynamic". A write reads it when it is called. */
+  overwritesDynamically = false;
 
   constructor(context: VolleyContext, settings: SessionSettings, tables: TableNames) {
     this.context = context;

@@ -10,6 +10,7 @@ import { givenSchema, invalidArgument, namesInSchema, requireNames, templatePart
 import { Catalog } from "./catalog.js";
 import type { Column } from "./column.js";
 import { DataFrame } from "./data-frame.js";
+import { inspectionNode } from "./inspections.js";
 import { DataFrameReader } from "./reader.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
 import { SessionState, sessionToState, throwIfCancelled } from "./session-state.js";
@@ -47,6 +48,21 @@ export interface SqlOptions {
    * @experimental
    */
   readonly warehouse?: string | URL | undefined;
+  /**
+   * Further warehouses, by the name of their catalog, as in `{ main: "s3://lake" }`. `USE CATALOG main` or a name such as
+   * `main.shop.orders` selects one. The catalog of `warehouse` is `spark_catalog`, which is current at first.
+   *
+   * @experimental
+   */
+  readonly catalogs?: Readonly<Record<string, string | URL>> | undefined;
+  /**
+   * With "dynamic", INSERT OVERWRITE, `insertInto` and saves with the mode "overwrite" replace only the partitions that get
+   * rows. Saves of files need `partitionBy` for that. It does not affect `replaceWhere`, `overwriteSchema` or CREATE OR REPLACE.
+   * The default is "static". `SET spark.sql.sources.partitionOverwriteMode` changes it.
+   *
+   * @experimental
+   */
+  readonly partitionOverwriteMode?: "static" | "dynamic" | undefined;
   /**
    * The paths of Delta tables outside the warehouse, by name, as in `{ "main.shop.orders": "s3://elsewhere/orders" }`.
    *
@@ -113,9 +129,9 @@ export class SqlSession {
       if (VolleyError.is(error, "PACKAGE_UNAVAILABLE") || !VolleyError.is(error)) throw error;
       throw new VolleyError("INVALID_ARGUMENT", `timeZone: ${error.message}`);
     }
-    return new SqlSession(
-      new SessionState(context, settings, new TableNames(context, options.warehouse, options.tables)),
-    );
+    const state = new SessionState(context, settings, new TableNames(context, options));
+    state.overwritesDynamically = options.partitionOverwriteMode === "dynamic";
+    return new SqlSession(state);
   }
 
   /**
@@ -148,7 +164,7 @@ export class SqlSession {
 
   /**
    * Like `sql`, for a query in a subset of Spark's SQL, with Spark's meaning. docs/libraries/spark-functions.md lists
-   * the subset. Register user-defined functions first.
+   * the subset. Register user-defined functions first. It also takes SHOW TABLES, SHOW DATABASES, DESCRIBE and DESCRIBE HISTORY.
    *
    * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset
    * @example session.sparkSql`select id, tag from ${orders} lateral view explode(tags) t as tag where total > ${least}`
@@ -169,12 +185,15 @@ export class SqlSession {
       throw invalidArgument("sparkSql", "the text and one object of named parameters", given);
     const written = isText ? [source] : templateParts(source, "sparkSql", "a string or a template literal");
     refuseStatement(written.join("?"), "sparkSql");
-    const query = fromSparkText(this.#state, written, given, parameters);
-    return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sparkSql")));
+    const site = new CallSite("sparkSql");
+    const node =
+      inspectionNode(this.#state, written, given, site) ??
+      textNode(this.#state, fromSparkText(this.#state, written, given, parameters), site);
+    return new DataFrame(this.#state, node);
   }
 
   /**
-   * Runs one statement of Spark's SQL at once, with the values of its `:name` parameters: CREATE, DROP, USE, INSERT, UPDATE,
+   * Runs one statement of Spark's SQL at once, with the values of its `:name` parameters: CREATE, DROP, USE, SET, INSERT, UPDATE,
    * DELETE, MERGE, TRUNCATE, ALTER TABLE, OPTIMIZE or VACUUM. A change of a table is one commit, with the errors of `DeltaTable`.
    *
    * @throws SQL_UNSUPPORTED, before anything changes, with the name of any other statement or clause
@@ -195,7 +214,7 @@ export class SqlSession {
       throwIfCancelled(execution);
       const statement = parseStatement(text);
       if (statement === undefined)
-        throw new VolleyError("SQL_UNSUPPORTED", "execute returns no rows. Run a SELECT with sparkSql");
+        throw new VolleyError("SQL_UNSUPPORTED", "execute returns no rows. Run SELECT, SHOW and DESCRIBE with sparkSql");
       return (await runStatement(execution, statement)) ?? {};
     } catch (error) {
       throw withCallSite(error, execution.site);
@@ -304,6 +323,8 @@ function settingsOf(options: SqlOptions): SessionSettings {
     "autoBroadcastJoinThreshold",
     "timeZone",
     "warehouse",
+    "catalogs",
+    "partitionOverwriteMode",
     "tables",
   ]);
   const {
@@ -312,6 +333,7 @@ function settingsOf(options: SqlOptions): SessionSettings {
     autoBroadcastJoinThreshold,
     shufflePartitions,
     timeZone = "UTC",
+    partitionOverwriteMode = "static",
   } = options;
   if (maxPartitionBytes !== undefined) requireInteger(maxPartitionBytes, "SqlSession.create", "maxPartitionBytes", 1);
   if (autoBroadcastJoinThreshold !== undefined)
@@ -320,5 +342,7 @@ function settingsOf(options: SqlOptions): SessionSettings {
   if (typeof timeZone !== "string") throw invalidArgument("SqlSession.create", "a string as timeZone", timeZone);
   if (distribute !== "auto" && distribute !== "always")
     throw invalidArgument("SqlSession.create", '"auto" or "always" as distribute', distribute);
+  if (partitionOverwriteMode !== "static" && partitionOverwriteMode !== "dynamic")
+    throw invalidArgument("SqlSession.create", '"static" or "dynamic" as partitionOverwriteMode', partitionOverwriteMode);
   return { distribute, maxPartitionBytes, autoBroadcastJoinThreshold, shufflePartitions, timeZone };
 }

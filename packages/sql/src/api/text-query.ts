@@ -1,9 +1,10 @@
 /** Turns SQL text, with its parameters and the names that it can use, into the definition of a DataFrame. */
 
-import { RDD, VolleyError } from "volley";
+import { type DeltaLogOptions, RDD, VolleyError } from "volley";
 import type { CallSite } from "volley/extend";
 import { copyOfData, isRecord } from "volley/schema";
 import { withoutQuotedParts } from "../base/sql-text.js";
+import { versionOptions } from "../execution/delta/as-of.js";
 import type { FindTable } from "../execution/named-tables.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
@@ -18,7 +19,7 @@ import { describeText, type SessionState } from "./session-state.js";
 import type { NamedTable } from "./table-names.js";
 
 const STATEMENT =
-  /^\s*(?:(create|drop|alter|use|insert|update|delete|merge|truncate|optimize|vacuum)\b|with\b.*\)\s*(insert|merge)\s+(?:into|overwrite|with)\b)/is;
+  /^\s*(?:(create|drop|alter|use|set|insert|update|delete|merge|truncate|optimize|vacuum)\b|with\b.*\)\s*(insert|merge)\s+(?:into|overwrite|with)\b)/is;
 
 interface QueryText {
   readonly text: string;
@@ -46,10 +47,13 @@ export function textNode(state: SessionState, query: QueryText, site: CallSite):
   const views = new Map(state.views);
   const functions = new Map(state.functions);
   const { database } = tables;
-  const findTable: FindTable = (parts) => {
+  const findTable: FindTable = (parts, at) => {
     if (parts.length === 1 && !tables.hasPath(parts.join(), database)) return undefined;
     const table = tables.resolve(parts, database);
-    return { name: table.name, node: namedTableNode(state, table, site) };
+    if (at === undefined) return { ...table, node: namedTableNode(state, table, site) };
+    const build: QueryNode["build"] = async (builder) =>
+      namedTableNode(state, table, site, await versionOptions(at, withNames(), builder.action)).build(builder);
+    return { ...table, node: { site, readsStorage: true, build } };
   };
   const withNames = () => {
     // Later views are found too, unless their name meant a table.
@@ -73,8 +77,8 @@ export function textNode(state: SessionState, query: QueryText, site: CallSite):
 }
 
 /** Reads a table as `read.delta` does. */
-export function namedTableNode(state: SessionState, table: NamedTable, site: CallSite): QueryNode {
-  const { node } = new DataFrameReader(state).delta(table.path);
+export function namedTableNode(state: SessionState, table: NamedTable, site: CallSite, options: DeltaLogOptions = {}): QueryNode {
+  const { node } = new DataFrameReader(state).delta(table.path, options);
   const explain = async (error: unknown): Promise<never> => {
     const isMissing = VolleyError.is(error, "FILE_NOT_FOUND") && !(await hasTable(state, table.path));
     throw isMissing ? missingTable(table) : error;

@@ -9,7 +9,7 @@ import type {
 import { CallSite, checkOptions } from "volley/extend";
 import { checkFormatOptions, openDelta, saveSettings } from "volley/formats";
 import { insertRows } from "../execution/delta/insert.js";
-import { saveToDelta } from "../execution/delta/save.js";
+import { saveToDelta, withDynamicOverwrite } from "../execution/delta/save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
@@ -41,7 +41,7 @@ export interface WriteDeltaOptions<T>
  * @experimental
  */
 export interface InsertIntoOptions extends ActionOptions {
-  /** Replaces all rows of the table. The default is false. */
+  /** Replaces all rows of the table, unless the session's `partitionOverwriteMode` is "dynamic". The default is false. */
   readonly overwrite?: boolean | undefined;
 }
 
@@ -94,7 +94,7 @@ export class DataFrameWriter<T> {
   /**
    * Like `delta`, for a table with a name such as "shop.orders". Columns are matched by name.
    *
-   * @throws SQL_ANALYSIS if neither `warehouse` nor `tables` gives the name a path
+   * @throws SQL_ANALYSIS if no option of the session gives the name a path
    * @see docs/guide/warehouse.md
    * @experimental
    */
@@ -121,8 +121,9 @@ export class DataFrameWriter<T> {
     const { overwrite = false, signal } = options;
     const { path } = this.#session.tableToChange(nameParts(name, method));
     const call = { context: this.#session.context, path, site: new CallSite(method), signal };
+    const insert = { rows: this.#node, overwrite, isDynamic: this.#session.overwritesDynamically };
     return this.#session.perform(`${method}(${JSON.stringify(name)})`, call, (action) =>
-      insertRows(action, call, { rows: this.#node, overwrite }),
+      insertRows(action, call, insert),
     );
   }
 
@@ -130,24 +131,26 @@ export class DataFrameWriter<T> {
     checkFormatOptions("save", "delta", options, name, ROUTE);
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);
-    const { context } = this.#session;
+    const { context, overwritesDynamically } = this.#session;
     const call = { context, path: tablePath(table, name), site: new CallSite(name), signal: options.signal };
     const operation = { name: "WRITE", options: { ...options, partitionBy } } as const;
     return this.#session.run(this.#node, call, async (query) =>
-      saveToDelta(query.withBigintSums(), await openDelta(call, operation)),
+      saveToDelta(query.withBigintSums(), withDynamicOverwrite(await openDelta(call, operation), overwritesDynamically)),
     );
   }
 
   async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<void> {
     const name = `write.${format}`;
     checkFormatOptions("save", format, options, name, ROUTE);
-    const { mode, signal, singleFile = false } = options;
+    const { signal, singleFile = false } = options;
     const settings = saveSettings(format, name, options, String(directory));
     const { sep, nullValue, partitionBy } = settings;
     // These become part of SQL text.
     requireNames(partitionBy, name);
     if (`${sep}${nullValue}`.includes("\0"))
       throw invalidArgument(name, "options without the character NUL", { sep, nullValue });
+    const isDynamic = this.#session.overwritesDynamically && options.mode === "overwrite" && partitionBy.length > 0;
+    const mode = isDynamic ? "overwritePartitions" : options.mode;
     const action = { site: new CallSite(name), signal };
     await this.#session.run(this.#node, action, (query) =>
       (format === "parquet" ? query.withBigintSums() : query).save(

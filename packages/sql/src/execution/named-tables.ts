@@ -3,6 +3,8 @@
 import { VolleyError } from "volley";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import {
+  type AtClause,
+  type ExpressionTree,
   findAll,
   isExpression,
   isTable,
@@ -13,45 +15,61 @@ import {
 } from "../logical/syntax-tree.js";
 import type { QueryNode } from "./query-builder.js";
 
-/** Returns a table with its full name, or undefined to leave the name to DuckDB. */
-export type FindTable = (parts: readonly string[]) => { readonly name: string; readonly node: QueryNode } | undefined;
+interface FoundTable {
+  /** The catalog, the database and the table. */
+  readonly parts: readonly string[];
+  readonly node: QueryNode;
+}
+
+/** Returns a table, or undefined to leave the name to DuckDB. */
+export type FindTable = (parts: readonly string[], at: AtClause | undefined) => FoundTable | undefined;
 
 type Views = ReadonlyMap<string, QueryNode>;
 
 /** Returns the query and its views, with a further view for each table. A common table or a view hides an unqualified table. */
 export function withNamedTables(tree: QueryTree, views: Views, findTable: FindTable | undefined) {
   const allViews = new Map(views);
-  const referenceToName = new Map<object, string>();
+  const referenceToTable = new Map<object, { name: string; parts: readonly string[] }>();
   for (const reference of freeReferences(tree, [...views.keys()])) {
-    const table = findTable?.(partsOf(reference));
+    const table = findTable?.(partsOf(reference), reference.at_clause ?? undefined);
     if (table === undefined) continue;
-    if ("at_clause" in reference && reference.at_clause)
-      throw new VolleyError("SQL_UNSUPPORTED", "AT is not supported. Read an earlier version with session.read.delta");
-    referenceToName.set(reference, table.name);
-    allViews.set(GENERATED_PREFIX + table.name, table.node);
+    // Each earlier version is a table of its own.
+    const name = table.parts.join(".") + (reference.at_clause ? `@${referenceToTable.size}` : "");
+    referenceToTable.set(reference, { name, parts: table.parts });
+    allViews.set(GENERATED_PREFIX + name, table.node);
   }
-  if (referenceToName.size === 0) return { tree, views };
-
   const references = findAll(tree, isTable);
+  const view = references.find((reference) => reference.at_clause && !referenceToTable.has(reference));
+  if (view !== undefined)
+    throw new VolleyError("SQL_UNSUPPORTED", `${view.table_name} is not a Delta table, so it has no earlier versions`);
+  if (referenceToTable.size === 0) return { tree, views };
+
   const columns = findAll(tree, isExpression);
   const replacements = new Map<object, object>();
+  const columnToName = new Map<object, string>();
   for (const reference of references) {
-    const name = referenceToName.get(reference);
-    if (name === undefined) continue;
-    const parts = name.split(".");
+    const table = referenceToTable.get(reference);
+    if (table === undefined) continue;
+    const { name, parts } = table;
     const own = aliasOf(reference);
-    const qualified = reference.alias
-      ? []
-      : columns.filter(({ column_names = [] }) => hasQualifier(column_names, parts));
+    const qualifierOf = ({ column_names = [] }: ExpressionTree) =>
+      [parts, parts.slice(1)].find((qualifier) => hasQualifier(column_names, qualifier));
+    const qualified = reference.alias ? [] : columns.filter(qualifierOf);
     // `bronze.orders.id` and `silver.orders.id` must not both become `orders.id`.
     const needsFullName =
-      qualified.length > 0 && references.some((other) => aliasOf(other) === own && referenceToName.get(other) !== name);
-    if (needsFullName && columns.some(({ column_names = [] }) => hasQualifier(column_names, [own])))
-      throw new VolleyError("SQL_ANALYSIS", `the query has several tables named ${own}. Give them aliases`);
+      qualified.length > 0 &&
+      references.some((other) => aliasOf(other) === own && referenceToTable.get(other)?.name !== name);
+    const isAmbiguous =
+      qualified.some((column) => (columnToName.get(column) ?? name) !== name) ||
+      (needsFullName && columns.some(({ column_names = [] }) => hasQualifier(column_names, [own])));
+    if (isAmbiguous) throw new VolleyError("SQL_ANALYSIS", `the query has several tables named ${own}. Give them aliases`);
     const alias = needsFullName ? name : own;
     replacements.set(reference, tableReference(GENERATED_PREFIX + name, { ...reference, alias }));
-    for (const column of qualified)
-      replacements.set(column, { ...column, column_names: column.column_names?.toSpliced(0, parts.length, alias) });
+    for (const column of qualified) {
+      const names = column.column_names?.toSpliced(0, qualifierOf(column)?.length ?? 0, alias);
+      replacements.set(column, { ...column, column_names: names });
+      columnToName.set(column, name);
+    }
   }
   return { tree: rewrite(tree, (node) => replacements.get(node)), views: allViews };
 }

@@ -95,10 +95,17 @@ export interface TableTree {
   readonly table_name?: string;
   readonly schema_name?: string;
   readonly qualified_name?: { readonly path: readonly string[] };
+  readonly at_clause?: AtClause | null;
   readonly function?: ExpressionTree;
   /** The rows of VALUES. */
   readonly values?: readonly (readonly ExpressionTree[])[];
   readonly subquery?: { readonly node: QueryTree };
+}
+
+/** Selects an earlier version of a table. The unit is "VERSION" or "TIMESTAMP". */
+export interface AtClause {
+  readonly unit: string;
+  readonly expr: ExpressionTree;
 }
 
 export interface JoinTree extends TableTree {

@@ -8,7 +8,7 @@ import { is, type Token } from "../../spark/text/tokens.js";
 const NAMED_WORDS_MAX = 3;
 
 export function unsupportedStatement(construct: string, advice = "docs/guide/warehouse.md lists what is"): VolleyError {
-  return new VolleyError("SQL_UNSUPPORTED", `${construct} is not supported by execute; ${advice}`);
+  return new VolleyError("SQL_UNSUPPORTED", `${construct} is not supported; ${advice}`);
 }
 
 export class Cursor {

@@ -1,12 +1,15 @@
 /** Parses one statement of Spark's SQL. Nothing runs before the whole text has been accepted. */
 
+import { VolleyError } from "volley";
 import { is, tokenize } from "../../spark/text/tokens.js";
 import { Cursor, unsupportedStatement } from "./cursor.js";
 import { parseDelete, parseInsert, parseMerge, parseUpdate, QUERY_STARTS } from "./parse-changes.js";
 import { parseAlter, parseCreate, parseDrop } from "./parse-definitions.js";
 import type { Statement } from "./statement.js";
 
-/** Returns undefined for a query. Throws SQL_PARSE, or SQL_UNSUPPORTED with the name of the statement or the clause. */
+const OVERWRITE_MODE = "spark.sql.sources.partitionOverwriteMode";
+
+/** Returns undefined for a query, which includes SHOW and DESCRIBE. Throws SQL_PARSE, or SQL_UNSUPPORTED with the name of the statement or the clause. */
 export function parseStatement(text: string): Statement | undefined {
   const tokens = tokenize([text]);
   while (is(tokens.at(-1), ";")) tokens.pop();
@@ -15,7 +18,7 @@ export function parseStatement(text: string): Statement | undefined {
   const cursor = new Cursor(text, tokens);
   const commonTables = cursor.sees("with") ? cursor.textUntil("select", "insert", "merge", "update", "delete") : "";
   if (commonTables !== "" && cursor.next === undefined) return undefined;
-  if (cursor.sees(...QUERY_STARTS) || cursor.next?.kind === "(") return undefined;
+  if (cursor.sees(...QUERY_STARTS, "show", "describe", "desc") || cursor.next?.kind === "(") return undefined;
   const statement = parseByKeyword(cursor, commonTables);
   cursor.end();
   return statement;
@@ -34,9 +37,21 @@ function parseByKeyword(cursor: Cursor, commonTables: string): Statement {
   if (cursor.accept("alter table")) return parseAlter(cursor);
   if (cursor.accept("optimize")) return { kind: "optimize", name: cursor.name() };
   if (cursor.accept("vacuum")) return parseVacuum(cursor);
-  if (!cursor.sees("use catalog") && cursor.accept("use database", "use schema", "use"))
-    return { kind: "use", name: cursor.name() };
+  if (cursor.accept("use catalog"))
+    return { kind: "useCatalog", name: cursor.take("a name", "word", "name", "string").text };
+  if (cursor.accept("use database", "use schema", "use")) return { kind: "use", name: cursor.name() };
+  if (cursor.accept("set")) return parseSetting(cursor);
   throw cursor.unsupported();
+}
+
+function parseSetting(cursor: Cursor): Statement {
+  // The value of another setting may be a secret, so the error has only the name.
+  const [key] = cursor.textUntil("=").replaceAll("`", "").split(/\s/);
+  if (key !== OVERWRITE_MODE) throw unsupportedStatement(`SET ${key}`, `the only setting is ${OVERWRITE_MODE}`);
+  cursor.expect("=");
+  const mode = cursor.take("STATIC or DYNAMIC", "word", "name", "string").text.toLowerCase();
+  if (mode === "static" || mode === "dynamic") return { kind: "setOverwriteMode", mode };
+  throw new VolleyError("INVALID_ARGUMENT", `${OVERWRITE_MODE} must be STATIC or DYNAMIC`);
 }
 
 function parseVacuum(cursor: Cursor): Statement {

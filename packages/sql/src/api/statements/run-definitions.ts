@@ -7,10 +7,10 @@ import { withoutSecrets } from "volley/internal";
 import { repeatOnConflict } from "../../execution/delta/changes.js";
 import { saveToDelta } from "../../execution/delta/save.js";
 import type { QueryNode } from "../../execution/query-builder.js";
-import { Catalog, hasTable } from "../catalog.js";
+import { databasesIn, hasDatabase, hasTable, requireDatabase } from "../catalog.js";
 import { DataFrame } from "../data-frame.js";
 import type { SessionState } from "../session-state.js";
-import { joinName } from "../table-names.js";
+import { DEFAULT_DATABASE, joinName } from "../table-names.js";
 import { fromSparkText, missingTable, textNode } from "../text-query.js";
 import type { Statement } from "./statement.js";
 
@@ -39,9 +39,9 @@ export async function createDatabase(
   { session }: Execution,
   { name, ifTaken, location }: Statement<"createDatabase">,
 ): Promise<undefined> {
-  const database = joinName(name);
+  const database = session.tables.databaseNamed(name);
   if (location !== undefined) requireLocation(session, location, database, session.tables.directoryOf(database));
-  if ((await new Catalog(session).listDatabases()).includes(database)) {
+  if (await hasDatabase(session, database)) {
     if (ifTaken === "fail")
       throw new VolleyError("OUTPUT_EXISTS", `the database ${database} already exists. Add IF NOT EXISTS`);
     return;
@@ -52,13 +52,17 @@ export async function createDatabase(
 }
 
 export async function useDatabase({ session }: Execution, { name }: Statement<"use">): Promise<undefined> {
-  const database = joinName(name);
-  if (!(await new Catalog(session).listDatabases()).includes(database))
-    throw new VolleyError(
-      "SQL_ANALYSIS",
-      `there is no database ${database} at ${session.tables.directoryOf(database)}. Use CREATE DATABASE`,
-    );
+  const database = session.tables.databaseNamed(name);
+  await requireDatabase(session, database);
   session.tables.database = database;
+}
+
+export async function useCatalog({ session }: Execution, { name }: Statement<"useCatalog">): Promise<undefined> {
+  const catalog = joinName([name]);
+  // This throws for an unknown catalog.
+  await databasesIn(session, catalog);
+  // As in Spark, choosing the current catalog again keeps the current database.
+  if (catalog !== session.tables.catalog) session.tables.database = joinName([catalog, DEFAULT_DATABASE]);
 }
 
 export async function createView(

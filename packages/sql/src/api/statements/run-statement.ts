@@ -16,6 +16,7 @@ import {
   drop,
   type Execution,
   queryOf,
+  useCatalog,
   useDatabase,
 } from "./run-definitions.js";
 import type { Name, Statement } from "./statement.js";
@@ -44,6 +45,11 @@ export async function runStatement(execution: Execution, statement: Statement): 
       return createDatabase(execution, statement);
     case "use":
       return useDatabase(execution, statement);
+    case "useCatalog":
+      return useCatalog(execution, statement);
+    case "setOverwriteMode":
+      session.overwritesDynamically = statement.mode === "dynamic";
+      return undefined;
     case "createView":
       return createView(execution, statement);
     case "createTable":
@@ -54,7 +60,8 @@ export async function runStatement(execution: Execution, statement: Statement): 
       const partition = statement.partition.map(
         ([column, value]) => [column, optionalExpression(value, execution)] as const,
       );
-      const insert = { ...statement, partition, rows: queryOf(execution, statement.query) };
+      const rows = queryOf(execution, statement.query);
+      const insert = { ...statement, partition, rows, isDynamic: session.overwritesDynamically };
       return perform(statement.name, (call, action) => insertRows(action, call, insert));
     }
     case "update":
@@ -92,7 +99,8 @@ export async function runStatement(execution: Execution, statement: Statement): 
 
 function mergeOf(execution: Execution, statement: Statement<"merge">): DeltaMergeBuilder {
   const { session, parameters } = execution;
-  const { name, path } = session.tableToChange(statement.name);
+  const { parts, path } = session.tableToChange(statement.name);
+  const { name, alias } = statement.source;
   const clauses = statement.clauses.map(({ when, condition, effect }) => ({
     when,
     condition: optionalExpression(condition, execution),
@@ -106,8 +114,8 @@ function mergeOf(execution: Execution, statement: Statement<"merge">): DeltaMerg
     path,
     parameters,
     source: queryOf(execution, statement.query),
-    sourceQualifiers: qualifiersOf(statement.source.name, statement.source.alias),
-    targetQualifiers: qualifiersOf(name.split("."), statement.alias),
+    sourceQualifiers: qualifiersOf(name.length > 1 ? session.tables.resolve(name).parts : name, alias),
+    targetQualifiers: qualifiersOf(parts, statement.alias),
     on: textExpression(statement.on, parameters),
     clauses,
     evolvesSchema: statement.evolvesSchema,

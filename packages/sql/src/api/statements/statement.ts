@@ -23,6 +23,8 @@ export interface WhenClause {
 interface Statements {
   createDatabase: { name: Name; ifTaken: IfTaken; location: string | undefined };
   use: { name: Name };
+  useCatalog: { name: string };
+  setOverwriteMode: { mode: "static" | "dynamic" };
   createView: { name: string; ifTaken: IfTaken; columns: readonly string[] | undefined; query: string };
   createTable: TableDeclaration & {
     name: Name;

@@ -11,19 +11,21 @@ import { assignedValue } from "./assignment.js";
 import { collect, queryNode } from "./changes.js";
 import { columnNamed } from "./merge-clauses.js";
 import { type RowExpression, targetSide, typesOf, valueSql } from "./row-expressions.js";
-import { saveToDelta } from "./save.js";
+import { saveToDelta, withDynamicOverwrite } from "./save.js";
 import { partitionText } from "./values.js";
 
 interface Insert {
   readonly rows: QueryNode;
   readonly overwrite: boolean;
+  /** Whether an overwrite keeps the partitions that get no rows. As in Delta for Spark, that includes those in `partition`. */
+  readonly isDynamic: boolean;
   /** The columns that the query fills, in its order. By default they are all that `partition` gives no value. */
   readonly columns?: readonly string[] | "byName" | undefined;
   readonly partition?: readonly (readonly [column: string, value: RowExpression | undefined])[];
 }
 
 export async function insertRows(action: Action, call: DeltaCall, insert: Insert): Promise<DeltaCommit> {
-  const { overwrite, partition = [] } = insert;
+  const { overwrite, isDynamic, partition = [] } = insert;
   const target = await openDelta(call, {
     name: "WRITE",
     options: { mode: overwrite ? "overwrite" : "append" },
@@ -54,7 +56,8 @@ export async function insertRows(action: Action, call: DeltaCall, insert: Insert
       items.push(`${await constantSql(value, column, builder)} AS ${quoteName(column.name)}`);
     return `SELECT ${items.join(", ")} FROM ${fragment}`;
   });
-  if (!overwrite || constants.length === 0) return saveToDelta(query, target);
+  if (!overwrite || isDynamic || constants.length === 0)
+    return saveToDelta(query, withDynamicOverwrite(target, isDynamic));
 
   const selected = new Map<string, string | null>();
   for (const { column, value } of constants) {

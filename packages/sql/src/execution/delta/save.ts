@@ -24,6 +24,15 @@ export async function saveToDelta(query: BoundQuery, target: DeltaTarget): Promi
   return writeQuery(query, planTable(target, deltaFieldsOf(query.columns)));
 }
 
+/** Applies Spark's dynamic mode, which concerns only a plain overwrite of a partitioned table. */
+export function withDynamicOverwrite(target: DeltaTarget, isDynamic: boolean): DeltaTarget {
+  const { mode, replaceWhere, overwriteSchema, partitionBy } = target.options;
+  const isPartitioned = (target.state?.partitionColumns ?? partitionBy).length > 0;
+  if (!isDynamic || !isPartitioned || mode !== "overwrite" || replaceWhere !== undefined || overwriteSchema)
+    return target;
+  return { ...target, options: { ...target.options, mode: "overwritePartitions" } };
+}
+
 /** Writes the columns of a query to those of the same names, and commits. */
 export async function writeQuery(query: BoundQuery, plan: DeltaPlan): Promise<DeltaCommit> {
   const reason = plan.layout.partitionColumns.length > 0 ? await query.reasonToKeepOrder() : undefined;

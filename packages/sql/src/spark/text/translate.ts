@@ -68,6 +68,9 @@ const REPLACED_SYMBOLS: Readonly<Record<string, string>> = {
   "!": "NOT",
 };
 const ENDS_ORDER = words("limit offset rows range union intersect except window ;");
+/** The words after a table that are not its alias. */
+const FOLLOWS_TABLE = words(`where join inner left right full cross natural semi anti on using group order having limit
+  offset union intersect except minus lateral window qualify tablesample pivot unpivot sort cluster distribute`);
 const NUMBER_SUFFIXES: Readonly<Record<string, string>> = {
   y: "TINYINT",
   s: "SMALLINT",
@@ -195,8 +198,28 @@ class Translator {
         // Only DuckDB's binder can tell a table from a struct in a path of names.
         const isPath = !term.sql.endsWith(")");
         term = { sql: isPath ? `${term.sql}.${name}` : typed("field", term.sql, stringLiteral(field.text)) };
-      } else return { ...term, isTable: /^(from|join)$/.test(previous?.keyword ?? "") };
+      } else if (asOfLength(rest) > 0) return { sql: `${term.sql} ${this.#asOf(rest)}` };
+      else return { ...term, isTable: /^(from|join)$/.test(previous?.keyword ?? "") };
     }
+  }
+
+  /** Removes `[FOR] VERSION | TIMESTAMP AS OF value [[AS] alias]` from the start of `rest`. DuckDB has the alias first. */
+  #asOf(rest: Token[]): string {
+    const isVersion = is(rest.splice(0, asOfLength(rest)).at(-3), "version", "system_version");
+    const unit = isVersion ? "VERSION" : "TIMESTAMP";
+    if (rest.length === 0) throw new VolleyError("SQL_PARSE", `${unit} AS OF needs a value`);
+    const value = rest[0]?.kind === "symbol" ? undefined : this.#primary(rest, undefined);
+    if (value === undefined || (rest[0]?.kind === "symbol" && !is(rest[0], ",", ";")))
+      throw unsupported(`an operator outside brackets after ${unit} AS OF`);
+    if (is(rest[0], "as")) rest.shift();
+    const [next, columns] = rest;
+    let alias = "";
+    if (next?.kind === "name" || (next?.kind === "word" && !FOLLOWS_TABLE.has(next.text.toLowerCase()))) {
+      const names = columns?.kind === "(" ? `(${this.#sequence(columns.children)})` : "";
+      rest.splice(0, names === "" ? 1 : 2);
+      alias = `AS ${this.#name(next, true)}${names} `;
+    }
+    return `${alias}AT (${unit} => ${this.#cast(value.sql, isVersion ? "string" : "timestamp", false)})`;
   }
 
   #primary(rest: Token[], previous: Term | undefined): Term {
@@ -419,6 +442,13 @@ class Translator {
     previous.sql = "";
     return { sql: `!~ ${regex}` };
   }
+}
+
+/** Returns the number of tokens in the `[FOR] VERSION AS OF` or `[FOR] TIMESTAMP AS OF` at the start, or 0. */
+function asOfLength(tokens: readonly Token[]): number {
+  const start = is(tokens[0], "for") ? 1 : 0;
+  const hasUnit = is(tokens[start], "version", "system_version", "timestamp", "system_time");
+  return hasUnit && is(tokens[start + 1], "as") && is(tokens[start + 2], "of") ? start + 3 : 0;
 }
 
 function joinTerms(terms: readonly Term[]): string {
