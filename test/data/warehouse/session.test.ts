@@ -4,6 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { type DataFrame, DeltaTable, identifier, type SqlOptions, SqlSession } from "volley/sql";
+import { deltaSink, memorySource, readStream } from "volley/streaming";
 import { errorOf, startFixture } from "../../sql/fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -74,6 +75,16 @@ it("leaves the other overwrites as they are in the dynamic mode", async () => {
   await session.execute("truncate table t");
   expect(await rows()).toEqual([]);
 
+  await session.execute("create table totals partitioned by (key) as select 'a' as key, 1D as value");
+  const pages = memorySource<string>();
+  await using query = await readStream(vc, pages)
+    .groupByKey((page) => page)
+    .count()
+    .writeStream({ sink: deltaSink(join(warehouse, "totals")), outputMode: "complete" });
+  pages.addData(["b"]);
+  await query.processAllAvailable();
+  expect(await rows("totals")).toEqual(["b:1"]);
+
   await both.write.saveAsTable("plain", { mode: "overwrite" });
   await row.write.saveAsTable("plain", { mode: "overwrite" });
   expect(await rows("plain")).toEqual(["3:b"]);
@@ -102,7 +113,8 @@ it("takes names of three parts wherever it takes a name", async () => {
   await day(1, "a").write.saveAsTable("main.shop.t");
   await session.execute("create table dev.shop.t as select 2 as n, 'a' as day");
   await day(3, "b").write.insertInto("DEV.shop.t");
-  const joined = "select main.shop.t.n, dev.shop.t.n as m from main.shop.t join dev.shop.t on main.shop.t.day = dev.shop.t.day";
+  const joined =
+    "select main.shop.t.n, dev.shop.t.n as m from main.shop.t join dev.shop.t on main.shop.t.day = dev.shop.t.day";
   expect([await linesOf(session.sql(joined)), await linesOf(session.sparkSql(joined))]).toEqual([["1:2"], ["1:2"]]);
   await expect(session.sql("select shop.t.n from main.shop.t, dev.shop.t").count()).rejects.toThrow("aliases");
   await session.execute(`merge into main.shop.t using dev.shop.t on main.shop.t.day = dev.shop.t.day
@@ -134,16 +146,23 @@ it("returns SHOW and DESCRIBE as DataFrames, and reads earlier versions", async 
   const { session, day } = await newSession({ distribute: "always" });
   const query = (text: string, parameters = {}) => linesOf(session.sparkSql(text, parameters));
   const tables = session.sparkSql("show tables");
-  const history = session.sparkSql<{ version: number; timestamp: Date }>`describe history ${identifier("default", "t")}`;
+  const history = session.sparkSql<{
+    version: number;
+    timestamp: Date;
+  }>`describe history ${identifier("default", "t")}`;
   day(3, "c").createOrReplaceTempView("v");
   await session.execute("insert into t select * from v");
   expect(await linesOf(tables)).toEqual([":v:true", "default:t:false"]);
   expect(await query("show tables like 'x'")).toEqual([]);
-  expect(await linesOf(session.sparkSql<{ col_name: string }>("desc t;").where((c) => c.col_name.eq("n")))).toEqual(["n:int:"]);
+  expect(await linesOf(session.sparkSql<{ col_name: string }>("desc t;").where((c) => c.col_name.eq("n")))).toEqual([
+    "n:int:",
+  ]);
   const [first] = await history.where((c) => c.version.eq(0)).collect();
   expect(await query("select n from t timestamp as of :time", { time: first?.timestamp })).toEqual(["1", "2"]);
   expect(await query("select * from t except select * from t version as of :v", { v: 0 })).toEqual(["3:c"]);
-  expect(await query("select max(a) from t timestamp as of (current_timestamp() + interval 1 day) x(a, b)")).toEqual(["3"]);
+  expect(await query("select max(a) from t timestamp as of (current_timestamp() + interval 1 day) x(a, b)")).toEqual([
+    "3",
+  ]);
   expect(await session.sparkSql("select * from t version as of 0").explain()).toContain("version 0");
   await session.execute("insert overwrite t select * from t version as of 0 where n = 1");
   expect(await query("select n from t")).toEqual(["1"]);
@@ -155,6 +174,7 @@ it("returns SHOW and DESCRIBE as DataFrames, and reads earlier versions", async 
     "needs a time": "select * from t timestamp as of null",
     brackets: "select * from t timestamp as of current_date() - 1",
   };
-  for (const [message, text] of Object.entries(refused)) await expect(async () => query(text), text).rejects.toThrow(message);
+  for (const [message, text] of Object.entries(refused))
+    await expect(async () => query(text), text).rejects.toThrow(message);
   await expect(session.sql("from t at (version => 0)").count()).rejects.toThrow("VERSION AS OF");
 });

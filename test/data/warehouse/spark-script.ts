@@ -1,7 +1,16 @@
 /** What both Volley and Delta for Spark run. */
 
 import { datasetFile } from "../../../examples/data/vega.ts";
-import { CREATE_BOOKINGS, DAYS, FLIGHTS_OF_DAY, MERGE_AIRPORTS, MERGE_BOOKINGS, RELOAD_TOTALS, REPLACE_TOTALS, SETUP } from "../../../examples/nightly-warehouse.ts";
+import {
+  CREATE_BOOKINGS,
+  DAYS,
+  FLIGHTS_OF_DAY,
+  MERGE_AIRPORTS,
+  MERGE_BOOKINGS,
+  RELOAD_TOTALS,
+  REPLACE_TOTALS,
+  SETUP,
+} from "../../../examples/nightly-warehouse.ts";
 import { chooseSeeds } from "../../kit/seeds.ts";
 import type { SparkStep } from "../delta/oracles.ts";
 import { COLUMNS, Generator } from "./generate.ts";

@@ -56,7 +56,10 @@ it("the recipe leaves the same tables after every night", LONG, async () => {
 });
 
 it("SHOW, DESCRIBE, earlier versions and isDeltaTable have Spark's answers", LONG, async () => {
-  const session = await SqlSession.create(vc, { warehouse: join(directory, "spark-warehouse"), timeZone: "Asia/Kolkata" });
+  const session = await SqlSession.create(vc, {
+    warehouse: join(directory, "spark-warehouse"),
+    timeZone: "Asia/Kolkata",
+  });
   for (const text of INSPECTED.slice(-2)) await session.execute(text);
   // Python prints a time in the machine's zone, and a map as an object.
   const plain = ({ timestamp, ...row }: Record<string, unknown>) => ({
@@ -67,7 +70,9 @@ it("SHOW, DESCRIBE, earlier versions and isDeltaTable have Spark's answers", LON
     const error = errors.at(index - QUESTIONS.length);
     const ask = async () => session.sparkSql(text).collect();
     if (error !== null) {
-      await expect.soft(ask(), `${text}\nSpark: ${error}`).rejects.toMatchObject({ code: expect.stringMatching(/^(SQL|FILE)_/) });
+      await expect
+        .soft(ask(), `${text}\nSpark: ${error}`)
+        .rejects.toMatchObject({ code: expect.stringMatching(/^(SQL|FILE)_/) });
       continue;
     }
     const { columns, rows } = answerIn(`answer-${index}.json`);

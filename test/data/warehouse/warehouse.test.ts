@@ -190,7 +190,10 @@ it("refuses other statements and clauses by name, and changes nothing", async ()
 it("lets no name and no LOCATION reach outside the configured paths", async () => {
   const { path: secret } = await newWarehouse();
   const { path: listed } = await newWarehouse();
-  const { session } = await newWarehouse({ tables: { "main.shop.t": listed }, catalogs: { dev: join(directory, "dev") } });
+  const { session } = await newWarehouse({
+    tables: { "main.shop.t": listed },
+    catalogs: { dev: join(directory, "dev") },
+  });
   const before = entries(directory);
   const paths = [
     secret,
@@ -205,7 +208,14 @@ it("lets no name and no LOCATION reach outside the configured paths", async () =
     "t\n",
     "_delta_log",
   ];
-  for (const name of paths.flatMap((path) => [`\`${path}\``, `delta.\`${path}\``, `\`${path}\`.t`, `dev.\`${path}\`.t`, `\`${path}\`.shop.t`, `'${path}'`])) {
+  for (const name of paths.flatMap((path) => [
+    `\`${path}\``,
+    `delta.\`${path}\``,
+    `\`${path}\`.t`,
+    `dev.\`${path}\`.t`,
+    `\`${path}\`.shop.t`,
+    `'${path}'`,
+  ])) {
     for (const attempt of [
       async () => session.table(name).count(),
       async () => session.sparkSql(`select * from ${name}`).count(),

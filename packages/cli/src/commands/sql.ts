@@ -21,7 +21,10 @@ interface Flags extends CsvOptions {
 export function sqlCommand(): Command {
   return new Command("sql")
     .description("run a SQL query over CSV, JSON or Parquet files, and print a table")
-    .argument("<query>", "one query in DuckDB's dialect or, with --warehouse or --catalog, a file of statements in Spark's")
+    .argument(
+      "<query>",
+      "one query in DuckDB's dialect or, with --warehouse or --catalog, a file of statements in Spark's",
+    )
     .option("--warehouse <directory>", "the directory of the named Delta tables that the statements use")
     .option("--catalog <name=directory>", "a warehouse that is the catalog of that name; may be repeated", addPath)
     .option("--table <name=path>", "a file, directory or glob to query under that name; may be repeated", addPath)

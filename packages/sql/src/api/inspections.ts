@@ -2,7 +2,14 @@
 
 import { VolleyError } from "volley";
 import type { CallSite } from "volley/extend";
-import { type DeltaCall, deltaCommitInfos, existingState, openDelta, type TableField, type TableType } from "volley/formats";
+import {
+  type DeltaCall,
+  deltaCommitInfos,
+  existingState,
+  openDelta,
+  type TableField,
+  type TableType,
+} from "volley/formats";
 import { isRecord } from "volley/schema";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
@@ -45,7 +52,12 @@ const HISTORY = {
   engineInfo: TEXT,
 };
 /** The types for which Spark shows another name than Delta's log has. */
-const SHOWN_TYPES: Readonly<Record<string, string>> = { byte: "tinyint", short: "smallint", integer: "int", long: "bigint" };
+const SHOWN_TYPES: Readonly<Record<string, string>> = {
+  byte: "tinyint",
+  short: "smallint",
+  integer: "int",
+  long: "bigint",
+};
 
 /** Returns undefined for any other text. `written` is the text around the values. */
 export function inspectionNode(
@@ -58,7 +70,10 @@ export function inspectionNode(
   if (!is(tokens[0], "show", "describe", "desc")) return undefined;
   while (is(tokens.at(-1), ";")) tokens.pop();
   const origin = written.join("?");
-  const cursor = new Cursor(origin, tokens.flatMap((token) => withIdentifier(token, values)));
+  const cursor = new Cursor(
+    origin,
+    tokens.flatMap((token) => withIdentifier(token, values)),
+  );
   const { types, rows } = parseInspection(session, cursor, tokens.length);
   cursor.end();
   return {
@@ -77,7 +92,8 @@ export function inspectionNode(
 function withIdentifier(token: Token, values: readonly unknown[]): Token[] {
   if (token.kind !== "value") return [token];
   const value = values[Number(token.text)];
-  if (!(value instanceof Identifier)) throw unsupportedStatement("A value in SHOW or DESCRIBE", "use identifier() for a name");
+  if (!(value instanceof Identifier))
+    throw unsupportedStatement("A value in SHOW or DESCRIBE", "use identifier() for a name");
   const dot: Token = { ...token, kind: "symbol", text: "." };
   return value.parts.flatMap((text): Token[] => [dot, { ...token, kind: "name", text }]).slice(1);
 }
@@ -119,7 +135,8 @@ function showDatabases(session: SessionState, cursor: Cursor): Inspection {
   const pattern = parsePattern(cursor);
   return {
     types: { namespace: TEXT },
-    rows: async () => (await databasesIn(session, catalog)).flatMap((namespace) => (pattern.test(namespace) ? { namespace } : [])),
+    rows: async () =>
+      (await databasesIn(session, catalog)).flatMap((namespace) => (pattern.test(namespace) ? { namespace } : [])),
   };
 }
 
@@ -135,7 +152,11 @@ function describeView(view: QueryNode): Inspection {
     types: DESCRIPTION,
     async rows(action) {
       const { columns } = (await BoundQuery.of(view, action)).withBigintSums();
-      return deltaFieldsOf(columns).map(({ name, type }) => ({ col_name: name, data_type: typeName(type), comment: null }));
+      return deltaFieldsOf(columns).map(({ name, type }) => ({
+        col_name: name,
+        data_type: typeName(type),
+        comment: null,
+      }));
     },
   };
 }
@@ -145,7 +166,10 @@ function describeTable(session: SessionState, table: NamedTable): Inspection {
     types: DESCRIPTION,
     async rows(action) {
       // With this mode, only the metadata is read, and the table need not be writable.
-      const target = await openDelta(await callOf(session, table, action), { name: "WRITE", options: { mode: "ignore" } });
+      const target = await openDelta(await callOf(session, table, action), {
+        name: "WRITE",
+        options: { mode: "ignore" },
+      });
       const { columns, partitionColumns, metadata } = existingState(target);
       const fields: { name: string; metadata?: { comment?: string } }[] = JSON.parse(metadata.schemaString).fields;
       const rowOf = ({ name, type }: TableField) => ({
@@ -192,7 +216,10 @@ function describeHistory(session: SessionState, cursor: Cursor): Inspection {
     async rows(action) {
       const commits = await deltaCommitInfos(await callOf(session, table, action), limit);
       return commits.map(({ version, timestamp, info }) => {
-        const recorded = Object.entries(HISTORY).map(([name, type]) => [name, type === TEXT_MAP ? textMap(info[name]) : info[name]]);
+        const recorded = Object.entries(HISTORY).map(([name, type]) => [
+          name,
+          type === TEXT_MAP ? textMap(info[name]) : info[name],
+        ]);
         return { ...Object.fromEntries(recorded), version, timestamp };
       });
     },
@@ -202,7 +229,9 @@ function describeHistory(session: SessionState, cursor: Cursor): Inspection {
 /** Some writers record numbers and lists, which Spark shows as JSON. */
 function textMap(record: unknown): Map<string, string> | null {
   if (!isRecord(record)) return null;
-  return new Map(Object.entries(record).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]));
+  return new Map(
+    Object.entries(record).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
+  );
 }
 
 async function callOf(session: SessionState, table: NamedTable, { context, site, signal }: Action): Promise<DeltaCall> {

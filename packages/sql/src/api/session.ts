@@ -214,7 +214,10 @@ export class SqlSession {
       throwIfCancelled(execution);
       const statement = parseStatement(text);
       if (statement === undefined)
-        throw new VolleyError("SQL_UNSUPPORTED", "execute returns no rows. Run SELECT, SHOW and DESCRIBE with sparkSql");
+        throw new VolleyError(
+          "SQL_UNSUPPORTED",
+          "execute returns no rows. Run SELECT, SHOW and DESCRIBE with sparkSql",
+        );
       return (await runStatement(execution, statement)) ?? {};
     } catch (error) {
       throw withCallSite(error, execution.site);
@@ -343,6 +346,10 @@ function settingsOf(options: SqlOptions): SessionSettings {
   if (distribute !== "auto" && distribute !== "always")
     throw invalidArgument("SqlSession.create", '"auto" or "always" as distribute', distribute);
   if (partitionOverwriteMode !== "static" && partitionOverwriteMode !== "dynamic")
-    throw invalidArgument("SqlSession.create", '"static" or "dynamic" as partitionOverwriteMode', partitionOverwriteMode);
+    throw invalidArgument(
+      "SqlSession.create",
+      '"static" or "dynamic" as partitionOverwriteMode',
+      partitionOverwriteMode,
+    );
   return { distribute, maxPartitionBytes, autoBroadcastJoinThreshold, shufflePartitions, timeZone };
 }

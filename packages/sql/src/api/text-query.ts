@@ -77,7 +77,12 @@ export function textNode(state: SessionState, query: QueryText, site: CallSite):
 }
 
 /** Reads a table as `read.delta` does. */
-export function namedTableNode(state: SessionState, table: NamedTable, site: CallSite, options: DeltaLogOptions = {}): QueryNode {
+export function namedTableNode(
+  state: SessionState,
+  table: NamedTable,
+  site: CallSite,
+  options: DeltaLogOptions = {},
+): QueryNode {
   const { node } = new DataFrameReader(state).delta(table.path, options);
   const explain = async (error: unknown): Promise<never> => {
     const isMissing = VolleyError.is(error, "FILE_NOT_FOUND") && !(await hasTable(state, table.path));

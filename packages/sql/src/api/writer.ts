@@ -135,7 +135,10 @@ export class DataFrameWriter<T> {
     const call = { context, path: tablePath(table, name), site: new CallSite(name), signal: options.signal };
     const operation = { name: "WRITE", options: { ...options, partitionBy } } as const;
     return this.#session.run(this.#node, call, async (query) =>
-      saveToDelta(query.withBigintSums(), withDynamicOverwrite(await openDelta(call, operation), overwritesDynamically)),
+      saveToDelta(
+        query.withBigintSums(),
+        withDynamicOverwrite(await openDelta(call, operation), overwritesDynamically),
+      ),
     );
   }
 

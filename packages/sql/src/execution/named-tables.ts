@@ -62,7 +62,8 @@ export function withNamedTables(tree: QueryTree, views: Views, findTable: FindTa
     const isAmbiguous =
       qualified.some((column) => (columnToName.get(column) ?? name) !== name) ||
       (needsFullName && columns.some(({ column_names = [] }) => hasQualifier(column_names, [own])));
-    if (isAmbiguous) throw new VolleyError("SQL_ANALYSIS", `the query has several tables named ${own}. Give them aliases`);
+    if (isAmbiguous)
+      throw new VolleyError("SQL_ANALYSIS", `the query has several tables named ${own}. Give them aliases`);
     const alias = needsFullName ? name : own;
     replacements.set(reference, tableReference(GENERATED_PREFIX + name, { ...reference, alias }));
     for (const column of qualified) {
