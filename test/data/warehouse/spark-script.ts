@@ -100,7 +100,7 @@ export const INSPECTED = [
 
 /** Both engines must return the same rows from Spark's tables, or both must fail. */
 export const QUESTIONS = `show tables like 'T|hist*|seen*'
-show tables in spark_catalog.air like '*i*'
+show tables in spark_catalog.air like 'a*|daily|seen*'
 show tables from missing
 show databases
 show schemas in spark_catalog like 's*'

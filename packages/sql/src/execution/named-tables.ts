@@ -29,19 +29,20 @@ type Views = ReadonlyMap<string, QueryNode>;
 /** Returns the query and its views, with a further view for each table. A common table or a view hides an unqualified table. */
 export function withNamedTables(tree: QueryTree, views: Views, findTable: FindTable | undefined) {
   const allViews = new Map(views);
-  const referenceToTable = new Map<object, { name: string; parts: readonly string[] }>();
+  const referenceToTable = new Map<object, { name: string; view: string; parts: readonly string[] }>();
   for (const reference of freeReferences(tree, [...views.keys()])) {
     const table = findTable?.(partsOf(reference), reference.at_clause ?? undefined);
     if (table === undefined) continue;
-    // Each earlier version is a table of its own.
-    const name = table.parts.join(".") + (reference.at_clause ? `@${referenceToTable.size}` : "");
-    referenceToTable.set(reference, { name, parts: table.parts });
-    allViews.set(GENERATED_PREFIX + name, table.node);
+    const name = table.parts.join(".");
+    // Each earlier version has a view of its own.
+    const view = GENERATED_PREFIX + name + (reference.at_clause ? `@${referenceToTable.size}` : "");
+    referenceToTable.set(reference, { name, view, parts: table.parts });
+    allViews.set(view, table.node);
   }
   const references = findAll(tree, isTable);
-  const view = references.find((reference) => reference.at_clause && !referenceToTable.has(reference));
-  if (view !== undefined)
-    throw new VolleyError("SQL_UNSUPPORTED", `${view.table_name} is not a Delta table, so it has no earlier versions`);
+  const unversioned = references.find((reference) => reference.at_clause && !referenceToTable.has(reference));
+  if (unversioned !== undefined)
+    throw new VolleyError("SQL_UNSUPPORTED", `${unversioned.table_name} is not a Delta table, so it has no earlier versions`);
   if (referenceToTable.size === 0) return { tree, views };
 
   const columns = findAll(tree, isExpression);
@@ -50,7 +51,7 @@ export function withNamedTables(tree: QueryTree, views: Views, findTable: FindTa
   for (const reference of references) {
     const table = referenceToTable.get(reference);
     if (table === undefined) continue;
-    const { name, parts } = table;
+    const { name, view, parts } = table;
     const own = aliasOf(reference);
     const qualifierOf = ({ column_names = [] }: ExpressionTree) =>
       [parts, parts.slice(1)].find((qualifier) => hasQualifier(column_names, qualifier));
@@ -65,7 +66,7 @@ export function withNamedTables(tree: QueryTree, views: Views, findTable: FindTa
     if (isAmbiguous)
       throw new VolleyError("SQL_ANALYSIS", `the query has several tables named ${own}. Give them aliases`);
     const alias = needsFullName ? name : own;
-    replacements.set(reference, tableReference(GENERATED_PREFIX + name, { ...reference, alias }));
+    replacements.set(reference, tableReference(view, { ...reference, alias }));
     for (const column of qualified) {
       const names = column.column_names?.toSpliced(0, qualifierOf(column)?.length ?? 0, alias);
       replacements.set(column, { ...column, column_names: names });
