@@ -58,7 +58,9 @@ it("writes partitions that are larger than memory, in order", async () => {
 it("keeps the order of wide rows on several threads, and full row groups of narrow rows", async () => {
   const { session, directory } = await start("local[2]", "auto");
   const largestGroup = async (name: string) =>
-    (await inDuckDb(`select max(row_group_num_rows)::int from parquet_metadata('${directory}/${name}/*.parquet')`))[0]?.[0];
+    (
+      await inDuckDb(`select max(row_group_num_rows)::int from parquet_metadata('${directory}/${name}/*.parquet')`)
+    )[0]?.[0];
   await session.sql(notes(400_000, 32)).write.parquet(join(directory, "narrow"));
   await session.sql(`${notes(400_000, 320)} order by id`).write.parquet(join(directory, "sorted"));
   await session.read.parquet(join(directory, "sorted")).write.parquet(join(directory, "copy"));

@@ -42,7 +42,10 @@ export function withNamedTables(tree: QueryTree, views: Views, findTable: FindTa
   const references = findAll(tree, isTable);
   const unversioned = references.find((reference) => reference.at_clause && !referenceToTable.has(reference));
   if (unversioned !== undefined)
-    throw new VolleyError("SQL_UNSUPPORTED", `${unversioned.table_name} is not a Delta table, so it has no earlier versions`);
+    throw new VolleyError(
+      "SQL_UNSUPPORTED",
+      `${unversioned.table_name} is not a Delta table, so it has no earlier versions`,
+    );
   if (referenceToTable.size === 0) return { tree, views };
 
   const columns = findAll(tree, isExpression);

@@ -37,7 +37,15 @@ import {
   tableNode,
 } from "./changes.js";
 import { keyFilter, summarizeKeys } from "./given-keys.js";
-import { applyClauses, assignedName, type Clause, chosenClause, MATCHED, type MergeClause, testSql } from "./merge-clauses.js";
+import {
+  applyClauses,
+  assignedName,
+  type Clause,
+  chosenClause,
+  MATCHED,
+  type MergeClause,
+  testSql,
+} from "./merge-clauses.js";
 import { mergeKeys } from "./merge-keys.js";
 import {
   type Qualifiers,

@@ -24,15 +24,7 @@ import { containsType, isFloat, scalarType } from "../../types/sql-type.js";
 import { BoundQuery } from "../bound-query.js";
 import type { QueryBuilder, QueryNode } from "../query-builder.js";
 import { isSameName } from "../saved-columns.js";
-import {
-  type Change,
-  collect,
-  DELETES,
-  queryNode,
-  ROWS,
-  type RowFilter,
-  tableNode,
-} from "./changes.js";
+import { type Change, collect, DELETES, queryNode, ROWS, type RowFilter, tableNode } from "./changes.js";
 import { summarizeKeys } from "./given-keys.js";
 import { commitMerge, type MergeJoin } from "./merge.js";
 import { MATCHED } from "./merge-clauses.js";
@@ -173,7 +165,8 @@ function upsertJoin({ action, snapshot }: Change, { node, keys, sequence, hasSin
     return `${isGiven(index)} AND ${given(column)}${cast} IS DISTINCT FROM ${existing(column)}${cast}`;
   });
   const updates = columns.map(
-    (column, index) => [column, `CASE WHEN ${isGiven(index)} THEN ${given(column)} ELSE ${existing(column)} END`] as const,
+    (column, index) =>
+      [column, `CASE WHEN ${isGiven(index)} THEN ${given(column)} ELSE ${existing(column)} END`] as const,
   );
   const items = [sideItems(source), GIVEN, DELETES, ...(hasSince ? columns.map((_, index) => since(index)) : [])];
   return {
