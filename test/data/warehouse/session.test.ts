@@ -133,6 +133,7 @@ it("takes names of three parts wherever it takes a name", async () => {
   await session.execute("drop table main.shop.t");
   const exists = (root: string) => DeltaTable.isDeltaTable(session, join(root, "shop.db/t"));
   expect([await exists(catalogs.Main), await exists(catalogs.dev)]).toEqual([false, true]);
+  expect(await DeltaTable.isDeltaTable(session, new URL(import.meta.url))).toBe(false);
 
   await expect(session.execute("use catalog other")).rejects.toThrow("option catalogs");
   await expect(session.sql("from other.shop.t").count()).rejects.toThrow("option catalogs");

@@ -170,6 +170,9 @@ it("takes a schema in Spark's DDL, and says what is wrong with one", async () =>
   const { session, warehouse } = await newWarehouse();
   const rows = session.createDataFrame([[1, ["a"]], { id: 2 }], "id INT NOT NULL, `the tags`: ARRAY<STRING>");
   expect(await linesOf(rows)).toEqual(["1:a", "2:"]);
+  const years = session.createDataFrame([[7, 24, 23]], "id int, `2024` int, `2023` int");
+  expect(await years.columns()).toEqual(["id", "2024", "2023"]);
+  expect(await years.collect()).toEqual([{ id: 7, 2024: 24, 2023: 23 }]);
   await expect(session.createDataFrame([[null]], "id int not null").collect()).rejects.toThrow("not null");
   await expect(session.createDataFrame([[1, 2]], "id int").collect()).rejects.toThrow("must have 1 values");
   await session.sql("select 1.5::double as x").write.parquet(join(warehouse, "x"));

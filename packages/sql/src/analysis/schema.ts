@@ -28,13 +28,10 @@ export async function resolveTypes(analyzer: Analyzer, types: readonly string[])
   }
 }
 
-export async function resolveSchema(
-  analyzer: Analyzer,
-  schema: Readonly<Record<string, string>>,
-): Promise<TableColumn[]> {
-  const entries = Object.entries(schema);
-  requireDistinct(Object.keys(schema));
-  const types = await resolveTypes(analyzer, Object.values(schema));
+export async function resolveSchema(analyzer: Analyzer, schema: ReadonlyMap<string, string>): Promise<TableColumn[]> {
+  const entries = [...schema];
+  requireDistinct([...schema.keys()]);
+  const types = await resolveTypes(analyzer, [...schema.values()]);
   return entries.map(([name, text], index) => ({ name, type: types[index]!, notNull: NOT_NULL.test(text) }));
 }
 

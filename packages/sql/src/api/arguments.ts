@@ -35,10 +35,13 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
   if (isZodSchema(schema)) return { kind: "zod", ...zodColumns(schema, method) };
   if (typeof schema === "string") {
     const fields = parseSchema(schema, method);
-    requireDistinct(fields.map(({ name }) => name));
+    const names = fields.map(({ name }) => name);
+    requireNames(names, method);
+    requireDistinct(names);
     const typeName = ({ type, declaration }: TableField) =>
       `${tableSqlType(type).sql}${declaration?.isNotNull ? " not null" : ""}`;
-    return givenSchema(Object.fromEntries(fields.map((field) => [field.name, typeName(field)])), method);
+    // An object would put a name such as `2024` first.
+    return { kind: "names", types: new Map(fields.map((field) => [field.name, typeName(field)])) };
   }
   const types = isRecord(schema) ? Object.values(schema) : [];
   if (types.length === 0 || !types.every((type) => typeof type === "string")) {
@@ -47,11 +50,11 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
     throw invalidArgument(method, expected, schema);
   }
   requireNames(Object.keys(schema as object), method);
-  return { kind: "names", types: { ...(schema as Record<string, string>) } };
+  return { kind: "names", types: new Map(Object.entries(schema as Record<string, string>)) };
 }
 
 export function namesInSchema(schema: GivenSchema | undefined): string[] | undefined {
-  return schema && (schema.kind === "zod" ? schema.columns.map(({ name }) => name) : Object.keys(schema.types));
+  return schema && (schema.kind === "zod" ? schema.columns.map(({ name }) => name) : [...schema.types.keys()]);
 }
 
 /** Returns the text of a tagged template as it is written. A backslash escapes only a backtick and `${`. */

@@ -83,7 +83,8 @@ export function inspectionNode(
     readsStorage: true,
     async build(builder) {
       const { action } = builder;
-      return builder.table(await rowsTable(await rows(action), { kind: "names", types }, site, action));
+      const schema = { kind: "names", types: new Map(Object.entries(types)) } as const;
+      return builder.table(await rowsTable(await rows(action), schema, site, action));
     },
   };
 }

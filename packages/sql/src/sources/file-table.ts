@@ -43,7 +43,7 @@ export interface Listing {
 export class FileSource {
   readonly #format: FileFormat;
   readonly #paths: readonly (string | URL)[];
-  readonly #schema: Readonly<Record<string, string>> | undefined;
+  readonly #schema: ReadonlyMap<string, string> | undefined;
   readonly #pathColumn: string | undefined;
   readonly #includeHidden: boolean | undefined;
   #listing: Listing | undefined;
@@ -51,7 +51,7 @@ export class FileSource {
   constructor(
     format: FileFormat,
     paths: readonly (string | URL)[],
-    schema?: Readonly<Record<string, string>>,
+    schema?: ReadonlyMap<string, string>,
     pathColumn?: string,
     includeHidden?: boolean,
   ) {

@@ -48,10 +48,10 @@ export interface Action {
   readonly scannedFiles: Map<string, object>;
 }
 
-/** The schema that the user has passed: a zod schema, or DuckDB's type names by column. */
+/** The schema that the user has passed: a zod schema, or DuckDB's type names by column, in the order of the columns. */
 export type GivenSchema =
   | ({ readonly kind: "zod" } & ZodColumns)
-  | { readonly kind: "names"; readonly types: Readonly<Record<string, string>> };
+  | { readonly kind: "names"; readonly types: ReadonlyMap<string, string> };
 
 /** The rows of a table that holds the result of a query. */
 export interface StoredRows {

@@ -45,7 +45,10 @@ export async function filesWithKeys(
     : boundsTest(action, snapshot, read, key, tree as ExpressionTree);
   if (test === undefined) return files;
   const rows = files.map((file, position) => ({ position, statistics: test.statisticsOf(file) }));
-  const schema = { kind: "names", types: { position: "integer", statistics: "varchar[]" } } as const;
+  const schema = {
+    kind: "names",
+    types: new Map(Object.entries({ position: "integer", statistics: "varchar[]" })),
+  } as const;
   const listed = tableNode(action, () => rowsTable(rows, schema, action.site, action));
   const found = await collect(
     action,
