@@ -33,11 +33,12 @@ it("overwrites only the partitions that get rows, on every route of that session
     await write(n + 3);
     expect(await rows(), String(write)).toEqual(["1:a", `${n + 3}:b`]);
   }
+  const reader: Record<"parquet" | "csv" | "json", (path: string) => DataFrame> = session.read;
   for (const format of ["parquet", "csv", "json"] as const) {
     const path = join(warehouse, format);
     await both.write[format](path, { mode: "overwrite", partitionBy: "day" });
     await day(3, "b").write[format](path, { mode: "overwrite", partitionBy: "day" });
-    expect(await linesOf(session.read[format](path)), format).toEqual(["1:a", "3:b"]);
+    expect(await linesOf(reader[format](path)), format).toEqual(["1:a", "3:b"]);
   }
   const other = await SqlSession.create(vc, { warehouse });
   const earlier = other.sql("select 7 as n, 'b' as day").write.saveAsTable("t", { mode: "overwrite" });
