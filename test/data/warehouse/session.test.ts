@@ -144,7 +144,7 @@ it("takes names of three parts wherever it takes a name", async () => {
 });
 
 it("returns SHOW and DESCRIBE as DataFrames, and reads earlier versions", async () => {
-  const { session, day } = await newSession({ distribute: "always" });
+  const { session, warehouse, day } = await newSession({ distribute: "always" });
   const query = (text: string, parameters = {}) => linesOf(session.sparkSql(text, parameters));
   const tables = session.sparkSql("show tables");
   const history = session.sparkSql<{
@@ -165,6 +165,8 @@ it("returns SHOW and DESCRIBE as DataFrames, and reads earlier versions", async 
     "3",
   ]);
   expect(await session.sparkSql("select * from t version as of 0").explain()).toContain("version 0");
+  const pinned = session.read.delta(join(warehouse, "t"), { version: 0 });
+  expect((await errorOf(pinned.write.insertInto("t", { overwrite: true }))).code).toBe("TABLE_CONFLICT");
   await session.execute("insert overwrite t select * from t version as of 0 where n = 1");
   expect(await query("select n from t")).toEqual(["1"]);
   const refused = {

@@ -79,6 +79,7 @@ delete from t where spark_catalog.shop.t.n = 7
 set spark.sql.sources.partitionOverwriteMode=static
 insert overwrite t partition (a = 2, b = 2) select 1 where false
 insert overwrite t partition (a = 1, b) values (11, 1)
+insert overwrite t select * from t version as of 0 where n < 5
 set spark.sql.sources.partitionOverwriteMode = dynamic
 create or replace table t using delta partitioned by (a, b) as select 1 as n, 1 as a, 1 as b
 create or replace table t using delta as select 1 as n

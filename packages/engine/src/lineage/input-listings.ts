@@ -19,6 +19,8 @@ export interface DeltaRead {
   readonly version: number;
   /** Whether the user chose the version. */
   readonly isPinned: boolean;
+  /** Whether SQL's AS OF chose it. As in Spark, later commits do not conflict with such a read. */
+  readonly isAsOf?: boolean;
   /** The paths of the data files that were not skipped. */
   readonly scanned: ReadonlySet<string>;
   /** Whether the source would have read any of these files, whose statistics are JSON text by path. */

@@ -155,7 +155,7 @@ async function commitFiles(planned: DeltaPlan, files: readonly NewFile[], replac
     path,
     partitionColumns: definition.partitionColumns,
     // An append loses no rows, whatever it has read, and a compaction depends only on the files that it removes.
-    reads: target.change === "keep" ? [] : reads,
+    reads: target.change === "keep" ? [] : reads.filter(({ isAsOf }) => !isAsOf),
     removed: new Set(pathToRemoved.keys()),
     replaces,
     precedesBlindAppends:

@@ -16,7 +16,7 @@ import type { QueryNode } from "../execution/query-builder.js";
 import { template } from "../expression/node.js";
 import { itemsOf } from "../frame/columns.js";
 import { project } from "../frame/merge.js";
-import { countInLog, deltaTable } from "../sources/delta-table.js";
+import { countInLog, deltaTable, deltaTableAsOf } from "../sources/delta-table.js";
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { icebergTable } from "../sources/iceberg-table.js";
@@ -306,6 +306,12 @@ export class DataFrameReader {
       count: (action) => countInLog(location, log, action),
       convert: withJsonTypes,
     });
+  }
+
+  /** @internal Reads the version that AS OF selects. */
+  deltaAsOf(path: string, options: DeltaLogOptions): DataFrame<unknown> {
+    const table = (action: Action) => deltaTableAsOf(path, options, action);
+    return this.#frame("read.delta", [path], undefined, table, { convert: withJsonTypes });
   }
 
   /** Reads the columns of an Apache Iceberg table that a zod schema names. Filters then skip no files. */

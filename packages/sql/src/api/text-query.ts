@@ -81,9 +81,10 @@ export function namedTableNode(
   state: SessionState,
   table: NamedTable,
   site: CallSite,
-  options: DeltaLogOptions = {},
+  asOf?: DeltaLogOptions,
 ): QueryNode {
-  const { node } = new DataFrameReader(state).delta(table.path, options);
+  const reader = new DataFrameReader(state);
+  const { node } = asOf === undefined ? reader.delta(table.path) : reader.deltaAsOf(table.path, asOf);
   const explain = async (error: unknown): Promise<never> => {
     const isMissing = VolleyError.is(error, "FILE_NOT_FOUND") && !(await hasTable(state, table.path));
     throw isMissing ? missingTable(table) : error;

@@ -22,6 +22,16 @@ export async function deltaTable(path: string, options: DeltaLogOptions, action:
   return { ...(await snapshotTable(snapshot, action)), delta: { snapshot, options } };
 }
 
+/** The table of VERSION AS OF and TIMESTAMP AS OF, whose rows may overwrite those of later versions. */
+export async function deltaTableAsOf(path: string, options: DeltaLogOptions, action: Action): Promise<Table> {
+  const table = await deltaTable(path, options, action);
+  const listings = (table.listings?.() ?? []).map((listing) => ({
+    ...listing,
+    delta: listing.delta && { ...listing.delta, isAsOf: true },
+  }));
+  return { ...table, listings: () => listings };
+}
+
 /**
  * Returns the number of rows if the log has that of every file. An earlier version is scanned instead, which fails if a
  * vacuum has deleted its files.
