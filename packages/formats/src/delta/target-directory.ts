@@ -14,7 +14,13 @@ const MAY_BE_OF_SAVE = /^(_temporary$|_delta_log$|part-)|=/;
 const isOfVersion = (name: string) => /^\d{20}\./.test(name);
 
 export async function isDeltaTable(call: DeltaCall): Promise<boolean> {
-  return (await listRecentLog(accessOf(call), "metadata")).some(isOfVersion);
+  try {
+    return (await listRecentLog(accessOf(call), "metadata")).some(isOfVersion);
+  } catch (error) {
+    // The path is that of a local file.
+    if (VolleyError.is(error) && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ENOTDIR") return false;
+    throw error;
+  }
 }
 
 /**
