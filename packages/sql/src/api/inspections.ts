@@ -227,11 +227,10 @@ function describeHistory(session: SessionState, cursor: Cursor): Inspection {
 }
 
 /** Some writers record numbers and lists, which Spark shows as JSON. */
-function textMap(record: unknown): Map<string, string> | null {
+function textMap(record: unknown): Map<string, string | null> | null {
   if (!isRecord(record)) return null;
-  return new Map(
-    Object.entries(record).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
-  );
+  const textOf = (value: unknown) => (value === null || typeof value === "string" ? value : JSON.stringify(value));
+  return new Map(Object.entries(record).map(([key, value]) => [key, textOf(value)]));
 }
 
 async function callOf(session: SessionState, table: NamedTable, { context, site, signal }: Action): Promise<DeltaCall> {
