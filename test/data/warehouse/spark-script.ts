@@ -97,41 +97,41 @@ function generated(seed: number): string[] {
 
 export const SCRIPT = [...WRITTEN, ...chooseSeeds("1").flatMap(generated)];
 
-/** These prepare the `QUESTIONS`. */
+/** These prepare the `QUESTIONS`. Delta for Spark cannot parse DESCRIBE HISTORY for a table that is named `history`. */
 export const INSPECTED = [
   "create database seen",
   `create table seen.t (id int not null comment 'key', m decimal(5, 2), s struct<a:smallint, b:array<bigint>>,
     l map<string, tinyint>, z timestamp_ntz, a int comment 'part', b string) using delta partitioned by (b, a)`,
-  "create table seen.history using delta as select 1 as n",
-  "insert into seen.history values (2)",
-  "insert overwrite seen.history values (3)",
+  "create table seen.revised using delta as select 1 as n",
+  "insert into seen.revised values (2)",
+  "insert overwrite seen.revised values (3)",
   "use seen",
   "create temp view seen_view as select 1 as x, 'a' as y, 1.5 as d, current_timestamp() as t, sum(1) as n",
 ];
 
 /** Both engines must return the same rows from Spark's tables, or both must fail. */
-export const QUESTIONS = `show tables like 'T|hist*|seen*'
-show tables in spark_catalog.air like 'a*|daily|seen*'
+export const QUESTIONS = `show tables like 'T|rev*|seen*'
+show tables in spark_catalog.air like 'air*|daily|seen*'
 show tables from missing
 show databases
 show schemas in spark_catalog like 's*'
 describe t
-desc table spark_catalog.seen.history
+desc table spark_catalog.seen.revised
 describe seen_view
 describe missing
-describe history history
-describe history seen.history limit 1
+describe history revised
+describe history seen.revised limit 1
 describe history seen_view
-select * from history version as of 1 order by n
-select seen.history.n from seen.history for system_version as of '0'
-select x.n, y.n as m from history version as of 0 x join history version as of 2 as y on x.n < y.n
-select n from history version as of 1 except select spark_catalog.seen.history.n + 1 from spark_catalog.seen.history version as of 2
-select * from history version as of 9
+select * from revised version as of 1 order by n
+select seen.revised.n from seen.revised for system_version as of '0'
+select x.n, y.n as m from revised version as of 0 x join revised version as of 2 as y on x.n < y.n
+select n from revised version as of 1 except select spark_catalog.seen.revised.n + 1 from spark_catalog.seen.revised version as of 2
+select * from revised version as of 9
 select * from seen_view version as of 0
-select * from history timestamp as of '2001-01-01'
+select * from revised timestamp as of '2001-01-01'
 select * from default.dated timestamp as of '2020-01-02 05:29:59'
 select * from default.dated timestamp as of '2020-01-02 05:30:00' order by n
-select * from default.dated for timestamp as of date_add(date '2020-01-01', 1) d where d.n > 0`.split("\n");
+select * from default.dated for timestamp as of date_add(date '2020-01-01', 2) d where d.n > 0`.split("\n");
 
 /** The paths for `isDeltaTable`. */
 export const PATHS = ["spark-warehouse/seen.db/t", "spark-warehouse/seen.db", "spark-warehouse/missing", "steps.json"];
@@ -165,6 +165,10 @@ export const SPARK_STEPS: readonly SparkStep[] = [
   { text: MERGE_BOOKINGS },
   { text: BOOKINGS_DIGEST, answerTo: "bookings.json" },
   { text: "create table default.dated using delta location 'dated'" },
+  // Delta for Spark reads no version that is older than this.
+  {
+    text: "alter table default.dated set tblproperties ('delta.deletedFileRetentionDuration' = 'interval 36500 days', 'delta.logRetentionDuration' = 'interval 36500 days')",
+  },
   ...INSPECTED.map((text) => ({ text })),
   { text: "select 1", isDeltaTable: PATHS },
   ...QUESTIONS.map((text, index) => ({ text, answerTo: `answer-${index}.json` })),
