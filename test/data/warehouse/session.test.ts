@@ -33,11 +33,12 @@ it("overwrites only the partitions that get rows, on every route of that session
     await write(n + 3);
     expect(await rows(), String(write)).toEqual(["1:a", `${n + 3}:b`]);
   }
+  const reader: Record<"parquet" | "csv" | "json", (path: string) => DataFrame> = session.read;
   for (const format of ["parquet", "csv", "json"] as const) {
     const path = join(warehouse, format);
     await both.write[format](path, { mode: "overwrite", partitionBy: "day" });
     await day(3, "b").write[format](path, { mode: "overwrite", partitionBy: "day" });
-    expect(await linesOf(session.read[format](path)), format).toEqual(["1:a", "3:b"]);
+    expect(await linesOf(reader[format](path)), format).toEqual(["1:a", "3:b"]);
   }
   const other = await SqlSession.create(vc, { warehouse });
   const earlier = other.sql("select 7 as n, 'b' as day").write.saveAsTable("t", { mode: "overwrite" });
@@ -144,7 +145,7 @@ it("takes names of three parts wherever it takes a name", async () => {
 });
 
 it("returns SHOW and DESCRIBE as DataFrames, and reads earlier versions", async () => {
-  const { session, day } = await newSession({ distribute: "always" });
+  const { session, warehouse, day } = await newSession({ distribute: "always" });
   const query = (text: string, parameters = {}) => linesOf(session.sparkSql(text, parameters));
   const tables = session.sparkSql("show tables");
   const history = session.sparkSql<{
@@ -165,6 +166,8 @@ it("returns SHOW and DESCRIBE as DataFrames, and reads earlier versions", async 
     "3",
   ]);
   expect(await session.sparkSql("select * from t version as of 0").explain()).toContain("version 0");
+  const pinned = session.read.delta(join(warehouse, "t"), { version: 0 });
+  expect((await errorOf(pinned.write.insertInto("t", { overwrite: true }))).code).toBe("TABLE_CONFLICT");
   await session.execute("insert overwrite t select * from t version as of 0 where n = 1");
   expect(await query("select n from t")).toEqual(["1"]);
   const refused = {
