@@ -56,6 +56,8 @@ export interface SparkStep {
   readonly answerTo?: string;
   /** Paths, for which the answers of `DeltaTable.isDeltaTable` go to `is-delta-table.json`. */
   readonly isDeltaTable?: readonly string[];
+  /** The default time zone of the JVM, from this step on. */
+  readonly jvmTimeZone?: string;
   readonly partitionBy?: string;
   /** The directory that gets a copy of the warehouse after the step. */
   readonly copyTo?: string;

@@ -11,6 +11,9 @@ spark = start_spark(sys.argv[2])
 spark.conf.set("spark.sql.codegen.wholeStage", False)
 errors = []
 for step in json.load(open(sys.argv[1])):
+    if "jvmTimeZone" in step:
+        zones = spark._jvm.java.util.TimeZone
+        zones.setDefault(zones.getTimeZone(step["jvmTimeZone"]))
     try:
         rows = spark.sql(step["text"])
         if "saveAs" in step:

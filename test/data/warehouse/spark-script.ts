@@ -131,7 +131,7 @@ select * from seen_view version as of 0
 select * from revised timestamp as of '2001-01-01'
 select * from default.dated timestamp as of '2020-01-02 05:29:59'
 select * from default.dated timestamp as of '2020-01-02 05:30:00' order by n
-select * from default.dated for timestamp as of date_add(date '2020-01-01', 2) d where d.n > 0`.split("\n");
+select * from default.dated for timestamp as of date_add(date '2020-01-01', 2) d where d.n > 0 order by n`.split("\n");
 
 /** The paths for `isDeltaTable`. */
 export const PATHS = ["spark-warehouse/seen.db/t", "spark-warehouse/seen.db", "spark-warehouse/missing", "steps.json"];
@@ -171,5 +171,7 @@ export const SPARK_STEPS: readonly SparkStep[] = [
   },
   ...INSPECTED.map((text) => ({ text })),
   { text: "select 1", isDeltaTable: PATHS },
+  // Delta for Spark prints the time of TIMESTAMP AS OF in the JVM's zone, and then reads that text in the session's.
+  { text: "select 1", jvmTimeZone: "Asia/Kolkata" },
   ...QUESTIONS.map((text, index) => ({ text, answerTo: `answer-${index}.json` })),
 ];
